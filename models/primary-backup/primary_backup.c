@@ -35,61 +35,15 @@
  *
  * Failures of the disk. A failed transaction is rolled back until that succeeds; then the database
  * says whether the commit took place. A corrupt database takes the node out of service for good. */
-#include "../models.h"
+#include "node.h"
+
 #include "../plant.h"
 #include "../shared/request.h"
 #include "../sqlite/recover.h"
 #include "../sqlite/vfs.h"
-#include "message.h"
-#include "queue.h"
-#include "tail.h"
 
 #include <assert.h>
 #include <sqlite3.h>
-
-#define DATABASE          "store.db"
-#define NUMBER_EPOCH      "epoch"
-#define NUMBER_LAST_EPOCH "lastEpoch"
-
-enum {
-    GROUP_MAX = 64,
-    ENTRIES_PER_MESSAGE = 64,
-    BYTES_PER_MESSAGE = 256 * 1024,
-    WINDOW_ENTRIES = 1024,       /* shipped beyond what the backup has confirmed */
-    RETRY_NS = 10 * 1000 * 1000, /* between attempts on a failing disk */
-    NEED_BACKOFF_MAX = 64,       /* heartbeats between two requests for the same place */
-};
-
-enum option {
-    OPTION_ACKS,
-    OPTION_FENCING,
-    OPTION_HEARTBEAT_INTERVAL,
-    OPTION_LEASE_TIMEOUT,
-    OPTION_LEASE_STEP,
-    OPTION_SHIP_INTERVAL,
-    OPTION_BATCH,
-    OPTION_QUEUE_LIMIT,
-    OPTION_TAIL_ENTRIES,
-    OPTION_JOURNAL,
-    OPTION_SYNCHRONOUS,
-    OPTION_CACHE_PAGES,
-    OPTION_PAGE_SIZE,
-    OPTION_INTEGRITY_CHECK,
-    OPTION_SESSIONS,
-    OPTION_READS,
-    OPTION_COUNT,
-};
-
-enum reads {
-    READS_STABLE,
-    READS_LOCAL,
-};
-
-enum acks {
-    ACKS_ASYNC,
-    ACKS_ONE,
-    ACKS_ALL,
-};
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_ACKS] = {"acks", SQ_OPTION_CHOICE, "all", "async|one|all",
@@ -100,15 +54,18 @@ static const struct sq_option options[OPTION_COUNT] = {
                                    "1ns..<leaseTimeout", "time between the primary's heartbeats"},
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
-    [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-        "staggers takeovers. Node 2 waits `leaseTimeout` plus one step, node 3 two steps, etc."},
-    [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
-        "with `acks: async`, how long the primary collects writes before sending them to backups"},
+    [OPTION_LEASE_STEP] =
+        {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
+         "staggers takeovers. Node 2 waits `leaseTimeout` plus one step, node 3 two steps, etc."},
+    [OPTION_SHIP_INTERVAL] =
+        {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
+         "with `acks: async`, how long the primary collects writes before sending them to backups"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
     [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
                             "number of queued requests above which new ones fail as overloaded"},
     [OPTION_TAIL_ENTRIES] = {"tailEntries", SQ_OPTION_COUNT, "4096", NULL,
-        "log entries kept in memory. A backup that lags by more needs a full copy of the database"},
+                             "log entries kept in memory. A backup that lags by more needs a full "
+                             "copy of the database"},
     [OPTION_JOURNAL] = {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES,
                         "SQLite's journal mode"},
     [OPTION_SYNCHRONOUS] = {"synchronous", SQ_OPTION_CHOICE, "full", KV_SYNCHRONOUS_CHOICES,
@@ -120,74 +77,14 @@ static const struct sq_option options[OPTION_COUNT] = {
                                 "run an integrity check of the whole database at each boot"},
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
                          "whether a retried request is recognized and applied only once"},
-    [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-        "`stable` reads wait until data is replicated as `acks` requires. `local` reads do not"},
-};
-
-enum timer {
-    TIMER_LEASE = 1,
-    TIMER_HEARTBEAT,
-    TIMER_SHIP,
+    [OPTION_READS] =
+        {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
+         "`stable` reads wait until data is replicated as `acks` requires. `local` reads do not"},
 };
 
 /* ---------------------------------------------------------------------- state */
 
-enum role {
-    ROLE_BACKUP,
-    ROLE_PROMOTING, /* has taken an epoch and is about to make it durable */
-    ROLE_PRIMARY,
-};
-
-/* What the primary knows of a backup. */
-struct backup {
-    uint64_t next;  /* position to ship next */
-    uint64_t base;  /* the backup has said that it has all up to here */
-    uint64_t acked; /* durable there, on this primary's history */
-    sq_time contact;
-};
-
-struct dump {
-    void *data; /* NULL: none */
-    size_t size;
-    uint64_t epoch;
-    uint64_t position;
-    uint64_t position_epoch;
-};
-
-struct node {
-    struct kv *kv;
-    sq_fiber worker;
-    enum role role;
-    uint64_t epoch;
-    sq_node primary; /* as far as is known */
-    struct tail tail;
-    uint64_t applied; /* durable in the database */
-    bool is_joined;
-    bool is_replacing; /* the worker changes the end of the log: nothing may be appended */
-    bool is_broken;
-    /* backup */
-    sq_time heard;
-    sq_time stamp; /* of the last message from the primary */
-    sq_timer lease;
-    uint64_t need_position;
-    sq_time need_sent;
-    sq_time need_delay; /* before the same is asked again; 0: nothing was asked */
-    struct dump dump;   /* arrived, to be loaded */
-    /* primary */
-    struct backup backups[GROUP_MAX];
-    struct queue queue;
-    struct queue unstable; /* by position */
-    sq_timer heartbeat;
-    sq_timer ship;
-    uint64_t dump_wanted; /* by index in the group */
-};
-
-static int64_t number(const struct sq_env *env, enum option option)
-{
-    return env->options[option].number;
-}
-
-static uint32_t count_of(const struct sq_env *env, enum option option)
+uint32_t pb_count_of(const struct sq_env *env, enum option option)
 {
     int64_t value = number(env, option);
     return value < 1 ? 1 : value > 1000000 ? 1000000 : (uint32_t)value;
@@ -196,11 +93,6 @@ static uint32_t count_of(const struct sq_env *env, enum option option)
 static uint32_t index_of(const struct sq_env *env)
 {
     return env->self - env->group_first;
-}
-
-static sq_time now(struct sq_env *env)
-{
-    return env->clock->monotonic(env);
 }
 
 /* ---------------------------------------------------------------------- answers */
@@ -223,7 +115,7 @@ static uint64_t stable_position(const struct sq_env *env, const struct node *nod
     return acks == ACKS_ALL && !PLANTED(env, ALL_MEANS_ONE) ? least : most;
 }
 
-static void answer_stable(struct sq_env *env, struct node *node)
+void pb_answer_stable(struct sq_env *env, struct node *node)
 {
     uint64_t stable = stable_position(env, node);
     while (node->unstable.first != NULL && node->unstable.first->position <= stable) {
@@ -234,7 +126,7 @@ static void answer_stable(struct sq_env *env, struct node *node)
 
 /* ---------------------------------------------------------------------- shipping */
 
-static void send_message(struct sq_env *env, sq_node to, const struct message *message)
+void pb_send_message(struct sq_env *env, sq_node to, const struct message *message)
 {
     struct sq_buffer buffer = {message, sizeof(*message)};
     env->net->send(env, to, &buffer, 1);
@@ -282,7 +174,7 @@ static void ship(struct sq_env *env, struct node *node, uint32_t index)
     }
 }
 
-static void ship_all(struct sq_env *env, struct node *node)
+void pb_ship_all(struct sq_env *env, struct node *node)
 {
     for (uint32_t i = 0; i < env->group_size; i++) {
         if (i != index_of(env)) {
@@ -309,7 +201,7 @@ static void beat(struct sq_env *env, struct node *node)
             .position_epoch = tail_epoch(&node->tail, position),
             .stamp = now(env),
         };
-        send_message(env, env->group_first + i, &message);
+        pb_send_message(env, env->group_first + i, &message);
     }
 }
 
@@ -360,7 +252,7 @@ static void start_promotion(struct sq_env *env, struct node *node)
     env->fiber->unpark(env, node->worker);
 }
 
-static void become_primary(struct sq_env *env, struct node *node)
+void pb_become_primary(struct sq_env *env, struct node *node)
 {
     node->role = ROLE_PRIMARY;
     node->primary = env->self;
@@ -379,8 +271,7 @@ static void become_primary(struct sq_env *env, struct node *node)
     }
 }
 
-/* A primary that knows that it may have been replaced. */
-static bool is_fenced(struct sq_env *env, const struct node *node)
+bool pb_is_fenced(struct sq_env *env, const struct node *node)
 {
     if (number(env, OPTION_FENCING) == 0 || env->group_size == 1) {
         return false;
@@ -394,322 +285,12 @@ static bool is_fenced(struct sq_env *env, const struct node *node)
     return now(env) - latest > number(env, OPTION_LEASE_TIMEOUT);
 }
 
-/* Takes the node out of service. */
-static void give_up(struct sq_env *env, struct node *node, const char *why)
+void pb_give_up(struct sq_env *env, struct node *node, const char *why)
 {
     env->trace->see(env, SQ_SEE_INTEGRITY, 0, 0, 0, why);
     step_down(env, node, SQ_NODE_NONE);
     node->is_broken = true;
     env->trace->role(env, SQ_ROLE_NONE);
-}
-
-/* ---------------------------------------------------------------------- the worker: any role */
-
-/* After a failed transaction that would have led to position `aim`: returns once the database can
- * be read again and is either where it was or there, or is given up. */
-static void recover(struct sq_env *env, struct node *node, enum sq_status status, uint64_t aim)
-{
-    env->trace->log(env, "a transaction failed: %s", kv_message(node->kv));
-    env->trace->sometimes(env, "primary-backup.transaction-failed");
-    while (status != SQ_OK && status != SQ_E_INVALID) {
-        env->clock->sleep(env, RETRY_NS);
-        status = kv_rollback(node->kv);
-    }
-    if (status == SQ_E_INVALID) {
-        give_up(env, node, kv_message(node->kv));
-    } else if (kv_position(node->kv) != node->applied && kv_position(node->kv) != aim) {
-        give_up(env, node, "a failed transaction left the database at an impossible position");
-    }
-}
-
-static void tell_applied(struct sq_env *env, struct node *node, uint64_t from)
-{
-    for (uint64_t i = from; i <= node->applied; i++) {
-        const struct entry *entry = tail_at(&node->tail, i);
-        struct sq_kv_request request;
-        if (entry != NULL && request_decode(entry->data, entry->size, &request)) {
-            env->trace->see(env, SQ_SEE_APPLY, i, kv_hash(&request, entry->data + sizeof(request)),
-                            0, NULL);
-        }
-    }
-    if (from <= node->applied) {
-        env->trace->see(env, SQ_SEE_STATE, node->applied, kv_digest(node->kv), 0, NULL);
-    }
-}
-
-/* To the primary: all that is durable here. */
-static void acknowledge(struct sq_env *env, const struct node *node)
-{
-    if (node->role != ROLE_BACKUP || !node->is_joined || node->primary == SQ_NODE_NONE) {
-        return;
-    }
-    struct message message = {
-        .kind = MESSAGE_ACK, .epoch = node->epoch, .position = node->applied, .stamp = node->stamp};
-    send_message(env, node->primary, &message);
-}
-
-static enum sq_status apply_entry(struct node *node, uint64_t position)
-{
-    const struct entry *entry = tail_at(&node->tail, position);
-    assert(entry != NULL);
-    struct sq_kv_request request;
-    struct sq_kv_reply reply;
-    if (!request_decode(entry->data, entry->size, &request)) {
-        return SQ_E_MALFORMED; /* the primary checked it */
-    }
-    enum sq_status status =
-        kv_apply(node->kv, &request, entry->data + sizeof(request), position, &reply);
-    return kv_is_of_request(status) ? SQ_OK : status;
-}
-
-static void remember_epochs(struct node *node, uint64_t last_epoch)
-{
-    kv_set_number(node->kv, NUMBER_EPOCH, (int64_t)node->epoch);
-    kv_set_number(node->kv, NUMBER_LAST_EPOCH, (int64_t)last_epoch);
-}
-
-/* Applies what was received and not applied yet. */
-static void apply_received(struct sq_env *env, struct node *node)
-{
-    uint64_t from = node->applied + 1;
-    uint64_t to = node->applied + count_of(env, OPTION_BATCH);
-    to = to < node->tail.last ? to : node->tail.last;
-    size_t bytes = 0;
-    for (uint64_t i = from; i <= to; i++) {
-        bytes += tail_at(&node->tail, i)->size;
-    }
-    env->cpu->charge(env, (uint32_t)(to - from + 1), bytes);
-    enum sq_status status = kv_begin(node->kv);
-    for (uint64_t i = from; i <= to && status == SQ_OK; i++) {
-        status = apply_entry(node, i);
-    }
-    if (status == SQ_OK) {
-        remember_epochs(node, tail_epoch(&node->tail, to));
-        status = kv_commit(node->kv);
-    }
-    if (status != SQ_OK) {
-        recover(env, node, status, to);
-    }
-    if (!node->is_broken) {
-        node->applied = kv_position(node->kv);
-        tell_applied(env, node, from);
-        acknowledge(env, node);
-    }
-}
-
-static void load_dump(struct sq_env *env, struct node *node)
-{
-    struct dump dump = node->dump;
-    node->dump = (struct dump){0};
-    if (dump.epoch == node->epoch && node->role == ROLE_BACKUP) {
-        node->is_replacing = true;
-        env->cpu->charge(env, 1, dump.size);
-        enum sq_status status = kv_begin(node->kv);
-        if (status == SQ_OK) {
-            status = kv_load(node->kv, dump.data, dump.size);
-        }
-        if (status == SQ_OK) {
-            remember_epochs(node, dump.position_epoch);
-            status = kv_commit(node->kv);
-        }
-        if (status != SQ_OK) {
-            recover(env, node, status, dump.position);
-        }
-        if (!node->is_broken) {
-            node->applied = kv_position(node->kv);
-            uint64_t last_epoch = (uint64_t)kv_number(node->kv, NUMBER_LAST_EPOCH, 0);
-            tail_reset(&node->tail, node->applied, last_epoch);
-            env->trace->see(env, SQ_SEE_STATE, node->applied, kv_digest(node->kv), 0, NULL);
-            env->trace->sometimes(env, "primary-backup.dump-loaded");
-        }
-        node->is_replacing = false;
-        node->is_joined = status == SQ_OK && dump.epoch == node->epoch &&
-                          node->role == ROLE_BACKUP && !node->is_broken;
-        acknowledge(env, node);
-    }
-    env->mem->free(env, dump.data);
-}
-
-/* Makes the new epoch durable, so that it is never taken again, and begins to serve. */
-static void finish_promotion(struct sq_env *env, struct node *node)
-{
-    uint64_t epoch = node->epoch;
-    enum sq_status status = kv_begin(node->kv);
-    if (status == SQ_OK) {
-        kv_set_number(node->kv, NUMBER_EPOCH, (int64_t)epoch);
-        status = kv_commit(node->kv);
-    }
-    if (status != SQ_OK) {
-        recover(env, node, status, node->applied);
-    } else if (node->role == ROLE_PROMOTING && node->epoch == epoch) {
-        become_primary(env, node);
-    }
-}
-
-/* ---------------------------------------------------------------------- the worker: primary */
-
-static void send_dump(struct sq_env *env, struct node *node)
-{
-    uint64_t epoch = node->epoch;
-    uint64_t wanted = node->dump_wanted;
-    node->dump_wanted = 0;
-    void *data = NULL;
-    size_t size = 0;
-    enum sq_status status = kv_dump(node->kv, &data, &size);
-    if (status != SQ_OK) {
-        recover(env, node, status, node->applied); /* the backup will ask again */
-        return;
-    }
-    env->cpu->charge(env, 1, size);
-    struct message message = {
-        .kind = MESSAGE_DUMP,
-        .epoch = epoch,
-        .position = node->applied,
-        .position_epoch = (uint64_t)kv_number(node->kv, NUMBER_LAST_EPOCH, 0),
-        .stamp = now(env),
-    };
-    struct sq_buffer buffers[] = {{&message, sizeof(message)}, {data, size}};
-    for (uint32_t i = 0; i < env->group_size; i++) {
-        if ((wanted >> i & 1) != 0 && node->role == ROLE_PRIMARY && node->epoch == epoch) {
-            node->backups[i].next = message.position + 1;
-            node->backups[i].base = message.position;
-            env->net->send(env, env->group_first + i, buffers, 2);
-        }
-    }
-    env->mem->free(env, data);
-}
-
-/* Moves up to a batch of requests from the queue. */
-static size_t batch_take(struct sq_env *env, struct node *node, struct queue *batch)
-{
-    size_t bytes = 0;
-    queue_init(batch);
-    while (node->queue.first != NULL && batch->count < count_of(env, OPTION_BATCH)) {
-        struct waiting *one = queue_pop(&node->queue);
-        bytes += sizeof(one->request) + one->request.padding;
-        queue_push(batch, one);
-    }
-    return bytes;
-}
-
-static enum sq_status batch_commit(struct node *node, const struct queue *batch, uint64_t epoch)
-{
-    struct kv *kv = node->kv;
-    enum sq_status status = kv_begin(kv);
-    for (struct waiting *one = batch->first; one != NULL && status == SQ_OK; one = one->next) {
-        status =
-            waiting_only_looks(one)
-                ? answer_look(kv, &one->request, one->padding, &one->answer)
-                : answer_apply(kv, &one->request, one->padding, kv_position(kv) + 1, &one->answer);
-        one->position = kv_position(kv);
-    }
-    if (status == SQ_OK && kv_position(kv) != node->applied) {
-        remember_epochs(node, epoch);
-    }
-    return status == SQ_OK ? kv_commit(kv) : status;
-}
-
-static uint32_t writes_of(const struct queue *batch)
-{
-    uint32_t count = 0;
-    for (const struct waiting *one = batch->first; one != NULL; one = one->next) {
-        count += !waiting_only_looks(one);
-    }
-    return count;
-}
-
-/* Adds the batch's writes up to the database's position to the log. */
-static void batch_log(struct sq_env *env, struct node *node, const struct queue *batch,
-                      uint64_t epoch)
-{
-    for (const struct waiting *one = batch->first; one != NULL; one = one->next) {
-        uint32_t size = (uint32_t)sizeof(one->request) + one->request.padding;
-        if (!waiting_only_looks(one) && node->tail.last < kv_position(node->kv)) {
-            uint8_t *data = env->mem->alloc(env, size);
-            memcpy(data, &one->request, sizeof(one->request));
-            memcpy(data + sizeof(one->request), one->padding, one->request.padding);
-            tail_append(&node->tail, epoch, data, size);
-            env->mem->free(env, data);
-        }
-    }
-    node->applied = kv_position(node->kv);
-}
-
-/* Ships what is new, or sees to it that it will be. */
-static void ship_soon(struct sq_env *env, struct node *node)
-{
-    if ((enum acks)number(env, OPTION_ACKS) != ACKS_ASYNC) {
-        ship_all(env, node);
-    } else if (node->ship == 0 && env->group_size > 1) {
-        node->ship = env->clock->start(env, number(env, OPTION_SHIP_INTERVAL), TIMER_SHIP);
-    }
-}
-
-static void serve(struct sq_env *env, struct node *node)
-{
-    if (is_fenced(env, node)) {
-        env->trace->sometimes(env, "primary-backup.fenced");
-        queue_answer(env, &node->queue, SQ_E_UNAVAILABLE, SQ_NODE_NONE);
-        return;
-    }
-    struct queue batch;
-    uint64_t epoch = node->epoch;
-    uint64_t from = node->applied + 1;
-    size_t bytes = batch_take(env, node, &batch);
-    assert(node->tail.last == node->applied);
-    node->is_replacing = true; /* one that is deposed meanwhile must not append behind our back */
-    env->cpu->charge(env, batch.count, bytes);
-    enum sq_status status = SQ_E_NOT_LEADER; /* deposed before anything was done: definite */
-    bool is_tried = node->role == ROLE_PRIMARY && node->epoch == epoch;
-    if (is_tried) {
-        status = batch_commit(node, &batch, epoch);
-        if (status != SQ_OK) {
-            recover(env, node, status, node->applied + writes_of(&batch));
-            status = SQ_E_IO;
-        }
-        if (!node->is_broken) {
-            batch_log(env, node, &batch, epoch);
-            tell_applied(env, node, from);
-        }
-    }
-    node->is_replacing = false;
-    bool is_primary = node->role == ROLE_PRIMARY && node->epoch == epoch;
-    if (status == SQ_OK && !is_primary) {
-        status = SQ_E_TIMEOUT;
-    }
-    while (batch.first != NULL) {
-        struct waiting *one = queue_pop(&batch);
-        if (status == SQ_OK &&
-            !(number(env, OPTION_READS) == READS_LOCAL && waiting_only_looks(one))) {
-            queue_push(&node->unstable, one);
-        } else {
-            waiting_answer(env, one, status, node->primary);
-        }
-    }
-    if (is_primary) {
-        ship_soon(env, node);
-        answer_stable(env, node);
-    }
-}
-
-static void worker_main(struct sq_env *env, void *argument)
-{
-    struct node *node = argument;
-    while (!node->is_broken) {
-        if (node->dump.data != NULL) {
-            load_dump(env, node);
-        } else if (node->applied < node->tail.last) {
-            apply_received(env, node);
-        } else if (node->role == ROLE_PROMOTING) {
-            finish_promotion(env, node);
-        } else if (node->role == ROLE_PRIMARY && node->dump_wanted != 0) {
-            send_dump(env, node);
-        } else if (node->role == ROLE_PRIMARY && node->queue.first != NULL) {
-            serve(env, node);
-        } else {
-            env->fiber->park(env);
-        }
-    }
 }
 
 /* ---------------------------------------------------------------------- messages: backup */
@@ -735,7 +316,7 @@ static void ask(struct sq_env *env, struct node *node)
         node->need_position = node->tail.last;
         node->need_sent = now(env);
     }
-    send_message(env, node->primary, &message);
+    pb_send_message(env, node->primary, &message);
 }
 
 /* Appends the entries that are new; false when the message is not well-formed. */
@@ -769,7 +350,7 @@ static void on_append(struct sq_env *env, struct node *node, const struct messag
 {
     if (node->is_replacing || node->dump.data != NULL) {
         struct message busy = {.kind = MESSAGE_ALIVE, .epoch = node->epoch, .stamp = node->stamp};
-        send_message(env, node->primary, &busy);
+        pb_send_message(env, node->primary, &busy);
         return;
     }
     bool fits = message->position == node->tail.last &&
@@ -786,7 +367,7 @@ static void on_append(struct sq_env *env, struct node *node, const struct messag
     bool is_sound = append_entries(env, node, message, data, size);
     env->trace->always(env, is_sound, "primary-backup.well-formed", "an APPEND is cut short");
     if (node->tail.last == before) {
-        acknowledge(env, node);
+        pb_acknowledge(env, node);
     }
 }
 
@@ -828,7 +409,7 @@ static void on_backup_message(struct sq_env *env, struct node *node, uint32_t in
         if (backup->next <= message->position) {
             backup->next = message->position + 1;
         }
-        answer_stable(env, node);
+        pb_answer_stable(env, node);
         if ((enum acks)number(env, OPTION_ACKS) != ACKS_ASYNC) {
             ship(env, node, index);
         }
@@ -868,7 +449,7 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
     if (message.epoch < node->epoch) {
         if (is_from_primary) { /* tells it that it is deposed */
             struct message news = {.kind = MESSAGE_ALIVE, .epoch = node->epoch};
-            send_message(env, from, &news);
+            pb_send_message(env, from, &news);
         }
         return;
     }
@@ -900,10 +481,10 @@ static void on_request(struct sq_env *env, const struct sq_request *request)
         refusal = SQ_E_NOT_LEADER;
     } else if (!request_decode(request->data, request->size, &kv)) {
         refusal = SQ_E_MALFORMED;
-    } else if (is_fenced(env, node)) {
+    } else if (pb_is_fenced(env, node)) {
         refusal = SQ_E_UNAVAILABLE;
         env->trace->sometimes(env, "primary-backup.fenced");
-    } else if (node->queue.count + node->unstable.count >= count_of(env, OPTION_QUEUE_LIMIT)) {
+    } else if (node->queue.count + node->unstable.count >= pb_count_of(env, OPTION_QUEUE_LIMIT)) {
         refusal = SQ_E_OVERLOADED;
     }
     if (refusal != SQ_OK) {
@@ -946,7 +527,7 @@ static void on_timer(struct sq_env *env, uint64_t tag)
         node->heartbeat = 0;
         if (is_primary) {
             beat(env, node);
-            ship_all(env, node);
+            pb_ship_all(env, node);
             sq_time interval = number(env, OPTION_HEARTBEAT_INTERVAL);
             node->heartbeat = env->clock->start(env, interval, TIMER_HEARTBEAT);
         }
@@ -954,7 +535,7 @@ static void on_timer(struct sq_env *env, uint64_t tag)
     case TIMER_SHIP:
         node->ship = 0;
         if (is_primary) {
-            ship_all(env, node);
+            pb_ship_all(env, node);
         }
         break;
     }
@@ -984,14 +565,14 @@ static enum sq_status boot(struct sq_env *env)
     env->state = node;
     queue_init(&node->queue);
     queue_init(&node->unstable);
-    tail_init(&node->tail, env, count_of(env, OPTION_TAIL_ENTRIES));
+    tail_init(&node->tail, env, pb_count_of(env, OPTION_TAIL_ENTRIES));
     if (open_store(env, node) != SQ_OK) {
         return SQ_E_IO;
     }
     node->applied = kv_position(node->kv);
     node->epoch = (uint64_t)kv_number(node->kv, NUMBER_EPOCH, 0);
     tail_reset(&node->tail, node->applied, (uint64_t)kv_number(node->kv, NUMBER_LAST_EPOCH, 0));
-    node->worker = env->fiber->spawn(env, worker_main, node);
+    node->worker = env->fiber->spawn(env, pb_worker_main, node);
     env->trace->role(env, SQ_ROLE_FOLLOWER);
     bool is_first_of_all = index_of(env) == 0 && env->incarnation == 1 && !kv_was_there(node->kv);
     if (is_first_of_all || env->group_size == 1) {
@@ -1016,7 +597,8 @@ const struct sq_model model_primary_backup = {
     .size = sizeof(struct sq_model),
     .name = "primary-backup",
     .version = "1, sqlite " SQLITE_VERSION,
-    .description = "Primary-backup replication on SQLite, with lease-based failover and no "
+    .description =
+        "Primary-backup replication on SQLite, with lease-based failover and no "
         "consensus. With `acks: all`, acknowledged writes are on every disk, but one dead backup "
         "blocks writes. With other `acks` values, a failover can lose acknowledged writes. There "
         "is no quorum, so a partition can cause split brain even with `fencing`.",

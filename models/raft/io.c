@@ -16,18 +16,7 @@
  * in its turn. The contract (docs/io.rst of libraft) knows only `trailing`: who asks for none loses
  * with each snapshot of his own what came after it, too, and new entries take the places of those,
  * while libraft goes on counting from what it has in memory. */
-#include "io.h"
-
-#include <assert.h>
-#include <inttypes.h>
-#include <stdio.h>
-
-#include "../plant.h"
-#include "../shared/bytes.h"
-#include "heap.h"
-#include "store_bolt.h"
-#include "transport.h"
-#include "wire.h"
+#include "io_load.h"
 
 #define RETRY_DELAY INT64_C(5000000000) /* UV__DISK_RETRY_RATE of libraft 0.22 */
 #define RETRY_POLLS 50                  /* checks for raft_close during that delay */
@@ -71,12 +60,7 @@ struct io_job {
 #endif
 };
 
-static struct io *io_of(const struct raft_io *raft_io)
-{
-    return raft_io->impl;
-}
-
-static int error_of(struct io *io, enum sq_status status)
+int io_error_of(struct io *io, enum sq_status status)
 {
     if (status == SQ_OK) {
         return 0;
@@ -258,7 +242,7 @@ static bool wait_to_retry(struct io *io, enum sq_status status)
     if (!LIBRARY_HAS_STEPS || status == SQ_OK) {
         return false;
     }
-    io->env->trace->log(io->env, "raft: write failed: %s", raft_strerror(error_of(io, status)));
+    io->env->trace->log(io->env, "raft: write failed: %s", raft_strerror(io_error_of(io, status)));
     for (uint32_t i = 0; i < RETRY_POLLS && io->on_closed == NULL; i++) {
         io->env->clock->sleep(io->env, RETRY_DELAY / RETRY_POLLS);
     }
@@ -273,7 +257,7 @@ static int finish_write(struct io *io, enum sq_status status)
         io->env->trace->log(io->env, "raft: restarting to recover the log");
         io->env->fiber->exit(io->env);
     }
-    return LIBRARY_HAS_STEPS && status != SQ_OK ? RAFT_CANCELED : error_of(io, status);
+    return LIBRARY_HAS_STEPS && status != SQ_OK ? RAFT_CANCELED : io_error_of(io, status);
 }
 
 /* Plant: tells raft that the entries are written before they are. */
@@ -291,8 +275,7 @@ static void acknowledge_early(struct io_job *job)
     job_done(early);
 }
 
-/* The file that holds an entry of the log on the disk; good until the next call. */
-static const char *file_of(struct io *io, uint64_t index)
+const char *io_file_of(struct io *io, uint64_t index)
 {
     const struct store *store = &io->store;
     uint32_t place = store->segment_count;
@@ -322,7 +305,7 @@ static enum sq_status write_append(struct io *io, struct io_job *job)
     }
     size_t offset = 0;
     struct store_record record;
-    const char *file = file_of(io, job->batch.first_index);
+    const char *file = io_file_of(io, job->batch.first_index);
     while (store_batch_next(&job->batch, &offset, &record)) {
         io->env->trace->see(io->env, SQ_SEE_DURABLE, record.index, record.term, record.hash, file);
     }
@@ -428,148 +411,6 @@ static void writer_main(struct sq_env *env, void *argument)
     env->fiber->rest(env);
 }
 
-/* ---------------------------------------------------------------------------------------- load */
-
-static int load_snapshot(const struct store_snapshot *stored, struct raft_snapshot **result)
-{
-    struct raft_snapshot *snapshot = raft_heap_take(sizeof(*snapshot));
-    *snapshot = (struct raft_snapshot){
-        .index = stored->index,
-        .term = stored->term,
-        .configuration_index = stored->configuration_index,
-        .n_bufs = 1,
-    };
-    if (!wire_configuration_decode(stored->configuration.data, stored->configuration.size,
-                                   &snapshot->configuration)) {
-        raft_free(snapshot);
-        return RAFT_CORRUPT;
-    }
-    snapshot->bufs = raft_heap_take(sizeof(*snapshot->bufs));
-    snapshot->bufs[0].len = stored->data.size;
-    snapshot->bufs[0].base = raft_heap_take(stored->data.size > 0 ? stored->data.size : 1);
-    memcpy(snapshot->bufs[0].base, stored->data.data, stored->data.size);
-    *result = snapshot;
-    return 0;
-}
-
-static struct raft_entry *load_entries(const struct store_image *image)
-{
-    size_t total = 1;
-    for (size_t i = 0; i < image->record_count; i++) {
-        total += (image->records[i].size + 7u) & ~(size_t)7;
-    }
-    uint8_t *batch = raft_heap_take(total);
-    struct raft_entry *entries = raft_heap_take(image->record_count * sizeof(*entries));
-    size_t offset = 0;
-    for (size_t i = 0; i < image->record_count; i++) {
-        const struct store_record *record = &image->records[i];
-        memcpy(batch + offset, record->data, record->size);
-        if (PLANTED(sq_env_current(), LOADED_PAYLOAD_OF_ANOTHER) && i > 0 &&
-            record[-1].size == record->size) {
-            memcpy(batch + offset, record[-1].data, record->size);
-        }
-        entries[i] = (struct raft_entry){
-            .term = record->term,
-            .type = record->type,
-            .buf = {.base = batch + offset, .len = record->size},
-            .batch = batch,
-        };
-        offset += (record->size + 7u) & ~(size_t)7;
-    }
-    return entries;
-}
-
-static void see_loaded(struct io *io)
-{
-    const struct sq_trace_ops *trace = io->env->trace;
-    const struct store_image *image = &io->image;
-    uint64_t last = image->first_index + image->record_count - 1;
-    trace->see(io->env, SQ_SEE_LOADED, image->first_index, last, image->snapshot.index, NULL);
-    for (size_t i = 0; i < image->record_count; i++) {
-        const struct store_record *record = &image->records[i];
-        trace->see(io->env, SQ_SEE_APPEND, record->index, record->term, record->hash, NULL);
-        trace->see(io->env, SQ_SEE_DURABLE, record->index, record->term, record->hash,
-                   file_of(io, record->index));
-    }
-}
-
-static int io_load(struct raft_io *raft_io, raft_term *term, raft_id *voted_for,
-                   struct raft_snapshot **snapshot, raft_index *start_index,
-                   struct raft_entry *entries[], size_t *n_entries)
-{
-    struct io *io = io_of(raft_io);
-    struct store_image *image = &io->image;
-    *snapshot = NULL;
-    *entries = NULL;
-    if (image->snapshot.index > 0) {
-        int result = load_snapshot(&image->snapshot, snapshot);
-        if (result != 0) {
-            return result;
-        }
-    }
-    see_loaded(io);
-    *term = image->term;
-    *voted_for = image->vote;
-    *start_index = image->first_index;
-    *n_entries = image->record_count;
-    if (image->record_count > 0) {
-        *entries = load_entries(image);
-    }
-    io->term = image->term;
-    io->next_index = io->store.last_index + 1;
-    io->next_kept = io->next_index;
-    io->durable_end = io->store.last_index;
-    store_image_release(&io->store, image);
-    return 0;
-}
-
-/* Appends a configuration to the durable log. It is of term 1, as libraft's own storage has it,
- * also where the entries before it are of later ones. */
-static int write_configuration(struct io *io, const struct raft_configuration *configuration)
-{
-    struct raft_buffer buffer;
-    int result = raft_configuration_encode(configuration, &buffer);
-    if (result != 0) {
-        return result;
-    }
-    store_batch_add(io->env, &io->bootstrap, io->store.last_index + 1, 1, RAFT_CHANGE, buffer.base,
-                    buffer.len);
-    raft_free(buffer.base);
-    return error_of(io, store_append(&io->store, &io->bootstrap));
-}
-
-static int io_bootstrap(struct raft_io *raft_io, const struct raft_configuration *configuration)
-{
-    struct io *io = io_of(raft_io);
-    struct store_image *image = &io->image;
-    if (!image->is_empty) {
-        return RAFT_CANTBOOTSTRAP;
-    }
-    int result = write_configuration(io, configuration);
-    if (result == 0) {
-        result = error_of(io, store_set_meta(&io->store, 1, 0));
-    }
-    if (result != 0) {
-        return result;
-    }
-    size_t offset = 0;
-    image->is_empty = false;
-    image->term = 1;
-    image->first_index = 1;
-    image->records = io->env->mem->alloc(io->env, sizeof(*image->records));
-    image->record_count = 1;
-    store_batch_next(&io->bootstrap, &offset, image->records);
-    return 0;
-}
-
-/* What an operator does on the disk of a node that is stopped. */
-static int io_recover(struct raft_io *raft_io, const struct raft_configuration *configuration)
-{
-    struct io *io = io_of(raft_io);
-    store_batch_clear(&io->bootstrap);
-    return write_configuration(io, configuration);
-}
-
 /* ----------------------------------------------------------------------------- term, vote, log */
 
 static int io_set_term(struct raft_io *raft_io, raft_term term)
@@ -580,7 +421,7 @@ static int io_set_term(struct raft_io *raft_io, raft_term term)
     if (status == SQ_OK || LIBRARY_HAS_STEPS) { /* 0.22 has entered the term already */
         io->term = term;
     }
-    return error_of(io, status);
+    return io_error_of(io, status);
 }
 
 static int io_set_vote(struct raft_io *raft_io, raft_id server_id)
@@ -595,7 +436,7 @@ static int io_set_vote(struct raft_io *raft_io, raft_id server_id)
         io->env->trace->see(io->env, SQ_SEE_VOTE, io->term, io->env->group_first + server_id, 0,
                             NULL);
     }
-    return error_of(io, status);
+    return io_error_of(io, status);
 }
 
 /* The job that appends next, if it has room for an entry of so many bytes, or a new one. */
@@ -726,10 +567,10 @@ static void get_main(struct sq_env *env, void *argument)
     struct store_snapshot stored;
     uint8_t *bytes = NULL;
     enum sq_status status = store_get_snapshot(&job->io->store, &stored, &bytes);
-    job->status = error_of(job->io, status);
+    job->status = io_error_of(job->io, status);
     job->got = NULL;
     if (status == SQ_OK) {
-        job->status = load_snapshot(&stored, &job->got);
+        job->status = io_load_snapshot(&stored, &job->got);
         env->mem->free(env, bytes);
     }
     job_done(job);

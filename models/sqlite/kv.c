@@ -13,37 +13,18 @@
  *
  * Rows of meta are addressed by rowid, one more than their place in `numbers`: a transaction that
  * touches position and digest then costs two updates in place and no index lookups. */
-#include "kv.h"
+#include "kv_state.h"
+
 #include "mix.h"
-#include "sessions.h"
 #include "steps.h"
 #include "vfs.h"
 
 #include <assert.h>
-#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "../plant.h"
 #include "../shared/request.h"
-
-enum statement {
-    STATEMENT_BEGIN,
-    STATEMENT_COMMIT,
-    STATEMENT_ROLLBACK,
-    STATEMENT_READ,
-    STATEMENT_WRITE,
-    STATEMENT_SESSION_WRITE,
-    STATEMENT_NUMBER_UPDATE,
-    STATEMENT_NUMBER_INSERT,
-    STATEMENT_ROWS,
-    STATEMENT_SESSIONS,
-    STATEMENT_NUMBERS,
-    STATEMENT_ROWS_CLEAR,
-    STATEMENT_SESSIONS_CLEAR,
-    STATEMENT_VERSION,
-    STATEMENT_COUNT,
-};
 
 static const char *const statement_text[STATEMENT_COUNT] = {
     [STATEMENT_BEGIN] = "BEGIN IMMEDIATE",
@@ -69,40 +50,6 @@ const char kv_schema[] =
     "CREATE TABLE meta(name TEXT PRIMARY KEY, value INTEGER);"
     "INSERT INTO meta(rowid, name, value) VALUES(1, 'position', 0), (2, 'digest', 0);"
     "COMMIT";
-
-enum {
-    NUMBER_POSITION,
-    NUMBER_DIGEST,
-    NUMBER_OWN, /* first of the store's own */
-    NUMBER_COUNT_MAX = NUMBER_OWN + 8,
-    NUMBER_NAME_SIZE = 32,
-    CACHE_PAGES = 2000,
-    PAGE_BYTES = 4096,
-    SQL_SIZE = 160,
-};
-
-struct number {
-    char name[NUMBER_NAME_SIZE];
-    int64_t value;
-    bool is_dirty;
-    bool is_new; /* not in the table yet */
-};
-
-struct kv {
-    struct sq_env *env;
-    sqlite3 *db;
-    sqlite3_stmt *statements[STATEMENT_COUNT];
-    struct steps *steps;
-    struct sessions sessions;
-    struct number numbers[NUMBER_COUNT_MAX];
-    uint32_t number_count;
-    uint64_t read_failures; /* of the process, when a call failed last */
-    bool is_shared;
-    int64_t version; /* is_shared: changes when another connection has committed */
-    bool was_there;
-    bool is_stale; /* the cache must be read anew */
-    char message[KV_MESSAGE_SIZE];
-};
 
 /* ---------------------------------------------------------------------- hashes */
 
@@ -137,7 +84,7 @@ static enum sq_status status_of(int code)
     }
 }
 
-static enum sq_status failed(struct kv *kv, int code, const char *what)
+enum sq_status kv_failed(struct kv *kv, int code, const char *what)
 {
     const uint64_t read_failures = vfs_read_failures(kv->env);
     const bool is_unread = read_failures > kv->read_failures;
@@ -148,14 +95,13 @@ static enum sq_status failed(struct kv *kv, int code, const char *what)
     return status == SQ_OK || (status == SQ_E_INVALID && is_unread) ? SQ_E_IO : status;
 }
 
-/* Runs a statement that yields no rows. */
-static enum sq_status run(struct kv *kv, enum statement which)
+enum sq_status kv_run(struct kv *kv, enum statement which)
 {
     sqlite3_stmt *statement = kv->statements[which];
     int code = sqlite3_step(statement);
     enum sq_status status = SQ_OK;
     if (code != SQLITE_DONE) {
-        status = failed(kv, code, statement_text[which]);
+        status = kv_failed(kv, code, statement_text[which]);
     }
     (void)sqlite3_reset(statement);
     return status;
@@ -165,7 +111,7 @@ static enum sq_status run(struct kv *kv, enum statement which)
 static enum sq_status execute(struct kv *kv, const char *sql)
 {
     int code = sqlite3_exec(kv->db, sql, NULL, NULL, NULL);
-    return code == SQLITE_OK ? SQ_OK : failed(kv, code, sql);
+    return code == SQLITE_OK ? SQ_OK : kv_failed(kv, code, sql);
 }
 
 /* First column of the first row as text, "" when there is none. `result` has KV_MESSAGE_SIZE
@@ -183,7 +129,7 @@ static enum sq_status ask(struct kv *kv, const char *sql, char *result)
         const unsigned char *text = sqlite3_column_text(statement, 0);
         snprintf(result, KV_MESSAGE_SIZE, "%s", text != NULL ? (const char *)text : "");
     } else if (code != SQLITE_DONE) {
-        status = failed(kv, code, sql);
+        status = kv_failed(kv, code, sql);
     }
     sqlite3_finalize(statement);
     return status;
@@ -191,19 +137,14 @@ static enum sq_status ask(struct kv *kv, const char *sql, char *result)
 
 /* ---------------------------------------------------------------------- cache */
 
-static uint64_t digest_of(const struct kv *kv)
-{
-    return (uint64_t)kv->numbers[NUMBER_DIGEST].value;
-}
-
-static void digest_change(struct kv *kv, uint64_t removed, uint64_t added)
+void kv_digest_change(struct kv *kv, uint64_t removed, uint64_t added)
 {
     struct number *number = &kv->numbers[NUMBER_DIGEST];
     number->value = (int64_t)((uint64_t)number->value - removed + added);
     number->is_dirty = true;
 }
 
-static struct session session_of_row(sqlite3_stmt *row)
+struct session kv_session_of_row(sqlite3_stmt *row)
 {
     return (struct session){(uint64_t)sqlite3_column_int64(row, 0),
                             (uint64_t)sqlite3_column_int64(row, 1),
@@ -216,12 +157,12 @@ static enum sq_status sessions_load(struct kv *kv)
     sessions_forget(&kv->sessions);
     int code;
     while ((code = sqlite3_step(rows)) == SQLITE_ROW) {
-        struct session session = session_of_row(rows);
+        struct session session = kv_session_of_row(rows);
         if (session.id != 0) {
             sessions_remember(&kv->sessions, session);
         }
     }
-    enum sq_status status = code == SQLITE_DONE ? SQ_OK : failed(kv, code, "reading sessions");
+    enum sq_status status = code == SQLITE_DONE ? SQ_OK : kv_failed(kv, code, "reading sessions");
     (void)sqlite3_reset(rows);
     return status;
 }
@@ -239,7 +180,7 @@ static enum sq_status numbers_load(struct kv *kv)
         *number = (struct number){.value = sqlite3_column_int64(rows, 2)};
         snprintf(number->name, sizeof(number->name), "%s", name != NULL ? (const char *)name : "");
     }
-    enum sq_status status = code == SQLITE_DONE ? SQ_OK : failed(kv, code, "reading numbers");
+    enum sq_status status = code == SQLITE_DONE ? SQ_OK : kv_failed(kv, code, "reading numbers");
     (void)sqlite3_reset(rows);
     kv->number_count = count;
     if (status == SQ_OK && !(is_sound && count >= NUMBER_OWN &&
@@ -322,7 +263,7 @@ static enum sq_status prepare(struct kv *kv)
         int code = sqlite3_prepare_v3(kv->db, statement_text[i], -1, SQLITE_PREPARE_PERSISTENT,
                                       &kv->statements[i], NULL);
         if (code != SQLITE_OK) {
-            return failed(kv, code, statement_text[i]);
+            return kv_failed(kv, code, statement_text[i]);
         }
     }
     return SQ_OK;
@@ -344,7 +285,7 @@ enum sq_status kv_open(struct sq_env *env, const char *path, const struct kv_opt
     int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_EXRESCODE;
     const char *vfs = options->vfs != NULL ? options->vfs : VFS_NAME;
     int code = sqlite3_open_v2(uri, &store->db, flags | SQLITE_OPEN_URI, vfs);
-    enum sq_status status = code == SQLITE_OK ? SQ_OK : failed(store, code, "open");
+    enum sq_status status = code == SQLITE_OK ? SQ_OK : kv_failed(store, code, "open");
     if (status == SQ_OK) {
         (void)sqlite3_busy_timeout(store->db, (int)options->busy_timeout_ms);
         status = configure(store, options);
@@ -449,7 +390,7 @@ enum sq_status kv_begin(struct kv *kv)
 {
     vfs_enter();
     assert(sqlite3_get_autocommit(kv->db) != 0);
-    enum sq_status status = run(kv, STATEMENT_BEGIN);
+    enum sq_status status = kv_run(kv, STATEMENT_BEGIN);
     if (status == SQ_OK && kv->is_shared) {
         kv->is_stale = has_changed(kv) || kv->is_stale;
     }
@@ -459,30 +400,30 @@ enum sq_status kv_begin(struct kv *kv)
     return status;
 }
 
-static enum sq_status write_row(struct kv *kv, uint64_t key, uint64_t value, const void *padding,
-                                size_t size)
+enum sq_status kv_write_row(struct kv *kv, uint64_t key, uint64_t value, const void *padding,
+                            size_t size)
 {
     sqlite3_stmt *write = kv->statements[STATEMENT_WRITE];
     sqlite3_bind_int64(write, 1, (int64_t)key);
     sqlite3_bind_int64(write, 2, (int64_t)value);
     sqlite3_bind_blob64(write, 3, size > 0 ? padding : "", size, SQLITE_STATIC);
-    enum sq_status status = run(kv, STATEMENT_WRITE);
+    enum sq_status status = kv_run(kv, STATEMENT_WRITE);
     if (status == SQ_OK) {
-        digest_change(kv, 0, row_hash(key, value, padding, size));
+        kv_digest_change(kv, 0, row_hash(key, value, padding, size));
     }
     return status;
 }
 
-static enum sq_status write_session(struct kv *kv, struct session session)
+enum sq_status kv_write_session(struct kv *kv, struct session session)
 {
     sqlite3_stmt *write = kv->statements[STATEMENT_SESSION_WRITE];
     sqlite3_bind_int64(write, 1, (int64_t)session.id);
     sqlite3_bind_int64(write, 2, (int64_t)session.sequence);
     sqlite3_bind_int64(write, 3, (int64_t)session.value);
-    enum sq_status status = run(kv, STATEMENT_SESSION_WRITE);
+    enum sq_status status = kv_run(kv, STATEMENT_SESSION_WRITE);
     if (status == SQ_OK) {
         const struct session *before = sessions_find(&kv->sessions, session.id);
-        digest_change(kv, before->id != 0 ? session_hash(before) : 0, session_hash(&session));
+        kv_digest_change(kv, before->id != 0 ? session_hash(before) : 0, session_hash(&session));
         sessions_remember(&kv->sessions, session);
     }
     return status;
@@ -499,9 +440,9 @@ static enum sq_status take_out(struct kv *kv, uint64_t key)
         const void *padding = sqlite3_column_blob(read, 1);
         size_t size = (size_t)sqlite3_column_bytes(read, 1);
         uint64_t value = (uint64_t)sqlite3_column_int64(read, 0);
-        digest_change(kv, row_hash(key, value, padding, size), 0);
+        kv_digest_change(kv, row_hash(key, value, padding, size), 0);
     } else if (code != SQLITE_DONE) {
-        status = failed(kv, code, statement_text[STATEMENT_READ]);
+        status = kv_failed(kv, code, statement_text[STATEMENT_READ]);
     }
     (void)sqlite3_reset(read);
     return status;
@@ -512,10 +453,10 @@ static enum sq_status steps_outcome(struct kv *kv, int code, struct sq_kv_reply 
 {
     const uint64_t change = steps_change(kv->steps);
     if (change != 0) {
-        digest_change(kv, 0, change);
+        kv_digest_change(kv, 0, change);
     }
     if (code != SQLITE_OK) {
-        return failed(kv, code, "steps");
+        return kv_failed(kv, code, "steps");
     }
     *reply = *steps_reply(kv->steps);
     return steps_status(kv->steps);
@@ -588,11 +529,11 @@ enum sq_status kv_apply(struct kv *kv, const struct sq_kv_request *request, cons
         reply->value = request->value;
         outcome = take_out(kv, request->key);
         if (outcome == SQ_OK) {
-            outcome = write_row(kv, request->key, request->value, padding, request->padding);
+            outcome = kv_write_row(kv, request->key, request->value, padding, request->padding);
         }
     }
     if (kv_is_of_request(outcome) && request->session != 0) {
-        status = write_session(
+        status = kv_write_session(
             kv, (struct session){request->session, request->sequence, request->value});
     }
     return status == SQ_OK ? outcome : status;
@@ -651,7 +592,7 @@ static enum sq_status write_number(struct kv *kv, uint32_t index)
     if (number->is_new) {
         sqlite3_bind_text(statement, 3, number->name, -1, SQLITE_STATIC);
     }
-    return run(kv, which);
+    return kv_run(kv, which);
 }
 
 enum sq_status kv_commit(struct kv *kv)
@@ -665,7 +606,7 @@ enum sq_status kv_commit(struct kv *kv)
         }
     }
     if (status == SQ_OK) {
-        status = run(kv, STATEMENT_COMMIT);
+        status = kv_run(kv, STATEMENT_COMMIT);
     }
     for (uint32_t i = 0; i < kv->number_count && status == SQ_OK; i++) {
         kv->numbers[i].is_dirty = false;
@@ -679,7 +620,7 @@ enum sq_status kv_rollback(struct kv *kv)
     vfs_enter();
     kv->is_stale = true;
     if (sqlite3_get_autocommit(kv->db) == 0) {
-        enum sq_status status = run(kv, STATEMENT_ROLLBACK);
+        enum sq_status status = kv_run(kv, STATEMENT_ROLLBACK);
         if (status != SQ_OK && sqlite3_get_autocommit(kv->db) == 0) {
             return status;
         }
@@ -700,7 +641,7 @@ enum sq_status kv_read(struct kv *kv, uint64_t key, uint64_t *value)
     if (code == SQLITE_ROW) {
         *value = (uint64_t)sqlite3_column_int64(read, 0);
     } else if (code != SQLITE_DONE) {
-        status = failed(kv, code, statement_text[STATEMENT_READ]);
+        status = kv_failed(kv, code, statement_text[STATEMENT_READ]);
     }
     (void)sqlite3_reset(read);
     return status;
@@ -728,173 +669,22 @@ enum sq_status kv_digest_full(struct kv *kv, uint64_t *digest)
                         (uint64_t)sqlite3_column_int64(rows, 1), padding,
                         (size_t)sqlite3_column_bytes(rows, 2));
     }
-    enum sq_status status = code == SQLITE_DONE ? SQ_OK : failed(kv, code, "scanning rows");
+    enum sq_status status = code == SQLITE_DONE ? SQ_OK : kv_failed(kv, code, "scanning rows");
     (void)sqlite3_reset(rows);
     if (status != SQ_OK) {
         return status;
     }
     rows = kv->statements[STATEMENT_SESSIONS];
     while ((code = sqlite3_step(rows)) == SQLITE_ROW) {
-        struct session session = session_of_row(rows);
+        struct session session = kv_session_of_row(rows);
         sum += session_hash(&session);
     }
-    status = code == SQLITE_DONE ? SQ_OK : failed(kv, code, "scanning sessions");
+    status = code == SQLITE_DONE ? SQ_OK : kv_failed(kv, code, "scanning sessions");
     (void)sqlite3_reset(rows);
     uint64_t sum_of_steps = 0;
     if (status == SQ_OK && (code = steps_sum(kv->steps, &sum_of_steps)) != SQLITE_OK) {
-        status = failed(kv, code, "scanning lists");
+        status = kv_failed(kv, code, "scanning lists");
     }
     *digest = sum + sum_of_steps;
-    return status;
-}
-
-/* ---------------------------------------------------------------------- dumps */
-
-/* A dump is this header, then `rows` times {key, value, size, bytes}, then `sessions` times struct
- * session, then what steps.h adds; words are 8 bytes, little-endian. */
-struct dump_header {
-    uint64_t magic;
-    uint64_t size; /* of all */
-    uint64_t position;
-    uint64_t digest;
-    uint64_t rows;
-    uint64_t sessions;
-};
-
-#define DUMP_MAGIC UINT64_C(0x31564b6c61757173) /* "squalKV1" */
-
-static int dump_rows(struct kv *kv, struct dump_bytes *bytes, uint64_t *count)
-{
-    sqlite3_stmt *rows = kv->statements[STATEMENT_ROWS];
-    int code;
-    while ((code = sqlite3_step(rows)) == SQLITE_ROW) {
-        const void *padding = sqlite3_column_blob(rows, 2);
-        uint64_t size = (uint64_t)sqlite3_column_bytes(rows, 2);
-        uint64_t words[] = {(uint64_t)sqlite3_column_int64(rows, 0),
-                            (uint64_t)sqlite3_column_int64(rows, 1), size};
-        dump_add(bytes, words, sizeof(words));
-        dump_add(bytes, padding, size);
-        ++*count;
-    }
-    (void)sqlite3_reset(rows);
-    return code;
-}
-
-static int dump_sessions(struct kv *kv, struct dump_bytes *bytes, uint64_t *count)
-{
-    sqlite3_stmt *rows = kv->statements[STATEMENT_SESSIONS];
-    int code;
-    while ((code = sqlite3_step(rows)) == SQLITE_ROW) {
-        struct session session = session_of_row(rows);
-        dump_add(bytes, &session, sizeof(session));
-        ++*count;
-    }
-    (void)sqlite3_reset(rows);
-    return code;
-}
-
-enum sq_status kv_dump(struct kv *kv, void **data, size_t *size)
-{
-    vfs_enter();
-    assert(!kv->is_stale);
-    struct dump_header header = {
-        .magic = DUMP_MAGIC, .position = kv_position(kv), .digest = digest_of(kv)};
-    struct dump_bytes bytes = {.env = kv->env};
-    dump_add(&bytes, &header, sizeof(header));
-    int code = dump_rows(kv, &bytes, &header.rows);
-    if (code == SQLITE_DONE) {
-        code = dump_sessions(kv, &bytes, &header.sessions);
-    }
-    if (code == SQLITE_DONE) {
-        code = steps_dump(kv->steps, &bytes);
-    }
-    *data = NULL;
-    *size = 0;
-    if (code != SQLITE_OK) {
-        kv->env->mem->free(kv->env, bytes.data);
-        return failed(kv, code, "dump");
-    }
-    header.size = bytes.size;
-    memcpy(bytes.data, &header, sizeof(header));
-    *data = bytes.data;
-    *size = bytes.size;
-    return SQ_OK;
-}
-
-static enum sq_status load_rows(struct kv *kv, const struct dump_header *header,
-                                struct dump_cursor *cursor)
-{
-    for (uint64_t i = 0; i < header->rows; i++) {
-        uint64_t words[3];
-        if (!dump_take(cursor, words, sizeof(words)) ||
-            (uint64_t)(cursor->end - cursor->at) < words[2]) {
-            return SQ_E_MALFORMED;
-        }
-        enum sq_status status = write_row(kv, words[0], words[1], cursor->at, words[2]);
-        if (status != SQ_OK) {
-            return status;
-        }
-        cursor->at += words[2];
-    }
-    return SQ_OK;
-}
-
-static enum sq_status load_sessions(struct kv *kv, const struct dump_header *header,
-                                    struct dump_cursor *cursor)
-{
-    for (uint64_t i = 0; i < header->sessions; i++) {
-        struct session session;
-        if (!dump_take(cursor, &session, sizeof(session)) || session.id == 0) {
-            return SQ_E_MALFORMED;
-        }
-        enum sq_status status = write_session(kv, session);
-        if (status != SQ_OK) {
-            return status;
-        }
-    }
-    return SQ_OK;
-}
-
-static enum sq_status load_steps(struct kv *kv, struct dump_cursor *cursor)
-{
-    const int code = steps_load(kv->steps, cursor);
-    digest_change(kv, 0, steps_change(kv->steps));
-    return code == SQLITE_OK         ? SQ_OK
-           : code == SQLITE_MISMATCH ? SQ_E_MALFORMED
-                                     : failed(kv, code, "loading lists");
-}
-
-enum sq_status kv_load(struct kv *kv, const void *data, size_t size)
-{
-    vfs_enter();
-    assert(!kv->is_stale);
-    assert(sqlite3_get_autocommit(kv->db) == 0);
-    struct dump_cursor cursor = {data, (const uint8_t *)data + size};
-    struct dump_header header;
-    if (!dump_take(&cursor, &header, sizeof(header)) || header.magic != DUMP_MAGIC ||
-        header.size != size) {
-        return SQ_E_MALFORMED;
-    }
-    enum sq_status status = run(kv, STATEMENT_ROWS_CLEAR);
-    if (status == SQ_OK) {
-        status = run(kv, STATEMENT_SESSIONS_CLEAR);
-    }
-    sessions_forget(&kv->sessions);
-    digest_change(kv, digest_of(kv), 0);
-    if (status == SQ_OK) {
-        status = load_rows(kv, &header, &cursor);
-    }
-    if (status == SQ_OK) {
-        status = load_sessions(kv, &header, &cursor);
-    }
-    if (status == SQ_OK) {
-        status = load_steps(kv, &cursor);
-    }
-    if (status == SQ_OK && (cursor.at != cursor.end || digest_of(kv) != header.digest)) {
-        status = SQ_E_MALFORMED;
-    }
-    if (status == SQ_OK) {
-        kv_skip(kv, header.position);
-    }
     return status;
 }

@@ -8,117 +8,20 @@
  *
  * A passive filter on each disk, and the trace, report the touched files. Both are called on the
  * stack of the code under test, so they only take notes. */
+#include "sim/debug/disk_history_state.h"
+
 #include "sim/debug/disk_history.h"
 
-#include "sim/base/base.h"
-#include "sim/base/map.h"
-#include "sim/base/text.h"
-#include "sim/base/time.h"
-#include "sim/base/units.h"
 #include "sim/campaign/folder.h"
-#include "sim/debug/cause.h"
-#include "sim/debug/git_bare.h"
-#include "sim/debug/git_import.h"
 #include "sim/host/disk_inode.h"
 #include "sim/host/node.h"
-#include "sim/run.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/trace_format.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <ftw.h>
-#include <inttypes.h>
-#include <limits.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#define WHOLE_BYTES 65536 /* a file up to this size is a file */
-#define PART_BYTES  16384
-#define PARTS_MAX   (DISK_HISTORY_FILE_BYTES / PART_BYTES)
-#define NAME_BYTES  256
-#define FILES_MAX   (UINT32_C(1) << 24)
-#define GAUGES_MAX  10000
-#define WORDS_BYTES 4096 /* of what happened in one event; the rest is left out */
-
-static const char copy_script[] =
-    "#!/bin/sh\n"
-    "# copy.sh DIR: copies the files of this node's disk to the new directory DIR. Large files "
-    "are\n"
-    "# stored in parts and are reassembled there.\n"
-    "mkdir \"$1\" || exit 255 # ends `git bisect run`\n"
-    "cd \"$(dirname \"$0\")\" || exit 255\n"
-    "[ -d disk ] || exit 0\n"
-    "case $1 in /*) to=$1 ;; *) to=$OLDPWD/$1 ;; esac\n"
-    "cp -R disk/. \"$to\" || exit 255\n"
-    "find \"$to\" -type d -name '*%parts' | while IFS= read -r parts; do\n"
-    "    (cd \"$parts\" && cat -- *) >\"${parts%'%parts'}\" && rm -r \"$parts\"\n"
-    "done\n";
-
-/* A file as the last commit of a branch has it. */
-struct kept {
-    char name[NAME_BYTES];
-    struct vec parts; /* uint64_t: their hashes */
-    uint64_t size;
-    uint64_t version;
-    uint64_t from; /* bytes that may have changed since */
-    uint64_t to;
-    bool is_there;
-    bool is_split;
-    bool is_touched;
-};
-
-struct branch {
-    const char *name;
-    bool is_durable;
-    bool has_commit;
-    bool is_open;       /* a commit is being written */
-    struct text events; /* what has changed it in the present event, a line each */
-    struct map by_name; /* hash -> struct kept *; that two names have one does not happen */
-    struct vec touched; /* struct kept * */
-    struct vec free;    /* the same, for other files */
-};
-
-struct gauge {
-    char name[NAME_BYTES];
-    uint64_t value;
-};
-
-struct export;
-
-struct recorded {
-    struct disk_filter filter; /* first */
-    struct export *export;
-    const struct node *node;
-    struct git_import import;
-    struct branch main;
-    struct branch durable;
-    struct cause cause;
-    struct vec gauges; /* struct gauge */
-    bool has_new_gauges;
-    bool is_lively; /* something happened to its life: a commit, even if no file has changed */
-    bool is_other;  /* any file may have changed */
-    bool is_synced; /* the medium may have more than before */
-    char failed[GIT_BARE_NAME_SIZE]; /* its own repository stood there before the failure; or "" */
-    bool is_own; /* its process keeps a repository there: that is the one to write, as it lies */
-    bool is_raw; /* the power failed, and no process has looked at the disk since */
-};
-
-struct export
-{
-    struct trace_sink sink; /* first */
-    struct world *world;
-    const struct disk_history_order *order;
-    struct recorded *nodes;
-    struct node_set awake; /* something happened to them */
-    bool is_on;
-    struct text path; /* scratch */
-    uint8_t data[WHOLE_BYTES];
-    struct err *err;
-};
 
 /* --------------------------------------------------------------------------------- taking notes */
 
@@ -169,7 +72,7 @@ static void touch(struct recorded *recorded, const char *name, uint64_t from, ui
     }
 }
 
-static void touch_all(struct recorded *recorded)
+void export_touch_all(struct recorded *recorded)
 {
     const struct branch *const branches[] = {&recorded->main, &recorded->durable};
     const struct map_entry *entry;
@@ -326,280 +229,6 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     }
 }
 
-/* ------------------------------------------------------------------------------------- commits */
-
-/* "author" or "tagger", with the time that a node's clock has when nothing is wrong with it. */
-static void write_who(const struct recorded *recorded, const char *role, const char *who)
-{
-    const int64_t now_ns = TIME_EPOCH_NS + world_now(recorded->export->world);
-    fprintf(recorded->import.to, "%s %s <%s@squall> %" PRId64 " +0000\n", role, who, who,
-            now_ns / NS_PER_S);
-}
-
-/* Begins a commit, unless this event has one already. */
-static FILE *commit(struct recorded *recorded, struct branch *branch)
-{
-    struct export *export = recorded->export;
-    FILE *to = recorded->import.to;
-    if (branch->is_open) {
-        return to;
-    }
-    char now[32];
-    struct text message;
-    text_init(&message);
-    const char *events = text_of(&branch->events);
-    const size_t first = strcspn(events, "\n"); /* the title, with an empty line behind it */
-    text_printf(&message, "%.*s\n%s%s\nevent %" PRIu64 " at %s\n", (int)first, events,
-                events + first, events[first] != '\0' ? "\n" : "", world_event(export->world),
-                units_format_duration(world_now(export->world), now, sizeof(now)));
-    fprintf(to, "commit refs/heads/%s\n", branch->name);
-    write_who(recorded, "author", recorded->node->env.name);
-    write_who(recorded, "committer", recorded->node->env.name);
-    git_import_data(&recorded->import, text_of(&message), message.length);
-    text_release(&message);
-    if (!branch->has_commit) {
-        fputs("M 100755 inline copy.sh\n", to);
-        git_import_data(&recorded->import, copy_script, strlen(copy_script));
-    }
-    branch->is_open = true;
-    branch->has_commit = true;
-    return to;
-}
-
-/* A name of the simulated disk may be any text; git refuses some, and this must not leave the
- * folder of who checks it out. */
-static void add_escaped(struct text *path, const char *name)
-{
-    for (const char *at = name; *at != '\0'; at++) {
-        const unsigned char byte = (unsigned char)*at;
-        const bool is_first = at == name || at[-1] == '/';
-        const bool is_dot =
-            is_first && byte == '.' && (at[1] == '\0' || strchr("./gG", at[1]) != NULL);
-        const bool is_short = is_first && (byte == 'g' || byte == 'G') &&
-                              memchr(at, '~', strcspn(at, "/")) != NULL; /* git~1 is .git */
-        if (is_first && byte == '/') {
-            text_add(path, "%/");
-        } else if (byte <= ' ' || byte >= 0x7f || byte == '%' || is_dot || is_short) {
-            text_printf(path, "%%%02x", byte);
-        } else {
-            text_add_bytes(path, at, 1);
-        }
-    }
-}
-
-/* Of a part of a file, or with UINT32_MAX of all of it. */
-static const char *path_of(struct export *export, const struct kept *kept, uint32_t part)
-{
-    struct text *path = &export->path;
-    text_clear(path);
-    text_add(path, "disk/");
-    add_escaped(path, kept->name);
-    text_add(path, kept->is_split ? "%parts" : "");
-    if (kept->is_split && part != UINT32_MAX) {
-        text_printf(path, "/%05" PRIu32, part);
-    }
-    return text_of(path);
-}
-
-static void drop(struct recorded *recorded, struct branch *branch, struct kept *kept)
-{
-    if (kept->is_there) {
-        fprintf(commit(recorded, branch), "D %s\n", path_of(recorded->export, kept, UINT32_MAX));
-    }
-    kept->is_there = false;
-    kept->size = 0;
-    vec_clear(&kept->parts);
-}
-
-/* A part of the file, when it is not what the repository has. */
-static void save_part(struct recorded *recorded, struct branch *branch, struct kept *kept,
-                      uint32_t part)
-{
-    struct export *export = recorded->export;
-    const size_t part_bytes = kept->is_split ? PART_BYTES : WHOLE_BYTES;
-    struct disk_glance glance = {.is_durable = branch->is_durable,
-                                 .offset = part * part_bytes,
-                                 .data = export->data,
-                                 .size = part_bytes};
-    disk_glance(recorded->node->disk, kept->name, &glance);
-    const uint64_t hash = hash_bytes(export->data, glance.got);
-    if (part < kept->parts.count && *(uint64_t *)vec_at(&kept->parts, part) == hash) {
-        return;
-    }
-    while (kept->parts.count <= part) {
-        vec_push(&kept->parts);
-    }
-    *(uint64_t *)vec_at(&kept->parts, part) = hash;
-    fprintf(commit(recorded, branch), "M 100644 inline %s\n", path_of(export, kept, part));
-    git_import_data(&recorded->import, export->data, glance.got);
-}
-
-static void save_parts(struct recorded *recorded, struct branch *branch, struct kept *kept,
-                       uint64_t size)
-{
-    const uint64_t part_bytes = kept->is_split ? PART_BYTES : WHOLE_BYTES;
-    const uint32_t count = kept->is_split ? (uint32_t)((size + PART_BYTES - 1) / PART_BYTES) : 1;
-    uint64_t from = kept->is_there ? kept->from : 0;
-    uint64_t to = kept->is_there ? kept->to : UINT64_MAX;
-    if (size != kept->size) { /* the last part has another length, too */
-        const uint64_t common = size < kept->size ? size : kept->size;
-        from = from < common ? from : common;
-        to = UINT64_MAX;
-    }
-    const uint32_t first = from / part_bytes < count ? (uint32_t)(from / part_bytes) : count;
-    for (uint32_t part = first; part < count && (part == first || part * part_bytes < to); part++) {
-        save_part(recorded, branch, kept, part);
-    }
-    while (kept->parts.count > count) {
-        fprintf(commit(recorded, branch), "D %s\n",
-                path_of(recorded->export, kept, kept->parts.count - 1));
-        vec_pop(&kept->parts);
-    }
-    kept->size = size;
-    kept->is_there = true;
-}
-
-/* A simulated disk is flat: it can have the files `a` and `a/b`, and git cannot. */
-static bool has_room(const struct recorded *recorded, const char *name)
-{
-    const size_t length = strlen(name);
-    const char *other;
-    for (uint32_t i = 0; (other = disk_list(recorded->node->disk, i)) != NULL; i++) {
-        const size_t size = strlen(other);
-        const bool is_above = size > length + 1 && other[length] == '/';
-        const bool is_below = length > size && name[size] == '/';
-        if ((is_above || is_below) && memcmp(name, other, is_above ? length : size) == 0) {
-            return err_set(
-                recorded->export->err, ERR_SYSTEM,
-                "the disk of %s has both '%s' and '%s', which a git repository cannot represent",
-                recorded->node->env.name, name, other);
-        }
-    }
-    return true;
-}
-
-/* Is the branch up to date with the file? */
-static bool save(struct recorded *recorded, struct branch *branch, struct kept *kept,
-                 bool *is_settled)
-{
-    struct disk_glance glance = {.is_durable = branch->is_durable};
-    const bool is_there = disk_glance(recorded->node->disk, kept->name, &glance);
-    *is_settled = !branch->is_durable || glance.is_synced;
-    if (!is_there) {
-        drop(recorded, branch, kept);
-        return true;
-    }
-    if (glance.file_size > DISK_HISTORY_FILE_BYTES) {
-        return err_set(recorded->export->err, ERR_SYSTEM,
-                       "the file '%s' of %s is too large for a git repository: more than %" PRIu64
-                       " MiB",
-                       kept->name, recorded->node->env.name, DISK_HISTORY_FILE_BYTES >> 20);
-    }
-    const bool is_split = glance.file_size > WHOLE_BYTES;
-    if (branch->is_durable && kept->is_there && kept->version == glance.version) {
-        return true;
-    }
-    if (!branch->is_durable && !kept->is_there && !has_room(recorded, kept->name)) {
-        return false;
-    }
-    if (is_split != kept->is_split) {
-        drop(recorded, branch, kept);
-        kept->is_split = is_split;
-    }
-    save_parts(recorded, branch, kept, glance.file_size);
-    kept->version = glance.version;
-    return true;
-}
-
-static void forget(struct branch *branch, struct kept *kept)
-{
-    kept->is_touched = false;
-    if (!kept->is_there) {
-        map_remove(&branch->by_name, hash_text(kept->name));
-        vec_append(&branch->free, &kept);
-    }
-}
-
-static bool save_all(struct recorded *recorded, struct branch *branch)
-{
-    bool is_fine = true;
-    uint32_t left = 0;
-    for (uint32_t i = 0; i < branch->touched.count && is_fine; i++) {
-        struct kept *kept = *(struct kept **)vec_at(&branch->touched, i);
-        bool is_settled;
-        is_fine = save(recorded, branch, kept, &is_settled);
-        if (is_settled) {
-            forget(branch, kept);
-        } else {
-            *(struct kept **)vec_at(&branch->touched, left++) = kept;
-        }
-    }
-    branch->touched.count = left;
-    return is_fine;
-}
-
-static void close_commit(struct recorded *recorded, struct branch *branch)
-{
-    if (!branch->is_open) {
-        return;
-    }
-    if (!branch->is_durable && recorded->has_new_gauges) {
-        struct text table;
-        text_init(&table);
-        for (uint32_t i = 0; i < recorded->gauges.count; i++) {
-            const struct gauge *gauge = vec_at(&recorded->gauges, i);
-            text_printf(&table, "%s %" PRIu64 "\n", gauge->name, gauge->value);
-        }
-        fputs("M 100644 inline gauges.txt\n", recorded->import.to);
-        git_import_data(&recorded->import, text_of(&table), table.length);
-        text_release(&table);
-        recorded->has_new_gauges = false;
-    }
-    fputc('\n', recorded->import.to);
-    branch->is_open = false;
-}
-
-/* What this event has made of the node. */
-static bool take(struct recorded *recorded)
-{
-    char tip[GIT_BARE_NAME_SIZE];
-    recorded->is_own = recorded->is_own || git_bare_tip(recorded->node->disk, tip);
-    if (recorded->is_other) {
-        touch_all(recorded);
-    }
-    if (recorded->is_lively) {
-        commit(recorded, &recorded->main);
-    }
-    bool is_fine = save_all(recorded, &recorded->main);
-    close_commit(recorded, &recorded->main);
-    if (!recorded->durable.has_commit) {
-        commit(recorded, &recorded->durable);
-    }
-    if (is_fine && recorded->is_synced) {
-        is_fine = save_all(recorded, &recorded->durable);
-    }
-    close_commit(recorded, &recorded->durable);
-    text_clear(&recorded->main.events);
-    text_clear(&recorded->durable.events);
-    recorded->is_lively = false;
-    recorded->is_other = false;
-    recorded->is_synced = false;
-    /* A signal cuts short what was being written; `run` ends then. */
-    return is_fine && (ferror(recorded->import.to) == 0 || interrupt_seen() ||
-                       err_set(recorded->export->err, ERR_SYSTEM, "git exited early"));
-}
-
-static bool take_all(struct export *export)
-{
-    bool is_fine = true;
-    while (!node_set_is_empty(&export->awake) && is_fine) {
-        const uint32_t node = node_set_first(&export->awake);
-        is_fine = take(&export->nodes[node]);
-        node_set_remove(&export->awake, node);
-    }
-    return is_fine;
-}
-
 /* ------------------------------------------------------------------------------------- the run */
 
 static bool run(struct export *export, struct disk_history_place until)
@@ -612,7 +241,7 @@ static bool run(struct export *export, struct disk_history_place until)
         if (interrupt_seen()) {
             return false;
         }
-        if (!node_set_is_empty(&export->awake) && !take_all(export)) {
+        if (!node_set_is_empty(&export->awake) && !export_take_all(export)) {
             return false;
         }
     } while (world->end == WORLD_RUNNING && world_event(world) > before);
@@ -639,14 +268,14 @@ static bool run_to_start(struct export *export)
         recorded->is_other = true;
         recorded->is_synced = true;
     }
-    return take_all(export);
+    return export_take_all(export);
 }
 
 static void write_tag(const struct recorded *recorded, const char *commit)
 {
     const char *text = recorded->export->order->failure_text;
     fprintf(recorded->import.to, "tag failure\nfrom %s\n", commit);
-    write_who(recorded, "tagger", "squall");
+    export_write_who(recorded, "tagger", "squall");
     git_import_data(&recorded->import, text, strlen(text));
 }
 

@@ -21,12 +21,7 @@
  * The listing is in the order in which entries were created. A rename onto an existing name
  * takes over that entry; onto a new one it makes an entry at the end. The listing is sorted by
  * the numbers of the changes, so an entry is found in it by bisection. */
-#include "sim/host/disk_directory.h"
-
-#include "sim/base/base.h"
-#include "sim/base/hash.h"
-
-#include <string.h>
+#include "sim/host/disk_directory_names.h"
 
 #define NAMES_MAX (UINT32_C(1) << 24)
 
@@ -52,24 +47,13 @@ void disk_directory_release(struct disk_directory *directory)
     *directory = (struct disk_directory){0};
 }
 
-static struct disk_name *name_from(uint64_t word)
-{
-    return (struct disk_name *)(uintptr_t)word;
-}
-
-static struct disk_name *name_at(const struct vec *names, uint32_t index)
-{
-    return *(struct disk_name **)vec_at(names, index);
-}
-
 static void free_name(struct disk_directory *directory, struct disk_name *name)
 {
     name->next = directory->free;
     directory->free = name;
 }
 
-/* All names in the order in which their hashes were first put, into `scratch`. */
-static void collect_names(struct disk_directory *directory)
+void directory_collect_names(struct disk_directory *directory)
 {
     vec_clear(&directory->scratch);
     const struct map_entry *entry;
@@ -83,7 +67,7 @@ static void collect_names(struct disk_directory *directory)
 void disk_directory_reset(struct disk_directory *directory)
 {
     ASSERT(directory != NULL);
-    collect_names(directory);
+    directory_collect_names(directory);
     for (uint32_t i = 0; i < directory->scratch.count; i++) {
         free_name(directory, name_at(&directory->scratch, i));
     }
@@ -182,7 +166,7 @@ static struct disk_name *intern(struct disk_directory *directory, struct disk_pl
     return name;
 }
 
-static void release_if_unused(struct disk_directory *directory, struct disk_name *name)
+void directory_release_if_unused(struct disk_directory *directory, struct disk_name *name)
 {
     if (name->cached == NULL && name->durable == NULL && name->changes == 0) {
         remove_key(directory, name);
@@ -190,8 +174,7 @@ static void release_if_unused(struct disk_directory *directory, struct disk_name
     }
 }
 
-/* Adds a cached entry to its directory, and counts it as a link of its inode. */
-static void attach(struct disk_name *name)
+void directory_attach(struct disk_name *name)
 {
     struct disk_inode *parent = name->parent;
     name->previous_child = NULL;
@@ -205,7 +188,7 @@ static void attach(struct disk_name *name)
     name->cached->entry = name;
 }
 
-static void detach(const struct disk_name *name)
+void directory_detach(const struct disk_name *name)
 {
     struct disk_inode *parent = name->parent;
     *(name->previous_child != NULL ? &name->previous_child->next_child : &parent->children) =
@@ -226,7 +209,7 @@ static void label(const struct disk_name *name)
     disk_directory_path(place_of(name), disk_inode_is_directory(name->cached), name->cached->label);
 }
 
-static void label_all(const struct disk_directory *directory)
+void directory_label_all(const struct disk_directory *directory)
 {
     for (uint32_t i = 0; i < directory->listing.count; i++) {
         const struct disk_name *name = name_at(&directory->listing, i);
@@ -272,9 +255,8 @@ static void unlist(struct disk_directory *directory, const struct disk_name *nam
     listing->count--;
 }
 
-/* Points the cached entry to `inode` (NULL: removes it). */
-static void set_cached(struct disk_directory *directory, struct disk_name *name,
-                       struct disk_inode *inode, uint64_t born)
+void directory_set_cached(struct disk_directory *directory, struct disk_name *name,
+                          struct disk_inode *inode, uint64_t born)
 {
     struct disk_inode *before = name->cached;
     if (inode != NULL) {
@@ -287,11 +269,11 @@ static void set_cached(struct disk_directory *directory, struct disk_name *name,
         unlist(directory, name);
     }
     if (before != NULL) {
-        detach(name);
+        directory_detach(name);
     }
     name->cached = inode;
     if (inode != NULL) {
-        attach(name);
+        directory_attach(name);
         label(name);
         directory->has_tree |= disk_inode_is_directory(inode);
     }
@@ -303,8 +285,8 @@ static void set_cached(struct disk_directory *directory, struct disk_name *name,
     }
 }
 
-static void set_durable(struct disk_directory *directory, struct disk_name *name,
-                        struct disk_inode *inode, uint64_t born)
+void directory_set_durable(struct disk_directory *directory, struct disk_name *name,
+                           struct disk_inode *inode, uint64_t born)
 {
     struct disk_inode *before = name->durable;
     if (inode != NULL) {
@@ -320,8 +302,7 @@ static void set_durable(struct disk_directory *directory, struct disk_name *name
 /* ------------------------------------------------------------------------------------------------
  * changes */
 
-/* Forgets what a change holds on to. */
-static void release_change(struct disk_directory *directory, const struct disk_change *change)
+void directory_release_change(struct disk_directory *directory, const struct disk_change *change)
 {
     if (change->inode != NULL) {
         disk_inode_unreference(directory->inodes, change->inode);
@@ -331,11 +312,11 @@ static void release_change(struct disk_directory *directory, const struct disk_c
     }
     ASSERT(change->name->changes > 0);
     change->name->changes--;
-    release_if_unused(directory, change->name);
+    directory_release_if_unused(directory, change->name);
     if (change->to != NULL) {
         ASSERT(change->to->changes > 0);
         change->to->changes--;
-        release_if_unused(directory, change->to);
+        directory_release_if_unused(directory, change->to);
     }
 }
 
@@ -425,7 +406,7 @@ void disk_directory_create(struct disk_directory *directory, struct disk_place p
     ASSERT(name->cached == NULL);
     directory->born++;
     uint64_t born = directory->born;
-    set_cached(directory, name, inode, born);
+    directory_set_cached(directory, name, inode, born);
     push_change(directory,
                 (struct disk_change){
                     .kind = DISK_CHANGE_CREATE, .name = name, .inode = inode, .born = born});
@@ -441,8 +422,8 @@ void disk_directory_install(struct disk_directory *directory, struct disk_place 
     }
     ASSERT(name->cached == NULL);
     directory->born++;
-    set_cached(directory, name, inode, directory->born);
-    set_durable(directory, name, inode, directory->born);
+    directory_set_cached(directory, name, inode, directory->born);
+    directory_set_durable(directory, name, inode, directory->born);
 }
 
 struct disk_inode *disk_directory_install_directory(struct disk_directory *directory,
@@ -474,12 +455,12 @@ static void adopt(struct disk_directory *directory, struct disk_name *name)
         return;
     }
     if (name->cached != NULL) {
-        detach(name);
+        directory_detach(name);
     }
     remove_key(directory, name);
     add_key(directory, name, hash, place);
     if (name->cached != NULL) {
-        attach(name);
+        directory_attach(name);
     }
 }
 
@@ -488,7 +469,7 @@ void disk_directory_adopt(struct disk_directory *directory)
     if (!directory->has_flat_paths) {
         return;
     }
-    collect_names(directory);
+    directory_collect_names(directory);
     for (uint32_t i = 0; i < directory->scratch.count; i++) {
         struct disk_name *name = name_at(&directory->scratch, i);
         if (name->parent == directory->root || name->parent->entry != NULL) {
@@ -515,7 +496,7 @@ void disk_directory_remove(struct disk_directory *directory, struct disk_name *n
     push_change(directory, (struct disk_change){.kind = DISK_CHANGE_REMOVE,
                                                 .name = name,
                                                 .former = keep_if_directory(name)});
-    set_cached(directory, name, NULL, 0);
+    directory_set_cached(directory, name, NULL, 0);
 }
 
 void disk_directory_rename(struct disk_directory *directory, struct disk_name *name,
@@ -531,7 +512,7 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
     struct disk_inode *former = keep_if_directory(to);
     directory->born++;
     uint64_t born = directory->born;
-    set_cached(directory, to, inode, born);
+    directory_set_cached(directory, to, inode, born);
     push_change(directory, (struct disk_change){.kind = DISK_CHANGE_RENAME,
                                                 .name = name,
                                                 .to = to,
@@ -539,9 +520,9 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
                                                 .former = former,
                                                 .born = born,
                                                 .contents = is_whole ? inode->sequence : 0});
-    set_cached(directory, name, NULL, 0);
+    directory_set_cached(directory, name, NULL, 0);
     if (inode->children != NULL) {
-        label_all(directory);
+        directory_label_all(directory);
     }
 }
 
@@ -557,10 +538,10 @@ void disk_directory_exchange(struct disk_directory *directory, struct disk_name 
                                                 .to = to,
                                                 .inode = inode,
                                                 .former = former});
-    set_cached(directory, to, inode, 0);
-    set_cached(directory, name, former, 0);
+    directory_set_cached(directory, to, inode, 0);
+    directory_set_cached(directory, name, former, 0);
     if (inode->children != NULL || former->children != NULL) {
-        label_all(directory);
+        directory_label_all(directory);
     }
 }
 
@@ -611,244 +592,4 @@ bool disk_directory_is_within(const struct disk_inode *inode, const struct disk_
         inode = inode->entry->parent;
     }
     return inode == ancestor;
-}
-
-uint32_t disk_directory_pending(const struct disk_directory *directory)
-{
-    ASSERT(directory->changes.count >= directory->change_head);
-    return directory->changes.count - directory->change_head;
-}
-
-struct disk_change *disk_directory_change(const struct disk_directory *directory, uint32_t index)
-{
-    return vec_at(&directory->changes, directory->change_head + index);
-}
-
-void disk_directory_apply(struct disk_directory *directory, const struct disk_change *change)
-{
-    switch (change->kind) {
-    case DISK_CHANGE_CREATE:
-        set_durable(directory, change->name, change->inode, change->born);
-        break;
-    case DISK_CHANGE_REMOVE:
-        set_durable(directory, change->name, NULL, 0);
-        break;
-    case DISK_CHANGE_RENAME:
-        if (change->contents > 0) {
-            disk_inode_settle(directory->inodes, change->inode, change->contents);
-        }
-        set_durable(directory, change->to, change->inode, change->born);
-        set_durable(directory, change->name, NULL, 0);
-        break;
-    case DISK_CHANGE_EXCHANGE:
-        set_durable(directory, change->to, change->inode, change->to->durable_born);
-        set_durable(directory, change->name, change->former, change->name->durable_born);
-        break;
-    }
-}
-
-static void clear_if_empty(struct disk_directory *directory)
-{
-    if (directory->change_head == directory->changes.count) {
-        vec_clear(&directory->changes);
-        directory->change_head = 0;
-    }
-}
-
-void disk_directory_settle(struct disk_directory *directory, uint64_t frontier)
-{
-    ASSERT(frontier <= directory->sequence);
-    while (disk_directory_pending(directory) > 0) {
-        const struct disk_change *change = disk_directory_change(directory, 0);
-        if (change->number >= frontier) {
-            return;
-        }
-        disk_directory_apply(directory, change);
-        release_change(directory, change);
-        directory->change_head++;
-    }
-    clear_if_empty(directory);
-}
-
-void disk_directory_write_back(struct disk_directory *directory, int64_t until_ns)
-{
-    uint64_t frontier = 0;
-    for (uint32_t i = 0; i < disk_directory_pending(directory); i++) {
-        const struct disk_change *change = disk_directory_change(directory, i);
-        frontier = change->made_ns <= until_ns ? change->number + 1 : frontier;
-    }
-    disk_directory_settle(directory, frontier);
-}
-
-static void mark(const struct disk_change *change, bool is_marked)
-{
-    change->name->is_marked = is_marked;
-    if (change->to != NULL) {
-        change->to->is_marked = is_marked;
-    }
-}
-
-/* True if the change adds or removes an entry of this directory. */
-static bool is_in(const struct disk_change *change, const struct disk_inode *parent)
-{
-    return change->name->parent == parent || (change->to != NULL && change->to->parent == parent);
-}
-
-/* True if the change gives a name to `inode` or to one of its ancestors. */
-static bool leads_to(const struct disk_change *change, const struct disk_inode *inode)
-{
-    return (change->inode != NULL && disk_directory_is_within(inode, change->inode)) ||
-           (change->kind == DISK_CHANGE_EXCHANGE &&
-            disk_directory_is_within(inode, change->former));
-}
-
-static bool is_move(const struct disk_change *change)
-{
-    return change->to != NULL && change->to->parent != change->name->parent;
-}
-
-static bool moves_directory(const struct disk_change *change)
-{
-    return is_move(change) &&
-           (disk_inode_is_directory(change->inode) || disk_inode_is_directory(change->former));
-}
-
-/* A directory is empty before it is removed. A move needs its target directory, or the file would
- * lose both names. Moves of directories keep their order, or they could form a cycle. */
-bool disk_directory_depends(const struct disk_change *later, const struct disk_change *earlier)
-{
-    if (later->kind == DISK_CHANGE_EXCHANGE
-            ? is_move(later) && leads_to(earlier, later->name->parent)
-            : is_in(earlier, later->former)) {
-        return true;
-    }
-    return is_move(later) && (leads_to(earlier, later->to->parent) ||
-                              (moves_directory(later) && moves_directory(earlier)));
-}
-
-/* Marks the changes before the index-th that it depends on. */
-static void mark_dependencies(const struct disk_directory *directory, uint32_t index)
-{
-    const struct disk_change *later = disk_directory_change(directory, index);
-    for (uint32_t i = 0; (later->former != NULL || is_move(later)) && i < index; i++) {
-        struct disk_change *earlier = disk_directory_change(directory, i);
-        earlier->is_marked = earlier->is_marked || disk_directory_depends(later, earlier);
-    }
-}
-
-void disk_directory_settle_own(struct disk_directory *directory, const struct disk_inode *inode,
-                               uint64_t frontier, bool has_own_names)
-{
-    uint32_t pending = disk_directory_pending(directory);
-    for (uint32_t i = pending; i > 0; i--) {
-        struct disk_change *change = disk_directory_change(directory, i - 1);
-        const bool is_covered = is_in(change, inode) || (has_own_names && leads_to(change, inode));
-        change->is_marked = change->is_marked || (is_covered && change->number < frontier);
-        change->is_marked = change->is_marked || change->name->is_marked;
-        change->is_marked = change->is_marked || (change->to != NULL && change->to->is_marked);
-        mark(change, change->is_marked);
-        if (change->is_marked) {
-            mark_dependencies(directory, i - 1);
-        }
-    }
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < pending; i++) {
-        struct disk_change change = *disk_directory_change(directory, i);
-        if (change.is_marked) {
-            mark(&change, false);
-            disk_directory_apply(directory, &change);
-            release_change(directory, &change);
-        } else {
-            *disk_directory_change(directory, kept) = change;
-            kept++;
-        }
-    }
-    directory->changes.count = directory->change_head + kept;
-    clear_if_empty(directory);
-}
-
-static int compare_born(const void *left, const void *right)
-{
-    const struct disk_name *a = *(struct disk_name *const *)left;
-    const struct disk_name *b = *(struct disk_name *const *)right;
-    return a->cached_born < b->cached_born ? -1 : a->cached_born > b->cached_born ? 1 : 0;
-}
-
-static bool is_reachable(const struct disk_directory *directory, const struct disk_name *name)
-{
-    for (uint32_t steps = 0; name != NULL && steps <= directory->listing.count; steps++) {
-        if (name->parent == directory->root) {
-            return true;
-        }
-        name = name->parent->entry;
-    }
-    return false;
-}
-
-/* Removes the entries of directories whose own name was lost. */
-static void remove_orphans(struct disk_directory *directory)
-{
-    vec_clear(&directory->scratch);
-    for (uint32_t i = 0; i < directory->listing.count; i++) {
-        struct disk_name *name = name_at(&directory->listing, i);
-        if (!is_reachable(directory, name)) {
-            vec_append(&directory->scratch, &name);
-        }
-    }
-    for (uint32_t i = 0; i < directory->scratch.count; i++) {
-        struct disk_name *name = name_at(&directory->scratch, i);
-        set_cached(directory, name, NULL, 0);
-        set_durable(directory, name, NULL, 0);
-        release_if_unused(directory, name);
-    }
-}
-
-void disk_directory_revert(struct disk_directory *directory)
-{
-    for (uint32_t i = 0; i < directory->listing.count; i++) {
-        detach(name_at(&directory->listing, i));
-    }
-    /* First every name points to its durable inode again, then the changes let go of what nobody
-     * names. */
-    collect_names(directory);
-    vec_clear(&directory->listing);
-    for (uint32_t i = 0; i < directory->scratch.count; i++) {
-        struct disk_name *name = name_at(&directory->scratch, i);
-        struct disk_inode *before = name->cached;
-        name->cached = name->durable;
-        name->cached_born = name->durable_born;
-        name->is_marked = false;
-        if (name->durable != NULL) {
-            disk_inode_use(directory->inodes, name->durable);
-            attach(name);
-            vec_append(&directory->listing, &name);
-        }
-        if (before != NULL) {
-            disk_inode_unuse(directory->inodes, before);
-        }
-    }
-    vec_sort(&directory->listing, compare_born);
-    while (disk_directory_pending(directory) > 0) {
-        release_change(directory, disk_directory_change(directory, 0));
-        directory->change_head++;
-    }
-    clear_if_empty(directory);
-    if (directory->has_tree) {
-        remove_orphans(directory);
-    }
-    label_all(directory);
-}
-
-uint64_t disk_directory_digest(const struct disk_directory *directory)
-{
-    uint64_t sum = 0;
-    const struct map_entry *entry;
-    for (uint32_t at = 0; (entry = map_next(&directory->by_hash, &at));) {
-        for (struct disk_name *name = name_from(entry->value); name != NULL; name = name->next) {
-            if (name->durable != NULL) {
-                sum += hash_mix(name->hash, disk_inode_durable_digest(name->durable));
-            }
-        }
-    }
-    return sum;
 }

@@ -30,12 +30,7 @@
  * DISK_UNDO_BYTES_MAX has its oldest operations written back at once, as a kernel does under memory
  * pressure; a program that never syncs, or a disk that lies about syncs, would otherwise eat the
  * machine. */
-#include "sim/host/disk_inode.h"
-
-#include "sim/base/base.h"
-#include "sim/base/hash.h"
-
-#include <string.h>
+#include "sim/host/disk_inode_pages.h"
 
 #define SLOTS_MAX (UINT32_C(1) << 24)
 /* A free slot keeps blocks up to this size for its next file. */
@@ -43,32 +38,6 @@
 #define FIRST_EPOCH    1
 
 static_assert(offsetof(struct disk_undo, payload) % 8 == 0, "page pointers in records are aligned");
-
-static const uint8_t zeros[DISK_PAGE_BYTES];
-
-/* A range cut at page boundaries, part by part. */
-struct part {
-    uint64_t index; /* of the page */
-    size_t at;      /* offset in the page */
-    size_t size;
-};
-
-static inline struct part part_of(uint64_t offset, size_t left)
-{
-    size_t at = (size_t)(offset % DISK_PAGE_BYTES);
-    size_t room = DISK_PAGE_BYTES - at;
-    return (struct part){offset / DISK_PAGE_BYTES, at, left < room ? left : room};
-}
-
-static struct disk_page **pages_of(const struct disk_inode *inode)
-{
-    return inode->pages.data;
-}
-
-static uint64_t pages_up_to(uint64_t size)
-{
-    return (size + DISK_PAGE_BYTES - 1) / DISK_PAGE_BYTES;
-}
 
 /* ------------------------------------------------------------------------------------------------
  * the table */
@@ -86,52 +55,6 @@ void disk_inode_table_release(struct disk_inode_table *table)
     ASSERT(table != NULL);
     vec_release(&table->slots);
     *table = (struct disk_inode_table){0};
-}
-
-static void count_pages(struct disk_inode_table *table, struct disk_inode *inode, int64_t delta)
-{
-    inode->page_count += (uint64_t)delta;
-    if (inode->users > 0) {
-        table->used_pages += (uint64_t)delta;
-    }
-    ASSERT(inode->page_count <= inode->page_limit);
-}
-
-static struct disk_page **record_pages(struct disk_undo *undo)
-{
-    return (struct disk_page **)(void *)(undo->payload + (((size_t)undo->saved + 7) & ~(size_t)7));
-}
-
-static void free_record_pages(struct disk_inode_table *table, struct disk_undo *undo)
-{
-    struct disk_page **pages = record_pages(undo);
-    for (uint32_t i = 0; i < undo->page_count; i++) {
-        if (pages[i] != NULL) {
-            disk_pool_page_free(table->pool, pages[i]);
-        }
-    }
-}
-
-/* The place in the list of stale pages where the page `index` is or would be. */
-static struct disk_page **stale_place(struct disk_inode *inode, uint64_t index)
-{
-    struct disk_page **at = &inode->stale;
-    while (*at != NULL && (*at)->index > index) {
-        at = &(*at)->next;
-    }
-    return at;
-}
-
-/* Forgets what the medium has of the pages from `first` to `last`. */
-static void forget_stale(struct disk_inode_table *table, struct disk_inode *inode, uint64_t first,
-                         uint64_t last)
-{
-    struct disk_page **at = stale_place(inode, last);
-    while (*at != NULL && (*at)->index >= first) {
-        struct disk_page *page = *at;
-        *at = page->next;
-        disk_pool_page_free(table->pool, page);
-    }
 }
 
 static void free_inode(struct disk_inode_table *table, struct disk_inode *inode)
@@ -248,239 +171,6 @@ void disk_inode_relabel(struct disk_inode *inode, const char *label)
 }
 
 /* ------------------------------------------------------------------------------------------------
- * undo records */
-
-static void drop_first(struct disk_inode_table *table, struct disk_inode *inode)
-{
-    ASSERT(inode->undo_count > 0);
-    struct disk_undo *undo = disk_inode_first(inode);
-    if (undo->page_count > 0) {
-        free_record_pages(table, undo);
-        inode->undo_holders--;
-    }
-    if (inode->stale != NULL) {
-        bool is_write = undo->kind == DISK_UNDO_WRITE;
-        uint64_t last = (undo->offset + undo->length - 1) / DISK_PAGE_BYTES;
-        forget_stale(table, inode, undo->offset / DISK_PAGE_BYTES, is_write ? last : UINT64_MAX);
-    }
-    inode->undo_head += undo->size_bytes;
-    inode->undo_count--;
-}
-
-void disk_inode_settle(struct disk_inode_table *table, struct disk_inode *inode, uint64_t frontier)
-{
-    ASSERT(inode->is_live);
-    ASSERT(frontier <= inode->sequence);
-    if (frontier == inode->sequence && inode->undo_holders == 0 && inode->stale == NULL) {
-        inode->undo_count = 0;
-    }
-    while (inode->undo_count > 0 && inode->sequence - inode->undo_count < frontier) {
-        drop_first(table, inode);
-    }
-    if (inode->undo_count == 0) {
-        inode->undo_head = 0;
-        inode->undo_tail = 0;
-        inode->undo_last = 0;
-    }
-}
-
-void disk_inode_write_back(struct disk_inode_table *table, struct disk_inode *inode,
-                           int64_t until_ns)
-{
-    if (inode->undo_count == 0 || disk_inode_first(inode)->made_ns > until_ns) {
-        return;
-    }
-    uint64_t frontier = inode->sequence - inode->undo_count;
-    uint64_t left_bytes = 0;
-    struct disk_undo *undo = disk_inode_first(inode);
-    for (uint32_t left = inode->undo_count; left > 0; left--) {
-        frontier += undo->made_ns <= until_ns ? 1 : 0;
-        left_bytes += undo->made_ns <= until_ns ? 0 : undo->length;
-        undo = disk_undo_next(undo);
-    }
-    disk_inode_settle(table, inode, frontier);
-    inode->dirty_bytes = inode->dirty_bytes < left_bytes ? inode->dirty_bytes : left_bytes;
-}
-
-/* Room for `need` bytes behind the tail: by writing back the oldest operations when there are
- * too many, by moving the records to the front of a block that is at least half empty, or with a
- * larger block. */
-static void make_undo_room(struct disk_inode_table *table, struct disk_inode *inode, size_t need)
-{
-    size_t used = inode->undo_tail - inode->undo_head;
-    if (used + need > DISK_UNDO_BYTES_MAX) {
-        while (inode->undo_count > 0 && used + need > DISK_UNDO_BYTES_MAX / 2) {
-            drop_first(table, inode);
-            used = inode->undo_tail - inode->undo_head;
-        }
-    }
-    uint8_t *data = inode->undo.data;
-    if (inode->undo_head > 0) {
-        memmove(data, data + inode->undo_head, used);
-        inode->undo_head = 0;
-        inode->undo_tail = used;
-    }
-    if (used + need > inode->undo.capacity / 2) {
-        disk_pool_reserve(table->pool, &inode->undo, used, 2 * (used + need));
-    }
-}
-
-/* A new record for an operation that saves `saved` bytes and holds `page_count` pages. */
-static struct disk_undo *push_undo(struct disk_inode_table *table, struct disk_inode *inode,
-                                   enum disk_undo_kind kind, size_t saved, size_t page_count)
-{
-    size_t size = sizeof(struct disk_undo) + ((saved + 7) & ~(size_t)7);
-    size += page_count * sizeof(struct disk_page *);
-    ASSERT(size <= UINT32_MAX);
-    if (inode->undo.capacity - inode->undo_tail < size || inode->undo_tail > DISK_UNDO_BYTES_MAX) {
-        make_undo_room(table, inode, size);
-    }
-    struct disk_undo *undo =
-        (struct disk_undo *)(void *)((uint8_t *)inode->undo.data + inode->undo_tail);
-    undo->old_size = inode->size;
-    undo->saved = (uint32_t)saved;
-    undo->page_count = (uint32_t)page_count;
-    undo->size_bytes = (uint32_t)size;
-    undo->previous_bytes = inode->undo_last;
-    undo->kind = (uint16_t)kind;
-    undo->made_ns = table->now_ns;
-    inode->undo_tail += size;
-    inode->undo_last = (uint32_t)size;
-    inode->undo_count++;
-    inode->undo_holders += page_count > 0 ? 1 : 0;
-    inode->sequence++;
-    return undo;
-}
-
-struct disk_undo *disk_inode_last(const struct disk_inode *inode)
-{
-    if (inode->undo_count == 0) {
-        return NULL;
-    }
-    ASSERT(inode->undo_tail >= inode->undo_head + inode->undo_last);
-    return (struct disk_undo *)(void *)((uint8_t *)inode->undo.data + inode->undo_tail -
-                                        inode->undo_last);
-}
-
-void disk_inode_page_bytes(const struct disk_page *page, void *data, size_t at, size_t size)
-{
-    size_t there = page == NULL ? 0 : page->there;
-    there = there < at ? 0 : there - at;
-    there = there < size ? there : size;
-    if (there > 0) {
-        memcpy(data, (page->shared != NULL ? page->shared : page->data) + at, there);
-    }
-    memset((uint8_t *)data + there, 0, size - there);
-}
-
-/* The page `index`, which is there, with all its bytes. */
-static struct disk_page *full_page(struct disk_inode_table *table, const struct disk_inode *inode,
-                                   uint64_t index)
-{
-    struct disk_page *page = disk_inode_page(inode, index);
-    ASSERT(page != NULL);
-    if (page->is_short) {
-        struct disk_page *full = disk_pool_page(table->pool);
-        disk_inode_page_bytes(page, full->data, 0, page->there);
-        full->there = page->there;
-        full->epoch = page->epoch;
-        pages_of(inode)[index] = full;
-        disk_pool_page_free(table->pool, page);
-        page = full;
-    }
-    memset(page->data + page->there, 0, DISK_PAGE_BYTES - page->there);
-    page->there = DISK_PAGE_BYTES;
-    return page;
-}
-
-static void undo_write(struct disk_inode_table *table, const struct disk_inode *inode,
-                       const struct disk_undo *undo)
-{
-    uint64_t offset = undo->offset;
-    size_t left = undo->length;
-    size_t saved_left = undo->saved;
-    const uint8_t *saved = undo->payload;
-    while (left > 0) {
-        struct part part = part_of(offset, left);
-        struct disk_page *page = full_page(table, inode, part.index);
-        size_t kept = saved_left < part.size ? saved_left : part.size;
-        memcpy(page->data + part.at, saved, kept);
-        memset(page->data + part.at + kept, 0, part.size - kept);
-        saved += kept;
-        saved_left -= kept;
-        left -= part.size;
-        offset += part.size;
-    }
-    ASSERT(saved_left == 0);
-}
-
-/* Makes entries up to `limit` exist. */
-static void reserve_pages(struct disk_inode_table *table, struct disk_inode *inode, uint64_t limit)
-{
-    if (limit <= inode->page_limit) {
-        return;
-    }
-    size_t used = (size_t)inode->page_limit * sizeof(struct disk_page *);
-    size_t need = (size_t)limit * sizeof(struct disk_page *);
-    disk_pool_reserve(table->pool, &inode->pages, used, need);
-    memset((uint8_t *)inode->pages.data + used, 0, need - used);
-    inode->page_limit = limit;
-}
-
-static void undo_truncate(struct disk_inode_table *table, struct disk_inode *inode,
-                          struct disk_undo *undo)
-{
-    uint64_t first = pages_up_to(undo->offset);
-    struct disk_page **held = record_pages(undo);
-    if (undo->page_count > 0) {
-        reserve_pages(table, inode, first + undo->page_count);
-        inode->undo_holders--;
-    }
-    for (uint32_t i = 0; i < undo->page_count; i++) {
-        struct disk_page **place = &pages_of(inode)[first + i];
-        int64_t delta = held[i] != NULL ? 1 : 0;
-        if (*place != NULL) {
-            /* Left by a later write that has been undone: all zeros. */
-            disk_pool_page_free(table->pool, *place);
-            delta--;
-        }
-        *place = held[i];
-        count_pages(table, inode, delta);
-    }
-    if (undo->saved > 0) {
-        struct part part = part_of(undo->offset, undo->saved);
-        ASSERT(part.size == undo->saved);
-        struct disk_page *page = full_page(table, inode, part.index);
-        memcpy(page->data + part.at, undo->payload, part.size);
-    }
-}
-
-void disk_inode_undo_last(struct disk_inode_table *table, struct disk_inode *inode)
-{
-    struct disk_undo *undo = disk_inode_last(inode);
-    ASSERT(undo != NULL);
-    switch ((enum disk_undo_kind)undo->kind) {
-    case DISK_UNDO_WRITE:
-        undo_write(table, inode, undo);
-        break;
-    case DISK_UNDO_TRUNCATE:
-        undo_truncate(table, inode, undo);
-        break;
-    }
-    inode->size = undo->old_size;
-    inode->undo_tail -= undo->size_bytes;
-    inode->undo_last = undo->previous_bytes;
-    inode->undo_count--;
-    inode->sequence--;
-    if (inode->undo_count == 0) {
-        ASSERT(inode->undo_tail == inode->undo_head);
-        inode->undo_head = 0;
-        inode->undo_tail = 0;
-        inode->undo_last = 0;
-    }
-}
-
-/* ------------------------------------------------------------------------------------------------
  * content */
 
 size_t disk_inode_fitting(const struct disk_inode *inode, uint64_t offset, size_t size,
@@ -524,7 +214,7 @@ uint64_t disk_inode_holes(const struct disk_inode *inode, uint64_t offset, uint6
 void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t offset,
                          uint64_t size)
 {
-    reserve_pages(table, inode, pages_up_to(offset + size));
+    inode_reserve_pages(table, inode, pages_up_to(offset + size));
     for (uint64_t index = offset / DISK_PAGE_BYTES; index < pages_up_to(offset + size); index++) {
         if (disk_inode_page(inode, index) == NULL) {
             new_page(table, inode, index, true)->epoch = table->epoch;
@@ -550,7 +240,7 @@ static void write_part(struct disk_inode_table *table, struct disk_inode *inode,
     if (page == NULL || (is_whole && (page->is_short != is_short || page->shared != NULL))) {
         page = new_page(table, inode, part.index, is_short);
     } else if (page->is_short && !is_whole) {
-        page = full_page(table, inode, part.index);
+        page = inode_full_page(table, inode, part.index);
     }
     const size_t size = is_short ? DISK_SHORT_BYTES : part.size;
     if (page->there < part.at) {
@@ -571,10 +261,10 @@ void disk_inode_write(struct disk_inode_table *table, struct disk_inode *inode, 
     uint64_t end = offset + size;
     uint64_t over = inode->size > offset ? inode->size - offset : 0;
     size_t saved_left = over < size ? (size_t)over : size;
-    struct disk_undo *undo = push_undo(table, inode, DISK_UNDO_WRITE, saved_left, 0);
+    struct disk_undo *undo = inode_push_undo(table, inode, DISK_UNDO_WRITE, saved_left, 0);
     undo->offset = offset;
     undo->length = (uint32_t)size;
-    reserve_pages(table, inode, pages_up_to(end));
+    inode_reserve_pages(table, inode, pages_up_to(end));
     const uint8_t *from = source;
     uint8_t *saved = undo->payload;
     while (size > 0) {
@@ -609,11 +299,11 @@ void disk_inode_truncate(struct disk_inode_table *table, struct disk_inode *inod
         page_count = inode->page_limit > first ? (size_t)(inode->page_limit - first) : 0;
         partial = size % DISK_PAGE_BYTES != 0 ? disk_inode_page(inode, first - 1) : NULL;
         if (partial != NULL) {
-            partial = full_page(table, inode, first - 1);
+            partial = inode_full_page(table, inode, first - 1);
             saved = part_of(size, (size_t)(inode->size - size)).size;
         }
     }
-    struct disk_undo *undo = push_undo(table, inode, DISK_UNDO_TRUNCATE, saved, page_count);
+    struct disk_undo *undo = inode_push_undo(table, inode, DISK_UNDO_TRUNCATE, saved, page_count);
     undo->offset = size;
     undo->length = 0;
     if (partial != NULL) {
@@ -707,7 +397,7 @@ void disk_inode_flip(struct disk_inode_table *table, struct disk_inode *inode, u
         struct part part = part_of(offset, clip(inode, offset, DISK_PAGE_BYTES));
         if (is_uncached(table, disk_inode_page(inode, part.index))) {
             if (bit < 8 * (uint64_t)part.size) {
-                struct disk_page *page = full_page(table, inode, part.index);
+                struct disk_page *page = inode_full_page(table, inode, part.index);
                 page->data[part.at + bit / 8] ^= (uint8_t)(1U << (bit % 8));
                 return;
             }
@@ -723,11 +413,11 @@ void disk_inode_patch(struct disk_inode_table *table, struct disk_inode *inode, 
 {
     struct part part = part_of(offset, size);
     ASSERT(part.size == size);
-    reserve_pages(table, inode, part.index + 1);
+    inode_reserve_pages(table, inode, part.index + 1);
     if (pages_of(inode)[part.index] == NULL) {
         new_page(table, inode, part.index, false);
     }
-    struct disk_page *page = full_page(table, inode, part.index);
+    struct disk_page *page = inode_full_page(table, inode, part.index);
     memcpy(page->data + part.at, source, size);
 }
 
@@ -737,7 +427,7 @@ void disk_inode_cut(struct disk_inode_table *table, struct disk_inode *inode, ui
     if (size % DISK_PAGE_BYTES != 0) {
         size_t at = (size_t)(size % DISK_PAGE_BYTES);
         if (disk_inode_page(inode, first - 1) != NULL) {
-            memset(full_page(table, inode, first - 1)->data + at, 0, DISK_PAGE_BYTES - at);
+            memset(inode_full_page(table, inode, first - 1)->data + at, 0, DISK_PAGE_BYTES - at);
         }
     }
     while (inode->page_limit > first) {
@@ -748,153 +438,4 @@ void disk_inode_cut(struct disk_inode_table *table, struct disk_inode *inode, ui
         }
         inode->page_limit--;
     }
-}
-
-/* ------------------------------------------------------------------------------------------------
- * the medium */
-
-/* Undoes on a copy of the page `index` what the record did to it. */
-static void undo_on_copy(uint8_t *copy, uint64_t index, struct disk_undo *undo)
-{
-    uint64_t start = index * DISK_PAGE_BYTES;
-    uint64_t end = start + DISK_PAGE_BYTES;
-    if (undo->kind == DISK_UNDO_TRUNCATE) {
-        uint64_t first = pages_up_to(undo->offset);
-        if (index >= first && index - first < undo->page_count) {
-            disk_inode_page_bytes(record_pages(undo)[index - first], copy, 0, DISK_PAGE_BYTES);
-        } else if (undo->saved > 0 && undo->offset / DISK_PAGE_BYTES == index) {
-            memcpy(copy + undo->offset % DISK_PAGE_BYTES, undo->payload, undo->saved);
-        }
-        return;
-    }
-    uint64_t from = undo->offset > start ? undo->offset : start;
-    uint64_t to = undo->offset + undo->length < end ? undo->offset + undo->length : end;
-    for (uint64_t at = from; at < to; at++) {
-        uint64_t saved_at = at - undo->offset;
-        copy[at - start] = saved_at < undo->saved ? undo->payload[saved_at] : 0;
-    }
-}
-
-/* Copies the page `index` as the medium has it. */
-static void copy_durable(const struct disk_inode *inode, uint64_t index, uint8_t *copy)
-{
-    const struct disk_page *stale = inode->stale;
-    while (stale != NULL && stale->index > index) {
-        stale = stale->next;
-    }
-    if (stale != NULL && stale->index == index) {
-        memcpy(copy, stale->data, DISK_PAGE_BYTES);
-        return;
-    }
-    disk_inode_page_bytes(disk_inode_page(inode, index), copy, 0, DISK_PAGE_BYTES);
-    uint8_t *behind = (uint8_t *)inode->undo.data + inode->undo_tail;
-    uint32_t step = inode->undo_last;
-    for (uint32_t left = inode->undo_count; left > 0; left--) {
-        behind -= step;
-        struct disk_undo *undo = (struct disk_undo *)(void *)behind;
-        undo_on_copy(copy, index, undo);
-        step = undo->previous_bytes;
-    }
-}
-
-/* Copies aside what the medium has of the pages that a write meant. */
-static void keep_stale(struct disk_inode_table *table, struct disk_inode *inode,
-                       const struct disk_undo *undo)
-{
-    uint64_t end = undo->offset + undo->length;
-    end = end < inode->size ? end : inode->size;
-    for (uint64_t index = undo->offset / DISK_PAGE_BYTES; index < pages_up_to(end); index++) {
-        struct disk_page **at = stale_place(inode, index);
-        if (*at == NULL || (*at)->index != index) {
-            struct disk_page *page = disk_pool_page(table->pool);
-            copy_durable(inode, index, page->data);
-            page->index = index;
-            page->next = *at;
-            *at = page;
-        }
-    }
-}
-
-void disk_inode_fail(struct disk_inode_table *table, struct disk_inode *inode)
-{
-    if (inode->undo_count == 0) {
-        return;
-    }
-    uint64_t cut = UINT64_MAX; /* a truncation is metadata: what it cut off is gone */
-    struct disk_undo *undo = disk_inode_first(inode);
-    for (uint32_t left = inode->undo_count; left > 0; left--) {
-        if (undo->kind == DISK_UNDO_WRITE) {
-            keep_stale(table, inode, undo);
-        } else {
-            cut = undo->offset < cut ? undo->offset : cut;
-        }
-        undo = disk_undo_next(undo);
-    }
-    for (struct disk_page *page = inode->stale; page != NULL; page = page->next) {
-        uint64_t start = page->index * DISK_PAGE_BYTES;
-        if (start + DISK_PAGE_BYTES > cut) {
-            size_t at = cut > start ? (size_t)(cut - start) : 0;
-            memset(page->data + at, 0, DISK_PAGE_BYTES - at);
-        }
-    }
-    struct disk_page *stale = inode->stale;
-    inode->stale = NULL; /* nothing has been written that would make them good */
-    disk_inode_settle(table, inode, inode->sequence);
-    inode->stale = stale;
-    inode->dirty_bytes = 0;
-}
-
-void disk_inode_fail_back(struct disk_inode_table *table, struct disk_inode *inode)
-{
-    uint64_t sequence = inode->sequence; /* others remember how far it was */
-    while (inode->undo_count > 0) {
-        disk_inode_undo_last(table, inode);
-    }
-    inode->sequence = sequence;
-    disk_inode_cut(table, inode, inode->size);
-    inode->dirty_bytes = 0;
-}
-
-void disk_inode_lay_stale(struct disk_inode_table *table, struct disk_inode *inode)
-{
-    ASSERT(inode->undo_count == 0);
-    for (const struct disk_page *page = inode->stale; page != NULL; page = page->next) {
-        disk_inode_patch(table, inode, page->data, DISK_PAGE_BYTES, page->index * DISK_PAGE_BYTES);
-    }
-    forget_stale(table, inode, 0, UINT64_MAX);
-}
-
-uint64_t disk_inode_durable_size(const struct disk_inode *inode)
-{
-    return inode->undo_count > 0 ? disk_inode_first(inode)->old_size : inode->size;
-}
-
-size_t disk_inode_read_durable(const struct disk_inode *inode, void *data, size_t size,
-                               uint64_t offset)
-{
-    const uint64_t end = disk_inode_durable_size(inode);
-    const size_t got = offset >= end ? 0 : size < end - offset ? size : (size_t)(end - offset);
-    uint8_t copy[DISK_PAGE_BYTES];
-    for (size_t done = 0; done < got;) {
-        const struct part part = part_of(offset + done, got - done);
-        copy_durable(inode, part.index, copy);
-        memcpy((uint8_t *)data + done, copy + part.at, part.size);
-        done += part.size;
-    }
-    return got;
-}
-
-uint64_t disk_inode_durable_digest(const struct disk_inode *inode)
-{
-    uint64_t size = disk_inode_durable_size(inode);
-    uint64_t digest = hash_mix(size, 1);
-    uint8_t copy[DISK_PAGE_BYTES];
-    for (uint64_t index = 0; index < pages_up_to(size); index++) {
-        copy_durable(inode, index, copy);
-        if (memcmp(copy, zeros, DISK_PAGE_BYTES) != 0) {
-            digest = hash_mix(digest, index);
-            digest = hash_mix(digest, hash_bytes(copy, DISK_PAGE_BYTES));
-        }
-    }
-    return digest;
 }

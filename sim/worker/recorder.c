@@ -18,142 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BEFORE_NS       INT64_C(1000000000) /* how far back messages of a node matter */
 #define EARLIER_FAULTS  3 /* kept from before the first operation of a violation */
 #define EARLIER_LEADERS 4 /* leader changes kept from that time */
-
-/* --------------------------------------------------------------------------------------- focus */
-
-static void add_key(struct focus *focus, uint64_t key, uint64_t value)
-{
-    if (focus->key_count < FOCUS_KEYS_MAX) {
-        focus->keys[focus->key_count++] = (struct focus_key){key, value};
-    }
-}
-
-static bool is_write(const struct sq_step *step)
-{
-    return step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST && step->kind != SQ_STEP_TAKE &&
-           step->kind != SQ_STEP_SCAN && step->kind != SQ_STEP_ID;
-}
-
-/* Who calls the group by its keys calls other shards as well, whose lives have nothing to do with
- * it. */
-static void leave_out_shards(struct focus *focus, const struct run_spec *spec, uint32_t group)
-{
-    for (uint32_t i = 0; i < spec->load_count; i++) {
-        const struct spec_client *client = &spec->loads[i].client;
-        const struct spec_group *first = &spec->groups[client->target_group];
-        if (group >= client->target_group && group - client->target_group < spec_copies(client)) {
-            const struct node_set shards =
-                node_set_range(first->first, spec_copies(client) * first->count);
-            node_set_join(&focus->others, &shards);
-        }
-    }
-}
-
-/* The group that has the key of the operation. */
-static uint32_t group_of(const struct run_spec *spec, const struct sq_operation *operation)
-{
-    return spec_group_of(&spec->loads[operation->load % spec->load_count].client, operation->key);
-}
-
-static void find_others(struct focus *focus, const struct world *world)
-{
-    const struct run_spec *spec = world->spec;
-    struct node_set own = {{0}};
-    for (uint32_t i = 0; i <= focus->operation_count; i++) {
-        uint32_t group = 0;
-        if (i < focus->operation_count) {
-            group = group_of(spec, vec_at(&world->history.operations, focus->operations[i]));
-        } else if (focus->node < spec->node_count) {
-            group = world->nodes[focus->node].group_index;
-        } else {
-            continue;
-        }
-        const struct node_set nodes =
-            node_set_range(spec->groups[group].first, spec->groups[group].count);
-        node_set_join(&own, &nodes);
-        leave_out_shards(focus, spec, group);
-    }
-    node_set_take(&focus->others, &own);
-}
-
-void focus_init(struct focus *focus, const struct world *world,
-                const struct result_violation *violation)
-{
-    const struct vec *operations = &world->history.operations;
-    *focus = (struct focus){
-        .from_ns = violation->time_ns, .until_ns = violation->time_ns, .node = violation->node};
-    for (uint32_t i = 0; i < violation->operation_count; i++) {
-        if (violation->operations[i] >= operations->count) {
-            continue;
-        }
-        const struct sq_operation *operation = vec_at(operations, violation->operations[i]);
-        focus->operations[focus->operation_count++] = violation->operations[i];
-        focus->from_ns = operation->invoked < focus->from_ns ? operation->invoked : focus->from_ns;
-        if (operation->kind != SQ_KV_STEPS) {
-            add_key(focus, operation->key, operation->argument);
-        }
-        for (uint32_t k = 0; k < operation->step_count; k++) {
-            const struct sq_step *step = &operation->steps[k];
-            add_key(focus, step->key, is_write(step) ? step->value : 0);
-        }
-    }
-    if (focus->operation_count == 0) {
-        focus->from_ns -= BEFORE_NS;
-    }
-    find_others(focus, world);
-}
-
-static bool has_key(const struct focus *focus, uint64_t key)
-{
-    uint32_t i = 0;
-    while (i < focus->key_count && focus->keys[i].key != key) {
-        i++;
-    }
-    return i < focus->key_count;
-}
-
-static enum story_weight weight_of(const struct focus *focus, const struct sq_operation *operation)
-{
-    for (uint32_t i = 0; i < focus->operation_count; i++) {
-        if (focus->operations[i] == operation->id) {
-            return STORY_SHOWS;
-        }
-    }
-    bool is_near = operation->kind != SQ_KV_STEPS && has_key(focus, operation->key);
-    for (uint32_t i = 0; i < operation->step_count; i++) {
-        is_near = is_near || has_key(focus, operation->steps[i].key);
-    }
-    return is_near ? STORY_NEAR : STORY_ASIDE;
-}
-
-/* Does the message have a key and its new value? */
-static bool carries(const struct focus *focus, const struct packet *packet)
-{
-    for (uint32_t i = 0; i < focus->key_count; i++) {
-        if (focus->keys[i].value != 0 &&
-            memmem(packet->data, packet->size, &focus->keys[i], sizeof(focus->keys[i])) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Do the words name one of the keys? */
-static bool names_key(const struct focus *focus, const char *words)
-{
-    for (uint32_t i = 0; i < focus->key_count; i++) {
-        char name[32];
-        const int length = snprintf(name, sizeof(name), "key %" PRIu64, focus->keys[i].key);
-        const char *at = strstr(words, name);
-        if (at != NULL && (at[length] < '0' || at[length] > '9')) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* -------------------------------------------------------------------------------------- events */
 
@@ -240,7 +106,7 @@ static void on_invoke(struct recorder *recorder, const struct trace_record *reco
                       const struct sq_operation *operation)
 {
     const enum story_weight weight =
-        recorder->focus == NULL ? STORY_ASIDE : weight_of(recorder->focus, operation);
+        recorder->focus == NULL ? STORY_ASIDE : focus_weight(recorder->focus, operation);
     struct story_event *event =
         add(recorder, STORY_OPERATION, weight, lane_of(recorder, record->node), record->time_ns);
     if (event != NULL) {
@@ -318,8 +184,8 @@ static enum story_weight weigh(const struct recorder *recorder, const struct pac
                             (operation == STORY_NOBODY && packet->kind == PACKET_REQUEST);
     const bool is_theirs =
         shows(recorder, operation) ||
-        (is_between && (carries(focus, packet) ||
-                        (recorder->shown > 0 && names_key(focus, text_of(&recorder->words)))));
+        (is_between && (focus_is_carried(focus, packet) ||
+                        (recorder->shown > 0 && focus_is_named(focus, text_of(&recorder->words)))));
     return is_theirs ? STORY_CARRIES : STORY_ASIDE;
 }
 

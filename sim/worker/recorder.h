@@ -5,34 +5,10 @@
 #ifndef SQUALL_WORKER_RECORDER_H
 #define SQUALL_WORKER_RECORDER_H
 
-#include "analysis/result.h"
 #include "analysis/story/story.h"
 #include "sim/base/map.h"
 #include "sim/core/world.h"
-
-#define FOCUS_KEYS_MAX 32
-
-/* A key, with the value that it was given. */
-struct focus_key {
-    uint64_t key;
-    uint64_t value; /* 0: it was only read */
-};
-
-/* The time range, operations, keys and nodes relevant to a violation. */
-struct focus {
-    int64_t from_ns; /* nothing before it matters */
-    int64_t until_ns;
-    uint32_t node; /* that shows it, or SQ_NODE_NONE */
-    uint32_t operations[RESULT_OPERATIONS_MAX];
-    uint32_t operation_count; /* 0: the violation concerns only the nodes' internal protocol */
-    struct focus_key keys[FOCUS_KEYS_MAX];
-    uint32_t key_count;
-    struct node_set others; /* nodes of unrelated shards */
-};
-
-/* `world` must be that of the violating run, with all its operations still present. */
-void focus_init(struct focus *focus, const struct world *world,
-                const struct result_violation *violation);
+#include "sim/worker/focus.h"
 
 struct recorder {
     struct trace_sink sink; /* first */

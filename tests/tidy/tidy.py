@@ -11,10 +11,6 @@ import wording
 LINE_LENGTH = 100
 FUNCTION_LENGTH = 70
 FILE_LENGTH = 900
-# Files that are longer, because their subject is, and how long they may be. The numbers only get smaller.
-LONG_FILES = {
-    'models/primary-backup/primary_backup.c': 1035,
-}
 
 WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
           'sim/worker/', 'analysis/', 'models/models.h', 'squall']
@@ -153,7 +149,7 @@ def check_protocols(texts):
 
 def check_sizes(name, text):
     length = text.count('\n')
-    if length > LONG_FILES.get(name, FILE_LENGTH):
+    if length > FILE_LENGTH:
         yield f'{name}: {length} lines: split it by what it does'
     start = 0
     for number, line in enumerate(text.split('\n'), 1):
