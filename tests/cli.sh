@@ -16,7 +16,7 @@ fi
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 # shellcheck disable=SC2016
-printf '%s\n' "$@" | xargs -P "${JOBS:-1}" -I '{}' sh -c 'sh "$1/$2.sh" "$3" "$4" >"$5/$2" 2>&1' cli "$topics" '{}' "$squall" "$mine" "$out"
+printf '%s\n' "$@" | xargs -P "${JOBS:-1}" -I '{}' sh -c 'bash "$1/$2.sh" "$3" "$4" >"$5/$2" 2>&1' cli "$topics" '{}' "$squall" "$mine" "$out"
 passed=0
 failed=0
 skipped=0

@@ -19,6 +19,8 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import report
+
 ROOT = Path(__file__).resolve().parent.parent
 END = "--- end of command ---"
 BLOCK = re.compile(r"^```(\w+) ?(\S*)\n(.*?)^```$", re.M | re.S)
@@ -90,7 +92,7 @@ def check_commands(page: Path, squall: Path) -> Iterator[Result]:
         # A build without real programs refuses this command, and the later ones depend on it.
         is_skipped = is_skipped or (real is not None and NO_PROGRAMS in real and not matches(wanted, real))
         if is_skipped:
-            yield None, f"{code.splitlines()[0]}: skipped: {NO_PROGRAMS}"
+            yield None, code.splitlines()[0]
             continue
         yield real is not None and matches(wanted, real), f"{code}: prints\n{real}instead of\n{wanted}"
 
@@ -159,22 +161,24 @@ def results(arguments: list[str]) -> Iterator[tuple[Path, Result]]:
             yield from ((page, result) for result in checks)
 
 
+def place_of(page: Path, message: str) -> str:
+    """The line of the page that has the command or the link of a message, or else its first line."""
+    subject = re.match(r"the link (\S+) |(.*?)(?:: prints)?$", message, re.M)
+    text = read(page)
+    offset = text.find(f"]({subject[1]})" if subject[1] else f"$ {subject[2]}\n")
+    return f"{os.path.relpath(page)}:{len(text[:offset + 1].splitlines()) or 1}"
+
+
 def main() -> int:
-    """Prints each failure, then the counts."""
+    """Reports each case."""
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    passed = failed = skipped = 0
     for page, (is_ok, message) in results(sys.argv[1:]):
         if is_ok is None:
-            skipped += 1
-            print(f"{os.path.relpath(page)}: {message}")
-            continue
-        passed += is_ok
-        failed += not is_ok
-        if not is_ok:
-            print(f"FAIL {os.path.relpath(page)}: {message}")
-    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    return 0 if failed == 0 and passed > 0 else 1
+            report.skip(message, "the build omits the model process")
+        else:
+            report.check(is_ok, message, None if is_ok else place_of(page, message))
+    return report.finish()
 
 
 if __name__ == "__main__":

@@ -1,14 +1,16 @@
-#!/bin/sh
+#!/bin/bash
 # Runs shards on real job schedulers: GNU parallel, and Slurm and Kubernetes with their own daemons
 # on the loopback interface. Two shards must give the same results as one machine, and a killed task
 # must be retried without losing or repeating a run. All daemons are children of this script, use
-# its own directory, and end with it. The last line is `N passed, N failed`. If Slurm or Kubernetes
-# is missing or cannot run, that is reported and counted as neither.
+# its own directory, and end with it. Slurm and Kubernetes are skipped if they are missing or cannot run.
 #   machines.sh SQUALL
 set -u
 squall=$(realpath "$1")
 tests=$(realpath "$(dirname "$0")")
+# shellcheck source=tests/lib.sh
+. "$tests/lib.sh"
 work=$(mktemp -d)
+log=$work/log
 daemons=''
 tidy_up()
 {
@@ -23,21 +25,13 @@ tidy_up()
 trap tidy_up EXIT
 trap 'exit 1' HUP INT TERM
 cd "$work" || exit 2
-passed=0
-failed=0
 
-# holds TEXT COMMAND...
+# holds TEXT COMMAND...: appends to the log, so that a failure shows what led to it.
 holds()
 {
     text=$1
     shift
-    if "$@" >>log 2>&1; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "FAIL $text"
-        tail -n 30 log | sed 's/^/     /'
-    fi
+    if "$@" >>log 2>&1; then good; else bad "$text"; fi
 }
 
 # soon SECONDS COMMAND...: it succeeds before so long.
@@ -190,9 +184,9 @@ ended()
 
 PATH=$PATH:/usr/sbin
 if ! command -v slurmctld >/dev/null || ! command -v slurmd >/dev/null || ! command -v munged >/dev/null; then
-    echo 'not run: Slurm is not installed'
+    skip Slurm 'Slurm is not installed'
 elif ! start_slurm; then
-    echo 'not run: Slurm does not start here'
+    skip Slurm 'the host cannot start it'
     tail -n 3 munged.log slurmctld.log slurmd.log | sed 's/^/     /'
 else
     MARK=$work/killed-slurm RESULTS=$work/by-slurm
@@ -253,9 +247,9 @@ refused()
 }
 
 if ! find_kubernetes; then
-    echo 'not run: Kubernetes is not installed'
+    skip Kubernetes 'Kubernetes is not installed'
 elif ! start_kubernetes; then
-    echo 'not run: Kubernetes does not start here'
+    skip Kubernetes 'the host cannot start it'
     tail -n 3 etcd.log kube-apiserver.log | sed 's/^/     /'
 else
     MARK=$work/killed-kubernetes RESULTS=$work/by-kubernetes
@@ -269,5 +263,4 @@ else
     holds 'Kubernetes: what squall refuses is not tried again' refused
 fi
 cat squall-*.log log 2>/dev/null >"${MACHINES_LOG:-/dev/null}"
-echo "$passed passed, $failed failed"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+finish

@@ -1,15 +1,16 @@
-#!/bin/sh
+#!/bin/bash
 # Tests builds that omit models, as the one for arm64 does, in far less time than `make check-arm64`. It relinks the objects of a
-# build without the optional models, and compiles the CPU-specific sources for arm64. The last line is `N passed, N failed`.
+# build without the optional models, and compiles the CPU-specific sources for arm64.
 #   omitted.sh BUILD_DIRECTORY
 set -u
 cd "$(dirname "$0")/.." || exit 2
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
 built=$1
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 squall=$work/release/squall
-passed=0
-failed=0
+log=$work/log
 unset GITHUB_ACTIONS MAKEFLAGS MAKELEVEL MFLAGS
 
 # expect STATUS PATTERN COMMAND...: the command exits with STATUS and prints a line that matches PATTERN.
@@ -18,14 +19,8 @@ expect()
     wanted=$1
     pattern=$2
     shift 2
-    "$@" >"$work/log" 2>&1
-    if [ $? -eq "$wanted" ] && grep -Eq -e "$pattern" "$work/log"; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "FAIL $*: expected exit status $wanted and '$pattern'"
-        tail -n 30 "$work/log" | sed 's/^/     /'
-    fi
+    "$@" >"$log" 2>&1
+    if [ $? -eq "$wanted" ] && grep -Eq -e "$pattern" "$log"; then good; else bad "$*: expected exit status $wanted and '$pattern'"; fi
 }
 
 build()
@@ -52,5 +47,4 @@ objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__
 expect 0 'sim/core/fiber\.c' make BUILD="$work" MODE=plain WERROR=1 OBJCOPY=true CC='clang --target=aarch64-linux-gnu' \
     CFLAGS='-g0 -isystem /usr/aarch64-linux-gnu/include' $objects
 
-echo "$passed passed, $failed failed"
-[ "$failed" -eq 0 ]
+finish

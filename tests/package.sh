@@ -1,32 +1,19 @@
-#!/bin/sh
+#!/bin/bash
 # Tests squall outside its checkout: installed under a prefix, and as a Debian package checked by
 # lintian. `whole` also tests it in an empty root and from a clone, which needs root, debootstrap
 # and about ten minutes. Each case runs a scenario by name, reads the report, builds a store, opens
-# the manual, and uninstalls. The last line is `N passed, N failed`.
+# the manual, and uninstalls.
 #   package.sh SQUALL [whole]
 set -u
 cd "$(dirname "$0")/.." || exit 2
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
 root=$PWD
 mode=${2:-light}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-passed=0
-failed=0
+log=$work/log
 unset GITHUB_ACTIONS MAKEFLAGS MAKELEVEL MFLAGS
-
-# holds TEXT COMMAND...: the command succeeds.
-holds()
-{
-    text=$1
-    shift
-    if "$@" >"$work/log" 2>&1; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "FAIL $text"
-        tail -n 30 "$work/log" | sed 's/^/     /'
-    fi
-}
 
 # begins PLACE RUNNER: what people do first. RUNNER runs a line of shell in an empty folder there.
 # shellcheck disable=SC2016
@@ -79,7 +66,7 @@ if command -v dh >/dev/null && command -v lintian >/dev/null; then
     fi
     holds 'the links of the packaged manual work' tests/docs.py --links build/deb/squall/debian/squall
 else
-    echo 'not run: debhelper or lintian is not installed, so no Debian package is built'
+    skip 'the Debian package' 'debhelper or lintian is not installed'
 fi
 
 has_root()
@@ -99,7 +86,7 @@ if [ "$mode" = whole ] && has_root; then
     list_root >"$work/after"
     holds 'it leaves no trace' diff "$work/before" "$work/after"
 elif [ "$mode" = whole ]; then
-    echo 'not run: the package in an empty root, which needs root, debootstrap and the package'
+    skip 'the package in an empty root' 'it needs root, debootstrap and the package'
 fi
 
 if [ "$mode" = whole ]; then
@@ -107,5 +94,4 @@ if [ "$mode" = whole ]; then
     holds 'make install in a clone' make -C "$work/clone" -j2 install PREFIX="$work/prefix"
     begins 'from a clone' below_prefix
 fi
-echo "$passed passed, $failed failed"
-[ "$failed" -eq 0 ]
+finish

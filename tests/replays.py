@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Replays one stored run of every cell from its results file, and compares digest and verdict.
 
-replays.py SQUALL               runs seed 1 of the shipped sweeps, with few events and episodes, and replays it
-replays.py SQUALL RESULTS...    replays existing results.sqlite files
+replays.py SQUALL SCENARIO.yaml...   runs seed 1 of each sweep, with few events and episodes, and replays it
+replays.py SQUALL RESULTS...         replays existing results.sqlite files
 
-The last line is `N passed, N failed`, counting cells.
+Each cell is one case.
 """
 import re
 import sqlite3
@@ -13,6 +13,8 @@ import sys
 import tempfile
 from contextlib import closing
 from pathlib import Path
+
+import report
 
 ROOT = Path(__file__).resolve().parent.parent
 EVENT_LIMIT = 20000
@@ -36,12 +38,11 @@ def call(*command: str) -> str:
                           errors="replace", check=False).stdout
 
 
-def replay_cells(squall: str, results: Path) -> list[bool]:
-    """Returns for each cell whether its run replayed."""
+def replay_cells(squall: str, results: Path) -> None:
+    """Reports for each cell whether its run replayed."""
     with closing(sqlite3.connect(results / "results.sqlite")) as database:
         runs = database.execute(RUNS).fetchall()
         exact = database.execute("SELECT run_id, service, unavailability FROM estimate").fetchall()
-    outcomes = []
     for run_id, label, seed, digest, verdict, has_episodes in runs:
         output = call(squall, "replay", str(results), "--allow-processes", "--seed", seed, "--cell", label)
         found = re.search(rf" seed {seed}: (\w+).*\n  digest ([0-9a-f]+),", output)
@@ -52,15 +53,12 @@ def replay_cells(squall: str, results: Path) -> list[bool]:
             is_same = is_same and bool(values) and all(value in output for value in values)
         else:
             is_same = is_same and "digest matches the stored digest" in output
-        if not is_same:
-            print(f"FAIL {results.name} '{label}': stored {verdict}, digest {digest}\n{output[:1500]}")
-        outcomes.append(is_same)
+        report.check(is_same, f"{results.name} '{label}': stored {verdict}, digest {digest}\n{output[:1500]}")
     if not runs:
-        print(f"FAIL {results.name}: no run to replay")
-    return outcomes or [False]
+        report.check(False, f"{results.name}: no run to replay")
 
 
-def check_sweep(squall: str, scenario: Path, results: Path) -> list[bool]:
+def check_sweep(squall: str, scenario: Path, results: Path) -> None:
     """Runs a shortened campaign and replays it."""
     settings = [f"time.eventLimit={EVENT_LIMIT}"]
     if re.search(r"^ +episodes:", scenario.read_text(), re.MULTILINE):
@@ -68,38 +66,22 @@ def check_sweep(squall: str, scenario: Path, results: Path) -> list[bool]:
     output = call(squall, "run", str(scenario), "--allow-processes", "--seed", "1", "--jobs", "1", "--quiet",
                   "--out", str(results), *(f"--set={setting}" for setting in settings))
     if ": skipped: " in output:
-        print(output.strip())
-        return []
-    if "cannot be stored exactly" in output or not (results / "results.sqlite").exists():
-        print(f"FAIL {scenario}\n{output[:1500]}")
-        return [False]
-    return replay_cells(squall, results)
-
-
-def has_sweep(scenario: Path) -> bool:
-    """True if the scenario has a sweep of its own, or may inherit one."""
-    return re.search(r"^(sweep|extends):", scenario.read_text(), re.MULTILINE) is not None
-
-
-def shipped_sweeps() -> list[Path]:
-    """tests/soak.sh covers the slow ones: the servers, the tier `soak` and downtime-by-replica-count."""
-    scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
-    scenarios = [path for path in scenarios if not path.is_symlink() and path.parent.name != "servers"]
-    return [path for path in scenarios
-            if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "downtime-by-replica-count"]
+        report.skip(scenario.stem, "it needs another version: " + output.split(": skipped: ")[1].strip())
+    elif "cannot be stored exactly" in output or not (results / "results.sqlite").exists():
+        report.check(False, f"{scenario}\n{output[:1500]}")
+    else:
+        replay_cells(squall, results)
 
 
 def main() -> int:
     squall = str(Path(sys.argv[1]).resolve())
-    outcomes = []
-    for name in sys.argv[2:]:
-        outcomes += replay_cells(squall, Path(name).resolve().parent)
-    if len(sys.argv) == 2:
-        for scenario in shipped_sweeps():
+    for path in (Path(name).resolve() for name in sys.argv[2:]):
+        if path.suffix == ".yaml":
             with tempfile.TemporaryDirectory() as directory:
-                outcomes += check_sweep(squall, scenario, Path(directory) / scenario.stem)
-    print(f"{outcomes.count(True)} passed, {outcomes.count(False)} failed")
-    return 0 if outcomes and all(outcomes) else 1
+                check_sweep(squall, path, Path(directory) / path.stem)
+        else:
+            replay_cells(squall, path.parent)
+    return report.finish()
 
 
 if __name__ == "__main__":

@@ -1,20 +1,18 @@
-#!/bin/sh
-# Runs every shipped scenario with a few seeds; each one's own expectation is the test. Those of the tier `soak` take too
-# long for that: tests/soak.sh runs them. Those of tests/released are what squall 0.1.0 shipped (commit 12339da) and never change:
+#!/bin/bash
+# Runs shipped scenarios with a few seeds; each one's own expectation is the test.
+# Those of tests/released are what squall 0.1.0 shipped (commit 12339da) and never change:
 # they still have to be read, to mean the same, and to come out the same.
-#   scenarios.sh SQUALL
+#   scenarios.sh SQUALL SCENARIO...
 set -u
 cd "$(dirname "$0")/.."
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
 squall=$1
+shift
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
-passed=0
-failed=0
-skipped=0
-for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; do
-    [ ! -L "$scenario" ] || continue # the former name of another file
-    ! grep -q '^labels:.*tier: soak' "$scenario" || continue
-    case $scenario in scenarios/servers/*) continue ;; esac # tests/servers.sh runs them
+log=$out/log
+for scenario in "$@"; do
     programs=''
     if grep -q '^ *model: process' "$scenario"; then
         programs=--allow-processes
@@ -24,10 +22,9 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
         esac
         missing=''
         command -v "$program" >/dev/null || missing="$program is not installed"
-        "$squall" list models | grep -q '^process ' || missing='this build has no model process'
+        "$squall" list models | grep -q '^process ' || missing='the build omits the model process'
         if [ -n "$missing" ]; then
-            echo "$scenario: skipped: $missing"
-            skipped=$((skipped + 1))
+            skip "$scenario" "$missing"
             continue
         fi
     fi
@@ -36,9 +33,6 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
     scenarios/metastable/* | tests/released/hotos-retries.yaml) seeds=1 ;; # four arms each
     scenarios/availability/pbs-ssd.yaml | scenarios/availability/pbs-strict.yaml) seeds=1 ;;
     scenarios/availability/decomposition-validation.yaml | scenarios/consistency/write-skew.yaml) seeds=1..2 ;;
-    # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds: `make soak` has them.
-    scenarios/availability/downtime-by-replica-count.yaml | scenarios/availability/pbs-disk.yaml | scenarios/availability/pbs-ymmr.yaml | scenarios/availability/pbs-wan.yaml | \
-        scenarios/availability/election-timeouts.yaml) continue ;;
     scenarios/availability/pbs-sweeps.yaml | scenarios/availability/election-after-crash.yaml) seeds='' ;;
     scenarios/availability/replicas.yaml) seeds=1..3 ;;
     # Fewer seeds do for the same thresholds.
@@ -53,19 +47,13 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
     tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml | tests/released/rack-and-power.yaml) seeds='' ;;
     *) seeds=1..10 ;;
     esac
-    if "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --quiet --out "$out/$(basename "$scenario" .yaml)" \
-        >"$out/log" 2>&1; then
-        if grep -q ': skipped: ' "$out/log"; then
-            cat "$out/log"
-            skipped=$((skipped + 1))
-        else
-            passed=$((passed + 1))
-        fi
+    if ! "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --quiet --out "$out/$(basename "$scenario" .yaml)" \
+        >"$log" 2>&1; then
+        bad "$scenario"
+    elif grep -q ': skipped: ' "$log"; then
+        skip "$scenario" "it needs another version: $(sed -n 's/^[^ ]*: skipped: //p' "$log")"
     else
-        failed=$((failed + 1))
-        echo "FAIL $scenario"
-        cat "$out/log"
+        good
     fi
 done
-echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+finish

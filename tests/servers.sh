@@ -1,21 +1,21 @@
-#!/bin/sh
+#!/bin/bash
 # Runs the first seed of each scenario in scenarios/servers/, or of the named ones. A scenario's own expectation is the test:
-# that seed fails in the failing configuration and passes in the control. A scenario whose server is missing is not run.
-# One that declares another version of its server (expect.library) is skipped, and so are all in a build without programs.
+# that seed fails in the failing configuration and passes in the control. A scenario is skipped if its server is missing,
+# if it declares another version of it (expect.library), or if the build has no programs.
 # A file without its own `seeds` runs seed 1. Of an availability estimate, only the episode that its last comment names is run.
 # A comment "# tests/servers.sh adds: OPTION..." gives a long scenario a short form.
 #   servers.sh SQUALL [SCENARIO...]
 set -u
 cd "$(dirname "$0")/.." || exit 2
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
 squall=$1
 shift
 [ $# -gt 0 ] || set -- scenarios/servers/*.yaml
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 set -f
-passed=0
-failed=0
-skipped=0
+log=$out/log
 
 # run_seeds SCENARIO FIRST: another build of a server, or another CPU, gives a seed another run. Further seeds are
 # therefore added while the expected failure has not occurred. The control must pass in all of them.
@@ -25,8 +25,8 @@ run_seeds()
     for last in $(seq "$2" $(($2 + 9))); do
         # shellcheck disable=SC2086
         COLUMNS=1000 "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% $more \
-            --out "$out/$(basename "$1" .yaml)" >"$out/log" 2>&1 && return
-        grep -q 'expected failure.*seen in 0 of' "$out/log" || break
+            --out "$out/$(basename "$1" .yaml)" >"$log" 2>&1 && return
+        grep -q 'expected failure.*seen in 0 of' "$log" || break
     done
     return 1
 }
@@ -35,8 +35,8 @@ run_seeds()
 run_episode()
 {
     last=1
-    "$squall" replay "$1" --allow-processes --seed 1 --episode "$2" --set "$3" --out "$out/none" >"$out/log" 2>&1 &&
-        sed -n 's/.* outage \([0-9.]*\) s, recovered$/\1/p' "$out/log" |
+    "$squall" replay "$1" --allow-processes --seed 1 --episode "$2" --set "$3" --out "$out/none" >"$log" 2>&1 &&
+        sed -n 's/.* outage \([0-9.]*\) s, recovered$/\1/p' "$log" |
         awk -v low="$4" -v high="$5" '$1 >= low && $1 <= high { found = 1 } END { exit !found }'
 }
 
@@ -51,32 +51,22 @@ run_scenario()
     fi
 }
 
-if ! "$squall" list models >"$out/models"; then
-    exit 2
-elif ! grep -q '^process ' "$out/models"; then
-    echo "skipped: this build has no model 'process'"
-    echo "0 passed, 0 failed, $# skipped"
-    exit 0
-fi
-
+"$squall" list models >"$out/models" || exit 2
 for scenario in "$@"; do
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
-    started=$(date +%s)
-    run_scenario "$scenario" "${seed:-1}"
-    status=$?
-    if [ "$status" -eq 0 ] && grep -q '^[^ ]*: skipped: ' "$out/log"; then
-        skipped=$((skipped + 1))
-        echo "skipped $scenario: $(sed -n 's/^[^ ]*: skipped: //p' "$out/log")"
-    elif [ "$status" -eq 0 ]; then
-        passed=$((passed + 1))
-        echo "ok $scenario (seeds ${seed:-1}..$last, $(($(date +%s) - started)) s)"
-    elif grep -q 'requires: .* is not installed' "$out/log"; then
-        echo "not run: $scenario: $(grep -o '[^ ]* is not installed' "$out/log" | head -n 1)"
+    if ! grep -q '^process ' "$out/models"; then
+        skip "$scenario" 'the build omits the model process'
+    elif run_scenario "$scenario" "${seed:-1}"; then
+        if grep -q '^[^ ]*: skipped: ' "$log"; then
+            skip "$scenario" "it needs another version: $(sed -n 's/^[^ ]*: skipped: //p' "$log")"
+        else
+            good
+            echo "ok $scenario (seeds ${seed:-1}..$last)"
+        fi
+    elif grep -q 'requires: .* is not installed' "$log"; then
+        skip "$scenario" "$(grep -o '[^ ]* is not installed' "$log" | head -n 1)"
     else
-        failed=$((failed + 1))
-        echo "FAIL $scenario"
-        cat "$out/log"
+        bad "$scenario"
     fi
 done
-echo "$passed passed, $failed failed, $skipped skipped"
-[ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]
+finish

@@ -4,7 +4,7 @@
 case of measured.csv, the median over several seeds of cut.yaml must lie between the 5th and the
 95th percentile of the times that measure.py found.
 
-    check.py SQUALL      The last line is `N passed, N failed`.
+    check.py SQUALL
 """
 import collections
 import concurrent.futures
@@ -15,6 +15,9 @@ import subprocess
 import sys
 import tempfile
 from typing import NamedTuple
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 
 SEEDS = 15
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -70,20 +73,17 @@ def simulated(squall: str, case: Case, seed: int, patience_s: float, folder: str
     return Back(min(times.values(), default=NEVER), max(times.values()) if len(times) == 3 else NEVER)
 
 
-def holds(name: str, times: list[float], real: list[float]) -> bool:
-    """Says so, too."""
+def holds(name: str, times: list[float], real: list[float]) -> None:
+    """Reports one case."""
     median = statistics.median(times)
     bounds = statistics.quantiles(real, n=20, method='inclusive')
     is_within = bounds[0] <= median <= bounds[-1]
-    word = 'ok  ' if is_within else 'FAIL'
-    print(f'{word} {name} after {median:.2f} s, really {bounds[0]:.2f} to {bounds[-1]:.2f} s')
-    return is_within
+    report.measured(is_within, f'{name} after {median:.2f} s, really {bounds[0]:.2f} to {bounds[-1]:.2f} s')
 
 
 def main() -> int:
     """All cases."""
     squall = os.path.abspath(sys.argv[1])
-    results = []
     with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for case, real in measured().items():
             patience_s = max(back.last for back in real) + 5
@@ -91,12 +91,11 @@ def main() -> int:
             times = [job.result() for job in jobs]
             name = f'{case.cut_off}, {case.cut_s:g} s, pre-vote {case.pre_vote}:'
             # Where one was cut off, the others apply all the time, and it is the last.
-            results.append(holds(f'{name} back', [back.last for back in times], [back.last for back in real]))
+            holds(f'{name} back', [back.last for back in times], [back.last for back in real])
             if case.cut_off == 'all':
                 first = [back.first for back in times]
-                results.append(holds(f'{name} the first of them', first, [back.first for back in real]))
-    print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    return 0 if results and all(results) else 1
+                holds(f'{name} the first of them', first, [back.first for back in real])
+    return report.finish()
 
 
 if __name__ == '__main__':

@@ -7,7 +7,7 @@ kill, a pause and a partition of the leader. The data and the programs are in fa
     failover.py predict SQUALL    simulates each case (predicted.csv); commit it before measuring
     failover.py measure           runs each case on real clusters (measured.csv)
     failover.py check SQUALL      tests that each simulated median lies between the real 5th and
-                                  95th percentile. The last line is `N passed, N failed`.
+                                  95th percentile.
 
 `calibrate` and `measure` need root.
 """
@@ -29,6 +29,8 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa: E402
 
 DATA = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'failover')
@@ -110,8 +112,8 @@ def compare(squall, case, real):
         if low <= median <= high:
             break
     stored = statistics.median(load('predicted.csv')[case])
-    verdict = 'ok  ' if low <= median <= high and low <= stored <= high else 'FAIL'
-    return (f'{verdict} {", ".join(case)}: the median of {len(times)} simulated runs is {median:.2f} s; '
+    return (low <= median <= high and low <= stored <= high,
+            f'{", ".join(case)}: the median of {len(times)} simulated runs is {median:.2f} s; '
             f'the stored prediction is {stored:.2f} s; '
             f'the real 5th to 95th percentile is {low:.2f} to {high:.2f} s')
 
@@ -121,13 +123,12 @@ def check(squall):
     assert all(len(real[case]) == TRIALS for case in CASES)
     for program in PROGRAMS.values():
         if shutil.which(program) is None:
-            print(f'not run: {program} is not installed')
+            report.skip('failover', f'{program} is not installed')
     cases = [case for case in CASES if shutil.which(PROGRAMS[case[0]])]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        lines = list(pool.map(lambda case: compare(squall, case, real[case]), cases))
-    passed = sum(line.startswith('ok') for line in lines)
-    print(*lines, f'{passed} passed, {len(lines) - passed} failed', sep='\n')
-    return 0 if lines and passed == len(lines) else 1
+        for is_ok, text in pool.map(lambda case: compare(squall, case, real[case]), cases):
+            report.measured(is_ok, text)
+    return report.finish()
 
 
 # --------------------------------------------------------------------------------------------- real

@@ -7,7 +7,7 @@
     resync.py measure         Runs all cases on real servers and writes resync-measured.csv.
     resync.py chart           Draws docs/img/redis-resync-loop.svg from both files.
     resync.py check SQUALL    Compares simulated Redis and the built-in model `resync` with the
-                              measurements. The last line is `N passed, N failed`.
+                              measurements.
 
 `link` and `measure` need root. `measure` also needs python3-yaml, and takes 4 minutes.
 A simulation agrees with a real trial if both stay down, or if both recover and the simulated
@@ -25,7 +25,9 @@ import tempfile
 import time
 from typing import NamedTuple
 
-from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
+from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa: E402
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCENARIO = f'{HERE}/../../scenarios/servers/redis-resync-loop.yaml'
@@ -236,15 +238,14 @@ set border 3; unset key
 
 def check(squall):
     measured = load(MEASURED)
-    results = []
 
     def ends_alike(simulated, real):
         return (downtime_s(simulated) is None) == (downtime_s(real) is None)
 
     def compare(name, case, simulated, test=agrees):
-        results.append(all(test(simulated, real) for real in measured[case]))
-        print(f'{"ok  " if results[-1] else "FAIL"} {case.writes_per_s} writes per second: {name}: '
-              f'{describe(simulated)}; real Redis: {", ".join(map(describe, measured[case]))}')
+        report.measured(all(test(simulated, real) for real in measured[case]),
+                        f'{case.writes_per_s} writes per second: {name}: '
+                        f'{describe(simulated)}; real Redis: {", ".join(map(describe, measured[case]))}')
 
     # The model's limit is 15.0 writes per second. At that rate it can recover, but real Redis cannot.
     for case in (Case(14), Case(16)):
@@ -255,9 +256,8 @@ def check(squall):
         # At the highest rate that recovers, the downtime depends on the seed.
         compare('simulated Redis', Case(14), simulate(squall, Case(14), 1), ends_alike)
     except FileNotFoundError as error:
-        print(f'not run: {error}')
-    print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    sys.exit(0 if all(results) else 1)
+        report.skip('simulated Redis', str(error))
+    sys.exit(report.finish())
 
 
 def main():

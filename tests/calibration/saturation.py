@@ -7,7 +7,7 @@
     saturation.py measure         Saturates the real servers, and adds the trials for the latest
                                   prediction to saturation/measured.csv. Commit the prediction first.
     saturation.py check SQUALL    Simulates again with the costs of the latest prediction, and compares
-                                  with its trials. The last line is `N passed, N failed`.
+                                  with its trials.
 
 `predict` and `measure` need root and two CPUs. `measure` also needs python3-yaml. The real server
 runs on one CPU with its files in memory. The load generator runs on another, and sends the same
@@ -26,6 +26,8 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa: E402
 
 HERE = f'{os.path.dirname(os.path.abspath(__file__))}/saturation'
@@ -129,11 +131,10 @@ def measure():
 
 def check(squall):
     """Compares with all trials, and again without those in which the server was idle or lost its CPU."""
-    results = []
     for row in load(PREDICTED)[-len(PROGRAMS):]:
         server = row['server']
         if shutil.which(PROGRAMS[server]) is None:
-            print(f'not run: {PROGRAMS[server]} is not installed')
+            report.skip('saturation', f'{PROGRAMS[server]} is not installed')
             continue
         trials = [trial for trial in load(MEASURED)
                   if (trial['prediction'], trial['server']) == (row['prediction'], server)]
@@ -142,11 +143,10 @@ def check(squall):
         simulated = simulate(squall, server, row['costs'])
         for name, chosen in (('trials', trials), ('saturated trials', saturated)):
             real = statistics.median(int(trial['requests_per_s']) for trial in chosen)
-            results.append(abs(simulated / real - 1) <= TOLERANCE)
-            print(f'{"ok" if results[-1] else "FAILED"}: {server} serves {simulated} requests/s in simulation and '
-                  f'{real:.0f}/s in reality, the median of {len(chosen)} {name} ({simulated / real - 1:+.0%})')
-    print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    return 0 if results and all(results) else 1
+            report.measured(abs(simulated / real - 1) <= TOLERANCE,
+                            f'{server} serves {simulated} requests/s in simulation and {real:.0f}/s in reality, '
+                            f'the median of {len(chosen)} {name} ({simulated / real - 1:+.0%})')
+    return report.finish()
 
 
 def main(words):

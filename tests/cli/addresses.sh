@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Runs of built-in models and plugins do not depend on address randomization or on the size of the host's pages.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The answer of a campaign, in every format, and the width of the summary.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

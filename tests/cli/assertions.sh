@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Assertions of the Antithesis SDKs, patterns in a program's log, and what a campaign reached.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Availability estimators and decomposition.
 # shellcheck disable=SC2015,SC2086
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall check`: errors in scenarios, upgrades, the schema.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

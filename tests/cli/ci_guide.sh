@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Follows docs/guides/ci.md with a real server: the job runs without privileges under Docker's seccomp rules, and the replay command
 # in its log gives the same failure in another checkout.
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `protocol: client`: the operations of each workload, outcomes, restarts, and mistakes in a client.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The workloads watch and lock: no false alarms under faults, fencing, messages, export and refusals.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

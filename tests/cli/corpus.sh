@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall corpus` and regression seeds.
 # shellcheck disable=SC2086
 # shellcheck source=tests/cli/lib.sh

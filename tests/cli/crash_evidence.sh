@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # A crash tests durability only if older data is read after it, and fsync only if it discards data.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall shrink`, `pinpoint`, `diff`, `trace` and `replay --bisect`.
 # shellcheck disable=SC2086
 # shellcheck source=tests/cli/lib.sh

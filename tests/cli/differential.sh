@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Runs the same random system calls on Linux and under squall, and compares the results
 # (tests/process/differential/; exclusions.c lists what is not compared). The file family needs Linux 6.6 or later.
 #   DIFFERENTIAL_SEQUENCES  sequences per family (default 250)

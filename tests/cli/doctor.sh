@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall doctor`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

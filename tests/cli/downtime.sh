@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Downtime per year: MTTF and MTTR, zones, causes, gains and the answer.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

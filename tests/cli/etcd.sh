@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The protocol etcd: wrong responses from an imitation, and the workloads on one real member.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

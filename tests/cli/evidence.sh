@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # A check passes only with its evidence: final reads, updates, a leader, evaluations of an invariant.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The example plugins, crash points and delivery orders.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall explain`, `squall list` and shell completion.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

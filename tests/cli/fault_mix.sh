@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The fault mix: `faultMix`, `faultModel` and `squall new find-bugs`.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # One sequence of file calls gives the results of Linux under both interposition layers, apart from these differences:
 #
 #   call        Linux    plugin   program  reason

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The file system of a plugin, and the syncs of a program, through a power loss.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Failures grouped by signature, known bugs accepted by signature, and the fault `buggify`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The top of the HTML report, the marks in its timeline, and the causes in failure stories.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Go programs as nodes: tests/process/runtime.go, built with each installed Go.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # check-history: accepted input, refused input, and histories without evidence.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

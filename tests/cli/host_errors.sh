@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Damaged results, full disks, killed workers, locks and Ctrl-C.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The host does not show through in runs of programs, and other CPU features are no nondeterminism.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Settings without effect, requests that did not happen, and `accept` (docs/reference/ignored-settings.md).
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

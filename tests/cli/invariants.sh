@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # SQL invariants and checker plugins.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,9 +1,11 @@
-# shellcheck shell=sh
+# shellcheck shell=bash
 # Shared setup for the command-line tests. Each topic script sources this file first and calls `finish` last.
 # A topic runs in an empty temporary directory, with `squall` in PATH and the scenarios at the end of this file.
 #   TOPIC.sh SQUALL MINE_SO
 set -u
 root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/lib.sh
+. "$root/tests/lib.sh"
 squall_path=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
 mine=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
 work=$(mktemp -d)
@@ -12,9 +14,6 @@ log=$work/log
 json=$work/.last.json
 topic=$(basename "$0" .sh)
 snapshots=$root/tests/cli/snapshots/$topic.txt
-passed=0
-failed=0
-skipped=0
 export LC_ALL=C.UTF-8
 export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
@@ -24,11 +23,6 @@ mkdir "$work/bin" "$work/.snapshots"
 ln -s "$squall_path" "$work/bin/squall"
 PATH=$work/bin:$PATH
 cd "$work" || exit 2
-
-good()
-{
-    passed=$((passed + 1))
-}
 
 # natively CASE...: skips a case that executes a program of the tested architecture, which an emulated squall cannot do.
 natively()
@@ -54,16 +48,7 @@ bad()
         skip "$topic: one case" 'the build omits the model process'
         return
     fi
-    failed=$((failed + 1))
-    echo "FAIL $*"
-    sed 's/^/     /' "$log" | tail -n 30
-}
-
-# skip TEXT REASON: counts one skipped case.
-skip()
-{
-    skipped=$((skipped + 1))
-    echo "$1: skipped: $2"
+    report_failure "$@"
 }
 
 # expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
@@ -269,18 +254,6 @@ finish_snapshots()
     if [ -s "$work/.snapshots/.new" ]; then cp "$work/.snapshots/.new" "$snapshots"; else rm -f "$snapshots"; fi
 }
 
-# holds TEXT COMMAND...: the command succeeds.
-holds()
-{
-    text=$1
-    shift
-    if "$@" >"$log" 2>&1; then
-        good
-    else
-        bad "$text"
-    fi
-}
-
 # scenario FILE: stdin becomes a scenario; the head that all share comes first.
 scenario()
 {
@@ -322,12 +295,10 @@ seeds: 1..10
 END
 }
 
-# finish: prints the counts. The status is 0 when there was a case and none failed.
 finish()
 {
-    finish_snapshots "$skipped"
-    echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
-    [ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]
+    finish_snapshots "${case_counts[skip]}"
+    report_end
 }
 
 # These topics test nothing but programs. Some of their sources compile only for x86-64.

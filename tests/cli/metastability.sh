@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Recovery tests and the overload experiments.
 # shellcheck disable=SC2010,SC2016
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The keys `summary` and `formerName`: a renamed scenario keeps working under its old name.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The templates of `squall new`.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

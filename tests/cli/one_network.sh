@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Programs of different groups reach each other, and only programs.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Operating real programs: logs, roles, commands, comparisons, orderly stops, expected exits, upgrades and thread stalls.
 # shellcheck source=tests/cli/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The metric `outage`, on a single server that is unreachable for a known time.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Placeholders in the options of programs.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

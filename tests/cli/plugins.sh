@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Plugins that crash, hang, cannot be loaded or call libc.
 # shellcheck disable=SC2086
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Programs as nodes (`model: process`).
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

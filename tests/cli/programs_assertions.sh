@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Programs that break the bookkeeping of `model: process` must not trigger squall's assertions.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # CPU costs of programs, and `squall calibrate`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `estimator: decompose` on programs, with a service whose downtime is known by arithmetic.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # A PASS of `model: process` rests on evidence: replies, refused calls, reuse of stored runs, and host errors.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Programs that start programs, and static programs, in `model: process`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

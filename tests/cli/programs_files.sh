@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The file system of programs: single calls, files of the host, and databases through a power loss.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Programs give the same run on every host, and a host that lacks something gets a message that names it.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Signals, processes, time and the system call table of `model: process`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

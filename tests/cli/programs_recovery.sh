@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The recovery test and every other command, on a program that has `setup`, `ready` and a child process.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

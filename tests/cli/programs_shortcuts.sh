@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Patched system calls and lookahead make programs faster, and change nothing else.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The threads of a program share one kernel thread, and keep their own state.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Timers of programs, and what a program finds after a pause.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The client protocols of `model: process` are strict: Maelstrom's rules and defaults, and RESP.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

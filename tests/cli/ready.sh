@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The option `ready`: time 0 is the instant at which all programs are ready.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

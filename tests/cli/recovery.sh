@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # A system that does not recover fails, the probe is extended, and undecided results are no passed tests.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The generated pages of docs/reference/ are complete and up to date.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall replay`, `squall history` and `squall check-history`.
 # shellcheck disable=SC2086
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall report` with several results: one chart of their downtime curves.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall report`, `squall try` and terminal output.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Reuse of stored runs.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh
@@ -8,6 +8,7 @@
 # Stands in for squall: the digest of a case is its seed, or what `changed` says.
 mkdir -p engine/tests/golden engine/sim/core
 cp "$root/tests/golden/golden.sh" "$root"/tests/golden/program* engine/tests/golden
+cp "$root/tests/lib.sh" engine/tests
 printf '#define ENGINE_NUMBER 1\n' >engine/sim/core/engine.h
 printf '# cases\na.yaml 1 4s 000000000000000a\nb.yaml 2 4s 000000000000000b\n' >engine/tests/golden/digests.txt
 cat >engine/fake <<'END'

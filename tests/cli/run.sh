@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # `squall run`, output formats and baselines.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # No command damages a user's file. The first part is generated from the option tables, so it covers new options.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Searching: `squall explain WORD` and `squall list scenarios [WORD]`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # The option `setup` and its cache.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

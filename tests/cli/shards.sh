@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Sharded campaigns and `squall merge`.
 # shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh

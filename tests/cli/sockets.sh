@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Sockets, pipes and readiness of programs (tests/process/sockets.c).
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Merged results follow their shards, a refused merge changes nothing, and exported jobs get the options of `plan`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

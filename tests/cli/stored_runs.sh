@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Commands that repeat a stored run use the settings that it was made with.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # What a program sees of its machine: /etc, /proc, /sys, /tmp, shared memory and network interfaces.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

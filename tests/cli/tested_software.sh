@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Results name the tested programs, `system.programPath` selects them, and a replay lists what has changed.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Usage messages and bad options.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Utilization, attempts by tier, retry policies, and loads that are given as a utilization.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/bin/bash
 # Golden digests: one line a case in tests/golden/digests.txt: scenario, seed, until, digest.
 #   golden.sh record SQUALL            writes the digests anew
 #   golden.sh check SQUALL...          every build must give them, with and without FMA and AVX2
@@ -109,17 +109,11 @@ if [ "$action" = record ]; then
     exit 0
 fi
 
-passed=0
-failed=0
-skipped=0
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
 expect()
 {
-    if [ "$1" = "$2" ] && [ -n "$1" ]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "FAIL $3: expected $1, got $2"
-    fi
+    if [ "$1" = "$2" ] && [ -n "$1" ]; then good; else bad "$3: expected $1, got $2"; fi
 }
 expect "$(sed -n 's/^#define ENGINE_NUMBER //p' "$header") $(hash_of "$file")" \
     "$(sed -n 's/^# engine //p' "$file" | tail -n 1)" "number of the engine and hash of its digests: use \`make golden\`"
@@ -127,9 +121,11 @@ expect "$(grep -c '^# engine ' "$file")" "$(sed -n 's/^# engine [0-9]* //p' "$fi
     'each number of the engine has digests of its own'
 cases >"$work/cases"
 while read -r scenario seed until golden libraries; do
-    if [ "$golden" = - ] || ! can_run "$scenario" "$libraries"; then
-        echo "$scenario: skipped: no digest of seed $seed applies to this build (${libraries:-no model process})"
-        skipped=$((skipped + 1))
+    if ! can_run "$scenario" "$libraries"; then
+        skip "$scenario seed $seed" 'the build omits its model'
+        continue
+    elif [ "$golden" = - ]; then
+        skip "$scenario seed $seed" "it needs another version than $libraries"
         continue
     fi
     for squall in "$@"; do
@@ -139,5 +135,4 @@ while read -r scenario seed until golden libraries; do
     expect "$golden" "$(digest "$1" "$scenario" "$seed" "$until" O0)" "$1 $scenario seed $seed without FMA"
     unset GLIBC_TUNABLES
 done <"$work/cases"
-echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+finish

@@ -21,6 +21,9 @@ from typing import Any, Iterator
 
 import yaml
 
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
+
 
 def cases(path: str) -> Iterator[tuple[str, str, list[str]]]:
     """Name, content and expectations of each case of a file."""
@@ -99,10 +102,9 @@ def encoding_problems(squall: str, name: str, content: str) -> Iterator[str]:
 
 
 def main() -> int:
-    """Runs all cases; the last line is the count."""
+    """Runs all cases."""
     squall = os.path.abspath(sys.argv[1])
     folder = os.path.dirname(os.path.abspath(__file__))
-    passed = failed = 0
     with tempfile.TemporaryDirectory() as room:
         os.chdir(room)
         for kind in sorted(os.listdir(folder)):
@@ -112,12 +114,10 @@ def main() -> int:
                     file.write(content)
                 wrong = list(problems(squall, name, expected))
                 wrong += encoding_problems(squall, name, content) if index == 0 else ()
-                passed += not wrong
-                failed += bool(wrong)
-                for text in wrong:
-                    print(f'FAIL  {kind[:-4]}, {name}: {text}')
-    print(f'{passed} passed, {failed} failed')
-    return int(failed > 0 or passed == 0)
+                with open(os.path.join(folder, kind), encoding='utf-8') as file:
+                    line = file.read().split('\n').index(f'=== {name}') + 1
+                report.check(not wrong, f'{name}: ' + '\n'.join(wrong), f'tests/import/{kind}:{line}')
+    return report.finish()
 
 
 if __name__ == '__main__':

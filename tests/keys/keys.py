@@ -27,6 +27,9 @@ import yaml
 from schema import DISK, Key, option_keys, scenario_keys
 from trial import Lab, Scenario, Trial
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
+
 HERE = Path(__file__).resolve().parent
 CASES: dict[str, Any] = yaml.safe_load((HERE / 'cases.yaml').read_text())
 NO_EFFECT = re.compile(r"'([^']+)' has no effect|ignored-key: ([\w.]+):")
@@ -198,13 +201,14 @@ def test(lab: Lab, patterns: str) -> int:
     for case in cases if patterns else []:
         print(f'{case.key.path} in {case.kind}: {case.verdict}: {case.detail}')
     for failure in failures:
-        print('FAIL', failure)
+        report.check(False, failure)
     count = len({(case.key.path, case.kind) for case in cases})
     verdicts = ', '.join(f'{n} {verdict}' for verdict, n in sorted(Counter(case.verdict for case in cases).items()))
     print(f'{len(keys)} keys, {count} combinations with a kind of campaign, {len(cases)} cases: {verdicts}')
     print(f'{lab.run_count} campaigns run, {len(CASES["exceptions"])} exceptions')
-    print(f'{max(count - len(failures), 0)} passed, {len(failures)} failed')
-    return 1 if failures or not cases else 0
+    for _ in range(count - len(failures)):
+        report.check(True)
+    return report.finish()
 
 
 def prepare(directory: Path, programs: Path) -> None:

@@ -27,8 +27,10 @@ import sys
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 import exceptions  # noqa: E402
 import replicas  # noqa: E402
+import report  # noqa: E402
 import stores  # noqa: E402
 from stores import Case, Programs  # noqa: E402
 
@@ -184,12 +186,13 @@ def main() -> int:
     if not arguments.workloads:
         failures += replicas.find_failures(programs.squall, table('tests/matrix/breakage.def', 'BREAKAGE')[1:])
     for failure in failures:
-        print(f'FAIL  {failure}')
+        report.check(False, failure)
     broken = collections.Counter(row.verdict for row in rows if row.breakage != 'none')
     print(f'{len(rows) - broken.total()} controls and {broken.total()} broken combinations: {broken["fail"]} fail, '
           f'{broken["unknown"]} unknown, {broken["pass"]} pass; {len(exceptions.ALL)} rules')
-    print(f'{max(len(rows) - len(failures), 0)} passed, {len(failures)} failed')
-    return 1 if failures else 0
+    for _ in range(len(rows) - len(failures)):
+        report.check(True)
+    return report.finish()
 
 
 if __name__ == '__main__':

@@ -9,7 +9,7 @@ MAELSTROM is a checkout of github.com/jepsen-io/maelstrom, of which nothing is k
 interpreter is there. What has to be built is run when it was: by `make` in demo/c++, `cargo build --release` in
 demo/rust, `./build` in demo/java, `go build ./cmd/maelstrom-echo` in demo/go. Clojure needs Debian's clojure,
 libcheshire-clojure and libslingshot-clojure. What each demo did in each situation is printed, and seeds that are run
-twice must have one digest. The last line is `N passed, N failed, N not run`.
+twice must have one digest.
 """
 import json
 import os
@@ -18,6 +18,9 @@ import subprocess
 import sys
 import tempfile
 from typing import NamedTuple
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 
 # What happens to nodes; those that ask a service are cut off from that.
 SITUATIONS = {
@@ -193,7 +196,6 @@ def verdict_of(squall: str, scenario: str, situation: str) -> str:
 
 def main() -> None:
     squall, folder = (os.path.abspath(path) for path in sys.argv[1:3])
-    counts = {'passed': 0, 'failed': 0, 'not run': 0}
     with tempfile.TemporaryDirectory() as work:
         os.chdir(work)
         for demo in DEMOS:
@@ -201,8 +203,7 @@ def main() -> None:
                 continue
             command = command_of(demo.path, folder)
             if isinstance(command, str):
-                print(f'{demo.path:40} not run: {command}')
-                counts['not run'] += 1
+                report.skip(demo.path, command)
                 continue
             for situation in situations_of(demo):
                 verdict = verdict_of(squall, scenario_of(demo, command, situation), situation)
@@ -210,12 +211,9 @@ def main() -> None:
                 wanted = 'refused' if 'refused' in breaks else 'breaks' if situation in breaks else 'holds'
                 is_broken = verdict.startswith('breaks')
                 is_right = verdict.startswith(wanted) or (is_broken and situation + '?' in breaks)
-                counts['passed' if is_right else 'failed'] += 1
-                opinion = 'as expected' if is_right else f'FAIL: not {wanted}'
                 why = f'({demo.why})' if is_broken and demo.why else ''
-                print(f'{demo.path:40} {situation:5} {verdict:27} {opinion} {why}'.rstrip(), flush=True)
-    print(', '.join(f'{count} {word}' for word, count in counts.items()))
-    sys.exit(1 if counts['failed'] or not counts['passed'] else 0)
+                report.measured(is_right, f'{demo.path:40} {situation:5} {verdict:27} expected: {wanted} {why}')
+    sys.exit(report.finish())
 
 
 main()

@@ -6,7 +6,7 @@ False alarms: a store that loses writes now and then against itself, in disjoint
 set of a pair gets the numbers of the first, so runs are paired by order and differ by chance alone.
 A deliberately introduced bug, in about 1% of the seeds, must be found among 1000 seeds.
 
-    baseline.py SQUALL [light]      `light`: a twentieth of it. The last line is `N passed, N failed`.
+    baseline.py SQUALL [light]      `light`: a twentieth of it.
 """
 import json
 import math
@@ -16,6 +16,9 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 
 SEEDS = 100  # of each set
 RISK = 0.05  # that anything at all is called worse or better, as `squall compare --help` says
@@ -73,7 +76,7 @@ def shifted(results: str, by: int) -> str:
     return copy
 
 
-def false_alarms(squall: str, pairs: int, folder: str) -> bool:
+def false_alarms(squall: str, pairs: int, folder: str) -> None:
     """Sets 1, 3, 5 ... against the one behind each."""
     results = run(squall, os.path.join(HERE, "baseline.yaml"), 2 * SEEDS * pairs, folder)
     other = shifted(results, SEEDS)
@@ -82,11 +85,10 @@ def false_alarms(squall: str, pairs: int, folder: str) -> bool:
         first = 2 * SEEDS * pair + 1
         alarms += bool(changes(squall, results, other, f"{first}..{first + SEEDS - 1}"))
     most = bound(pairs, RISK, 0.99)
-    print(f"false alarms: {alarms} of {pairs}, at most {most}")
-    return alarms <= most
+    report.measured(alarms <= most, f"false alarms: {alarms} of {pairs}, at most {most}")
 
 
-def finds(squall: str, trials: int, folder: str) -> bool:
+def finds(squall: str, trials: int, folder: str) -> None:
     """The same seeds of two builds, of which the second has the defect."""
     plugin = os.path.join(folder, "broken.so")
     source = os.path.join(HERE, "..", "plugins", "broken.c")
@@ -105,8 +107,8 @@ def finds(squall: str, trials: int, folder: str) -> bool:
     with sqlite3.connect(new) as data:
         struck = data.execute("SELECT avg(verdict <> 'pass') FROM run").fetchone()[0]
     least = trials - max(1, trials // 20)
-    print(f"planted defect in {struck:.2%} of the seeds: found in {found} of {trials} trials, at least {least}")
-    return found >= least
+    report.measured(found >= least,
+                    f"planted defect in {struck:.2%} of seeds: found in {found} of {trials} trials, at least {least}")
 
 
 def main() -> int:
@@ -114,12 +116,9 @@ def main() -> int:
     squall = os.path.abspath(sys.argv[1])
     is_light = "light" in sys.argv[2:]
     with tempfile.TemporaryDirectory() as folder:
-        results = [
-            false_alarms(squall, 10 if is_light else 200, os.path.join(folder, "same")),
-            finds(squall, 2 if is_light else 20, folder),
-        ]
-    print(f"{sum(results)} passed, {len(results) - sum(results)} failed")
-    return 0 if all(results) else 1
+        false_alarms(squall, 10 if is_light else 200, os.path.join(folder, "same"))
+        finds(squall, 2 if is_light else 20, folder)
+    return report.finish()
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ small server at 10/s, time-out 4 s, three retries, a queue of 100), to be reache
 Both sides are samples, so the question is whether one proportion can have given both counts: Fisher's exact test,
 two-sided, with the chance of a false alarm shared out among the points.
 
-    collapse.py SQUALL [light]      `light`: a few points and half the seeds, in seconds. The last line is `N passed, N failed`.
+    collapse.py SQUALL [light]      `light`: a few points and half the seeds, in seconds.
 """
 import math
 import os
@@ -14,6 +14,9 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 
 ALARM = 1e-3  # chance that a run of all points fails though all proportions are equal
 TAIL = 10  # windows at the end of a run in which less than half is answered: collapsed
@@ -87,21 +90,18 @@ def main():
     squall = os.path.abspath(sys.argv[1])
     is_light = sys.argv[2:] == ["light"]
     points = [point for point in POINTS if point[5] or not is_light]
-    failed = 0
     with tempfile.TemporaryDirectory() as folder:
         for name, settings, rate, expected, seeds, _ in points:
             wanted = seeds // 2 if is_light else seeds
             count, total = collapsed(squall, folder, settings, rate, wanted)
             p = fisher(count, total, expected, seeds)
             is_fine = total == wanted and p >= ALARM / len(points)
-            failed += not is_fine
-            print(
-                f"{'ok  ' if is_fine else 'FAIL'} {name:7} {rate:>7}: {count:3} of {total} collapsed,"
+            report.measured(
+                is_fine,
+                f"{name:7} {rate:>7}: {count:3} of {total} collapsed,"
                 f" the prototype's {expected} of {seeds} (p = {p:.3g})",
-                flush=True,
             )
-    print(f"{len(points) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    return report.finish()
 
 
 if __name__ == "__main__":

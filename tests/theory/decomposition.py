@@ -11,7 +11,7 @@ ALARM at least. Over all campaigns together the difference is judged by its own 
 interval. Last, disagreements are planted: campaigns with an election time-out of 2 s instead of 1 s, whose clients are
 held against the sum of episodes with 1 s; the sharp comparison must find nearly all of them.
 
-    decomposition.py SQUALL [CAMPAIGNS [SEEDS]]    20 campaigns of 4 seeds. The last line is `N passed, N failed`.
+    decomposition.py SQUALL [CAMPAIGNS [SEEDS]]    20 campaigns of 4 seeds.
 """
 import math
 import os
@@ -20,6 +20,9 @@ import statistics
 import subprocess
 import sys
 import tempfile
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 SCENARIO = os.path.join(ROOT, "scenarios", "availability", "decomposition-holds.yaml")
@@ -61,23 +64,12 @@ def agrees(seen, said, whose):
     return abs(seen[whose] - said["said"]) <= allowed
 
 
-class Report:
-    def __init__(self):
-        self.passed = 0
-        self.failed = 0
-
-    def judge(self, is_fine, text):
-        self.passed += is_fine
-        self.failed += not is_fine
-        print(f"{'ok  ' if is_fine else 'FAIL'} {text}", flush=True)
-
-
-def judge_cell(report, nodes, cells):
+def judge_cell(nodes, cells):
     for whose in ("seen", "controlled"):
         title = "plain" if whose == "seen" else whose
         count = sum(agrees(cell, cell, whose) for cell in cells)
         chance = tail(len(cells) - count, len(cells), 0.05)
-        report.judge(
+        report.measured(
             chance >= ALARM, f"{nodes} replicas, {title}: {count} of {len(cells)} campaigns agree (p = {chance:.3g})"
         )
     for whose in ("seen", "controlled"):
@@ -88,7 +80,7 @@ def judge_cell(report, nodes, cells):
         known = statistics.fmean(cell["coincidence"] for cell in cells)
         said = statistics.fmean(cell["said"] for cell in cells)
         half = statistics.fmean(math.hypot(cell[f"{whose}-half"], cell["said-half"]) for cell in cells)
-        report.judge(
+        report.measured(
             abs(mean) <= ERRORS * error + known,
             f"{nodes} replicas, {'plain' if whose == 'seen' else whose}: all together {mean:+.3g} +- {error:.2g} of"
             f" {said:.4g}, {known:.2g} are known; half-width {half / scatter:.2f} times the scatter (1.96 is right)",
@@ -99,7 +91,6 @@ def main():
     squall = os.path.abspath(sys.argv[1])
     count = int(sys.argv[2]) if len(sys.argv) > 2 else 20
     seeds = int(sys.argv[3]) if len(sys.argv) > 3 else 4
-    report = Report()
     with tempfile.TemporaryDirectory() as folder:
         campaigns = [campaign(squall, folder, (i * seeds + 1, (i + 1) * seeds)) for i in range(count)]
         planted = [
@@ -107,16 +98,15 @@ def main():
             for i in range(min(PLANTED, count))
         ]
     for nodes in sorted(campaigns[0]):
-        judge_cell(report, nodes, [cells[nodes] for cells in campaigns])
+        judge_cell(nodes, [cells[nodes] for cells in campaigns])
     verdicts = [all(cell["agrees"] == 1 for cell in cells.values()) for cells in campaigns]
     chance = tail(count - sum(verdicts), count, 1 - AGREES_GATE)
-    report.judge(chance >= ALARM, f"gate: {sum(verdicts)} of {count} campaigns validated (p = {chance:.3g})")
+    report.measured(chance >= ALARM, f"gate: {sum(verdicts)} of {count} campaigns validated (p = {chance:.3g})")
     for nodes in sorted(set(planted[0]) - {1}):
         found = sum(not agrees(late[nodes], cells[nodes], "controlled") for late, cells in zip(planted, campaigns))
         wanted = len(planted) - 1
-        report.judge(found >= wanted, f"{nodes} replicas, planted: {found} of {len(planted)} disagreements found")
-    print(f"{report.passed} passed, {report.failed} failed")
-    return 1 if report.failed else 0
+        report.measured(found >= wanted, f"{nodes} replicas, planted: {found} of {len(planted)} disagreements found")
+    return report.finish()
 
 
 if __name__ == "__main__":

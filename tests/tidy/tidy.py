@@ -8,6 +8,9 @@ import sys
 import lint
 import wording
 
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
+
 LINE_LENGTH = 100
 FUNCTION_LENGTH = 70
 FILE_LENGTH = 900
@@ -240,14 +243,11 @@ def main():
         'lints': lambda: lint.offences(build),
     }
     wanted = sys.argv[2:] or list(checks)
-    failed = 0
     for what in wanted:
         found = checks[what]()
-        for text in found:
-            print(f'{what}: {text}')
-        failed += 1 if found else 0
-    print(f'{len(wanted) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+        place = re.match(r'[^\s:]+(:\d+)?(?=:)', found[0]) if found else None
+        report.check(not found, '\n'.join(f'{what}: {text}' for text in found), place and place[0])
+    return report.finish()
 
 
 sys.exit(main())

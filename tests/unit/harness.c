@@ -105,6 +105,18 @@ static void print_running(void *user, FILE *out)
     }
 }
 
+/* Appends a line to the runner's file of cases. tests/lib.sh describes the format. */
+static void report_case(const char *result, const CU_FailureRecord *failure, const char *name)
+{
+    const char *path = getenv("SQUALL_TEST_CASES");
+    FILE *file = path != NULL ? fopen(path, "a") : NULL;
+    if (file != NULL) {
+        fprintf(file, "%s\t%s:%u\t%s\n", result, failure != NULL ? failure->strFileName : "",
+                failure != NULL ? failure->uiLineNumber : 0, name);
+        fclose(file);
+    }
+}
+
 static void on_test_complete(const CU_pTest test, const CU_pSuite suite,
                              const CU_pFailureRecord failures)
 {
@@ -118,6 +130,7 @@ static void on_test_complete(const CU_pTest test, const CU_pSuite suite,
                suite->pName, test->pName, (int)(is_required ? length - 3 : length),
                is_required ? text + 2 : text);
     }
+    report_case(failures == NULL ? "pass" : "fail", failures, test->pName);
     if (failures == NULL) {
         passed_count++;
     } else {
@@ -206,6 +219,7 @@ int unit_main(int argc, char **argv)
     if (code != CUE_SUCCESS) {
         fprintf(stderr, "unit: CUnit stopped with error %d\n", (int)code);
     }
+    report_case("end", NULL, "");
     printf("%" PRIu32 " passed, %" PRIu32 " failed\n", passed_count, failed_count);
     return code == CUE_SUCCESS && passed_count > 0 && failed_count == 0 ? EXIT_SUCCESS
                                                                         : EXIT_FAILURE;

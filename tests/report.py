@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reports the cases of a Python test to the runner, as tests/lib.sh does for shell tests.
+
+A script calls `check` or `skip` for each case, and exits with the result of `finish`."""
+import collections
+import os
+import sys
+
+ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+# A test that this script starts must not report to the same file.
+CASE_FILE = os.environ.pop('SQUALL_TEST_CASES', '')
+counts = collections.Counter()
+
+
+def record(result, place, text):
+    counts[result] += 1
+    if CASE_FILE:
+        with open(CASE_FILE, 'a', encoding='utf-8', errors='replace') as file:
+            file.write(f'{result}\t{place}\t{" ".join(text.split())}\n')
+
+
+def caller():
+    frame = sys._getframe(2)
+    return f'{os.path.relpath(frame.f_code.co_filename, ROOT)}:{frame.f_lineno}'
+
+
+def check(is_ok, text='', place=None):
+    """Reports one case, and prints its text if it failed. The default place is the caller's FILE:LINE."""
+    if is_ok:
+        record('pass', place or '', '')
+    else:
+        place = place or caller()
+        record('fail', place, text.split('\n')[0])
+        print(f'{place}: FAIL {text}', flush=True)
+
+
+def measured(is_ok, text):
+    """Reports a case whose text has figures, which are also printed if it passed."""
+    check(is_ok, text, caller())
+    if is_ok:
+        print(f'ok {text}', flush=True)
+
+
+def skip(text, reason):
+    """CI accepts only the reasons in tests/runner/skips.py."""
+    record('skip', caller(), f'{text}: {reason}')
+    print(f'{text}: skipped: {reason}', flush=True)
+
+
+def finish():
+    """Returns the exit status: 0 if there was a case and none failed. Without the runner, it prints the counts."""
+    if CASE_FILE:
+        record('end', '', '')
+    else:
+        skips = f', {counts["skip"]} skipped' if counts['skip'] else ''
+        print(f'{counts["pass"]} passed, {counts["fail"]} failed{skips}')
+    return int(counts['fail'] > 0 or counts['pass'] + counts['skip'] == 0)
