@@ -1,6 +1,5 @@
 #!/bin/sh
 # Cross-builds squall for arm64 and tests it under qemu-user. `make check-arm64` installs the compiler and fills DIRECTORY/sysroot.
-# The last line is `N passed, N failed, N skipped`.
 #   arm64.sh DIRECTORY
 set -eu
 cd "$(dirname "$0")/.."
@@ -17,4 +16,6 @@ for program in squall unit; do
     printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$emulator" "${sysroot%/*}/release/$program" >"$1/emulated/$program"
     chmod +x "$1/emulated/$program"
 done
-EMULATED=$1 tests/check.sh emulated
+ln -sf ../release/mine.so ../release/models.flags "$1/emulated"
+EMULATED=$1 tests/run --build="$1/emulated" --records="$1/tests" --timeout=7200 \
+    unit golden/release README.md cli/plugins cli/file_calls cli/file_system

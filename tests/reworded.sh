@@ -1,0 +1,30 @@
+#!/bin/bash
+# Runs tests on a copy of the build whose messages are reworded (tests/reword.py), and lets them rewrite their snapshots.
+# A test that fails quotes a message outside a snapshot. The snapshots are rewritten in a copy of the source tree.
+#   reworded.sh BUILD [SELECTION...]     default: unit tests, commands, manual, importers, scenarios and digests
+set -u
+cd "$(dirname "$0")/.." || exit 2
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
+build=$(realpath "$1")
+shift
+[ $# -gt 0 ] || set -- unit cli docs import scenario golden/release
+copy=$(mktemp -d)
+trap 'rm -rf "$copy"' EXIT
+log=$copy/build/log
+# Some tests run squall as another user.
+chmod 755 "$copy"
+
+git ls-files -zco --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$copy"
+git -C "$copy" init -q && git -C "$copy" add -A || exit 2
+mkdir "$copy/build"
+ln -s "$PWD/build/servers" "$build/../share" "$copy/build"
+holds 'the build is reworded' tests/reword.py "$build" "$copy/build/release"
+cd "$copy" || exit 2
+# This is `make docs`, which would build squall again.
+for page in $(build/release/squall list pages | cut -d ' ' -f 1); do
+    build/release/squall explain --page "$page" >"docs/reference/$page.md"
+done
+if SQUALL_UPDATE_SNAPSHOTS=1 tests/run --build=build/release "$@"; then good; else log='' bad 'a test depends on the wording'; fi
+holds 'the rewording changed a snapshot' test -n "$(git diff --name-only -- '*snapshots/*')"
+finish

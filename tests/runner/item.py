@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An item is one command that reports cases. This module runs an item and reads its cases."""
+import contextlib
+import os
+import re
+import resource
+import signal
+import subprocess
+import tempfile
+import time
+from dataclasses import dataclass, field
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SYSTEM_PATH = '/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin'
+# Tests inherit only these variables. The second line is for micromamba, which downloads Kubernetes.
+INHERITED = re.compile(r'HOME|USER|LOGNAME|TMPDIR|CC|EMULATED|SQUALL_UPDATE_SNAPSHOTS|KINDS|MACHINES_LOG|'
+                       r'(CONDA|MAMBA)\w*|SSL_CERT_\w+|\w+_CA_BUNDLE|\w+_(proxy|PROXY)')
+GRACE_S = 5  # between SIGTERM, which lets a script remove its files, and SIGKILL
+
+
+@dataclass(frozen=True)
+class Item:
+    name: str
+    command: tuple
+    tier: str = 'check'
+    targets: tuple = ('all',)  # of make
+    source: str = ''  # the file that selects this item
+    seconds: float = 0  # of CPU time, as last measured
+    reports_cases: bool = True  # if not, the exit status is the only case
+    is_alone: bool = False  # it measures real CPU time, so nothing runs beside it
+    line: int = 0  # only the case at this line of the source counts
+
+    def resolve(self):
+        """Returns the command, and the skips that are known before it runs."""
+        return self.command, []
+
+
+@dataclass
+class Result:
+    name: str
+    key: str = ''
+    passed: int = 0
+    failures: list = field(default_factory=list)  # "FILE:LINE: text"
+    skips: list = field(default_factory=list)  # "text: reason"
+    cpu_s: float = 0
+    wall_s: float = 0
+    is_resumed: bool = False
+
+
+def environment():
+    inherited = {name: value for name, value in os.environ.items() if INHERITED.fullmatch(name)}
+    return {**inherited, 'PATH': f'{SYSTEM_PATH}:{ROOT}/build/servers/bin', 'LC_ALL': 'C.UTF-8', 'TZ': 'UTC',
+            'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONNOUSERSITE': '1'}
+
+
+def session_members(session):
+    """Returns the live processes of a session. Unlike a process group, it includes what runs under `timeout`."""
+    members = []
+    for pid in (int(name) for name in os.listdir('/proc') if name.isdigit()):
+        with contextlib.suppress(OSError):
+            if os.getsid(pid) == session and Path(f'/proc/{pid}/stat').read_bytes().rsplit(b') ', 1)[1][:1] != b'Z':
+                members.append(pid)
+    return members
+
+
+def end_session(process):
+    """Ends an item's command and all that it has left running."""
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        deadline = time.monotonic() + GRACE_S
+        signalled = set()
+        while (members := session_members(process.pid)) and time.monotonic() < deadline:
+            # Processes that start after SIGTERM belong to a script's cleanup.
+            for pid in members if number == signal.SIGKILL or not signalled else ():
+                with contextlib.suppress(OSError):
+                    os.kill(pid, number)
+            signalled.update(members)
+            time.sleep(0.02)
+        if not members:
+            break
+    process.wait()
+
+
+def call(command, variables, log, timeout_s):
+    """Returns the exit status, or None after a timeout."""
+    with open(log, 'wb') as output:
+        process = subprocess.Popen(command, cwd=ROOT, env={**environment(), **variables}, stdin=subprocess.DEVNULL,
+                                   stdout=output, stderr=subprocess.STDOUT, start_new_session=True)
+    try:
+        return process.wait(timeout_s)
+    except subprocess.TimeoutExpired:
+        return None
+    finally:
+        end_session(process)
+
+
+def statement_lines(script, line):
+    """Returns the first line of the command at this line, and the last line of the top-level statement around it."""
+    lines = (ROOT / script).read_text().splitlines(keepends=True)
+    first = last = min(line, len(lines))
+    while first > 1 and lines[first - 2].endswith('\\\n'):
+        first -= 1
+    while last < len(lines) and (lines[last - 1].endswith('\\\n') or subprocess.run(
+            ['bash', '-n'], input=''.join(lines[:last]), text=True, capture_output=True, check=False).stderr):
+        last += 1
+    return first, last
+
+
+def cases_at(cases, first, last):
+    """Bash assigns a command of several lines to one of them, so this takes the first line that has cases."""
+    lines = [int(place.rpartition(':')[2]) for _, place, _ in cases]
+    wanted = min((line for line in lines if first <= line <= last), default=None)
+    return [case for case, line in zip(cases, lines) if line == wanted]
+
+
+def run_cases(item, command, log, timeout_s):
+    """Returns the result, place and text of each case. A command that did not end properly adds a failed case."""
+    with tempfile.NamedTemporaryFile('r', prefix='cases.', encoding='utf-8', errors='replace', newline='\n') as file:
+        variables = {'SQUALL_TEST_CASES': file.name}
+        if item.line:
+            first, last = statement_lines(item.source, item.line)
+            variables['SQUALL_TEST_LAST_LINE'] = str(last)
+        status = call(command, variables, log, timeout_s)
+        rows = [(line.rstrip('\n').split('\t', 2) + ['', ''])[:3] for line in file]
+    cases = [row for row in rows if row[0] != 'end']
+    has_failure = any(row[0] == 'fail' for row in cases)
+    after = f', after the case at {cases[-1][1]}' if cases and cases[-1][1].rstrip(':0') else ''
+    if item.line:
+        cases = cases_at(cases, first, last)
+    if status is None:
+        problem = f'timeout after {timeout_s:g} s{after}'
+    elif not item.reports_cases:
+        cases, problem = ([], f'exit status {status}') if status else ([['pass', '', '']], '')
+    elif not rows or rows[-1][0] != 'end':
+        problem = f'ended early with exit status {status}{after}'
+    elif not cases:
+        problem = 'reported no case'
+    else:
+        problem = f'exit status {status}' if status and not has_failure else ''
+    return cases + [['fail', item.source or command[0], problem]] * bool(problem)
+
+
+def children_cpu_s():
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def run(item, log, timeout_s):
+    cpu_s, wall_s = children_cpu_s(), time.monotonic()
+    command, skips = item.resolve()
+    result = Result(item.name, skips=skips)
+    log.write_text('')
+    for outcome, place, text in run_cases(item, command, log, timeout_s) if command else []:
+        if outcome == 'pass':
+            result.passed += 1
+        elif outcome == 'skip':
+            result.skips.append(text)
+        else:
+            result.failures.append(f'{place}: {text}')
+    result.cpu_s, result.wall_s = children_cpu_s() - cpu_s, time.monotonic() - wall_s
+    return result

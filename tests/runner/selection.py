@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Selects items by tier, name or place, divides them into shards, and orders them."""
+import dataclasses
+import fnmatch
+import os
+
+from runner.item import ROOT
+
+TIERS = {'quick': {'quick'}, 'check': {'quick', 'check'}, 'extra': {'extra'}, 'all': {'quick', 'check', 'extra'}}
+SECONDS_MIN = 0.2  # assumed for an item that is too short to be listed in times.txt
+
+
+def by_name(items, word):
+    """A name also selects what is below it: `cli` selects cli/run, and `unit/arena` selects unit/arena.TEST."""
+    found = [item for item in items if item.name.startswith((f'{word}/', f'{word}.'))
+             or fnmatch.fnmatchcase(item.name, word)]
+    return found or [single for item in items if hasattr(item, 'single') and (single := item.single(word))]
+
+
+def by_place(items, word):
+    path, _, line = word.partition(':')
+    path = os.path.relpath(os.path.abspath(path), ROOT) if os.path.exists(path) else path
+    found = [item for item in items if item.source == path]
+    if not line.isdigit():
+        return [] if line else found
+    if path.endswith('.c'):
+        return [single for item in found if (single := item.single_at(int(line)))]
+    if path.endswith('.sh'):
+        return [dataclasses.replace(item, name=f'{item.name}:{line}', line=int(line)) for item in found]
+    return found
+
+
+def select(items, words):
+    """Raises LookupError for a word that selects nothing."""
+    chosen = {}
+    for word in words:
+        if word in TIERS:
+            found = [item for item in items if item.tier in TIERS[word]]
+        else:
+            # A pattern such as `*raft*` must not start campaigns that take hours.
+            candidates = [item for item in items if item.tier != 'soak' or word.startswith('soak')]
+            found = by_name(candidates, word.rstrip('/')) or by_place(candidates, word)
+        if not found:
+            raise LookupError(f"'{word}' selects no test. `tests/run all --list` prints the names")
+        chosen.update((item.name, item) for item in found)
+    return list(chosen.values())
+
+
+def in_order(items):
+    """The longest item starts first. One that runs alone starts last, when it has the least to wait for."""
+    return sorted(items, key=lambda item: (item.is_alone, -item.seconds, item.name))
+
+
+def shard(items, index, count):
+    """Returns shard `index` of 1..count. The shards take about equally long, and are the same on every machine."""
+    shards = [[] for _ in range(count)]
+    loads = [0] * count
+    for item in in_order(items):
+        lightest = loads.index(min(loads))
+        shards[lightest].append(item)
+        loads[lightest] += max(item.seconds, SECONDS_MIN)
+    return shards[index - 1]

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The skips that CI accepts. `make deps-extra` installs all other programs, so their absence is a failure there."""
+import re
+
+from runner.item import ROOT
+
+EXPECTED = (
+    r'it needs another version',  # of a library or a server than the installed one
+    r'the host cannot ',  # a kernel feature or a privilege is missing
+    r'it cannot run under an emulator',
+    r'(etcd-3\.4\.16|Kubernetes) is not installed',  # Debian has neither
+)
+
+
+def is_expected(skip, build):
+    """A skip is "TEXT: REASON"."""
+    flags = ROOT / build / 'models.flags'
+    omits_models = flags.exists() and '_OMITTED' in flags.read_text()
+    reasons = (*EXPECTED, 'the build omits ') if omits_models else EXPECTED
+    return re.search(f': ({"|".join(reasons)})', skip) is not None

@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists every item of the test suite. A new topic, scenario, page, unit test or planted bug joins by itself.
+
+extra.txt moves items from the tier `check` to `extra`. times.txt has the CPU seconds of the longer items."""
+import dataclasses
+import re
+from pathlib import Path
+
+from runner import units
+from runner.item import ROOT, Item
+from runner.records import source_files
+
+TIMES = ROOT / 'tests/runner/times.txt'
+# Percentiles of long tails need a million trials, and shares of split votes a thousand seeds.
+SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
+SLOW_TIDY = {'headers', 'lints'}
+MEASURES_CPU = {'programs_cpu'}  # topics that run `squall calibrate`
+
+
+def rows(path):
+    return [line.split() for line in path.read_text().splitlines() if line and not line.startswith('#')]
+
+
+def files(*patterns):
+    """Yields the relative path and the stem of each file. A symbolic link is the former name of another file."""
+    for pattern in patterns:
+        yield from ((str(path.relative_to(ROOT)), path.stem) for path in sorted(ROOT.glob(pattern))
+                    if not path.is_symlink())
+
+
+def script(name, *command, **fields):
+    """An item that is selected by the path of its script."""
+    interpreter = ('python3',) if command[0].endswith('.py') else ()
+    return Item(name, (*interpreter, *command), **{'source': command[0], **fields})
+
+
+def scenario_items(squall):
+    for path, stem in files('scenarios/*/*.yaml', 'tests/process/*.yaml', 'tests/released/*.yaml'):
+        group, text = Path(path).parent.name, (ROOT / path).read_text()
+        name = f'{group}/{stem}'
+        if path.startswith('scenarios/'):
+            yield script(f'soak/{name}', 'tests/soak.sh', squall, path, tier='soak', source=path)
+        if group == 'servers':
+            yield script(f'server/{stem}', 'tests/servers.sh', squall, path, tier='extra', source=path)
+        elif not re.search(r'^labels:.*tier: soak', text, re.M):
+            if stem not in SOAK_ONLY:
+                yield script(f'scenario/{name}', 'tests/scenarios.sh', squall, path, source=path)
+            # A scenario may inherit its sweep.
+            has_sweep = re.search(r'^(sweep|extends):', text, re.M)
+            if has_sweep and group != 'process' and stem != 'downtime-by-replica-count':
+                yield script(f'replay/{name}', 'tests/replays.py', squall, path, tier='extra', source='')
+
+
+def tidy_items(build):
+    table = re.search(r'^ *checks = \{$(.*?)^ *\}', (ROOT / 'tests/tidy/tidy.py').read_text(), re.M | re.S)[1]
+    for check in re.findall(r"^ +'([\w-]+)':", table, re.M):
+        yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
+                     tier='extra' if check in SLOW_TIDY else 'quick', targets=('all',) * (check == 'symbols'))
+    yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', targets=())
+
+
+def check_items(build, squall):
+    yield script('golden/release', 'tests/golden/golden.sh', 'check', squall, tier='quick')
+    yield script('import', 'tests/import/import.py', squall)
+    yield script('runner', 'tests/runner/test.sh', targets=())
+    for path, topic in files('tests/cli/*.sh'):
+        if topic != 'lib':
+            yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path,
+                       is_alone=topic in MEASURES_CPU)
+    for page in (path[len(f'{ROOT}/'):] for path in source_files() if path.endswith('.md')):
+        yield script(f'docs/{page.removeprefix("docs/").removesuffix(".md")}' if page != 'docs/README.md'
+                     else 'docs/index', 'tests/docs.py', squall, page, source=page)
+
+
+def extra_items(build, squall):
+    bugs = {'targets': ('all', 'planted')}
+    for path, stem in files('tests/bugs/*.yaml'):
+        yield script(f'bugs/{stem}', 'tests/bugs/bugs.sh', squall, path, source=path, **bugs)
+    for path, stem in files('tests/bugs/verdicts/*.yaml'):
+        yield script(f'bugs/verdicts/{stem}', 'tests/bugs/bugs.sh', squall, path, source=path)
+    for part in ('plugins', 'checks'):
+        yield script(f'bugs/{part}', 'tests/bugs/bugs.sh', squall, part, source='', **bugs)
+    yield from units.sanitized_items()
+    yield script('golden/other-builds', 'tests/golden/golden.sh', 'check', 'build/clang/release/squall',
+                 'build/debug/squall', source='', targets=('build-clang', 'build-debug'))
+    yield script('fuzz', 'build/debug/fuzz', '600', '1', 'scenarios', source='tests/fuzz/fuzz_scenario.c',
+                 targets=('build-debug',), reports_cases=False)
+    yield script('keys', 'tests/keys/keys.py', squall)
+    yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
+    yield script('machines', 'tests/machines.sh', squall)
+    yield script('package', 'tests/package.sh', squall)
+    # Nothing else in CI compiles the benchmarks.
+    yield script('omitted', 'tests/omitted.sh', build, targets=('all', f'{build}/bench'))
+    for name in ('collapse', 'baseline'):
+        yield script(f'theory/{name}', f'tests/theory/{name}.py', squall, 'light')
+    yield script('calibration/partition', 'tests/calibration/check.py', squall)
+    for name in ('failover', 'saturation', 'resync'):
+        yield script(f'calibration/{name}', f'tests/calibration/{name}.py', 'check', squall)
+
+
+def soak_items(build, squall):
+    for name in ('collapse', 'baseline', 'decomposition'):
+        yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall)
+    # `coverage` counts how often the estimators' intervals hold the exact answer. `judged-linear` compares the
+    # linearizability checker with a search of every order.
+    for name in ('coverage', 'judged-linear'):
+        yield script(f'soak/{name}', f'{build}/bench', name, targets=(f'{build}/bench',), reports_cases=False)
+    yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
+    yield script('soak/package', 'tests/package.sh', squall, 'whole')
+    yield script('soak/reworded', 'tests/reworded.sh', build, targets=('all', f'{build}/unit'))
+
+
+def items(build):
+    squall = f'{build}/squall'
+    extra = {row[0] for row in rows(ROOT / 'tests/runner/extra.txt')}
+    seconds = {name: float(value) for value, name in rows(TIMES)}
+    tiers = {
+        '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall),
+             *check_items(build, squall)],
+        'extra': extra_items(build, squall),
+        'soak': soak_items(build, squall),
+    }
+    return [dataclasses.replace(item, tier=tier or ('extra' if item.name in extra else item.tier),
+                                seconds=seconds.get(item.name, 0))
+            for tier, members in tiers.items() for item in members]
+
+
+def save_times(results):
+    """Updates times.txt. Items that take under a second are left out."""
+    names = {item.name for item in items('build/release')}
+    seconds = {name: float(value) for value, name in rows(TIMES)}
+    seconds.update((result.name, result.cpu_s) for result in results if not result.failures and not result.skips)
+    lines = [f'{value:.0f} {name}\n' for name, value in sorted(seconds.items()) if value >= 1 and name in names]
+    TIMES.write_text('# CPU seconds, for the order of items and for shards. `tests/run --save-times` updates them.\n' +
+                     ''.join(lines))

@@ -1,0 +1,26 @@
+#!/bin/bash
+# Checks that `make format` would change no file. With `fix`, it formats the files.
+# Releases of clang-format disagree with each other, so the check needs the one that formatted the sources.
+#   format.sh [fix]
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/lib.sh
+. tests/lib.sh
+version=14
+
+# The plugin headers of earlier releases are kept as they were.
+mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' ':!tests/plugins/version-*' | xargs ls 2>/dev/null)
+if [ "${1:-}" = fix ]; then
+    exec "$(command -v "clang-format-$version" || echo clang-format)" -i "${files[@]}"
+elif command -v "clang-format-$version" >/dev/null; then
+    places=$("clang-format-$version" --dry-run "${files[@]}" 2>&1 | awk -F: '/^[^ ]+:[0-9]+:[0-9]+: / && !seen[$1]++ { print $1 ":" $2 }') &&
+        [ -z "$places" ] && good
+    for place in $places; do
+        bad "$place is not formatted. Run \`make format\`"
+    done
+elif command -v clang-format >/dev/null; then
+    skip formatting "it needs another version of clang-format, $version"
+else
+    skip formatting 'clang-format is not installed'
+fi
+finish
