@@ -34,6 +34,6 @@ static void work(struct sq_env *env, void *argument)
 
 void compute_record(struct process *process, const struct shm_record *record)
 {
-    SHM_ASSERT(record->socket < process->shm->threads);
-    process->env->fiber->spawn(process->env, work, &process->shm->thread[record->socket]);
+    SHM_ASSERT(record->compute.thread < process->shm->threads);
+    process->env->fiber->spawn(process->env, work, &process->shm->thread[record->compute.thread]);
 }

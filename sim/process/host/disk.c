@@ -42,12 +42,15 @@ static void drop_stage(struct process *process, uint32_t thread)
 
 static void stage(struct process *process, const struct shm_record *record, const void *data)
 {
-    SHM_ASSERT(record->word <= SHM_STAGE_MAX && record->address + record->size <= record->word);
-    if (record->address == 0) {
-        drop_stage(process, record->socket);
-        process->staged[record->socket] = process->env->mem->alloc(process->env, record->word);
+    const struct shm_record_stage *part = &record->stage;
+    SHM_ASSERT(part->thread < process->shm->threads);
+    SHM_ASSERT(part->write_size <= SHM_STAGE_MAX &&
+               part->offset + record->size <= part->write_size);
+    if (part->offset == 0) {
+        drop_stage(process, part->thread);
+        process->staged[part->thread] = process->env->mem->alloc(process->env, part->write_size);
     }
-    memcpy(process->staged[record->socket] + record->address, data, record->size);
+    memcpy(process->staged[part->thread] + part->offset, data, record->size);
 }
 
 static void serve(struct process *process, uint32_t thread)
@@ -95,25 +98,33 @@ static void ask(struct sq_env *env, void *argument)
     env->fiber->post(env, answer, thread);
 }
 
+static void on_request(struct process *process, uint32_t thread)
+{
+    SHM_ASSERT(thread < process->shm->threads);
+    const struct fs_call *call = &process->shm->files.disk[thread].call;
+    if (fs_may_block(call->op)) {
+        reference(process->env, call, FS_HOLD);
+        process->env->fiber->spawn(process->env, ask, &process->shm->thread[thread]);
+    } else {
+        serve(process, thread);
+    }
+}
+
 void disk_record(struct process *process, const struct shm_record *record, const void *data)
 {
-    struct sq_env *env = process->env;
-    if (record->kind == RECORD_DISK_NOTICE) {
-        SHM_ASSERT(!fs_may_block(record->word));
-        fs_call(env, &(struct fs_call){.op = record->word,
-                                       .file = record->socket,
-                                       .process = (int32_t)record->address,
-                                       .thread = record->port});
+    switch ((enum shm_file_record)record->kind) {
+    case RECORD_DISK:
+        on_request(process, record->disk.thread);
         return;
-    }
-    SHM_ASSERT(record->socket < process->shm->threads);
-    const struct fs_call *call = &process->shm->files.disk[record->socket].call;
-    if (record->kind == RECORD_DISK_STAGE) {
+    case RECORD_DISK_NOTICE:
+        SHM_ASSERT(!fs_may_block(record->notice.op));
+        fs_call(process->env, &(struct fs_call){.op = record->notice.op,
+                                                .file = record->notice.file,
+                                                .process = record->notice.pid,
+                                                .thread = record->notice.thread});
+        return;
+    case RECORD_DISK_STAGE:
         stage(process, record, data);
-    } else if (fs_may_block(call->op)) {
-        reference(env, call, FS_HOLD);
-        env->fiber->spawn(env, ask, &process->shm->thread[record->socket]);
-    } else {
-        serve(process, record->socket);
+        return;
     }
 }

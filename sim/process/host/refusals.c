@@ -69,9 +69,10 @@ static void note_unreachable(struct sq_env *env, uint32_t reason, const char *ta
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
-    const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
+    const uint32_t reason = record->refused.reason;
+    SHM_ASSERT(reason < REFUSAL_COUNT);
     char name[SYSCALL_NAME_SIZE];
-    const char *call = syscall_name(record->socket, name);
+    const char *call = syscall_name(record->refused.number, name);
     char argument[SHM_NAME];
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
@@ -126,7 +127,7 @@ void note_command(struct process *process, const char *program, const char *oper
 
 void note_input(struct process *process, const struct shm_record *record, const char *path)
 {
-    enum sq_input kind = record->word != 0 ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
+    enum sq_input kind = record->input.is_listed ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
     if (kind == SQ_INPUT_LISTING && process->script_listings > 0 &&
         strcmp(path, process->script_directory) == 0) {
         kind = SQ_INPUT_PYTHON_MODULES;

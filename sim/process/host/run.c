@@ -195,10 +195,10 @@ static void read_record(struct process *process, const struct shm_record *record
     }
     SHM_ASSERT(record->kind <= RECORD_EXIT);
     switch ((enum shm_record_kind)record->kind) {
-    case RECORD_LOG: /* word: 1 for the file of assertions */
+    case RECORD_LOG:
         log_write(process,
-                  LOG_SOURCE(record->address, record->port) |
-                      (record->word != 0 ? LOG_ASSERTIONS : 0),
+                  LOG_SOURCE(record->log.writer.pid, record->log.writer.description) |
+                      (record->log.is_assertions ? LOG_ASSERTIONS : 0),
                   data, record->size);
         return;
     case RECORD_REFUSED:
@@ -208,14 +208,15 @@ static void read_record(struct process *process, const struct shm_record *record
         note_input(process, record, data);
         return;
     case RECORD_CALL:
-        trace_call(process, record->socket, data);
+        trace_call(process, record->call.number, data);
         return;
     case RECORD_COMMAND:
         note_command(process, data, (const char *)data + strlen(data) + 1);
         return;
     case RECORD_OUTPUT:
         if (!spawn_record_output(process, record, data)) {
-            log_write(process, LOG_SOURCE(record->address, record->port), data, record->size);
+            const struct shm_writer *writer = &record->output.writer;
+            log_write(process, LOG_SOURCE(writer->pid, writer->description), data, record->size);
         }
         return;
     case RECORD_COMPUTE:
@@ -224,19 +225,14 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_STEP:
         return;
     case RECORD_ENDED:
-        log_flush(process, (int32_t)record->socket);
+        log_flush(process, record->ended.pid);
         spawn_record_exit(process, record);
         return;
     case RECORD_EXIT:
-        process->end_status = (int)record->address;
+        process->end_status = record->ended.status;
         spawn_describe_status(process->end_status, process->end, sizeof(process->end));
         return;
     }
-}
-
-static uint32_t record_bytes(const struct shm_record *record)
-{
-    return (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
 }
 
 /* Ended processes are gone from the host before a callback can start new ones. */
@@ -247,9 +243,9 @@ static void reap_ended(struct process *process)
     for (uint32_t at = 0; shm->unreaped != 0 && at + sizeof(record) <= shm->outbox_size;) {
         memcpy(&record, shm->outbox + at, sizeof(record));
         if (record.kind == RECORD_ENDED || record.kind == RECORD_EXIT) {
-            reap(process, (pid_t)record.word);
+            reap(process, record.ended.real_pid);
         }
-        at += record_bytes(&record);
+        at += shm_record_bytes(&record);
     }
 }
 
@@ -274,7 +270,7 @@ static void read_outbox(struct process *process, struct shm_step *step)
         memcpy(&record, shm->outbox + at, sizeof(record));
         SHM_ASSERT(record.size <= shm->outbox_size - at - sizeof(record));
         read_record(process, &record, data);
-        at += record_bytes(&record);
+        at += shm_record_bytes(&record);
         if (record.kind == RECORD_STEP && step != NULL) {
             memcpy(step, data, sizeof(*step));
             process->outbox_read = at;

@@ -135,12 +135,12 @@ void spawn_describe_status(int status, char *text, size_t size)
 
 bool spawn_record_output(struct process *process, const struct shm_record *record, const char *data)
 {
-    const struct spawned *spawned = *link_of(process, (int32_t)record->socket);
+    const struct spawned *spawned = *link_of(process, record->output.spawned_pid);
     if (spawned == NULL) {
         return false;
     }
     const struct spawn_options *options = &spawned->options;
-    spawn_output *callback = record->word == 1 ? options->on_stdout : options->on_stderr;
+    spawn_output *callback = record->output.stream == 1 ? options->on_stdout : options->on_stderr;
     SHM_ASSERT(callback != NULL);
     callback(process, options->context, data, record->size);
     return true;
@@ -148,7 +148,7 @@ bool spawn_record_output(struct process *process, const struct shm_record *recor
 
 void spawn_record_exit(struct process *process, const struct shm_record *record)
 {
-    const int32_t pid = (int32_t)record->socket;
+    const int32_t pid = record->ended.pid;
     launch_close_input(process, pid); /* descendants may still read it */
     struct spawned **link = link_of(process, pid);
     struct spawned *spawned = *link;
@@ -159,6 +159,6 @@ void spawn_record_exit(struct process *process, const struct shm_record *record)
     *link = spawned->next;
     process->env->mem->free(process->env, spawned);
     if (options.on_exit != NULL) {
-        options.on_exit(process, options.context, (int)record->address);
+        options.on_exit(process, options.context, record->ended.status);
     }
 }

@@ -28,7 +28,7 @@
 enum message_kind {
     MESSAGE_OPEN, /* word: both ports; to: both addresses; the source is in the upper half */
     MESSAGE_OPENED,
-    MESSAGE_DATA,  /* word: as in RECORD_SEND */
+    MESSAGE_DATA,  /* word: 1 if it continues a write */
     MESSAGE_TAKEN, /* word: bytes */
     MESSAGE_END,
     MESSAGE_RESET, /* this one and the following have no number */
@@ -474,7 +474,8 @@ static void on_disconnect(struct process *process, uint32_t socket)
     }
 }
 
-static void on_send(struct process *process, uint32_t socket, uint32_t word, struct sq_buffer data)
+static void on_send(struct process *process, uint32_t socket, bool is_continued,
+                    struct sq_buffer data)
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = stream_of(process, socket);
@@ -482,7 +483,8 @@ static void on_send(struct process *process, uint32_t socket, uint32_t word, str
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         connection_received(process, stream->client, data.data, data.size);
     } else if (stream->kind == STREAM_NODE) {
-        send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = word}, data);
+        send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = is_continued},
+                  data);
         stream->active_ns = kernel_now(process->env);
         stream->full_ns = stream->is_full ? stream->full_ns : stream->active_ns;
         stream->is_full = own->tcp.window == 0;
@@ -502,7 +504,7 @@ static void on_connect(struct process *process, uint32_t socket)
 
 void stream_record(struct process *process, const struct shm_record *record, const void *data)
 {
-    const uint32_t socket = record->socket;
+    const uint32_t socket = record->net.socket;
     if (socket == CONSOLE) {
         protocol_console_received(process, data, record->size);
         return;
@@ -515,14 +517,18 @@ void stream_record(struct process *process, const struct shm_record *record, con
     case RECORD_LISTEN:
         break;
     case RECORD_SEND:
-        on_send(process, socket, record->word, (struct sq_buffer){data, record->size});
+        on_send(process, socket, record->send.is_continued, (struct sq_buffer){data, record->size});
         break;
     case RECORD_TAKEN:
+        if (stream->kind == STREAM_NODE) {
+            send_next(process, stream,
+                      (struct message){.kind = MESSAGE_TAKEN, .word = record->taken.bytes},
+                      (struct sq_buffer){NULL, 0});
+        }
+        break;
     case RECORD_END:
         if (stream->kind == STREAM_NODE) {
-            const uint32_t kind = record->kind == RECORD_END ? MESSAGE_END : MESSAGE_TAKEN;
-            send_next(process, stream, (struct message){.kind = kind, .word = record->word},
-                      (struct sq_buffer){NULL, 0});
+            send_kind(process, stream, MESSAGE_END);
         }
         break;
     case RECORD_OPTIONS:
@@ -533,7 +539,8 @@ void stream_record(struct process *process, const struct shm_record *record, con
         break;
     case RECORD_CLOSE:
         SHM_ASSERT(socket_at(process, socket)->state == SOCKET_CLOSED);
-        close_stream(process, socket, record->word, shm_close_resets(socket_at(process, socket)));
+        close_stream(process, socket, record->close.state,
+                     shm_close_resets(socket_at(process, socket)));
         shm_socket_free(process->shm, socket);
         break;
     }

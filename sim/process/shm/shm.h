@@ -3,8 +3,8 @@
  * The memory that squall shares with the processes of one node. Only the holder of the turn (see
  * shm_turn) uses it, so it needs no locks and all changes have one order.
  *
- * The program appends its effects on the simulation to the outbox. squall reads the records in
- * order whenever it has the turn. */
+ * The program appends its effects on the simulation to the outbox (shm_record.h). squall reads the
+ * records in order whenever it has the turn. */
 #ifndef SQUALL_MODELS_PROCESS_SHM_H
 #define SQUALL_MODELS_PROCESS_SHM_H
 
@@ -12,11 +12,12 @@
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_net.h"
+#include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_task.h"
 
 #include <string.h>
 
-#define SHM_VERSION       11
+#define SHM_VERSION       12
 #define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE */
 #define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
@@ -49,59 +50,6 @@
  * the node produces output, it advances its own clock to each deadline below the horizon, and
  * appends a RECORD_STEP. squall stops reading at that record, and continues at the step's timer.
  * The run has the same events and digest as without lookahead. */
-
-enum shm_record_kind {
-    RECORD_LOG,     /* data: log output; address: the pid; port: the description */
-    RECORD_REFUSED, /* socket: system call number; word: enum shm_refusal; data: argument */
-    RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
-    RECORD_CALL,    /* socket: system call number; data: struct shm_call */
-    RECORD_COMMAND, /* data: a program that execve(2) starts and its first operand, with NULs */
-    RECORD_OUTPUT,  /* socket: the pid of a spawned process; word: 1 or 2; data: its output */
-    RECORD_COMPUTE, /* socket: a thread that waits until the CPU has done its owed_ns */
-    RECORD_STEP,    /* data: struct shm_step; later records belong to its timer */
-    RECORD_ENDED,   /* socket: a pid; word: the real pid; address: the status, as in wait(2) */
-    RECORD_EXIT,    /* the same for the first process */
-};
-
-/* Why a call was refused. */
-enum shm_refusal {
-    REFUSAL_CONNECT, /* connection to an address that no program has */
-    REFUSAL_LOOKUP,  /* lookup of a name that no program has */
-    REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
-    REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
-    REFUSAL_PROGRAM,
-    REFUSAL_WRITE,   /* write to a file outside the node's directory */
-    REFUSAL_CHANGE,  /* any other change outside the node's directory */
-    REFUSAL_HIDDEN,  /* a file in /proc or /sys */
-    REFUSAL_ADDRESS, /* an invalid pointer */
-    REFUSAL_UNSUPPORTED,
-    REFUSAL_ENTROPY, /* no call has failed: a hosted program has loaded libstdc++ */
-    REFUSAL_COUNT,
-};
-
-struct shm_record {
-    uint32_t kind;   /* enum shm_record_kind, shm_net_record or shm_file_record */
-    uint32_t socket; /* or a thread or system call number, by kind */
-    uint32_t size;   /* bytes of data that follow, before padding to a multiple of 8 */
-    uint32_t word;
-    uint32_t address;
-    uint32_t port;
-};
-
-/* An intercepted system call, for the detailed trace. */
-struct shm_call {
-    int64_t arg[3];
-    int64_t result;
-    uint32_t size;
-    char text[100]; /* the start of the data read or written, or the path */
-};
-
-/* The state of a node that has become idle. */
-struct shm_step {
-    int64_t timer_ns; /* when it runs again, or SHM_NEVER */
-    uint64_t calls;
-    uint64_t history;
-};
 
 /* An assertion that failed in the library. */
 struct shm_assertion {

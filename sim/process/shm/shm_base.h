@@ -14,10 +14,6 @@
 #define SHM_NAME      256
 #define SHM_NEVER     INT64_MAX
 
-/* The first outbox record kind of each area. */
-#define SHM_RECORDS_NET  0x100
-#define SHM_RECORDS_FILE 0x200
-
 /* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
  * squall exits with status 5 and prints the file and line. Never assert a condition that a program
  * can violate. */

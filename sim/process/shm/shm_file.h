@@ -13,16 +13,6 @@
 #define SHM_HOST_CLASSES 4093 /* of file sizes (preload/host_file.c) */
 #define SHM_SEGMENTS     256
 
-/* Outbox records that disk_record handles. */
-enum shm_file_record {
-    RECORD_DISK = SHM_RECORDS_FILE, /* socket: the thread with a request */
-    /* A call without a result. word: enum fs_op; socket: file; address: process; port: thread */
-    RECORD_DISK_NOTICE,
-    /* Data of the thread's next write, which exceeds SHM_CHUNK. socket: the thread; word: the size
-     * of the write; address: the position of this part in it */
-    RECORD_DISK_STAGE,
-};
-
 /* The request of one thread. squall replaces the pointers in `call` with these buffers. */
 struct shm_disk {
     struct fs_call call;

@@ -17,18 +17,6 @@
 #define SHM_UNIX_NAME    108
 #define SHM_TIME_WAIT_NS INT64_C(60000000000)
 
-/* Outbox records about a TCP socket or the console, which stream_record handles. */
-enum shm_net_record {
-    RECORD_CONNECT = SHM_RECORDS_NET, /* address, port */
-    RECORD_LISTEN,                    /* port */
-    RECORD_SEND,                      /* data; word: 1 if it continues a write to a TCP socket */
-    RECORD_TAKEN,                     /* window update; word: bytes */
-    RECORD_END,                       /* shutdown for writing */
-    RECORD_OPTIONS,                   /* an option that affects a timer has changed */
-    RECORD_DISCONNECT,                /* resets its connection, or stops listening */
-    RECORD_CLOSE,                     /* the last reference is gone; word: the state before */
-};
-
 enum shm_page_kind {
     PAGE_DATA,
     PAGE_PACKET,  /* data of a pipe in packet mode */

@@ -54,7 +54,7 @@ void compute_pay(void)
         return;
     }
     const bool ends_slice = thread->cpu_ns % SLICE_NS < thread->owed_ns;
-    outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .socket = (uint32_t)self}, NULL);
+    outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .compute = {(uint32_t)self}}, NULL);
     SHM_ASSERT(!compute->is_full);
     thread->is_computing = true;
     compute->is_full = ++compute->threads == shm->files.cpus;

@@ -46,17 +46,26 @@ static long discard(struct shm_description *description, const struct fd_io *io)
     return (long)io->size;
 }
 
+/* The header for text that is written to a log or a console. */
+static struct shm_record record_of(const struct shm_description *description)
+{
+    const struct shm_writer writer = {own_process()->pid, fd_index(description)};
+    if (description->kind == FD_LOG) {
+        return (struct shm_record){.kind = RECORD_LOG, .log = {writer, description->state[1] != 0}};
+    }
+    SHM_ASSERT(description->kind == FD_CONSOLE);
+    if (description->state[0] == 0) {
+        return (struct shm_record){.kind = RECORD_SEND, .send = {.socket = 0}};
+    }
+    return (struct shm_record){.kind = RECORD_OUTPUT,
+                               .output = {.writer = writer,
+                                          .spawned_pid = (int32_t)description->state[0],
+                                          .stream = (uint32_t)description->state[1]}};
+}
+
 static long write_records(struct shm_description *description, const struct fd_io *io)
 {
-    struct shm_record record = {.kind = description->kind == FD_LOG ? RECORD_LOG : RECORD_OUTPUT,
-                                .socket = (uint32_t)description->state[0],
-                                .word = (uint32_t)description->state[1]};
-    if (description->kind == FD_CONSOLE && description->state[0] == 0) {
-        record.kind = RECORD_SEND;
-    } else {
-        record.address = (uint32_t)own_process()->pid;
-        record.port = fd_index(description);
-    }
+    struct shm_record record = record_of(description);
     size_t left = io->size;
     for (int i = 0; i < io->count; i++) {
         const size_t length = io->parts[i].iov_len < left ? io->parts[i].iov_len : left;

@@ -81,7 +81,7 @@ void syscall_trace(long number, const long *arg, long result)
                               .result = result == RESTART_CALL ? -EINTR : result};
     trap_guarded(copy_text, (const long[]){number, ARG(arg), ARG(&traced)});
     outbox_add(&(struct shm_record){.kind = RECORD_CALL,
-                                    .socket = (uint32_t)number,
+                                    .call = {(uint32_t)number},
                                     .size = sizeof(traced)},
                &traced);
 }

@@ -5,7 +5,7 @@
 
 void outbox_add(const struct shm_record *record, const void *data)
 {
-    const uint32_t size = (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+    const uint32_t size = shm_record_bytes(record);
     SHM_ASSERT(has_turn());
     SHM_ASSERT(size <= SHM_OUTBOX);
     if (shm->outbox_size + size > SHM_OUTBOX) {
@@ -26,9 +26,8 @@ void outbox_add(const struct shm_record *record, const void *data)
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
 {
     outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
-                                    .socket = shm->call,
                                     .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
-                                    .word = (uint32_t)reason},
+                                    .refused = {.number = shm->call, .reason = (uint32_t)reason}},
                argument);
     return -error;
 }

@@ -291,10 +291,10 @@ void task_end(int event, int status)
     orphan_children();
     process->event = event;
     process->event_status = status;
-    outbox_add(&(struct shm_record){.kind = is_first ? RECORD_EXIT : RECORD_ENDED,
-                                    .socket = (uint32_t)process->pid,
-                                    .word = (uint32_t)process->real_pid,
-                                    .address = (uint32_t)status << (event == CLD_EXITED ? 8 : 0)},
+    const struct shm_record_ended ended = {.pid = process->pid,
+                                           .real_pid = process->real_pid,
+                                           .status = status << (event == CLD_EXITED ? 8 : 0)};
+    outbox_add(&(struct shm_record){.kind = is_first ? RECORD_EXIT : RECORD_ENDED, .ended = ended},
                NULL);
     shm->unreaped++;
     process->state = is_awaited(process) ? PROCESS_ZOMBIE : PROCESS_FREE;

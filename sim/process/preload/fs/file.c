@@ -37,7 +37,7 @@ long file_call(const struct fs_call *call)
     disk->call = *call;
     copy_path(disk->path, call->path);
     copy_path(disk->other_path, call->other_path);
-    outbox_add(&(struct shm_record){.kind = RECORD_DISK, .socket = (uint32_t)self}, NULL);
+    outbox_add(&(struct shm_record){.kind = RECORD_DISK, .disk = {(uint32_t)self}}, NULL);
     if (fs_may_block(call->op)) {
         thread_self()->awaits_disk = 1;
         while (thread_self()->awaits_disk != 0) {
@@ -62,12 +62,9 @@ static void wake_lock_waiters(void)
 
 void file_notify(enum fs_op op, uint32_t file, uint32_t process)
 {
-    outbox_add(&(struct shm_record){.kind = RECORD_DISK_NOTICE,
-                                    .word = op,
-                                    .socket = file,
-                                    .address = (uint32_t)task_pid(process),
-                                    .port = (uint32_t)self},
-               NULL);
+    const struct shm_record_notice notice = {
+        .op = op, .file = file, .pid = task_pid(process), .thread = (uint32_t)self};
+    outbox_add(&(struct shm_record){.kind = RECORD_DISK_NOTICE, .notice = notice}, NULL);
     wake_lock_waiters();
 }
 
@@ -156,12 +153,11 @@ static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
         const uint32_t part = size - at < SHM_CHUNK ? size - at : SHM_CHUNK;
         fd_io_gather(io, skip + at, file_data(), part);
         if (size > SHM_CHUNK) {
-            outbox_add(&(struct shm_record){.kind = RECORD_DISK_STAGE,
-                                            .socket = (uint32_t)self,
-                                            .size = part,
-                                            .word = size,
-                                            .address = at},
-                       file_data());
+            const struct shm_record_stage stage = {
+                .thread = (uint32_t)self, .write_size = size, .offset = at};
+            outbox_add(
+                &(struct shm_record){.kind = RECORD_DISK_STAGE, .size = part, .stage = stage},
+                file_data());
         }
     }
 }

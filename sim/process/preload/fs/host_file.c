@@ -24,7 +24,7 @@ void host_report_input(const char *path, bool is_listed)
         !path_begins(path, "/dev/")) {
         outbox_add(&(struct shm_record){.kind = RECORD_INPUT,
                                         .size = (uint32_t)strlen(path) + 1,
-                                        .word = is_listed ? 1 : 0},
+                                        .input = {is_listed}},
                    path);
     }
 }

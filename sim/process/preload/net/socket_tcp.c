@@ -14,11 +14,11 @@
 #define PART_MAX   (1U << 16)
 
 /* Adds a record. A peer on the same node sees its effect before the call returns. */
-static void report(const struct shm_socket *socket, struct shm_record record, const void *data)
+static void report(const struct shm_socket *socket, const struct shm_record *record)
 {
-    const bool is_urgent = socket->tcp.is_local || record.kind == RECORD_DISCONNECT;
-    record.socket = socket_index(socket);
-    outbox_add(&record, data);
+    const bool is_urgent = socket->tcp.is_local || record->kind == RECORD_DISCONNECT;
+    SHM_ASSERT(record->net.socket == socket_index(socket));
+    outbox_add(record, NULL);
     if (is_urgent) {
         scheduler_flush_outbox();
     }
@@ -26,7 +26,7 @@ static void report(const struct shm_socket *socket, struct shm_record record, co
 
 static void report_kind(const struct shm_socket *socket, enum shm_net_record kind)
 {
-    report(socket, (struct shm_record){.kind = (uint32_t)kind}, NULL);
+    report(socket, &(struct shm_record){.kind = (uint32_t)kind, .net = {socket_index(socket)}});
 }
 
 void tcp_options_changed(const struct shm_socket *socket)
@@ -139,7 +139,7 @@ static long listen_tcp(struct shm_socket *socket)
     tcp->is_port_bound = tcp->is_port_bound && !tcp->is_port_automatic;
     socket->state = SOCKET_LISTENING;
     socket->is_ended = socket->is_shut = false;
-    report(socket, (struct shm_record){.kind = RECORD_LISTEN, .port = tcp->port}, NULL);
+    report_kind(socket, RECORD_LISTEN);
     return 0;
 }
 
@@ -231,8 +231,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     socket->state = SOCKET_CONNECTING;
     socket->error = 0;
     socket->is_ended = socket->is_shut = false;
-    report(socket, (struct shm_record){.kind = RECORD_CONNECT, .address = address, .port = port},
-           NULL);
+    report_kind(socket, RECORD_CONNECT);
     return 0;
 }
 
@@ -301,9 +300,10 @@ static void close_tcp(struct shm_socket *socket)
     if (wait.until_ns != 0) {
         shm->net.time_wait[socket->tcp.port] = wait;
     }
-    const struct shm_record record = {.kind = RECORD_CLOSE, .word = socket->state};
+    const struct shm_record record = {.kind = RECORD_CLOSE,
+                                      .close = {socket_index(socket), socket->state}};
     socket->state = SOCKET_CLOSED; /* squall frees it when it reads the record */
-    report(socket, record, NULL);
+    report(socket, &record);
 }
 
 /* ---------------------------------------------------------------------------- send and receive */
@@ -339,10 +339,8 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
     size = size < PART_MAX ? size : PART_MAX;
     size = size < socket->tcp.window ? size : socket->tcp.window;
     socket->tcp.window -= (uint32_t)size;
-    const struct shm_record record = {.kind = RECORD_SEND,
-                                      .socket = socket_index(socket),
-                                      .word = done > 0 ? 1 : 0,
-                                      .size = (uint32_t)size};
+    const struct shm_record record = {
+        .kind = RECORD_SEND, .send = {socket_index(socket), done > 0}, .size = (uint32_t)size};
     outbox_add(&record, (const char *)part->iov_base + skip);
     if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
@@ -381,9 +379,10 @@ static size_t take(struct shm_socket *socket, const struct socket_call *call, si
     compute_requests(socket, shm_takes_requests(socket) ? got : 0);
     socket->tcp.taken += (uint32_t)got;
     if (socket->tcp.taken >= TAKEN_MIN) {
-        const struct shm_record record = {.kind = RECORD_TAKEN, .word = socket->tcp.taken};
+        const struct shm_record record = {.kind = RECORD_TAKEN,
+                                          .taken = {socket_index(socket), socket->tcp.taken}};
         socket->tcp.taken = 0;
-        report(socket, record, NULL);
+        report(socket, &record);
     }
     return done + got;
 }

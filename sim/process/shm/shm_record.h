@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The records of the outbox (shm.h). Each has a header, which may be followed by data. The comment
+ * of a kind names its member of struct shm_record, and then its data. */
+#ifndef SQUALL_PROCESS_SHM_RECORD_H
+#define SQUALL_PROCESS_SHM_RECORD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The first kind of each area. */
+#define SHM_RECORDS_NET  0x100
+#define SHM_RECORDS_FILE 0x200
+
+enum shm_record_kind {
+    RECORD_LOG,     /* log; the text */
+    RECORD_REFUSED, /* refused; the argument */
+    RECORD_INPUT,   /* input; a path outside the node's directory */
+    RECORD_CALL,    /* call; struct shm_call */
+    RECORD_COMMAND, /* no member; a program that starts and its first operand, with NULs */
+    RECORD_OUTPUT,  /* output; the text */
+    RECORD_COMPUTE, /* compute */
+    RECORD_STEP,    /* no member; struct shm_step. Later records belong to its timer. */
+    RECORD_ENDED,   /* ended */
+    RECORD_EXIT,    /* ended, for the first process */
+};
+
+/* Records about a TCP socket or the console, which tcp_record handles. */
+enum shm_net_record {
+    RECORD_CONNECT = SHM_RECORDS_NET, /* net */
+    RECORD_LISTEN,                    /* net */
+    RECORD_SEND,                      /* send; the bytes */
+    RECORD_TAKEN,                     /* taken: a window update */
+    RECORD_END,                       /* net: a shutdown for writing */
+    RECORD_OPTIONS,                   /* net: an option that affects a timer has changed */
+    RECORD_DISCONNECT,                /* net: resets the connection, or stops listening */
+    RECORD_CLOSE,                     /* close: the last reference is gone */
+};
+
+/* Records that disk_record handles. */
+enum shm_file_record {
+    RECORD_DISK = SHM_RECORDS_FILE, /* disk */
+    RECORD_DISK_NOTICE,             /* notice */
+    RECORD_DISK_STAGE,              /* stage; the bytes */
+};
+
+/* Why a call was refused. */
+enum shm_refusal {
+    REFUSAL_CONNECT, /* connection to an address that no program has */
+    REFUSAL_LOOKUP,  /* lookup of a name that no program has */
+    REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
+    REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
+    REFUSAL_PROGRAM,
+    REFUSAL_WRITE,   /* write to a file outside the node's directory */
+    REFUSAL_CHANGE,  /* any other change outside the node's directory */
+    REFUSAL_HIDDEN,  /* a file in /proc or /sys */
+    REFUSAL_ADDRESS, /* an invalid pointer */
+    REFUSAL_UNSUPPORTED,
+    REFUSAL_ENTROPY, /* no call has failed: a hosted program has loaded libstdc++ */
+    REFUSAL_COUNT,
+};
+
+/* The process and the description that wrote some text. */
+struct shm_writer {
+    int32_t pid;
+    uint32_t description;
+};
+
+struct shm_record_log {
+    struct shm_writer writer;
+    bool is_assertions; /* the description is the file of assertions */
+};
+
+/* Text on a standard stream of a process that squall has spawned. A descendant may write it. */
+struct shm_record_output {
+    struct shm_writer writer;
+    int32_t spawned_pid;
+    uint32_t stream; /* 1 or 2 */
+};
+
+struct shm_record_refused {
+    uint32_t number; /* of the system call */
+    uint32_t reason; /* enum shm_refusal */
+};
+
+struct shm_record_input {
+    bool is_listed;
+};
+
+struct shm_record_call {
+    uint32_t number; /* of the system call */
+};
+
+struct shm_record_compute {
+    uint32_t thread; /* it waits until the CPU has done its owed_ns */
+};
+
+struct shm_record_ended {
+    int32_t pid;
+    int32_t real_pid;
+    int32_t status; /* as in wait(2) */
+};
+
+/* Every record of enum shm_net_record begins with its socket. */
+struct shm_record_net {
+    uint32_t socket;
+};
+
+struct shm_record_send {
+    uint32_t socket;
+    bool is_continued; /* the previous record has an earlier part of the same write */
+};
+
+struct shm_record_taken {
+    uint32_t socket;
+    uint32_t bytes;
+};
+
+struct shm_record_close {
+    uint32_t socket;
+    uint32_t state; /* enum shm_socket_state, before the close */
+};
+
+struct shm_record_disk {
+    uint32_t thread; /* its struct shm_disk has the request */
+};
+
+/* A call of the file system that has no result. */
+struct shm_record_notice {
+    uint32_t op; /* enum fs_op */
+    uint32_t file;
+    int32_t pid;
+    uint32_t thread;
+};
+
+/* A part of the thread's next write, which exceeds SHM_CHUNK. */
+struct shm_record_stage {
+    uint32_t thread;
+    uint32_t write_size;
+    uint32_t offset; /* of this part in the write */
+};
+
+struct shm_record {
+    uint32_t kind; /* enum shm_record_kind, shm_net_record or shm_file_record */
+    uint32_t size; /* bytes of data that follow, before padding to a multiple of 8 */
+    union {
+        struct shm_record_log log;
+        struct shm_record_output output;
+        struct shm_record_refused refused;
+        struct shm_record_input input;
+        struct shm_record_call call;
+        struct shm_record_compute compute;
+        struct shm_record_ended ended;
+        struct shm_record_net net;
+        struct shm_record_send send;
+        struct shm_record_taken taken;
+        struct shm_record_close close;
+        struct shm_record_disk disk;
+        struct shm_record_notice notice;
+        struct shm_record_stage stage;
+    };
+};
+
+_Static_assert(sizeof(struct shm_record) == 24,
+               "another size changes when the outbox is full, and so the digests");
+
+/* An intercepted system call, for the detailed trace. */
+struct shm_call {
+    int64_t arg[3];
+    int64_t result;
+    uint32_t size;
+    char text[100]; /* the start of the data read or written, or the path */
+};
+
+/* The state of a node that has become idle. */
+struct shm_step {
+    int64_t timer_ns; /* when it runs again, or SHM_NEVER */
+    uint64_t calls;
+    uint64_t history;
+};
+
+/* The bytes that a record takes in the outbox. */
+static inline uint32_t shm_record_bytes(const struct shm_record *record)
+{
+    return (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+}
+
+#endif
