@@ -115,7 +115,7 @@ static enum sq_status boot(struct sq_env *env)
         ready_begin(process);
         roles_begin(process);
     }
-    stream_begin(process);
+    tcp_begin(process);
     if (process->protocol->start != NULL) {
         process->protocol->start(process);
     }
@@ -231,7 +231,7 @@ const struct sq_model model_process = {
     .steps = 1 << SQ_STEP_READ | 1 << SQ_STEP_WRITE | 1 << SQ_STEP_COMPARE | 1 << SQ_STEP_ADD |
              1 << SQ_STEP_APPEND | 1 << SQ_STEP_LIST | 1 << SQ_STEP_TAKE | 1 << SQ_STEP_INCLUDE |
              1 << SQ_STEP_ID | SQ_REVISION_STEPS | SQ_LEASE_STEPS,
-    .describe = stream_describe,
+    .describe = tcp_describe,
     .end = end,
     .broken = broken,
     .refuse = refuse,

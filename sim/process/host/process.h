@@ -143,16 +143,16 @@ uint64_t executable_hash(const struct sq_value *options, const struct sq_value *
 /* Adds the file to the hash and, for an ELF file, the shared libraries that it needs at startup. */
 uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
-/* ------------------------------------------------------------------------------------ stream.c */
+/* --------------------------------------------------------------------------------- host/tcp.c */
 
 /* Starts the network stack of the node. */
-void stream_begin(struct process *process);
+void tcp_begin(struct process *process);
 /* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
-uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
-                     struct connection *client);
+uint32_t tcp_open_client(struct process *process, uint32_t port, uint32_t address,
+                         struct connection *client);
 /* Handles an outbox record about a socket. */
-void stream_record(struct process *process, const struct shm_record *record, const void *data);
-void stream_describe(const void *data, size_t size, char *text, size_t room);
+void tcp_record(struct process *process, const struct shm_record *record, const void *data);
+void tcp_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------------- disk.c */
 

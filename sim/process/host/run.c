@@ -190,7 +190,7 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     }
     if (record->kind >= SHM_RECORDS_NET) {
-        stream_record(process, record, data);
+        tcp_record(process, record, data);
         return;
     }
     SHM_ASSERT(record->kind <= RECORD_EXIT);

@@ -68,7 +68,7 @@ static struct shm_socket *socket_at(const struct process *process, uint32_t inde
     return &process->shm->net.socket[index];
 }
 
-struct stream *stream_of(struct process *process, uint32_t socket)
+struct stream *tcp_stream(struct process *process, uint32_t socket)
 {
     struct streams *streams = process->streams;
     SHM_ASSERT(socket < SHM_SOCKETS);
@@ -81,7 +81,7 @@ struct stream *stream_of(struct process *process, uint32_t socket)
 /* An id holds the socket index, and differs from those of earlier sockets at that index. */
 static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
 {
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NONE);
     *stream = (struct stream){.kind = STREAM_NODE,
                               .peer = peer,
@@ -91,7 +91,7 @@ static struct stream *start_stream(struct process *process, uint32_t socket, sq_
     return stream;
 }
 
-uint64_t stream_activity(const struct process *process)
+uint64_t tcp_activity(const struct process *process)
 {
     return process->streams->made + process->streams->changes;
 }
@@ -150,10 +150,10 @@ static void open_route(struct process *process, struct stream *stream)
     stream->tcp = is_local ? NULL : kernel_connect(process->env, stream->peer, stream->id);
 }
 
-void stream_send_request(struct process *process, uint32_t socket)
+void tcp_send_request(struct process *process, uint32_t socket)
 {
     const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     kernel_abort(stream->tcp);
     open_route(process, stream);
     stream->sent = 1;
@@ -166,9 +166,9 @@ void stream_send_request(struct process *process, uint32_t socket)
              (struct sq_buffer){NULL, 0});
 }
 
-void stream_send_probe(struct process *process, uint32_t socket)
+void tcp_send_probe(struct process *process, uint32_t socket)
 {
-    const struct stream *stream = stream_of(process, socket);
+    const struct stream *stream = tcp_stream(process, socket);
     send_once(process, stream->peer,
               (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
 }
@@ -177,7 +177,7 @@ void stream_send_probe(struct process *process, uint32_t socket)
 static void fail(struct process *process, uint32_t socket, int error)
 {
     struct shm_socket *own = socket_at(process, socket);
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     process->streams->changes++;
     kernel_abort(stream->tcp);
     stream->kind = STREAM_NONE;
@@ -199,9 +199,9 @@ static void send_reset(struct process *process, sq_node peer, uint64_t to)
     send_once(process, peer, (struct message){.kind = MESSAGE_RESET, .to = to});
 }
 
-void stream_time_out(struct process *process, uint32_t socket, bool resets)
+void tcp_time_out(struct process *process, uint32_t socket, bool resets)
 {
-    const struct stream *stream = stream_of(process, socket);
+    const struct stream *stream = tcp_stream(process, socket);
     if (resets) {
         send_reset(process, stream->peer, stream->peer_id);
     }
@@ -260,8 +260,8 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
     return index;
 }
 
-uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
-                     struct connection *client)
+uint32_t tcp_open_client(struct process *process, uint32_t port, uint32_t address,
+                         struct connection *client)
 {
     const struct shm_tcp ends = {.address = process->shm->address,
                                  .port = port,
@@ -272,7 +272,7 @@ uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
     if (socket == 0) {
         return SHM_SOCKETS;
     }
-    *stream_of(process, socket) = (struct stream){.kind = STREAM_CLIENT, .client = client};
+    *tcp_stream(process, socket) = (struct stream){.kind = STREAM_CLIENT, .client = client};
     return socket;
 }
 
@@ -284,16 +284,16 @@ static void open_window(struct process *process, struct shm_socket *own, uint32_
     own->tcp.window += size;
 }
 
-void stream_reset_client(struct process *process, uint32_t socket)
+void tcp_reset_client(struct process *process, uint32_t socket)
 {
-    SHM_ASSERT(stream_of(process, socket)->kind == STREAM_CLIENT);
+    SHM_ASSERT(tcp_stream(process, socket)->kind == STREAM_CLIENT);
     fail(process, socket, ECONNRESET);
 }
 
-void stream_set_client_reading(struct process *process, uint32_t socket, bool is_reading)
+void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading)
 {
     struct shm_socket *own = socket_at(process, socket);
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_CLIENT);
     if (stream->is_unread && is_reading) {
         open_window(process, own, SHM_RING - own->tcp.window);
@@ -305,7 +305,7 @@ void stream_set_client_reading(struct process *process, uint32_t socket, bool is
 static bool answer_again(struct process *process, sq_node from, const struct message *message)
 {
     for (uint32_t i = 1; i < process->streams->end; i++) {
-        const struct stream *stream = stream_of(process, i);
+        const struct stream *stream = tcp_stream(process, i);
         if (stream->kind == STREAM_NODE && stream->peer == from &&
             stream->peer_id == message->from) {
             send_once(
@@ -343,7 +343,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
     stream->received = 1;
     open_route(process, stream);
     send_kind(process, stream, MESSAGE_OPENED);
-    stream_timer_run(process, socket);
+    tcp_timer_run(process, socket);
     return true;
 }
 
@@ -351,7 +351,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
 
 static void reset(struct process *process, uint32_t socket, uint64_t peer_id)
 {
-    send_reset(process, stream_of(process, socket)->peer, peer_id);
+    send_reset(process, tcp_stream(process, socket)->peer, peer_id);
     fail(process, socket, ECONNRESET);
 }
 
@@ -359,13 +359,13 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
                         struct sq_buffer data)
 {
     struct shm_socket *own = socket_at(process, socket);
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     stream->received++;
     if (message->kind == MESSAGE_OPENED) {
         stream->peer_id = message->from;
         own->state = SOCKET_OPEN;
         shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
-        stream_timer_run(process, socket);
+        tcp_timer_run(process, socket);
     } else if (message->kind == MESSAGE_DATA && own->is_ended && own->is_shut) {
         reset(process, socket, message->from);
     } else if (message->kind == MESSAGE_DATA) {
@@ -390,7 +390,7 @@ static bool receive(struct process *process, sq_node from, const struct message 
         return on_open(process, from, message);
     }
     const uint32_t socket = find_socket(process, message->to);
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     const bool is_known = socket != 0 && (stream->peer_id == 0 || message->from == 0 ||
                                           stream->peer_id == message->from);
     if (!is_known) { /* a socket that was closed still accepts FIN and window updates */
@@ -443,7 +443,7 @@ static bool deliver_local(struct process *process)
 /* Gives up the connection of a socket. `state` is the one that it had last. */
 static void close_stream(struct process *process, uint32_t socket, uint32_t state, bool resets)
 {
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     const struct stream old = *stream;
     if (old.kind == STREAM_NODE && old.peer_id == 0) {
         kernel_abort(old.tcp);
@@ -478,7 +478,7 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
                     struct sq_buffer data)
 {
     struct shm_socket *own = socket_at(process, socket);
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     if (stream->kind == STREAM_CLIENT) {
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         connection_received(process, stream->client, data.data, data.size);
@@ -488,7 +488,7 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
         stream->active_ns = kernel_now(process->env);
         stream->full_ns = stream->is_full ? stream->full_ns : stream->active_ns;
         stream->is_full = own->tcp.window == 0;
-        stream_timer_run(process, socket);
+        tcp_timer_run(process, socket);
     }
 }
 
@@ -497,19 +497,19 @@ static void on_connect(struct process *process, uint32_t socket)
     const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
     start_stream(process, socket,
                  tcp->is_local ? process->env->self : tcp->peer_address - SHM_NODES);
-    stream_send_request(process, socket);
+    tcp_send_request(process, socket);
     deliver_local(process);
-    stream_timer_run(process, socket);
+    tcp_timer_run(process, socket);
 }
 
-void stream_record(struct process *process, const struct shm_record *record, const void *data)
+void tcp_record(struct process *process, const struct shm_record *record, const void *data)
 {
     const uint32_t socket = record->net.socket;
     if (socket == CONSOLE) {
         protocol_console_received(process, data, record->size);
         return;
     }
-    struct stream *stream = stream_of(process, socket);
+    struct stream *stream = tcp_stream(process, socket);
     switch ((enum shm_net_record)record->kind) {
     case RECORD_CONNECT:
         on_connect(process, socket);
@@ -532,7 +532,7 @@ void stream_record(struct process *process, const struct shm_record *record, con
         }
         break;
     case RECORD_OPTIONS:
-        stream_timer_run(process, socket);
+        tcp_timer_run(process, socket);
         break;
     case RECORD_DISCONNECT:
         on_disconnect(process, socket);
@@ -565,7 +565,7 @@ static bool on_broken(struct sq_env *env, uint64_t tag, enum sq_status how)
 {
     struct process *process = process_of(env);
     const uint32_t socket = find_socket(process, tag);
-    if (socket == 0 || (how == SQ_E_TIMEOUT && stream_of(process, socket)->peer_id == 0)) {
+    if (socket == 0 || (how == SQ_E_TIMEOUT && tcp_stream(process, socket)->peer_id == 0)) {
         return false;
     }
     fail(process, socket, how == SQ_E_TIMEOUT ? ETIMEDOUT : ECONNRESET);
@@ -577,7 +577,7 @@ static bool on_timer(struct sq_env *env)
     struct process *process = process_of(env);
     bool has_work = false;
     for (uint32_t i = 1; i < process->streams->end; i++) {
-        has_work = stream_timer_run(process, i) || has_work;
+        has_work = tcp_timer_run(process, i) || has_work;
         has_work = deliver_local(process) || has_work;
     }
     return has_work;
@@ -615,7 +615,7 @@ static void on_process_exit(struct sq_env *env)
     struct process *process = process_of(env);
     for (uint32_t i = 1; process->shm != NULL && i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = socket_at(process, i);
-        const struct stream *stream = stream_of(process, i);
+        const struct stream *stream = tcp_stream(process, i);
         if (socket->state == SOCKET_FREE || socket->family != AF_INET) {
             continue;
         }
@@ -636,7 +636,7 @@ static void wake(struct sq_env *env, void *unused)
     run_until_idle(process_of(env));
 }
 
-void stream_begin(struct process *process)
+void tcp_begin(struct process *process)
 {
     static const struct kernel_ops ops = {on_message, on_broken, on_timer, on_process_exit, wake};
     struct sq_env *env = process->env;
@@ -656,7 +656,7 @@ void stream_begin(struct process *process)
 
 /* --------------------------------------------------------------------------------------- trace */
 
-void stream_describe(const void *data, size_t size, char *text, size_t room)
+void tcp_describe(const void *data, size_t size, char *text, size_t room)
 {
     static const char *const words[] = {"connects to port", "accepted", "data",  "window update of",
                                         "end of data",      "reset",    "probe", "probe response"};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What stream.c, which exchanges the messages of TCP connections, shares with stream_timer.c. */
-#ifndef SQUALL_MODELS_PROCESS_STREAM_H
-#define SQUALL_MODELS_PROCESS_STREAM_H
+ * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c. */
+#ifndef SQUALL_PROCESS_TCP_H
+#define SQUALL_PROCESS_TCP_H
 
 #include "sim/process/host/process.h"
 #include "sim/host/kernel.h"
@@ -32,23 +32,23 @@ struct stream {
 };
 
 /* The stream of a socket. */
-struct stream *stream_of(struct process *process, uint32_t socket);
+struct stream *tcp_stream(struct process *process, uint32_t socket);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
-uint64_t stream_activity(const struct process *process);
+uint64_t tcp_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. */
-void stream_send_request(struct process *process, uint32_t socket);
+void tcp_send_request(struct process *process, uint32_t socket);
 /* Asks the peer whether it still has the connection. */
-void stream_send_probe(struct process *process, uint32_t socket);
+void tcp_send_probe(struct process *process, uint32_t socket);
 /* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
-void stream_time_out(struct process *process, uint32_t socket, bool resets);
+void tcp_time_out(struct process *process, uint32_t socket, bool resets);
 
 /* The simulated client resets its connection. connection_closed is not called. */
-void stream_reset_client(struct process *process, uint32_t socket);
+void tcp_reset_client(struct process *process, uint32_t socket);
 /* The simulated client stops or resumes reading. While it does not read, it still receives the data
  * that the window allows. It may resume only while the program is idle. */
-void stream_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
+void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
 
 /* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
-bool stream_timer_run(struct process *process, uint32_t socket);
+bool tcp_timer_run(struct process *process, uint32_t socket);
 
 #endif

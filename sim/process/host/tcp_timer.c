@@ -38,7 +38,7 @@ static int64_t limit_from(const struct timers *timers, int64_t since_ns)
 
 static int64_t time_out(const struct timers *timers, bool resets)
 {
-    stream_time_out(timers->process, timers->socket, resets);
+    tcp_time_out(timers->process, timers->socket, resets);
     return TIMED_OUT;
 }
 
@@ -46,7 +46,7 @@ static void probe(const struct timers *timers)
 {
     timers->stream->probes++;
     timers->stream->probe_ns = timers->now_ns;
-    stream_send_probe(timers->process, timers->socket);
+    tcp_send_probe(timers->process, timers->socket);
 }
 
 /* 1, 1, 1, 1, 1, 2, 4, ... seconds after the previous request. */
@@ -68,7 +68,7 @@ static int64_t run_connecting(const struct timers *timers)
     }
     if (is_due) {
         stream->probes++;
-        stream_send_request(timers->process, timers->socket);
+        tcp_send_request(timers->process, timers->socket);
     }
     return earlier(limit_ns, next_request(stream));
 }
@@ -137,12 +137,12 @@ static int64_t run_open(const struct timers *timers)
     return stream->is_full || keeps_alive ? earlier(limit_ns, timers->now_ns + again_ns) : limit_ns;
 }
 
-bool stream_timer_run(struct process *process, uint32_t socket)
+bool tcp_timer_run(struct process *process, uint32_t socket)
 {
     const struct shm_socket *own = &process->shm->net.socket[socket];
     const struct timers timers = {.process = process,
                                   .socket = socket,
-                                  .stream = stream_of(process, socket),
+                                  .stream = tcp_stream(process, socket),
                                   .options = own->options.value,
                                   .now_ns = kernel_now(process->env),
                                   .limit_ns =

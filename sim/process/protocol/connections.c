@@ -27,8 +27,8 @@ static struct connection *connect_at(struct process *process, const struct proto
     if (connection->socket == SHM_SOCKETS) {
         const uint32_t port = (uint32_t)env->options[OPTION_PORT].number;
         connection->protocol = protocol;
-        connection->socket =
-            stream_open(process, port != 0 ? port : REDIS_PORT, SHM_CLIENTS + index, connection);
+        connection->socket = tcp_open_client(process, port != 0 ? port : REDIS_PORT,
+                                             SHM_CLIENTS + index, connection);
     }
     return connection->socket == SHM_SOCKETS ? NULL : connection;
 }

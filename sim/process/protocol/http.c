@@ -64,7 +64,7 @@ static bool is_open(const struct http_link *link)
 static void disconnect(struct http_link *link)
 {
     if (link->connection.socket != SHM_SOCKETS) {
-        stream_reset_client(link->process, link->connection.socket);
+        tcp_reset_client(link->process, link->connection.socket);
         link->connection.socket = SHM_SOCKETS;
     }
 }
@@ -135,7 +135,7 @@ static struct http_link *take_link(struct process *process, struct http_client *
         client->links = unused;
     }
     disconnect(unused);
-    unused->connection.socket = stream_open(
+    unused->connection.socket = tcp_open_client(
         process, client->port, SHM_CLIENTS + client->opened++ % ADDRESSES, &unused->connection);
     return unused->connection.socket == SHM_SOCKETS ? NULL : unused;
 }
@@ -199,7 +199,7 @@ void http_set_reading(struct http_call *call, bool is_reading)
 {
     struct http_link *link = call->link;
     if (link != NULL && is_open(link)) {
-        stream_set_client_reading(link->process, link->connection.socket, is_reading);
+        tcp_set_client_reading(link->process, link->connection.socket, is_reading);
     }
 }
 

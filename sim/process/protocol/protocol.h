@@ -26,7 +26,7 @@ struct protocol_ops {
     void (*start)(struct process *process);
     /* A client request, to be replied to now or later. NULL: every request is unsupported. */
     void (*request)(struct process *process, const struct sq_request *request);
-    /* A message from another node. NULL: messages between nodes are TCP segments (stream.c). */
+    /* A message from another node. NULL: messages between nodes are TCP segments (host/tcp.c). */
     void (*deliver)(struct process *process, const void *data, size_t size);
     /* Output of the program. Returns the number of bytes consumed. For TCP, a NUL follows the data,
      * and the rest is passed again when more arrives. For the console, `connection` is NULL and all
@@ -92,7 +92,7 @@ bool connection_send(struct process *process, struct connection *connection, con
 void connection_push(struct connection *connection, struct pending *pending);
 /* Removes the oldest entry, which the caller frees. The queue must not be empty. */
 struct pending *connection_pop(struct connection *connection);
-/* stream.c calls these when the program writes to the connection or closes it. */
+/* host/tcp.c calls these when the program writes to the connection or closes it. */
 void connection_received(struct process *process, struct connection *connection, const void *data,
                          size_t size);
 void connection_closed(struct process *process, struct connection *connection);

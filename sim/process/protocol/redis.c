@@ -75,7 +75,7 @@ struct awaited {
 struct role_cache {
     uint64_t epoch;
     uint64_t primary_epoch; /* the latest in which the node was a primary; 0: none */
-    uint64_t activity;      /* stream_activity when the epoch began */
+    uint64_t activity;      /* tcp_activity when the epoch began */
     uint32_t turns;         /* process->turns after the latest request or the start of the epoch */
     bool is_serving;        /* the program is running because of a request */
 };
@@ -140,7 +140,7 @@ static void redis_start(struct process *process)
 static uint64_t current_epoch(const struct process *process)
 {
     struct role_cache *cache = role_cache_of(process);
-    const uint64_t activity = stream_activity(process);
+    const uint64_t activity = tcp_activity(process);
     if ((cache->turns != process->turns && !cache->is_serving) || cache->activity != activity) {
         cache->epoch++;
         cache->activity = activity;

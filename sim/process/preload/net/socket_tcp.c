@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program's side of TCP over IPv4. Sent data goes into the outbox, and squall (stream.c) puts
+ * The program's side of TCP over IPv4. Sent data goes into the outbox, and squall (host/tcp.c) puts
  * received data into the queue of the socket. The order of checks, and so each errno, follows
  * Linux's net/ipv4/af_inet.c and tcp.c. Only addresses of simulated nodes are reachable. Any other
  * is refused and reported. */
