@@ -8,6 +8,7 @@
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/reach.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -477,5 +478,5 @@ void json_write(struct text *out, const struct outcome *outcomes, uint32_t count
     for (uint32_t i = 0; i < count; i++) {
         add_outcome(out, &outcomes[i]);
     }
-    text_add(out, "]}\n");
+    text_printf(out, "],\n\"diagnostics\":%s}\n", diagnostics_json());
 }

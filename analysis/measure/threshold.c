@@ -7,6 +7,7 @@
 #include "analysis/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 
@@ -69,16 +70,16 @@ static bool parse_percentile(const char **at, uint32_t *milli, struct err *err)
     start += has_bracket ? 1 : 0;
     const size_t length = has_bracket ? strcspn(start, ")") : strspn(start, "0123456789.");
     if ((has_bracket && start[length] != ')') || length == 0 || length >= sizeof(digits) - 1) {
-        return err_set(err, ERR_INPUT, "percentile has no number: write 'p(99)'");
+        return err_input(err, MISTAKE_INVALID_CONDITION, "percentile has no number: write 'p(99)'");
     }
     memcpy(digits, start, length);
     memcpy(digits + length, "%", 2);
     int64_t millionths = 0;
     if (!units_ratio(digits, &millionths, NULL) || millionths <= 0 || millionths >= 1000000 ||
         millionths % 10 != 0) {
-        return err_set(err, ERR_INPUT,
-                       "percentile in '%s' is not between 0 and 100 with at most three decimals",
-                       start);
+        return err_input(err, MISTAKE_OUT_OF_RANGE,
+                         "percentile in '%s' is not between 0 and 100 with at most three decimals",
+                         start);
     }
     *milli = (uint32_t)(millionths / 10);
     *at = start + length + (has_bracket ? 1 : 0);
@@ -128,9 +129,9 @@ static bool parse_aggregation(const char **at, struct threshold *threshold, stru
                parse_percentile(at, &threshold->percentile_milli, err);
     }
     char allowed[64];
-    return err_set(err, ERR_INPUT, "threshold of %s begins with %s, not '%.*s'", rule->name,
-                   choices(rule, allowed, sizeof(allowed)),
-                   (int)(length > 0 ? length : strcspn(start, " ")), start);
+    return err_input(err, MISTAKE_INVALID_AGGREGATE, "threshold of %s begins with %s, not '%.*s'",
+                     rule->name, choices(rule, allowed, sizeof(allowed)),
+                     (int)(length > 0 ? length : strcspn(start, " ")), start);
 }
 
 static bool parse_operator(const char **at, struct threshold *threshold, struct err *err)
@@ -144,7 +145,8 @@ static bool parse_operator(const char **at, struct threshold *threshold, struct 
             return true;
         }
     }
-    return err_set(err, ERR_INPUT, "threshold needs an operator (< <= > >= == !=) at '%s'", start);
+    return err_input(err, MISTAKE_INVALID_CONDITION,
+                     "threshold needs an operator (< <= > >= == !=) at '%s'", start);
 }
 
 static bool parse_number(const char *text, double *value, struct err *err)
@@ -153,7 +155,7 @@ static bool parse_number(const char *text, double *value, struct err *err)
     *value = strtod(text, &end);
     bool is_plain = text[0] != '\0' && text[strspn(text, "0123456789.")] == '\0';
     if (!is_plain || end == text || *end != '\0' || !isfinite(*value)) {
-        return err_set(err, ERR_INPUT, "'%s' is not a number such as '1.5'", text);
+        return err_input(err, MISTAKE_INVALID_NUMBER, "'%s' is not a number such as '1.5'", text);
     }
     return true;
 }
@@ -182,10 +184,10 @@ static bool parse_small(const char *text, struct threshold *threshold, struct er
                     (*rest == '\0' || (length >= 1 && length <= 3 && rest[2 + length] == '\0'));
     threshold->value = strtod(text, &end);
     return (is_plain && *end == '\0') ||
-           err_set(err, ERR_INPUT,
-                   *rest == '%' ? "'%s' is not a number such as '9.85e-6': write 0.01 for 1%%"
-                                : "'%s' is not a number such as '9.85e-6'",
-                   text);
+           err_input(err, MISTAKE_INVALID_NUMBER,
+                     *rest == '%' ? "'%s' is not a number such as '9.85e-6': write 0.01 for 1%%"
+                                  : "'%s' is not a number such as '9.85e-6'",
+                     text);
 }
 
 /* "315.6fs": seconds */
@@ -208,8 +210,8 @@ static bool parse_downtime(const char *text, struct threshold *threshold, struct
             return true;
         }
     }
-    return err_set(err, ERR_INPUT,
-                   "'%s' is not a downtime such as '5.181min', '31.56s' or '315.6fs'", text);
+    return err_input(err, MISTAKE_INVALID_VALUE,
+                     "'%s' is not a downtime such as '5.181min', '31.56s' or '315.6fs'", text);
 }
 
 /* Of the value that is compared: the rate of a metric of durations is a share of runs, and a count
@@ -286,13 +288,14 @@ static bool parse_confidence(const char *text, struct threshold *threshold, stru
         return false;
     }
     if (millionths < 500000 || millionths >= 1000000) {
-        return err_set(err, ERR_INPUT, "confidence '%s' is not between 50%% and 100%%", text);
+        return err_input(err, MISTAKE_OUT_OF_RANGE, "confidence '%s' is not between 50%% and 100%%",
+                         text);
     }
     bool is_equality =
         threshold->comparison == THRESHOLD_EQUAL || threshold->comparison == THRESHOLD_NOT_EQUAL;
     if (is_equality || (rules[threshold->metric].intervals >> threshold->aggregation & 1) == 0) {
-        return err_set(err, ERR_INPUT, "this threshold has no confidence interval: remove '@ %s'",
-                       text);
+        return err_input(err, MISTAKE_NO_INTERVAL,
+                         "this threshold has no confidence interval: remove '@ %s'", text);
     }
     threshold->confidence = (double)millionths / 1000000;
     return true;
@@ -334,8 +337,9 @@ static bool parse_metric(const char *name, struct threshold *threshold, struct e
     }
     const char *nearest = text_nearest(name, names, THRESHOLD_METRIC_COUNT);
     return nearest != NULL
-               ? err_set(err, ERR_INPUT, "unknown metric '%s'; did you mean '%s'?", name, nearest)
-               : err_set(err, ERR_INPUT, "unknown metric '%s': write %s", name, all);
+               ? err_input(err, err_suggest(MISTAKE_UNKNOWN_METRIC, nearest),
+                           "unknown metric '%s'; did you mean '%s'?", name, nearest)
+               : err_input(err, MISTAKE_UNKNOWN_METRIC, "unknown metric '%s': write %s", name, all);
 }
 
 /* May the difference between cells be judged? */
@@ -360,9 +364,9 @@ static bool check_difference(const struct threshold *threshold, struct err *err)
                                    rules[i].name, rules[i].tags);
         ASSERT(length < sizeof(all));
     }
-    return err_set(err, ERR_INPUT,
-                   "%s cannot be compared between configurations: 'than:' supports only %s",
-                   rules[threshold->metric].name, all);
+    return err_input(err, MISTAKE_INVALID_COMPARISON,
+                     "%s cannot be compared between configurations: 'than:' supports only %s",
+                     rules[threshold->metric].name, all);
 }
 
 /* A value of the metric, with a sign where it may have one. */
@@ -370,8 +374,8 @@ static bool parse_signed(const char *text, struct threshold *threshold, struct e
 {
     const bool is_negative = text[0] == '-';
     if (is_negative && !threshold->is_difference) {
-        return err_set(err, ERR_INPUT, "'%s' is negative, and only a difference ('than:') can be",
-                       text);
+        return err_input(err, MISTAKE_TOO_SMALL,
+                         "'%s' is negative, and only a difference ('than:') can be", text);
     }
     if (!parse_value(text + (is_negative ? 1 : 0), threshold, err)) {
         return false;
@@ -439,7 +443,7 @@ static bool parse(const char *metric, const char *expression, struct threshold *
     char confidence[64];
     const char *sign = strchr(at, '@');
     if (!cut(at, sign != NULL ? sign : at + strlen(at), value, sizeof(value))) {
-        return err_set(err, ERR_INPUT, "threshold '%s' has no value", expression);
+        return err_input(err, MISTAKE_MISSING_VALUE, "threshold '%s' has no value", expression);
     }
     if (!parse_signed(value, threshold, err)) {
         return false;
@@ -449,7 +453,8 @@ static bool parse(const char *metric, const char *expression, struct threshold *
         return true;
     }
     if (!cut(sign + 1, sign + strlen(sign), confidence, sizeof(confidence))) {
-        return err_set(err, ERR_INPUT, "confidence after '@' is missing, as in '@ 95%%'");
+        return err_input(err, MISTAKE_MISSING_VALUE,
+                         "confidence after '@' is missing, as in '@ 95%%'");
     }
     return parse_confidence(confidence, threshold, err);
 }

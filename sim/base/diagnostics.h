@@ -13,7 +13,7 @@ struct diagnostic {
     const char *file;       /* NULL: not about a file */
     uint32_t line;          /* from 1; 0: not about a line */
     uint32_t column;        /* in code points, from 1; 0: not about a column */
-    const char *suggestion; /* the name that the user probably meant; NULL: none */
+    const char *suggestion; /* the name or value that the user probably meant; NULL: none */
 };
 
 /* Appends a copy to the process's list. Only the main thread may call this. */

@@ -15,6 +15,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/number.h"
 #include "sim/base/rng.h"
 #include "sim/base/text.h"
@@ -250,6 +251,7 @@ struct proposals {
     char texts[PROPOSALS_MAX][UNITS_BYTES];
     const char *notes[PROPOSALS_MAX];
     uint32_t count;
+    bool is_ambiguous;            /* the unit has several meanings */
     char toothless[NUMBER_BYTES]; /* a reading that is not proposed, without its unit; or "" */
 };
 
@@ -521,7 +523,8 @@ static const char *explain(struct proposals *proposals, const struct reading *re
         return "has no unit";
     case FLAW_UNIT:
         propose_meanings(proposals, reading);
-        if (proposals->count > 0) {
+        proposals->is_ambiguous = proposals->count > 0;
+        if (proposals->is_ambiguous) {
             return "is ambiguous";
         }
         propose_kin(proposals, reading);
@@ -572,6 +575,34 @@ static const char *example_of(const struct proposals *asked, char *out, size_t s
     return out;
 }
 
+/* `is_ambiguous`: the unit is a word with several meanings. */
+static struct err_kind kind_of(enum flaw flaw, bool is_ambiguous)
+{
+    switch (flaw) {
+    case FLAW_NONE:
+    case FLAW_EMPTY:
+        break;
+    case FLAW_NEGATIVE:
+        return MISTAKE_TOO_SMALL;
+    case FLAW_NUMBER:
+    case FLAW_LONG:
+        return MISTAKE_INVALID_NUMBER;
+    case FLAW_SEPARATOR:
+        return MISTAKE_AMBIGUOUS_NUMBER;
+    case FLAW_NO_UNIT:
+        return MISTAKE_MISSING_UNIT;
+    case FLAW_UNIT:
+        return is_ambiguous ? MISTAKE_AMBIGUOUS_UNIT : MISTAKE_UNKNOWN_UNIT;
+    case FLAW_ORDER:
+        return MISTAKE_MISORDERED_UNITS;
+    case FLAW_STEP:
+        return MISTAKE_TOO_PRECISE;
+    case FLAW_LARGE:
+        return MISTAKE_TOO_LARGE;
+    }
+    UNREACHABLE();
+}
+
 static bool refuse(enum units_family family, const char *text, const struct units_limits *limits,
                    struct err *err)
 {
@@ -586,27 +617,31 @@ static bool refuse(enum units_family family, const char *text, const struct unit
     const enum flaw flaw = read_text(&reading, family, text, plain);
     const char *noun = units_families[family].noun;
     if (flaw == FLAW_EMPTY) {
-        return err_set(err, ERR_INPUT, "empty %s: write for example '%s'", noun,
-                       example_of(&proposals, example, sizeof(example)));
+        return err_input(err, MISTAKE_MISSING_VALUE, "empty %s: write for example '%s'", noun,
+                         example_of(&proposals, example, sizeof(example)));
     }
     const char *why = explain(&proposals, &reading, flaw, text, reason, sizeof(reason));
     const bool is_other = family == UNITS_COUNT && flaw != FLAW_LARGE && flaw != FLAW_LONG;
     const char *subject = is_other ? "" : noun;
     const char *blank = is_other ? "" : " ";
     why = is_other ? "is not an integer" : why;
+    const bool is_no_integer = is_other && flaw != FLAW_NEGATIVE && flaw != FLAW_SEPARATOR;
+    const struct err_kind kind =
+        err_suggest(is_no_integer ? MISTAKE_INVALID_NUMBER : kind_of(flaw, proposals.is_ambiguous),
+                    proposals.count == 1 ? proposals.texts[0] : NULL);
     if (proposals.count == 0) {
-        return err_set(err, ERR_INPUT, "%s%s'%s' %s: write for example '%s'", subject, blank, text,
-                       why, example_of(&proposals, example, sizeof(example)));
+        return err_input(err, kind, "%s%s'%s' %s: write for example '%s'", subject, blank, text,
+                         why, example_of(&proposals, example, sizeof(example)));
     }
     if (proposals.toothless[0] != '\0') {
-        return err_set(err, ERR_INPUT, "%s '%s' %s: write '%s' (%s%% lets nearly everything pass)",
-                       noun, text, why, proposals.texts[0], proposals.toothless);
+        return err_input(err, kind, "%s '%s' %s: write '%s' (%s%% lets nearly everything pass)",
+                         noun, text, why, proposals.texts[0], proposals.toothless);
     }
     const bool is_one = proposals.count == 1;
-    return err_set(err, ERR_INPUT, "%s%s'%s' %s: write %s'%s'%s%s%s%s%s", subject, blank, text, why,
-                   flaw == FLAW_LARGE ? "at most " : "", proposals.texts[0], proposals.notes[0],
-                   is_one ? "" : " or '", is_one ? "" : proposals.texts[1], is_one ? "" : "'",
-                   is_one ? "" : proposals.notes[1]);
+    return err_input(err, kind, "%s%s'%s' %s: write %s'%s'%s%s%s%s%s", subject, blank, text, why,
+                     flaw == FLAW_LARGE ? "at most " : "", proposals.texts[0], proposals.notes[0],
+                     is_one ? "" : " or '", is_one ? "" : proposals.texts[1], is_one ? "" : "'",
+                     is_one ? "" : proposals.notes[1]);
 }
 
 /* ------------------------------------------------------------------------------- reading */
@@ -694,8 +729,8 @@ bool units_u64(const char *text, uint64_t *value, struct err *err)
             break;
         }
         if (sum > (UINT64_MAX - digit) / base) {
-            return err_set(err, ERR_INPUT, "'%s' is too large: write at most '%" PRIu64 "'", text,
-                           UINT64_MAX);
+            return err_input(err, MISTAKE_TOO_LARGE,
+                             "'%s' is too large: write at most '%" PRIu64 "'", text, UINT64_MAX);
         }
         sum = sum * base + digit;
     }

@@ -130,6 +130,7 @@ static struct scenario *load(const char *name, struct diag *diag)
         (*find_nearest("scenarios", name, nearest, sizeof(nearest)) != '\0' ||
          *find_nearest(installed_scenarios(), name, nearest, sizeof(nearest)) != '\0')) {
         diag_error(diag, (struct spec_place){name, 0, 0}, 1,
+                   err_suggest(MISTAKE_UNREADABLE_FILE, nearest),
                    "no such file; did you mean the scenario '%s'?", nearest);
         return NULL;
     }
@@ -191,7 +192,7 @@ static bool check_fleets(const struct plan *plan, struct diag *diag)
         const struct spec_fleet *fleet = &plan->cells[i].spec.fleet;
         struct err err = {0};
         if (fleet->is_asked && !estimate_check(fleet, &err)) {
-            diag_error(diag, fleet->place, 1, "%s", err.text);
+            diag_error(diag, fleet->place, 1, MISTAKE_UNSUPPORTED_ESTIMATOR, "%s", err.text);
         }
     }
     return diag->count == 0;
@@ -219,7 +220,7 @@ static void check_statement(const struct run_spec *spec, const struct spec_sql *
         model_sqlite_single.prepare(); /* before SQLite is used: other scenarios may need it */
     }
     if (!statement_check(sql->statement, &err)) {
-        diag_error(diag, sql->place, 1, "%s", err.text);
+        diag_error(diag, sql->place, 1, MISTAKE_INVALID_SQL, "%s", err.text);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/upgrade_files.h"
 #include "sim/input/schema.h"
 #include "sim/input/upgrade.h"
@@ -21,7 +22,7 @@ static const char doc[] =
     "  squall check --upgrade mine.yaml | diff mine.yaml -\n"
     "  squall check --upgrade --in-place *.yaml\n\n"
     "Exit status: 0 if all scenarios are valid; 2 if one is invalid or cannot be upgraded.";
-enum { KEY_SET = 256, KEY_UPGRADE };
+enum { KEY_SET = 256, KEY_UPGRADE, KEY_FORMAT };
 
 static const struct argp_option options[] = {
     {"normalise", 'n', NULL, 0, "print the scenario with all defaults filled in", 0},
@@ -30,6 +31,8 @@ static const struct argp_option options[] = {
     {"in-place", 'i', NULL, 0, "with --upgrade: rewrite the files instead of printing them", 0},
     {"schema", 'S', NULL, 0, "print the JSON Schema of the scenario format", 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
+    {"format", KEY_FORMAT, "text|json", 0,
+     "the output format; JSON has an identifier for each error", 0},
     {0},
 };
 
@@ -38,6 +41,7 @@ struct arguments {
     bool is_schema;
     bool is_upgrade;
     bool is_in_place;
+    bool is_json;
     const char *sets[64];
     uint32_t set_count;
     char **files;
@@ -51,6 +55,11 @@ static void check_upgrade(const struct arguments *arguments, struct argp_state *
     }
     if (arguments->is_upgrade && (arguments->is_normalised || arguments->set_count > 0)) {
         argp_error(state, "--upgrade cannot be combined with --normalise or --set");
+    }
+    if (arguments->is_json &&
+        (arguments->is_upgrade || arguments->is_normalised || arguments->is_schema)) {
+        argp_error(state,
+                   "--format json cannot be combined with --upgrade, --normalise or --schema");
     }
     if (is_printed && arguments->files != NULL && arguments->files[1] != NULL) {
         argp_error(state, "--upgrade prints one scenario; add --in-place to change several");
@@ -72,6 +81,12 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case 'i':
         arguments->is_in_place = true;
+        return 0;
+    case KEY_FORMAT:
+        if (strcmp(argument, "text") != 0 && strcmp(argument, "json") != 0) {
+            argp_error(state, "--format takes 'text' or 'json', not '%s'", argument);
+        }
+        arguments->is_json = strcmp(argument, "json") == 0;
         return 0;
     case KEY_SET:
         add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
@@ -134,6 +149,19 @@ static void print_plan(const struct opened *opened, const char *file, bool is_no
            (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
 }
 
+/* Adds an item to the JSON array `scenarios`. `plan` is NULL if the scenario is invalid. */
+static void add_scenario(struct text *list, const char *file, const struct plan *plan)
+{
+    text_printf(list, "%s\n{\"file\":", list->length == 0 ? "" : ",");
+    text_add_json(list, file);
+    if (plan == NULL) {
+        text_add(list, ",\"valid\":false,\"configurations\":null,\"seeds\":null}");
+    } else {
+        text_printf(list, ",\"valid\":true,\"configurations\":%u,\"seeds\":%llu}", plan->cell_count,
+                    (unsigned long long)plan->seed_count);
+    }
+}
+
 int cmd_check(int argc, char **argv)
 {
     static const struct argp argp = {options, parse, "SCENARIO...", doc, trust_options, NULL, NULL};
@@ -147,6 +175,8 @@ int cmd_check(int argc, char **argv)
     int status = EXIT_HELD;
     struct upgrade_files files;
     struct upgrade_files *batch = arguments.is_in_place ? &files : NULL;
+    struct text scenarios;
+    text_init(&scenarios);
     upgrade_files_init(&files);
     for (char **file = arguments.files; *file != NULL; file++) {
         struct opened opened;
@@ -154,6 +184,7 @@ int cmd_check(int argc, char **argv)
                                             .set_count = arguments.set_count};
         int one = open_plan(&opened, *file, &plan_options);
         status = exit_worse(status, one);
+        add_scenario(&scenarios, *file, one == EXIT_HELD ? &opened.plan : NULL);
         if (one != EXIT_HELD) {
             if (batch != NULL) {
                 upgrade_files_add(batch, *file, NULL);
@@ -162,12 +193,17 @@ int cmd_check(int argc, char **argv)
         }
         if (arguments.is_upgrade) {
             status = exit_worse(status, upgrade(opened.scenario, batch));
-        } else {
+        } else if (!arguments.is_json) {
             print_plan(&opened, *file, arguments.is_normalised);
         }
         close_plan(&opened);
     }
     status = exit_worse(status, upgrade_files_write(&files));
     upgrade_files_release(&files);
+    if (arguments.is_json) {
+        printf("{\"format\":1,\"status\":%d,\"scenarios\":[%s],\n\"diagnostics\":%s}\n", status,
+               text_of(&scenarios), diagnostics_json());
+    }
+    text_release(&scenarios);
     return status;
 }

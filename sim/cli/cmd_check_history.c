@@ -370,7 +370,7 @@ static void warn_of_time(const char *file, const struct jepsen_source *source, s
 {
     const struct edn_place at = edn_place_of(source->text, source->backwards_at);
     diag_warn(
-        diag, (struct spec_place){file, at.line, at.column}, 1,
+        diag, (struct spec_place){file, at.line, at.column}, 1, MISTAKE_UNORDERED_HISTORY,
         "time goes backwards in line %" PRIu32 " (%" PRIu64 " %s in all); records are taken in the "
         "order of the file. Sort them by time if the file joins several logs",
         at.line, source->backwards_count, source->backwards_count == 1 ? "record" : "records");
@@ -382,12 +382,13 @@ static void warn_of_options(const char *file, const struct arguments *arguments,
     const enum jepsen_model model = arguments->model;
     const struct spec_place place = {file, 0, 0};
     if (arguments->initial != NULL && !has_initial_value(model)) {
-        diag_warn(diag, place, 0, "--initial has no effect on --model %s, which begins empty",
+        diag_warn(diag, place, 0, MISTAKE_NO_EFFECT,
+                  "--initial has no effect on --model %s, which begins empty",
                   jepsen_model_name(model));
     }
     if (arguments->is_strict_fail && model != JEPSEN_CAS_REGISTER && model != JEPSEN_MUTEX &&
         model != JEPSEN_BANK) {
-        diag_warn(diag, place, 0,
+        diag_warn(diag, place, 0, MISTAKE_NO_EFFECT,
                   "--strict-fail has no effect on --model %s, which has no conditional update",
                   jepsen_model_name(model));
     }
@@ -402,7 +403,7 @@ static bool check_funds(const char *file, const struct arguments *arguments,
         !balances_have_funds(op_history, &total)) {
         return true;
     }
-    return diag_error(diag, (struct spec_place){file, 0, 0}, 0,
+    return diag_error(diag, (struct spec_place){file, 0, 0}, 0, MISTAKE_MISSING_INITIAL_STATE,
                       "the first read has a total of %" PRId64
                       ", but accounts begin at 0 by default. Give the "
                       "initial balances, such as --initial '{0 %" PRId64 "}'",
@@ -430,7 +431,8 @@ static bool read_history(const char *file, const struct arguments *arguments,
         if (!is_fine) {
             const struct edn_place at = edn_place_of(source.text, source.wrong_at);
             diag_add_source(diag, file, source.text, source.size);
-            diag_error(diag, (struct spec_place){file, at.line, at.column}, 1, "%s", err.text);
+            diag_error(diag, (struct spec_place){file, at.line, at.column}, 1,
+                       err_kind_or(&err, MISTAKE_INVALID_HISTORY), "%s", err.text);
         }
     }
     text_release(&content);

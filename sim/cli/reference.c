@@ -359,6 +359,37 @@ static bool print_system_calls(struct err *err)
     return true;
 }
 
+static bool print_errors(struct err *err)
+{
+    (void)err;
+    static const struct {
+        const char *id; /* NULL: `text` is a heading */
+        const char *text;
+    } rows[] = {
+#define MISTAKE_GROUP(title)       {NULL, (title)},
+#define MISTAKE(name, id, meaning) {(id), (meaning)},
+#include "sim/base/mistakes.def"
+    };
+    printf("Each error and warning has an identifier. Messages may change between releases, but an "
+           "identifier is never removed or renamed. `squall check --format json` and other JSON "
+           "output list the messages in the array `diagnostics`, with at most 20 errors and 20 "
+           "warnings per scenario.\n\n"
+           "| Member | Value |\n|---|---|\n"
+           "| `severity` | `error` or `warning` |\n"
+           "| `id` | One of the identifiers below |\n"
+           "| `message` | The text that squall prints |\n"
+           "| `file`, `line`, `column` | The location, counted from 1, or null |\n"
+           "| `suggestion` | The name or value that was probably meant, or null |\n");
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        if (rows[i].id == NULL) {
+            printf("\n## %s\n\n| Identifier | Meaning |\n|---|---|\n", rows[i].text);
+        } else {
+            printf("| `%s` | %s |\n", rows[i].id, rows[i].text);
+        }
+    }
+    return true;
+}
+
 /* ------------------------------------------------------------------------------- the pages */
 
 static const struct reference_page pages[] = {
@@ -367,6 +398,7 @@ static const struct reference_page pages[] = {
     {"models", "Models", print_models},
     {"checks", "Checks, metrics, faults and workloads", print_checks},
     {"scenarios", "Example scenarios", print_scenarios},
+    {"errors", "Error identifiers", print_errors},
     {"system-calls", "System calls", print_system_calls},
 };
 

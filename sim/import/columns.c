@@ -145,6 +145,7 @@ void columns_refuse(struct import *import)
                          sheet_label(&table, columns[BEGIN]));
     }
     diag_error(import->diag, (struct spec_place){import->path, table.header.line, 1}, 1,
+               MISTAKE_MISSING_COLUMN,
                "cannot import this table: %s. Outages need the columns 'start', and 'end' or "
                "'duration_min'. Latencies need a column with a unit, such as 'rtt_ms'",
                cause);

@@ -67,8 +67,8 @@ bool document_is_table(const char *path, const char *text)
 static bool has_room(const struct vec *documents, struct spec_place place, struct diag *diag)
 {
     return documents->count < DOCUMENTS_MAX ||
-           diag_error(diag, place, 1, "more than %d documents in one file: split it",
-                      DOCUMENTS_MAX);
+           diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
+                      "more than %d documents in one file: split it", DOCUMENTS_MAX);
 }
 
 static const struct yaml_node *sequence_of(const struct vec *nodes, struct arena *arena)
@@ -222,6 +222,7 @@ static bool parse_yaml(const char *path, const char *text, struct arena *arena, 
             if (document == NULL) {
                 return strstr(own, "{{") != NULL &&
                        diag_error(diag, (struct spec_place){path, 0, 0}, 1,
+                                  MISTAKE_UNRENDERED_TEMPLATE,
                                   "'{{' suggests that the file is a template: render it first, for "
                                   "example with `helm template`");
             }
@@ -230,8 +231,8 @@ static bool parse_yaml(const char *path, const char *text, struct arena *arena, 
         line += lines;
         at = end;
     }
-    return documents->count > 0 ||
-           diag_error(diag, (struct spec_place){path, 0, 0}, 1, "the file is empty");
+    return documents->count > 0 || diag_error(diag, (struct spec_place){path, 0, 0}, 1,
+                                              MISTAKE_EMPTY_FILE, "the file is empty");
 }
 
 const struct yaml_node *document_parse(const char *path, const char *text, struct arena *arena,
@@ -241,7 +242,7 @@ const struct yaml_node *document_parse(const char *path, const char *text, struc
     vec_init(&documents, sizeof(const struct yaml_node *), DOCUMENTS_MAX);
     bool is_fine = false;
     if (*first_content(text) == '<') {
-        diag_error(diag, (struct spec_place){path, 0, 0}, 1,
+        diag_error(diag, (struct spec_place){path, 0, 0}, 1, MISTAKE_UNSUPPORTED_FORMAT,
                    "squall does not import XML. Save JMeter's results as CSV "
                    "(jmeter.save.saveservice.output_format=csv)");
     } else if (is_script(path, text)) {

@@ -166,9 +166,9 @@ bool draft_validate(struct import *import, const struct catalog *catalog)
         is_stuck = !is_valid && remove_rejected(import, &diag, &lines, false) == 0 &&
                    remove_rejected(import, &diag, &lines, true) == 0;
         if (is_stuck) {
-            diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
-                       "the imported settings do not form a valid scenario: %s",
-                       diag.entries[0].text);
+            diag_error(
+                import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_INVALID_IMPORT,
+                "the imported settings do not form a valid scenario: %s", diag.entries[0].text);
         }
         diag_release(&diag);
         vec_release(&lines);

@@ -69,7 +69,7 @@ static const struct import_kind *kind_named(const struct import *import, const c
             return kind;
         }
     }
-    diag_error(import->diag, (struct spec_place){0}, 1,
+    diag_error(import->diag, (struct spec_place){0}, 1, MISTAKE_UNKNOWN_VALUE,
                "unknown file kind '%s'; see `squall import --help`", name);
     return NULL;
 }
@@ -93,15 +93,15 @@ static void explain_unknown(struct import *import, const struct yaml_node *docum
     }
     const struct yaml_node *first = documents->items[0];
     if (import_find(first, "squall") != NULL) {
-        diag_error(import->diag, whole_file(import), 1,
+        diag_error(import->diag, whole_file(import), 1, MISTAKE_WRONG_FILE_KIND,
                    "this file is already a scenario: run it with `squall run`");
     } else if (*import_peek(first, "apiVersion") != '\0') {
-        diag_error(import->diag, whole_file(import), 1,
+        diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
                    "squall does not import the Kubernetes kind '%s' of '%s'. It imports the "
                    "manifests of Chaos Mesh and of Istio's networking.istio.io",
                    import_peek(first, "kind"), import_peek(first, "apiVersion"));
     } else {
-        diag_error(import->diag, whole_file(import), 1,
+        diag_error(import->diag, whole_file(import), 1, MISTAKE_UNKNOWN_FILE_KIND,
                    "cannot detect the kind of this file, because its structure fits none of the "
                    "kinds in `squall import --help`. For a fragment, specify the kind before the "
                    "file name, as in `squall import envoy FILE`");
@@ -121,13 +121,13 @@ static const struct import_kind *choose_kind(struct import *import, const struct
             continue;
         }
         if (named != NULL) {
-            diag_error(import->diag, whole_file(import), 1,
+            diag_error(import->diag, whole_file(import), 1, MISTAKE_WRONG_FILE_KIND,
                        "this file is of the kind '%s', not '%s': run `squall import %s FILE`",
                        kind->name, named->name, kind->name);
             return NULL;
         }
         if (found != NULL) {
-            diag_error(import->diag, whole_file(import), 1,
+            diag_error(import->diag, whole_file(import), 1, MISTAKE_AMBIGUOUS_FILE_KIND,
                        "this file fits the kinds '%s' and '%s'. Specify one before the file name, "
                        "as in `squall import %s FILE`",
                        found->name, kind->name, found->name);
@@ -180,15 +180,15 @@ static void refuse_empty(struct import *import, const struct import_kind *kind,
                          const struct vec *entries)
 {
     uint32_t shown = 0;
-    diag_error(import->diag, whole_file(import), 1,
+    diag_error(import->diag, whole_file(import), 1, MISTAKE_NOTHING_TO_IMPORT,
                "the file contains nothing that can be imported. From the kind '%s', squall imports "
                "%s",
                kind->name, kind->wanted);
     for (uint32_t i = 0; i < entries->count && shown < CAUSES_MAX; i++) {
         const struct account_entry *entry = vec_at(entries, i);
         if (entry->reason != NULL) {
-            diag_error(import->diag, (struct spec_place){import->path, entry->line, 1}, 1, "%s",
-                       text_of_entry(import, entry));
+            diag_error(import->diag, (struct spec_place){import->path, entry->line, 1}, 1,
+                       MISTAKE_NOT_IMPORTED, "%s", text_of_entry(import, entry));
             shown++;
         }
     }
@@ -264,7 +264,7 @@ static const char *load(const struct import_options *options, struct arena *aren
     bool is_fine =
         options->text != NULL || source_load(options->path, SOURCE_BYTES_MAX, &content, diag);
     if (is_fine && strlen(text_of(&content)) != content.length) {
-        is_fine = diag_error(diag, (struct spec_place){options->path, 0, 0}, 1,
+        is_fine = diag_error(diag, (struct spec_place){options->path, 0, 0}, 1, MISTAKE_NOT_TEXT,
                              "the file is not text in UTF-8 or UTF-16. If it is a spreadsheet, "
                              "export it as CSV; if it is compressed, unpack it");
     }

@@ -210,7 +210,8 @@ static bool read_rows(struct outages *outages)
         }
     }
     if (100 * invalid > (uint64_t)INVALID_PERCENT * table->rows.count) {
-        return diag_error(outages->import->diag, place, 1, "invalid outage: %s", first_problem);
+        return diag_error(outages->import->diag, place, 1, MISTAKE_INVALID_ROW,
+                          "invalid outage: %s", first_problem);
     }
     if (first_problem != NULL) {
         import_note(outages->import, "Line %" PRIu32 " is the first invalid outage: %s.",
@@ -329,7 +330,7 @@ static void put_means(struct outages *outages)
     const __int128 up_ns = (__int128)totals.machines * totals.period_ns - totals.down_ns;
     const struct spec_place place = {import->path, 0, 0};
     if (totals.outages < 2 || up_ns <= 0 || totals.down_ns == 0) {
-        diag_error(import->diag, place, 1,
+        diag_error(import->diag, place, 1, MISTAKE_TOO_FEW_ROWS,
                    "the outages contain no %s. Provide at least two outages that have ended and do "
                    "not overlap%s",
                    totals.down_ns == 0 ? "downtime" : "uptime",
@@ -337,7 +338,7 @@ static void put_means(struct outages *outages)
         return;
     }
     if (up_ns / (totals.outages - 1) > (__int128)MEAN_MAX_NS) {
-        diag_error(import->diag, place, 1,
+        diag_error(import->diag, place, 1, MISTAKE_TOO_LARGE,
                    "the mean time to failure exceeds 100 years: check the dates for a wrong year");
         return;
     }
@@ -358,16 +359,16 @@ static bool check_columns(struct outages *outages)
     const struct spec_place place = {outages->import->path, table->header.line, 1};
     if (table->header.count == 0 || table->rows.count == 0) {
         return diag_error(
-            outages->import->diag, place, 1,
+            outages->import->diag, place, 1, MISTAKE_MISSING_COLUMN,
             "the table needs a header such as 'start,end,machine', and rows below it");
     }
     if (!has(outages->columns, BEGIN)) {
-        return diag_error(outages->import->diag, place, 1,
+        return diag_error(outages->import->diag, place, 1, MISTAKE_MISSING_COLUMN,
                           "no column has the starts of the outages: name it 'start', and write "
                           "times such as '2024-05-31T12:00:00'");
     }
     return has_end(outages->columns) ||
-           diag_error(outages->import->diag, place, 1,
+           diag_error(outages->import->diag, place, 1, MISTAKE_MISSING_COLUMN,
                       "column %s has the starts, but no column has the ends or the durations: add "
                       "a column 'end' or 'duration_min'",
                       sheet_label(table, outages->columns[BEGIN]));

@@ -550,14 +550,14 @@ static const struct yaml_node *read_script(struct script *script, struct diag *d
     find_changes(script);
     const struct binding *options = binding_named(script, "options", strlen("options"));
     if (options == NULL || !options->is_exported) {
-        diag_error(diag, (struct spec_place){script->path, 0, 0}, 1,
+        diag_error(diag, (struct spec_place){script->path, 0, 0}, 1, MISTAKE_NOTHING_TO_IMPORT,
                    "the script has no 'export const options = {...}', so it does not define a "
                    "load. Add the options that you pass to k6 on the command line");
         return NULL;
     }
     const struct yaml_node *value = value_of(script, options->value, 0);
     if (value->kind != YAML_MAPPING) {
-        diag_error(diag, value->place, 1,
+        diag_error(diag, value->place, 1, MISTAKE_COMPUTED_OPTIONS,
                    "the options are computed, or come from another file. Import the output of `k6 "
                    "inspect SCRIPT` instead");
         return NULL;
@@ -586,12 +586,12 @@ const struct yaml_node *script_parse(const char *path, const char *text, struct 
     const uint32_t line = token_split(text, &script.tokens);
     const struct yaml_node *root = line == 0 ? read_script(&script, diag) : NULL;
     if (line > 0) {
-        diag_error(diag, (struct spec_place){path, line, 1}, 1,
+        diag_error(diag, (struct spec_place){path, line, 1}, 1, MISTAKE_INVALID_SCRIPT,
                    "a bracket in this line has no partner: correct the script, or import the "
                    "output of `k6 inspect SCRIPT`");
     }
     if (root != NULL && script.steps >= STEPS_MAX) {
-        diag_error(diag, (struct spec_place){path, 0, 0}, 1,
+        diag_error(diag, (struct spec_place){path, 0, 0}, 1, MISTAKE_FILE_TOO_LARGE,
                    "the script is too large to analyze: import the output of `k6 inspect SCRIPT`");
         root = NULL;
     }

@@ -6,6 +6,7 @@
 #include "sim/input/axis.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>
@@ -37,7 +38,7 @@ static bool read_value(const char *text, enum axis_unit *unit, int64_t *step, st
         *unit = AXIS_DURATION;
         is_read = units_duration(text, step, err);
     }
-    return is_read && (*step >= 0 || err_set(err, ERR_INPUT, "'%s' is negative", text));
+    return is_read && (*step >= 0 || err_input(err, MISTAKE_TOO_SMALL, "'%s' is negative", text));
 }
 
 /* Two ends, or all values, in one unit; a bare 0 takes the other's. */
@@ -51,7 +52,8 @@ static bool share_unit(enum axis_unit *unit, int64_t step, enum axis_unit other,
         *unit = other;
         return true;
     }
-    return err_set(err, ERR_INPUT, "'%s' has a different unit than the previous value", text);
+    return err_input(err, MISTAKE_UNKNOWN_UNIT, "'%s' has a different unit than the previous value",
+                     text);
 }
 
 /* The largest power of ten that is at most a hundredth of `distance`; at least 1. */
@@ -76,10 +78,10 @@ bool axis_range(enum axis_unit unit, int64_t from, int64_t to, uint32_t count, s
     axis->steps = arena_alloc_array(arena, axis->count, sizeof(*axis->steps));
     axis->steps[0] = from;
     if (axis->count == 1) {
-        return from == to ||
-               err_set(err, ERR_INPUT, "a single value cannot cover the range from %s to %s",
-                       axis_format(unit, from, low, sizeof(low)),
-                       axis_format(unit, to, high, sizeof(high)));
+        return from == to || err_input(err, MISTAKE_INCONSISTENT_VALUES,
+                                       "a single value cannot cover the range from %s to %s",
+                                       axis_format(unit, from, low, sizeof(low)),
+                                       axis_format(unit, to, high, sizeof(high)));
     }
     int64_t grain = grain_of((to - from) / (count - 1));
     for (uint32_t i = 1; i < count; i++) {
@@ -87,9 +89,10 @@ bool axis_range(enum axis_unit unit, int64_t from, int64_t to, uint32_t count, s
         int64_t rounded = (int64_t)((exact + grain / 2) / grain * grain);
         axis->steps[i] = i == count - 1 ? to : rounded;
         if (axis->steps[i] <= axis->steps[i - 1]) {
-            return err_set(err, ERR_INPUT, "cannot fit %u distinct values between %s and %s", count,
-                           axis_format(unit, from, low, sizeof(low)),
-                           axis_format(unit, to, high, sizeof(high)));
+            return err_input(err, MISTAKE_INCONSISTENT_VALUES,
+                             "cannot fit %u distinct values between %s and %s", count,
+                             axis_format(unit, from, low, sizeof(low)),
+                             axis_format(unit, to, high, sizeof(high)));
         }
     }
     return true;
@@ -106,8 +109,9 @@ static bool parse_range(char *text, char *dots, uint32_t count, struct arena *ar
     if (slash != NULL && slash[1] != '\0' && strspn(slash + 1, "0123456789") == strlen(slash + 1)) {
         unsigned long wanted = strtoul(slash + 1, NULL, 10);
         if (wanted < 1 || wanted > AXIS_VALUES_MAX) {
-            return err_set(err, ERR_INPUT, "invalid number of values '%s': use 1 to %d", slash + 1,
-                           AXIS_VALUES_MAX);
+            return err_input(err, MISTAKE_INVALID_VALUE,
+                             "invalid number of values '%s': use 1 to %d", slash + 1,
+                             AXIS_VALUES_MAX);
         }
         count = (uint32_t)wanted;
         *slash = '\0';
@@ -120,8 +124,9 @@ static bool parse_range(char *text, char *dots, uint32_t count, struct arena *ar
         !share_unit(&unit, from, other, second, to, err)) {
         return false;
     }
-    return from <= to ? axis_range(unit, from, to, count, arena, axis, err)
-                      : err_set(err, ERR_INPUT, "'%s' is greater than '%s'", text, second);
+    return from <= to
+               ? axis_range(unit, from, to, count, arena, axis, err)
+               : err_input(err, MISTAKE_REVERSED_RANGE, "'%s' is greater than '%s'", text, second);
 }
 
 static bool parse_list(char *text, struct arena *arena, struct axis *axis, struct err *err)
@@ -148,7 +153,8 @@ static bool parse_list(char *text, struct arena *arena, struct axis *axis, struc
             return false;
         }
         if (axis->count > 0 && step <= before) {
-            return err_set(err, ERR_INPUT, "'%s' is not greater than the previous value", at);
+            return err_input(err, MISTAKE_REVERSED_RANGE,
+                             "'%s' is not greater than the previous value", at);
         }
         axis->steps[axis->count++] = step;
         at = comma == NULL ? NULL : comma + 1;
@@ -164,14 +170,15 @@ bool axis_parse(const char *text, uint32_t count, struct arena *arena, struct ax
     const char *equals = strchr(text, '=');
     if (equals != NULL) {
         if (equals == text) {
-            return err_set(err, ERR_INPUT, "missing path before '='; expected %s", form);
+            return err_input(err, MISTAKE_INVALID_OVERRIDE, "missing path before '='; expected %s",
+                             form);
         }
         axis->path = arena_strndup(arena, text, (size_t)(equals - text));
         text = equals + 1;
     }
     if (*text == '\0' || strlen(text) >= TEXT_MAX) {
-        return err_set(err, ERR_INPUT, "the list of values is empty or too long; expected %s",
-                       form);
+        return err_input(err, MISTAKE_WRONG_LENGTH,
+                         "the list of values is empty or too long; expected %s", form);
     }
     char copy[TEXT_MAX];
     memcpy(copy, text, strlen(text) + 1);

@@ -14,6 +14,7 @@
 #include "sim/input/diag.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/vec.h"
 
@@ -130,6 +131,10 @@ static struct diag_entry keep(struct diag *diag, struct diag_entry entry)
     if (entry.place.file != NULL) {
         entry.place.file = arena_strdup(&diag->arena, entry.place.file);
     }
+    ASSERT(entry.kind.id != NULL);
+    if (entry.kind.suggestion != NULL) {
+        entry.kind.suggestion = arena_strdup(&diag->arena, entry.kind.suggestion);
+    }
     entry.width = entry.width == 0 ? 1 : entry.width;
     entry.text = arena_strdup(&diag->arena, entry.text);
     return entry;
@@ -153,7 +158,8 @@ static void add(struct diag *diag, bool is_warning, struct diag_entry entry)
     }
 }
 
-bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
+bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                const char *format, ...)
 {
     ASSERT(diag != NULL);
     char text[TEXT_SIZE];
@@ -161,11 +167,13 @@ bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, cons
     va_start(arguments, format);
     render(text, format, arguments);
     va_end(arguments);
-    add(diag, false, (struct diag_entry){.place = place, .width = width, .text = text});
+    add(diag, false,
+        (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text});
     return false;
 }
 
-void diag_warn(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
+bool diag_warn(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+               const char *format, ...)
 {
     ASSERT(diag != NULL);
     char text[TEXT_SIZE];
@@ -175,8 +183,10 @@ void diag_warn(struct diag *diag, struct spec_place place, uint32_t width, const
     va_end(arguments);
     if (!diag->ignores_demands) {
         add(diag, true,
-            (struct diag_entry){.place = place, .width = width, .is_note = true, .text = text});
+            (struct diag_entry){
+                .place = place, .width = width, .is_note = true, .kind = kind, .text = text});
     }
+    return true;
 }
 
 /* ------------------------------------------------------------------------------- demands */
@@ -209,37 +219,43 @@ static bool demand(struct diag *diag, struct diag_entry entry, bool is_useless)
     return thing != NULL || is_warning || diag->ignores_demands;
 }
 
-bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, const char *format,
-                 ...)
+bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                 const char *format, ...)
 {
     char text[TEXT_SIZE];
     va_list arguments;
     va_start(arguments, format);
     render(text, format, arguments);
     va_end(arguments);
-    return demand(diag, (struct diag_entry){.place = place, .width = width, .text = text}, false);
+    return demand(diag,
+                  (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text},
+                  false);
 }
 
-bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
+bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+               const char *format, ...)
 {
     char text[TEXT_SIZE];
     va_list arguments;
     va_start(arguments, format);
     render(text, format, arguments);
     va_end(arguments);
-    const struct diag_entry entry = {.place = place, .width = width, .is_idle = true, .text = text};
+    const struct diag_entry entry = {
+        .place = place, .width = width, .is_idle = true, .kind = kind, .text = text};
     return demand(diag, entry, false);
 }
 
-bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, const char *format,
-                  ...)
+bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                  const char *format, ...)
 {
     char text[TEXT_SIZE];
     va_list arguments;
     va_start(arguments, format);
     render(text, format, arguments);
     va_end(arguments);
-    return demand(diag, (struct diag_entry){.place = place, .width = width, .text = text}, true);
+    return demand(diag,
+                  (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text},
+                  true);
 }
 
 static struct diag_thing *thing_at(struct diag *diag, struct spec_place place, const char *topic)
@@ -254,8 +270,8 @@ static struct diag_thing *thing_at(struct diag *diag, struct spec_place place, c
     return (struct diag_thing *)(uintptr_t)*map_find(&diag->things, key);
 }
 
-void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, const char *topic,
-                 const char *text)
+void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                 const char *topic, const char *text)
 {
     ASSERT(topic[0] != '\0');
     if (diag->ignores_effects || diag->ignores_demands) {
@@ -265,8 +281,8 @@ void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, con
     thing->is_advisory = true;
     thing->has_effect |= text == NULL;
     if (!thing->has_effect && thing->demand.text == NULL) {
-        thing->demand =
-            keep(diag, (struct diag_entry){.place = place, .width = width, .text = text});
+        thing->demand = keep(
+            diag, (struct diag_entry){.place = place, .width = width, .kind = kind, .text = text});
     }
 }
 
@@ -280,7 +296,7 @@ static void advise(struct diag *diag, const struct diag_entry *entry)
                  strcmp(other->text, entry->text) != 0;
     }
     if (is_new) {
-        diag_warn(diag, entry->place, entry->width, "%s", entry->text);
+        diag_warn(diag, entry->place, entry->width, entry->kind, "%s", entry->text);
     }
 }
 
@@ -442,7 +458,7 @@ static void print_entry(const struct diag *diag, const struct diag_entry *entry,
 /* An entry and where its file stands among the sources. */
 struct ranked {
     const struct diag_entry *entry;
-    const char *kind;
+    bool is_warning;
     uint32_t file;
 };
 
@@ -461,14 +477,14 @@ static int compare_ranked(const void *left, const void *right)
 }
 
 static void rank(const struct diag *diag, const struct diag_entry *entries, uint32_t count,
-                 const char *kind, struct ranked *ranked)
+                 bool is_warning, struct ranked *ranked)
 {
     for (uint32_t index = 0; index < count; index++) {
         const struct diag_entry *entry = &entries[index];
         const struct diag_source *source =
             entry->place.file == NULL ? NULL : find_source(diag, entry->place.file);
         const uint32_t file = source == NULL ? 0 : (uint32_t)(source - diag->sources) + 1;
-        ranked[index] = (struct ranked){entry, kind, file};
+        ranked[index] = (struct ranked){entry, is_warning, file};
     }
 }
 
@@ -489,11 +505,21 @@ void diag_print(const struct diag *diag, FILE *out)
     ASSERT(diag->warnings_kept <= diag->warning_count);
     struct ranked ranked[2 * DIAG_MAX];
     const uint32_t count = diag->kept + diag->warnings_kept;
-    rank(diag, diag->entries, diag->kept, "error", ranked);
-    rank(diag, diag->warnings, diag->warnings_kept, "warning", ranked + diag->kept);
+    rank(diag, diag->entries, diag->kept, false, ranked);
+    rank(diag, diag->warnings, diag->warnings_kept, true, ranked + diag->kept);
     sort_stable(ranked, count, sizeof(ranked[0]), compare_ranked);
     for (uint32_t index = 0; index < count; index++) {
-        print_entry(diag, ranked[index].entry, ranked[index].kind, out);
+        const struct diag_entry *entry = ranked[index].entry;
+        print_entry(diag, entry, ranked[index].is_warning ? "warning" : "error", out);
+        diagnostics_record(&(struct diagnostic){
+            .is_warning = ranked[index].is_warning,
+            .id = entry->kind.id,
+            .message = entry->text,
+            .file = entry->place.file,
+            .line = entry->place.line,
+            .column = entry->place.column,
+            .suggestion = entry->kind.suggestion,
+        });
     }
     print_count(diag->warning_count, diag->warnings_kept, "warning", out);
     print_count(diag->count, diag->kept, "error", out);

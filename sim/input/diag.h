@@ -10,6 +10,8 @@
  * grammar of
  * sim/base/err.h; control characters in them print as '?'.
  *
+ * Each message has a kind from sim/base/mistakes.def, which gives it a stable identifier.
+ *
  * A demand is what version 2 of the language asks and version 1 did not: an error where the place
  * is in a file of version 2, and a warning in one of version 1, which is run as ever.
  *
@@ -22,6 +24,7 @@
 
 #include "sim/base/arena.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/spec/place.h"
 
 #include <stdbool.h>
@@ -34,6 +37,7 @@ struct diag_entry {
     uint32_t width;          /* code points to underline, >= 1 */
     bool is_idle;            /* what stands there does nothing */
     bool is_note;            /* it is valid in every version */
+    struct err_kind kind;
     const char *text;
 };
 
@@ -81,26 +85,27 @@ const char *diag_line(const struct diag *diag, const char *file, uint32_t line, 
 /* Adds an error; place.line 0: about the file as a whole; place.file NULL: about nothing in
  * particular. Returns false, so that `return diag_error(...)` reads well. An error with the same
  * place and text is counted once. */
-bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-/* Adds a warning that is no demand: what stands there may be meant otherwise. */
-void diag_warn(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+bool diag_error(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                const char *format, ...) __attribute__((format(printf, 5, 6)));
+/* Adds a warning that is no demand: what stands there may be meant otherwise. Returns true. */
+bool diag_warn(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+               const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Adds an error or a warning, as the version says in which the place is written. Returns false for
  * an error. */
-bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, const char *format,
-                 ...) __attribute__((format(printf, 4, 5)));
+bool diag_demand(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                 const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* The same for a value that has no effect at all in version 1: `squall check --upgrade` takes it
  * out, with its key. `place` is that of the value or of the key. */
-bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+bool diag_idle(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+               const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* An error in every version about a thing that has no effect. Outside of things it is one at once.
  */
-bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, const char *format,
-                  ...) __attribute__((format(printf, 4, 5)));
+bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                  const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Any of these. */
 typedef bool diag_report(struct diag *diag, struct spec_place place, uint32_t width,
-                         const char *format, ...) __attribute__((format(printf, 4, 5)));
+                         struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 /* Begins the thing that is written at the place, and gives the one around it, for diag_end. It has
  * an effect in this cell when nothing is demanded of it until then. */
 struct diag_thing *diag_begin(struct diag *diag, struct spec_place place);
@@ -108,8 +113,8 @@ void diag_end(struct diag *diag, struct diag_thing *outer);
 /* Records whether a value has an effect in this cell: `text` is NULL if it has, and a warning if it
  * has not. diag_settle prints the warning, in every version, if no cell had an effect. `topic`
  * distinguishes several questions about one place. */
-void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, const char *topic,
-                 const char *text);
+void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, struct err_kind kind,
+                 const char *topic, const char *text);
 /* All cells are read: adds what was demanded of things that have no effect in any, and forgets all
  * things. */
 void diag_settle(struct diag *diag);
@@ -117,7 +122,7 @@ void diag_settle(struct diag *diag);
 void diag_set_version(struct diag *diag, const char *file, uint32_t version);
 /* Has an error at this very place been kept? */
 bool diag_has(const struct diag *diag, struct spec_place place);
-/* Errors and warnings; prints nothing when there is none. */
+/* Prints the errors and warnings, and records them for JSON output (sim/base/diagnostics.h). */
 void diag_print(const struct diag *diag, FILE *out);
 
 #endif

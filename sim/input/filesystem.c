@@ -6,6 +6,7 @@
 #include "sim/input/filesystem.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 
@@ -106,6 +107,6 @@ bool filesystem_explain(const char *name, FILE *out, struct err *err)
                     it->name, it->failed_sync, it->rename, it->new_name, it->old_data);
         }
     }
-    return is_known ||
-           err_set(err, ERR_INPUT, "unknown file system '%s': use posix, ext4, xfs or btrfs", name);
+    return is_known || err_input(err, MISTAKE_UNKNOWN_VALUE,
+                                 "unknown file system '%s': use posix, ext4, xfs or btrfs", name);
 }

@@ -176,7 +176,7 @@ static void complain(const struct subject *subject, const struct limit *limit, c
                                      : option->type == SQ_OPTION_RATE   ? UNITS_RATE
                                                                         : UNITS_COUNT;
     char number[64];
-    build_report(subject->build, subject->view, option->name, diag_demand,
+    build_report(subject->build, subject->view, option->name, diag_demand, MISTAKE_INVALID_OPTION,
                  "%s: '%s' is %s%s: write %s '%s'%s", option->name,
                  subject->group->options[subject->option].text, why,
                  limit->of == NULL ? "" : limit->of, advice,
@@ -239,16 +239,17 @@ static void check_target(const struct subject *subject)
         return;
     }
     if (*target == '\0') {
-        build_report(build, subject->view, name, diag_demand,
+        build_report(build, subject->view, name, diag_demand, MISTAKE_UNCALLED_GROUP,
                      "%s: '%s' has a client for '%s' but never calls it: write 'options: {%s: %s}'",
                      name, group->name, nearest, name, nearest);
     } else if (nearest != NULL) {
         build_report(build, subject->view, name, diag_demand,
+                     err_suggest(MISTAKE_MISSING_CLIENT, nearest),
                      "%s: '%s' has no client for '%s'; did you mean '%s'?", name, group->name,
                      target, nearest);
     } else {
-        build_report(build, subject->view, name, diag_demand, "%s: '%s' has no client for '%s'%s",
-                     name, group->name, target,
+        build_report(build, subject->view, name, diag_demand, MISTAKE_MISSING_CLIENT,
+                     "%s: '%s' has no client for '%s'%s", name, group->name, target,
                      size_of(build, target) == 0 ? ", which is not a group" : "");
     }
 }
@@ -303,7 +304,7 @@ static void check_queue(const struct subject *subject, const char *name)
     if (index < ARRAY_COUNT(heeding) && has_no_queue(group) &&
         number_of(group, heeding[index].size) >= servers) {
         build_report(
-            subject->build, subject->view, name, diag_demand,
+            subject->build, subject->view, name, diag_demand, MISTAKE_TOO_FEW_CORES,
             "%s: requests in service occupy every core, so new requests wait for a CPU instead of "
             "in the server's queue: write 'host: {cores: %lld}' or 'uses: time'",
             name, (long long)servers + 1);
@@ -331,7 +332,7 @@ static void check_switch(const struct subject *subject, const char *name)
     for (uint32_t i = 0; i < ARRAY_COUNT(switches); i++) {
         if (strcmp(switches[i].name, name) == 0 &&
             has_text(subject->group, switches[i].other, switches[i].off)) {
-            build_report(subject->build, subject->view, name, diag_demand,
+            build_report(subject->build, subject->view, name, diag_demand, MISTAKE_NO_EFFECT,
                          "'%s' has no effect without '%s: %s'", name, switches[i].other,
                          switches[i].on);
         }
@@ -380,11 +381,11 @@ static void check_file_names(const struct subject *subject)
         const struct yaml_node *name = files->keys[i];
         if (strstr(arena_printf(build->arena, "/%s/", name->text), "/../") != NULL) {
             diag_error(
-                build->diag, name->place, 1,
+                build->diag, name->place, 1, MISTAKE_INVALID_OPTION,
                 "files: '%s' could point outside the node's directory; write a name without '..'",
                 name->text);
         } else if (name->text[0] == '/') {
-            diag_warn(build->diag, name->place, 1,
+            diag_warn(build->diag, name->place, 1, MISTAKE_INVALID_OPTION,
                       "files: the program cannot read '%s', because files are created in the "
                       "node's directory; write a relative name",
                       name->text);
@@ -400,7 +401,7 @@ static void check_ready(const struct subject *subject)
     if (strcmp(group->model->options[subject->option].name, "ready") == 0 &&
         group->options[subject->option].number > 0 && group->client_count > 0 &&
         build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
-        build_complain(build, subject->view, "ready",
+        build_complain(build, subject->view, "ready", MISTAKE_CONFLICTING_KEYS,
                        "a group with a 'client' policy boots at time 0 and cannot have 'ready'; "
                        "remove 'ready', and delay the load with 'start'");
     }
@@ -427,11 +428,11 @@ static void check_placeholders_in(const struct subject *subject,
     placeholder_expand(node->kind == YAML_SCALAR ? node->text : "", scope, &expanded, &report);
     text_release(&expanded);
     if (report.error[0] != '\0') {
-        diag_error(diag, node->place, 1, "%s: %s", option, report.error);
+        diag_error(diag, node->place, 1, MISTAKE_INVALID_OPTION, "%s: %s", option, report.error);
     } else if (report.warning[0] != '\0') {
-        diag_warn(diag, node->place, 1, "%s: %s", option, report.warning);
+        diag_warn(diag, node->place, 1, MISTAKE_INVALID_OPTION, "%s: %s", option, report.warning);
     } else if (report.depends_on_node && strcmp(option, "setup") == 0) {
-        diag_error(diag, node->place, 1,
+        diag_error(diag, node->place, 1, MISTAKE_INVALID_OPTION,
                    "setup: this placeholder differs between nodes, but setup runs once for all "
                    "nodes; move the step to 'command' or 'files'");
     }

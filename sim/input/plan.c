@@ -217,7 +217,7 @@ static bool make_grid(struct plan *plan, const struct plan_options *options, str
         grid->settings[index] = (struct scenario_setting){axis->path, axis->place, axis->values[0]};
         cells *= grid->leaders[index] == index ? axis->value_count : 1;
         if (cells > PLAN_CELLS_MAX) {
-            return diag_error(diag, axis->place, (uint32_t)strlen(axis->path),
+            return diag_error(diag, axis->place, (uint32_t)strlen(axis->path), MISTAKE_TOO_MANY,
                               "the sweep has more than %d configurations", PLAN_CELLS_MAX);
         }
     }
@@ -459,7 +459,8 @@ static void check_text(const struct plan *plan, const char *text, struct spec_pl
         is_found = strstr(plan->cells[cell].label, text) != NULL;
     }
     if (!is_found) {
-        diag_error(diag, place, 1, "no cell of the sweep has '%s' in its label", text);
+        diag_error(diag, place, 1, MISTAKE_UNKNOWN_CONFIGURATION,
+                   "no cell of the sweep has '%s' in its label", text);
     }
 }
 
@@ -473,7 +474,7 @@ static void check_machines(const struct plan *plan, const struct spec_threshold 
         is_found = plan->cells[cell].spec.fleet.machines == machines;
     }
     if (!is_found) {
-        diag_error(diag, threshold->place, 1,
+        diag_error(diag, threshold->place, 1, MISTAKE_UNKNOWN_CONFIGURATION,
                    "no configuration of the sweep has %" PRIu32 " machines", machines);
     }
 }
@@ -548,6 +549,7 @@ static void check_latencies(const struct plan *plan, struct diag *diag)
         if (longest_ns < INT64_MAX && threshold->limit.value > (double)longest_ns) {
             char longest[32];
             diag_demand(diag, threshold->place, (uint32_t)strlen(threshold->expression),
+                        MISTAKE_CANNOT_FAIL,
                         "latency: '%s' cannot fail: latency covers only successful operations, and "
                         "clients time out after %s; use 'failures' to limit failed operations",
                         threshold->expression,
@@ -600,20 +602,20 @@ static void find_other(const struct plan *plan, const struct cell *cell,
         return;
     }
     if (strstr(cell->label, threshold->than) != NULL) {
-        diag_error(diag, threshold->place, 1,
+        diag_error(diag, threshold->place, 1, MISTAKE_AMBIGUOUS_CONFIGURATION,
                    "the cell '%s' has both '%s' and '%s' in its label: use texts that match "
                    "different cells",
                    cell->label, threshold->cell, threshold->than);
     } else if (ties[0] == NULL && is_whole) {
-        diag_error(diag, threshold->place, 1, "no other cell of the sweep has '%s' in its label",
-                   threshold->than);
+        diag_error(diag, threshold->place, 1, MISTAKE_UNKNOWN_CONFIGURATION,
+                   "no other cell of the sweep has '%s' in its label", threshold->than);
     } else if (ties[0] != NULL && ties[1] != NULL) {
-        diag_error(diag, threshold->place, 1,
+        diag_error(diag, threshold->place, 1, MISTAKE_AMBIGUOUS_CONFIGURATION,
                    "the cell '%s' could be compared with '%s' or '%s': write more of the label "
                    "after 'than:'",
                    cell->label, ties[0]->label, ties[1]->label);
     } else if (ties[0] != NULL && !has_common_seeds(cell, ties[0])) {
-        diag_error(diag, threshold->place, 1,
+        diag_error(diag, threshold->place, 1, MISTAKE_INVALID_COMPARISON,
                    "the cells '%s' and '%s' have no seeds in common: both need the same "
                    "'estimator', crude, is or restart",
                    cell->label, ties[0]->label);
@@ -650,10 +652,10 @@ static void check_episodes(const struct plan *plan, struct diag *diag)
     const char *why = plan->cell_count > 1 ? "no configuration of the sweep uses it"
                                            : "this scenario uses another estimator";
     if (episodes.line > 0) {
-        diag_error(diag, episodes, 1, text, "episodes", why);
+        diag_error(diag, episodes, 1, MISTAKE_UNSUPPORTED_ESTIMATOR, text, "episodes", why);
     }
     if (validate.line > 0) {
-        diag_error(diag, validate, 1, text, "validate", why);
+        diag_error(diag, validate, 1, MISTAKE_UNSUPPORTED_ESTIMATOR, text, "validate", why);
     }
 }
 
@@ -670,7 +672,7 @@ static void check_precision(const struct plan *plan, struct diag *diag)
     }
     if (place.line > 0) {
         diag_error(
-            diag, place, 1,
+            diag, place, 1, MISTAKE_NO_EFFECT,
             "'precision' has no effect with the estimator 'exact', which has no sampling error");
     }
 }
@@ -700,7 +702,8 @@ static void check_pushback(const struct plan *plan, struct diag *diag)
         for (uint32_t load = 0; load < spec->load_count; load++) {
             const struct spec_place place = spec->loads[load].client.pushback_max_place;
             if (place.line > 0 && !diag_has(diag, place) && !is_bound_heeded(plan, &place)) {
-                diag_error(diag, place, 1, "'pushbackMax' requires 'pushback: bounded'");
+                diag_error(diag, place, 1, MISTAKE_MISSING_PREREQUISITE,
+                           "'pushbackMax' requires 'pushback: bounded'");
             }
         }
     }
@@ -715,7 +718,7 @@ static void check_within(const struct plan *plan, struct diag *diag)
         char left[32];
         if (asked->is_asked && asked->within_place.line > 0 && asked->left_ns > 0 &&
             asked->within_ns > asked->left_ns && !diag_has(diag, asked->within_place)) {
-            diag_error(diag, asked->within_place, 1,
+            diag_error(diag, asked->within_place, 1, MISTAKE_RUN_TOO_SHORT,
                        "only %s of time.limit remain after the trigger: shorten 'within', or raise "
                        "'time.limit'",
                        units_format_duration(asked->left_ns, left, sizeof(left)));
@@ -737,7 +740,8 @@ static bool check_new(const struct plan *plan, const struct grid *grid, uint32_t
     const struct cell *first = &plan->cells[*found];
     return strcmp(first->spec.canonical, cell->spec.canonical) != 0 ||
            diag_error(diag, grid->axes[0].place, (uint32_t)strlen(grid->axes[0].path),
-                      "the cells '%s' and '%s' are identical", first->label, cell->label);
+                      MISTAKE_IDENTICAL_CONFIGURATIONS, "the cells '%s' and '%s' are identical",
+                      first->label, cell->label);
 }
 
 /* Moves to the next cell. */
@@ -808,11 +812,11 @@ static bool read_seeds(struct plan *plan, const struct plan_options *options, st
     struct err err = {0};
     if (!seeds_parse(text, &plan->arena, &plan->seeds, &plan->seed_range_count, &plan->seed_count,
                      &err)) {
-        return diag_error(diag, place, 1, "%s", err.text);
+        return diag_error(diag, place, 1, MISTAKE_INVALID_SEEDS, "%s", err.text);
     }
     plan->regressions = seeds_regressions(text, plan->seeds);
     if (options->seeds != NULL && seeds_doubt(text, &err) == SEEDS_GROUPED) {
-        return diag_error(diag, place, 1, "%s", err.text);
+        return diag_error(diag, place, 1, MISTAKE_AMBIGUOUS_SEEDS, "%s", err.text);
     }
     if (!options->is_quick || plan->seed_count <= PLAN_QUICK_SEEDS) {
         return true;

@@ -152,7 +152,7 @@ const char *plan_text(struct plan *plan, const struct plan_options *options, str
     if (has_same_cells(plan, written)) {
         return written;
     }
-    diag_warn(diag, axes[0].place, 1,
+    diag_warn(diag, axes[0].place, 1, MISTAKE_INEXACT_SWEEP,
               "this sweep cannot be stored exactly; replay its runs from the scenario file, not "
               "from the results");
     return filled;

@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/status.h"
@@ -120,11 +121,12 @@ static bool read_goodput(const char *text, const char *whole, int64_t *ratio_mil
                                                     : read_millionths(token, ratio_millionths));
         if (is_ratio && take(&at, "*") && take(&at, whole) && is_at_end(at)) {
             return *ratio_millionths > 0 ||
-                   err_set(err, ERR_INPUT, "'%s' is always true: the factor must be above 0", text);
+                   err_input(err, MISTAKE_CANNOT_FAIL,
+                             "'%s' is always true: the factor must be above 0", text);
         }
     }
-    return err_set(err, ERR_INPUT, "cannot parse '%s': write for example 'goodput >= 0.9 * %s'",
-                   text, whole);
+    return err_input(err, MISTAKE_INVALID_CONDITION,
+                     "cannot parse '%s': write for example 'goodput >= 0.9 * %s'", text, whole);
 }
 
 bool predicate_recovery(const char *text, int64_t *ratio_millionths, struct err *err)
@@ -170,15 +172,15 @@ bool predicate_up(const char *text, struct spec_availability *availability, stru
     bool has_p99 = false;
     do {
         if (!read_up_term(&at, availability, &has_rate, &has_p99)) {
-            return err_set(
-                err, ERR_INPUT,
+            return err_input(
+                err, MISTAKE_INVALID_CONDITION,
                 "cannot parse '%s': write for example 'success_rate >= 99%% and p(99) <= 500ms'",
                 text);
         }
     } while (take(&at, "and"));
     return is_at_end(at) ||
-           err_set(err, ERR_INPUT,
-                   "'%s' has unexpected text at the end: join conditions with 'and'", text);
+           err_input(err, MISTAKE_INVALID_CONDITION,
+                     "'%s' has unexpected text at the end: join conditions with 'and'", text);
 }
 
 /* ------------------------------------------------------------------------- keys of thresholds */
@@ -201,9 +203,9 @@ static bool read_tag(struct arena *arena, const char *tag, size_t length, struct
     } else if (is_fine && strncmp(written, "until", key) == 0 && key == 5) {
         return units_duration_like("10s", value, &gauge->until_ns, err);
     } else {
-        return err_set(err, ERR_INPUT,
-                       "'%s' is not a valid tag: write name:, node:, from: or until:, with a value",
-                       written);
+        return err_input(
+            err, MISTAKE_INVALID_TAG,
+            "'%s' is not a valid tag: write name:, node:, from: or until:, with a value", written);
     }
     return true;
 }
@@ -233,8 +235,8 @@ static bool read_estimate_tag(struct arena *arena, const char *tag, size_t lengt
         estimate->machines = (uint32_t)machines;
         const uint64_t machines_max = strcmp(threshold->metric, "loss") == 0 ? 100000 : 64;
         return (machines >= 1 && machines <= machines_max) ||
-               err_set(err, ERR_INPUT, "'%s': a fleet must have 1 to %d machines", written,
-                       (int)machines_max);
+               err_input(err, MISTAKE_INVALID_TAG, "'%s': a fleet must have 1 to %d machines",
+                         written, (int)machines_max);
     }
     if (strcmp(key, "against") == 0 && strcmp(value, "exact") == 0 &&
         strcmp(threshold->metric, "unavailability") == 0) {
@@ -242,22 +244,22 @@ static bool read_estimate_tag(struct arena *arena, const char *tag, size_t lengt
         return true;
     }
     if (strcmp(key, "against") == 0) {
-        return err_set(err, ERR_INPUT,
-                       "'%s': the ratio to the exact model applies only to unavailability, as in "
-                       "'unavailability{service:x,against:exact}'",
-                       written);
+        return err_input(err, MISTAKE_INVALID_TAG,
+                         "'%s': the ratio to the exact model applies only to unavailability, as in "
+                         "'unavailability{service:x,against:exact}'",
+                         written);
     }
     for (uint32_t i = 0; i < ARRAY_COUNT(methods); i++) {
         is_known = is_known || strcmp(value, methods[i]) == 0;
     }
     estimate->method = value;
     return (strcmp(key, "method") == 0 && is_known) ||
-           err_set(err, ERR_INPUT,
-                   "'%s' is not a valid tag: write service:, machines:, cell:, than: or method: "
-                   "(%s), with a value, or against:exact for the ratio of unavailabilities",
-                   written,
-                   "exact, binomial, beta-binomial, crude, is, restart, decompose, trials or "
-                   "copysets");
+           err_input(err, MISTAKE_INVALID_TAG,
+                     "'%s' is not a valid tag: write service:, machines:, cell:, than: or method: "
+                     "(%s), with a value, or against:exact for the ratio of unavailabilities",
+                     written,
+                     "exact, binomial, beta-binomial, crude, is, restart, decompose, trials or "
+                     "copysets");
 }
 
 /* "mcr{window:1m}" */
@@ -270,12 +272,13 @@ static bool read_window(const char *text, const char *tags, struct spec_threshol
     const bool is_tagged = strncmp(tags, head, sizeof(head) - 1) == 0 && tags[length - 1] == '}' &&
                            length - sizeof(head) < sizeof(window);
     if (!is_tagged) {
-        return err_set(err, ERR_INPUT, "cannot parse '%s': write 'mcr{window:1m}'", text);
+        return err_input(err, MISTAKE_INVALID_CONDITION,
+                         "cannot parse '%s': write 'mcr{window:1m}'", text);
     }
     snprintf(window, sizeof(window), "%.*s", (int)(length - sizeof(head)), tags + sizeof(head) - 1);
     return units_duration(window + strspn(window, " "), &threshold->window_ns, err) &&
            (threshold->window_ns > 0 ||
-            err_set(err, ERR_INPUT, "'%s' has a window of length 0", text));
+            err_input(err, MISTAKE_TOO_SMALL, "'%s' has a window of length 0", text));
 }
 
 /* "failures{status:timeout}" */
@@ -289,7 +292,8 @@ static bool read_status(struct arena *arena, const char *text, const char *tags,
         return true;
     }
     if (strncmp(tags, head, sizeof(head) - 1) != 0 || tags[length - 1] != '}') {
-        return err_set(err, ERR_INPUT, "cannot parse '%s': write 'failures{status:timeout}'", text);
+        return err_input(err, MISTAKE_INVALID_CONDITION,
+                         "cannot parse '%s': write 'failures{status:timeout}'", text);
     }
     const char *from = tags + sizeof(head) - 1;
     from += strspn(from, " ");
@@ -302,11 +306,12 @@ static bool read_status(struct arena *arena, const char *text, const char *tags,
     }
     const char *nearest = text_nearest(threshold->status, names, ARRAY_COUNT(names));
     if (nearest != NULL) {
-        return err_set(err, ERR_INPUT, "unknown error status '%s'; did you mean '%s'?",
-                       threshold->status, nearest);
+        return err_input(err, err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
+                         "unknown error status '%s'; did you mean '%s'?", threshold->status,
+                         nearest);
     }
-    return err_set(err, ERR_INPUT, "unknown error status '%s': see `squall list errors`",
-                   threshold->status);
+    return err_input(err, MISTAKE_UNKNOWN_VALUE,
+                     "unknown error status '%s': see `squall list errors`", threshold->status);
 }
 
 bool predicate_metric(struct arena *arena, const char *text, struct spec_threshold *threshold,
@@ -329,18 +334,19 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
         return read_status(arena, text, at, threshold, err);
     }
     if (strcmp(threshold->metric, "violations") == 0 && strncmp(at, "{status:", 8) == 0) {
-        return err_set(err, ERR_INPUT,
-                       "this metric counts seeds and has no error status: with 'squall: 2', "
-                       "'failures%s' is the percentage of operations that failed with that status",
-                       at);
+        return err_input(
+            err, MISTAKE_INVALID_TAG,
+            "this metric counts seeds and has no error status: with 'squall: 2', "
+            "'failures%s' is the percentage of operations that failed with that status",
+            at);
     }
     if (!is_shown && !is_estimate) {
         return *at == '\0' ? true
-                           : err_set(err, ERR_INPUT,
-                                     "'%s' accepts only the tags cell:, than: and region: (which "
-                                     "also separates loads); other tags apply to gauge, counter, "
-                                     "failures, mcr, unavailability, downtime and loss",
-                                     threshold->metric);
+                           : err_input(err, MISTAKE_INVALID_TAG,
+                                       "'%s' accepts only the tags cell:, than: and region: (which "
+                                       "also separates loads); other tags apply to gauge, counter, "
+                                       "failures, mcr, unavailability, downtime and loss",
+                                       threshold->metric);
     }
     while (*at == '{' || *at == ',') {
         at++;
@@ -354,10 +360,10 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
     }
     const char *needed = is_estimate ? threshold->estimate.service : threshold->gauge.name;
     if (strcmp(at, "}") != 0 || needed == NULL) {
-        return err_set(err, ERR_INPUT, "cannot parse '%s': write '%s{%s:...}'", text,
-                       threshold->metric, is_estimate ? "service" : "name");
+        return err_input(err, MISTAKE_INVALID_CONDITION, "cannot parse '%s': write '%s{%s:...}'",
+                         text, threshold->metric, is_estimate ? "service" : "name");
     }
     return is_estimate || threshold->gauge.from_ns < threshold->gauge.until_ns ||
-           err_set(err, ERR_INPUT, "'%s' has an empty time range: 'from' must be before 'until'",
-                   text);
+           err_input(err, MISTAKE_REVERSED_RANGE,
+                     "'%s' has an empty time range: 'from' must be before 'until'", text);
 }

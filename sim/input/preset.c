@@ -14,6 +14,7 @@
 #include "sim/input/preset.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/input/yaml.h"
 
@@ -55,8 +56,9 @@
 #define AWS_RULE(cost)                                                                             \
     "each client has a retry budget of 500 tokens. Retrying a timeout costs " cost                 \
     " tokens, and retries stop when the tokens run out (botocore, retries/standard.py)"
-#define AWS_PACED ". After a throttling error, a rate limiter in the client also delays new "      \
-                  "requests (throttling.py)"
+#define AWS_PACED                                                                                  \
+    ". After a throttling error, a rate limiter in the client also delays new "                    \
+    "requests (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
     ". Each attempt times out after 60s (read_timeout in botocore's endpoint.py), and a call has " \
@@ -353,9 +355,10 @@ static bool unknown_preset(const char *name, struct err *err)
     }
     const char *nearest = text_nearest(name, names, ARRAY_COUNT(presets));
     return nearest != NULL
-               ? err_set(err, ERR_INPUT, "unknown preset '%s'; did you mean '%s'?", name, nearest)
-               : err_set(err, ERR_INPUT,
-                         "unknown preset '%s': 'squall explain preset' lists them all", name);
+               ? err_input(err, err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
+                           "unknown preset '%s'; did you mean '%s'?", name, nearest)
+               : err_input(err, MISTAKE_UNKNOWN_VALUE,
+                           "unknown preset '%s': 'squall explain preset' lists them all", name);
 }
 
 bool preset_explain(const char *name, FILE *out, struct err *err)

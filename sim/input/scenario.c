@@ -72,7 +72,8 @@ static const struct yaml_node *without(struct arena *arena, const struct yaml_no
 static bool check_root(const struct yaml_node *tree, struct diag *diag)
 {
     return tree->kind == YAML_MAPPING ||
-           diag_error(diag, tree->place, tree->width, "a scenario must be a mapping of keys");
+           diag_error(diag, tree->place, tree->width, MISTAKE_WRONG_TYPE,
+                      "a scenario must be a mapping of keys");
 }
 
 /* Reads the file that the tree extends; `base` is NULL when it extends none. False after a report.
@@ -86,7 +87,7 @@ static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
         return true;
     }
     if (extends->kind != YAML_SCALAR || extends->text[0] == '\0') {
-        return diag_error(diag, extends->place, extends->width,
+        return diag_error(diag, extends->place, extends->width, MISTAKE_WRONG_TYPE,
                           "'extends' must be a file, such as 'base.yaml'");
     }
     bool is_plain = extends->text[0] == '/' || strcmp(scenario->folder, ".") == 0;
@@ -100,13 +101,14 @@ static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
                      : yaml_load(path, &scenario->arena, diag);
     if (base == NULL || !check_root(base, diag)) {
         if (diag->count > before) {
-            diag_error(diag, extends->place, extends->width, "cannot extend '%s'", path);
+            diag_error(diag, extends->place, extends->width, MISTAKE_INVALID_BASE,
+                       "cannot extend '%s'", path);
         }
         return false;
     }
     const struct yaml_node *second = yaml_find(base, "extends");
     if (second != NULL) {
-        return diag_error(diag, second->place, second->width,
+        return diag_error(diag, second->place, second->width, MISTAKE_INVALID_BASE,
                           "a base scenario cannot itself use 'extends'");
     }
     *loaded = base;
@@ -127,7 +129,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
         return NULL;
     }
     if (own == 0 && below == 0) {
-        diag_error(diag, tree->place, tree->width,
+        diag_error(diag, tree->place, tree->width, MISTAKE_MISSING_VERSION,
                    "the key 'squall' (the scenario format version) is missing: write 'squall: %d'",
                    VERSION_NEWEST);
     }
@@ -175,29 +177,34 @@ static bool read_axis(struct scenario *scenario, const struct yaml_node *key,
                       const struct yaml_node *value, struct diag *diag)
 {
     if (scenario->axis_count == AXES_MAX) {
-        return diag_error(diag, key->place, key->width, "more than %d axes", AXES_MAX);
+        return diag_error(diag, key->place, key->width, MISTAKE_TOO_MANY, "more than %d axes",
+                          AXES_MAX);
     }
     if (value->kind != YAML_SEQUENCE || value->count == 0) {
-        return diag_error(diag, value->place, value->width,
+        return diag_error(diag, value->place, value->width, MISTAKE_WRONG_TYPE,
                           "'%s' must be a list of the values to try", key->text);
     }
     if (value->count > AXIS_VALUES_MAX) {
-        return diag_error(diag, value->place, value->width, "more than %d values", AXIS_VALUES_MAX);
+        return diag_error(diag, value->place, value->width, MISTAKE_TOO_MANY, "more than %d values",
+                          AXIS_VALUES_MAX);
     }
     const char *path = version_path_of_axis(key->text);
     bool is_name = strcmp(path, "name") == 0 || strcmp(path, "description") == 0;
     if (is_fixed(path) || is_name) {
-        return diag_error(diag, key->place, key->width, "'%s' cannot be swept", path);
+        return diag_error(diag, key->place, key->width, MISTAKE_FIXED_KEY, "'%s' cannot be swept",
+                          path);
     }
     struct err err = {0};
     for (uint32_t index = 0; index < value->count; index++) {
         if (schema_set(path, scenario->tree, value->items[index], &scenario->arena, &err) == NULL) {
-            return diag_error(diag, key->place, key->width, "%s", err.text);
+            return diag_error(diag, key->place, key->width, err_kind_or(&err, MISTAKE_INVALID_PATH),
+                              "%s", err.text);
         }
     }
     for (uint32_t index = 0; index < scenario->axis_count; index++) {
         if (strcmp(scenario->axes[index].path, path) == 0) {
-            return diag_error(diag, key->place, key->width, "'%s' is swept twice", path);
+            return diag_error(diag, key->place, key->width, MISTAKE_DUPLICATE_KEY,
+                              "'%s' is swept twice", path);
         }
     }
     const bool has_words = path != key->text;
@@ -235,7 +242,7 @@ static struct scenario_axis *find_axis(struct scenario *scenario, const struct y
         }
     }
     const char *nearest = text_nearest(path->text, names, scenario->axis_count);
-    diag_error(diag, path->place, path->width,
+    diag_error(diag, path->place, path->width, err_suggest(MISTAKE_UNKNOWN_AXIS, nearest),
                nearest != NULL ? "'%s' is not an axis of the sweep; did you mean '%s'?"
                                : "'%s' is not an axis of the sweep",
                path->text, nearest);
@@ -255,7 +262,8 @@ static void read_zip(struct scenario *scenario, const struct yaml_node *paths, u
             continue;
         }
         if (axis->zip != 0) {
-            diag_error(diag, path->place, path->width, "'%s' is zipped twice", axis->path);
+            diag_error(diag, path->place, path->width, MISTAKE_DUPLICATE_KEY,
+                       "'%s' is zipped twice", axis->path);
         }
         axis->zip = zip;
         if (axis->value_count == 1) {
@@ -263,7 +271,7 @@ static void read_zip(struct scenario *scenario, const struct yaml_node *paths, u
         }
         first = first == NULL ? axis : first;
         if (axis->value_count != first->value_count) {
-            diag_error(diag, path->place, path->width,
+            diag_error(diag, path->place, path->width, MISTAKE_WRONG_LENGTH,
                        "'%s' has %" PRIu32 " values but '%s' has %" PRIu32
                        ": zipped axes need the same number",
                        axis->path, axis->value_count, first->path, first->value_count);
@@ -303,17 +311,17 @@ static void read_seeds(struct scenario *scenario, const struct yaml_node *comple
     uint64_t seed_count = 0;
     struct err err = {0};
     if (!seeds_parse(scenario->seeds, &scenario->arena, &ranges, &range_count, &seed_count, &err)) {
-        diag_error(diag, node->place, node->width, "%s", err.text);
+        diag_error(diag, node->place, node->width, MISTAKE_INVALID_SEEDS, "%s", err.text);
         return;
     }
     switch (seeds_doubt(scenario->seeds, &err)) {
     case SEEDS_CLEAR:
         break;
     case SEEDS_LONE:
-        diag_warn(diag, node->place, node->width, "%s", err.text);
+        diag_warn(diag, node->place, node->width, MISTAKE_AMBIGUOUS_SEEDS, "%s", err.text);
         break;
     case SEEDS_GROUPED:
-        diag_demand(diag, node->place, node->width, "%s", err.text);
+        diag_demand(diag, node->place, node->width, MISTAKE_AMBIGUOUS_SEEDS, "%s", err.text);
         break;
     }
 }
@@ -352,16 +360,17 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
         struct err err = {0};
         const struct yaml_node *next = NULL;
         if (is_fixed(setting->path)) {
-            err_set(&err, ERR_INPUT, "'%s' cannot be set%s", setting->path,
-                    strcmp(setting->path, "seeds") == 0 ? ": write '--seeds 1..20'"
-                    : strcmp(setting->path, "sweep") == 0
-                        ? ": set one of the swept keys to select its configurations"
-                        : "");
+            err_input(&err, MISTAKE_FIXED_KEY, "'%s' cannot be set%s", setting->path,
+                      strcmp(setting->path, "seeds") == 0 ? ": write '--seeds 1..20'"
+                      : strcmp(setting->path, "sweep") == 0
+                          ? ": set one of the swept keys to select its configurations"
+                          : "");
         } else {
             next = schema_set(setting->path, tree, setting->value, arena, &err);
         }
         if (next == NULL) {
-            diag_error(diag, setting->place, (uint32_t)strlen(setting->path), "%s", err.text);
+            diag_error(diag, setting->place, (uint32_t)strlen(setting->path),
+                       err_kind_or(&err, MISTAKE_INVALID_PATH), "%s", err.text);
             return NULL;
         }
         tree = without_rival(next, setting->path, arena);
@@ -861,12 +870,13 @@ bool scenario_setting_parse(const struct scenario *scenario, const char *text, s
     struct spec_place place = {file, 1, 1};
     const char *equals = strchr(text, '=');
     if (equals == NULL || equals == text) {
-        return diag_error(diag, place, 1, "'%s' is not an override: write PATH=VALUE", text);
+        return diag_error(diag, place, 1, MISTAKE_INVALID_OVERRIDE,
+                          "'%s' is not an override: write PATH=VALUE", text);
     }
     size_t path_size = (size_t)(equals - text);
     place.column = (uint32_t)path_size + 2;
     if (equals[1] == '\0') {
-        return diag_error(diag, place, 1, "'%s' has no value", text);
+        return diag_error(diag, place, 1, MISTAKE_MISSING_VALUE, "'%s' has no value", text);
     }
     /* Blanks in place of the path keep the columns. */
     char *padded = arena_strdup(arena, text);

@@ -103,14 +103,14 @@ static bool read_name(const char *text, struct err *err)
     if (length == 0 || strspn(text, first) == 0 || strspn(text, rest) != length) {
         char name[SCHEMA_NAME_BYTES];
         schema_make_name(text, name);
-        return err_set(
-            err, ERR_INPUT,
+        return err_input(
+            err, MISTAKE_INVALID_NAME,
             "'%s' is not a valid name (lowercase letters, digits and hyphens): write %s'%s'", text,
             *name != '\0' ? "" : "for example ", *name != '\0' ? name : "a-1");
     }
     return length < SCHEMA_NAME_BYTES ||
-           err_set(err, ERR_INPUT, "the name '%s' is longer than %d bytes", text,
-                   SCHEMA_NAME_BYTES - 1);
+           err_input(err, MISTAKE_INVALID_NAME, "the name '%s' is longer than %d bytes", text,
+                     SCHEMA_NAME_BYTES - 1);
 }
 
 /* Copies the choices "a|b|c" apart; words point into `buffer`. */
@@ -171,7 +171,8 @@ static bool read_choice(const struct schema_key *key, const char *text, int64_t 
     }
     const char *nearest = text_nearest(text, words, count);
     if (nearest != NULL) {
-        return err_set(err, ERR_INPUT, "unknown value '%s'; did you mean '%s'?", text, nearest);
+        return err_input(err, err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
+                         "unknown value '%s'; did you mean '%s'?", text, nearest);
     }
     struct text list;
     text_init(&list);
@@ -182,7 +183,7 @@ static bool read_choice(const struct schema_key *key, const char *text, int64_t 
                                          : ", ",
                     words[index]);
     }
-    err_set(err, ERR_INPUT, "unknown value '%s': write %s", text, text_of(&list));
+    err_input(err, MISTAKE_UNKNOWN_VALUE, "unknown value '%s': write %s", text, text_of(&list));
     text_release(&list);
     return false;
 }
@@ -199,7 +200,7 @@ static bool read_jitter(const char *text, char *plain, struct err *err)
         char share[UNITS_BYTES];
         size_t inner = length - sizeof(prefix);
         if (inner >= sizeof(percent)) {
-            return err_set(err, ERR_INPUT, "'%s' is too long", text);
+            return err_input(err, MISTAKE_INVALID_VALUE, "'%s' is too long", text);
         }
         memcpy(percent, text + sizeof(prefix) - 1, inner);
         percent[inner] = '\0';
@@ -212,8 +213,8 @@ static bool read_jitter(const char *text, char *plain, struct err *err)
         return true;
     }
     if (text_is_same_word(text, "proportional")) {
-        return err_set(err, ERR_INPUT,
-                       "'proportional' needs a percentage: write 'proportional(20%%)'");
+        return err_input(err, MISTAKE_INVALID_VALUE,
+                         "'proportional' needs a percentage: write 'proportional(20%%)'");
     }
     return read_choice(&key, text, &number, plain, err);
 }
@@ -229,7 +230,8 @@ static bool read_boolean(const char *text, int64_t *number, char *plain, struct 
             return true;
         }
     }
-    return err_set(err, ERR_INPUT, "'%s' is not a boolean: write 'true' or 'false'", text);
+    return err_input(err, MISTAKE_INVALID_VALUE, "'%s' is not a boolean: write 'true' or 'false'",
+                     text);
 }
 
 /* A number, or a percentage. */
@@ -271,7 +273,8 @@ static bool read_value(const struct schema_key *key, const char *text, int64_t *
     uint64_t seed = 0;
     if (key->type == SCHEMA_COUNT && text[0] == '0' && units_u64(text, &seed, NULL)) {
         *number = seed < INT64_MAX ? (int64_t)seed : INT64_MAX;
-        return seed < INT64_MAX || err_set(err, ERR_INPUT, "number '%s' is too large", text);
+        return seed < INT64_MAX ||
+               err_input(err, MISTAKE_TOO_LARGE, "number '%s' is too large", text);
     }
     if (key->type == SCHEMA_RATE && last >= '0' && last <= '9' &&
         units_read(UNITS_DECIMAL, text, NULL, number, plain, NULL)) {
@@ -327,12 +330,12 @@ static bool check_range(const struct schema_key *key, const char *text, int64_t 
     const struct units_limits limits = limits_of(key);
     char limit[64];
     if (number < limits.min) {
-        return err_set(err, ERR_INPUT, "'%s' is too small: write at least '%s'", text,
-                       units_format(family, limits.min, limit, sizeof(limit)));
+        return err_input(err, MISTAKE_TOO_SMALL, "'%s' is too small: write at least '%s'", text,
+                         units_format(family, limits.min, limit, sizeof(limit)));
     }
     if (number > limits.max) {
-        return err_set(err, ERR_INPUT, "'%s' is too large: write at most '%s'", text,
-                       units_format(family, limits.max, limit, sizeof(limit)));
+        return err_input(err, MISTAKE_TOO_LARGE, "'%s' is too large: write at most '%s'", text,
+                         units_format(family, limits.max, limit, sizeof(limit)));
     }
     return true;
 }
@@ -411,16 +414,18 @@ static const struct yaml_node *wrong_shape(const struct completion *completion,
         return NULL; /* inherited: it was reported where it is written */
     }
     if (yaml_is_null(node)) {
-        diag_error(completion->diag, node->place, node->width, "'%s' has no value", path);
+        diag_error(completion->diag, node->place, node->width, MISTAKE_MISSING_VALUE,
+                   "'%s' has no value", path);
     } else if (key->example != NULL) {
         const bool are_values = node->kind == YAML_SEQUENCE && node->count > 0 &&
                                 node->items[0]->kind == YAML_SCALAR && key->form == SCHEMA_ONE &&
                                 key->type != SCHEMA_TEXT;
-        diag_error(completion->diag, node->place, node->width, "'%s' must be %s, such as '%s'%s",
-                   path, wanted, key->example,
+        diag_error(completion->diag, node->place, node->width, MISTAKE_WRONG_TYPE,
+                   "'%s' must be %s, such as '%s'%s", path, wanted, key->example,
                    are_values ? "; use 'sweep' to try several values" : "");
     } else {
-        diag_error(completion->diag, node->place, node->width, "'%s' must be %s", path, wanted);
+        diag_error(completion->diag, node->place, node->width, MISTAKE_WRONG_TYPE,
+                   "'%s' must be %s", path, wanted);
     }
     return NULL;
 }
@@ -463,7 +468,8 @@ static const struct yaml_node *complete_scalar(const struct completion *completi
         const struct schema_key own = with_example(completion, key);
         read_scalar(&own, node->text, &number, plain, &err);
         if (!diag_has(completion->diag, node->place)) { /* a comma that ends it was reported */
-            diag_error(completion->diag, node->place, node->width, "%s: %s", key->name, err.text);
+            diag_error(completion->diag, node->place, node->width,
+                       err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s: %s", key->name, err.text);
         }
         return NULL;
     }
@@ -726,11 +732,12 @@ static bool report_comma(const struct completion *completion, const struct schem
     int64_t number = 0;
     struct err err = {0};
     if (read_scalar(key, text, &number, plain, &err)) {
-        diag_error(completion->diag, value->place, value->width,
+        diag_error(completion->diag, value->place, value->width, MISTAKE_COMMA_IN_NUMBER,
                    "%s: the comma in '%s' ends the value: write '%s'", key->name, text,
                    *plain != '\0' ? plain : arena_printf(completion->arena, "\"%s\"", text));
     } else {
-        diag_error(completion->diag, value->place, value->width, "%s: %s", key->name, err.text);
+        diag_error(completion->diag, value->place, value->width,
+                   err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s: %s", key->name, err.text);
     }
     return true;
 }
@@ -748,7 +755,7 @@ static bool report_colon(const struct completion *completion, const struct schem
         const char *name = object->keys[index].name;
         if (strlen(name) == length && memcmp(name, key->text, length) == 0) {
             const char *value = key->text + sign + 1;
-            diag_error(completion->diag, key->place, key->width,
+            diag_error(completion->diag, key->place, key->width, MISTAKE_MISSING_SPACE,
                        "'%s' has no value: write '%s: %s'", name, name, value + strspn(value, " "));
             return true;
         }
@@ -805,9 +812,10 @@ static bool report_unknown_keys(const struct completion *completion,
             path[0] == '\0' ? "" : arena_printf(completion->arena, " in '%s'", path);
         if (nearest != NULL) {
             diag_error(completion->diag, key->place, key->width,
+                       err_suggest(MISTAKE_UNKNOWN_KEY, nearest),
                        "unknown key '%s'%s; did you mean '%s'?", key->text, inside, nearest);
         } else {
-            diag_error(completion->diag, key->place, key->width,
+            diag_error(completion->diag, key->place, key->width, MISTAKE_UNKNOWN_KEY,
                        "unknown key '%s'%s: see 'squall explain%s%s'", key->text, inside,
                        path[0] == '\0' ? "" : " ", without_places(completion, path));
         }
@@ -832,7 +840,8 @@ static const struct yaml_node *complete_member(const struct completion *completi
         *is_bad = *is_bad || value == NULL || value->is_bad;
     } else if (key->is_required) {
         const bool has_example = key->example != NULL && strpbrk(key->example, "{[") == NULL;
-        diag_error(completion->diag, node->place, node->width, "'%s' is missing%s", value_path,
+        diag_error(completion->diag, node->place, node->width, MISTAKE_MISSING_KEY,
+                   "'%s' is missing%s", value_path,
                    !has_example ? ""
                                 : arena_printf(completion->arena, ": write for example '%s: %s'",
                                                key->name, key->example));
@@ -854,7 +863,7 @@ static const struct yaml_node *complete_object(const struct completion *completi
     if (node != NULL && node->kind != YAML_MAPPING) {
         const struct schema_key nameless = {.name = "", .example = NULL};
         if (path[0] == '\0') {
-            diag_error(completion->diag, node->place, node->width,
+            diag_error(completion->diag, node->place, node->width, MISTAKE_WRONG_TYPE,
                        "a scenario must be a mapping of keys");
         } else {
             wrong_shape(completion, &nameless, node, path, "a mapping of keys to values");

@@ -8,6 +8,7 @@
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/input/json.h"
 #include "sim/input/option.h"
@@ -328,15 +329,16 @@ static const char *find_meant(const struct schema_object *object, const char *na
 static bool unknown_key(const struct schema_object *object, const char *name, struct err *err)
 {
     const char *nearest = find_meant(object, name);
-    return nearest != NULL
-               ? err_set(err, ERR_INPUT, "unknown key '%s'; did you mean '%s'?", name, nearest)
-               : err_set(err, ERR_INPUT, "unknown key '%s'", name);
+    return nearest != NULL ? err_input(err, err_suggest(MISTAKE_UNKNOWN_KEY, nearest),
+                                       "unknown key '%s'; did you mean '%s'?", name, nearest)
+                           : err_input(err, MISTAKE_UNKNOWN_KEY, "unknown key '%s'", name);
 }
 
 /* Full paths that end with what was asked for: "client.retry.pushback" for "retry.pushback". */
 struct tails {
     const char *asked;
     struct text list;
+    char last[PATH_BYTES];
     uint32_t count;
 };
 
@@ -352,6 +354,7 @@ static void find_tails(struct tails *tails, const struct schema_object *object, 
         if (size > length && below[size - length - 1] == '.' &&
             strcmp(below + size - length, tails->asked) == 0) {
             tails->count++;
+            memcpy(tails->last, below, size + 1);
             text_printf(&tails->list, "%s'%s'", tails->count == 1 ? "" : ", ", below);
         }
         if (key->object != NULL && !key->is_inherited) {
@@ -368,9 +371,10 @@ static void suggest_tails(const char *path, struct err *err)
     find_tails(&tails, schema_root(), "");
     if (tails.count > 0 && tails.count <= TAILS_SHOWN) {
         *err = (struct err){0};
-        err_set(err, ERR_INPUT, "unknown key '%s'; %s %s%s", path,
-                tails.count == 1 ? "did you mean" : "there are", text_of(&tails.list),
-                tails.count == 1 ? "?" : "");
+        err_input(err, err_suggest(MISTAKE_UNKNOWN_KEY, tails.count == 1 ? tails.last : NULL),
+                  "unknown key '%s'; %s %s%s", path,
+                  tails.count == 1 ? "did you mean" : "there are", text_of(&tails.list),
+                  tails.count == 1 ? "?" : "");
     }
     text_release(&tails.list);
 }

@@ -5,6 +5,7 @@
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 
 #include <string.h>
@@ -24,7 +25,8 @@ static const char *next_part(const struct setting *setting, const char **rest)
 {
     size_t length = strcspn(*rest, ".[");
     if (length == 0) {
-        err_set(setting->err, ERR_INPUT, "the path '%s' has an empty part", setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH, "the path '%s' has an empty part",
+                  setting->path);
         return NULL;
     }
     const char *part = arena_strndup(setting->arena, *rest, length);
@@ -32,7 +34,8 @@ static const char *next_part(const struct setting *setting, const char **rest)
     if (**rest == '.') {
         (*rest)++;
         if (**rest == '\0') {
-            err_set(setting->err, ERR_INPUT, "the path '%s' ends with a dot", setting->path);
+            err_input(setting->err, MISTAKE_INVALID_PATH, "the path '%s' ends with a dot",
+                      setting->path);
             return NULL;
         }
     }
@@ -51,8 +54,8 @@ static const struct yaml_node *key_node(const struct setting *setting, const cha
 static const struct yaml_node *unknown_key_of(const struct setting *setting, const char *name,
                                               const char *meant)
 {
-    err_set(setting->err, ERR_INPUT, "unknown key '%s' in the path '%s'; did you mean '%s'?", name,
-            setting->path, meant);
+    err_input(setting->err, err_suggest(MISTAKE_UNKNOWN_KEY, meant),
+              "unknown key '%s' in the path '%s'; did you mean '%s'?", name, setting->path, meant);
     return NULL;
 }
 
@@ -63,7 +66,8 @@ static const struct yaml_node *unknown_name(const struct setting *setting, const
     if (nearest != NULL) {
         return unknown_key_of(setting, name, nearest);
     }
-    err_set(setting->err, ERR_INPUT, "unknown key '%s' in the path '%s'", name, setting->path);
+    err_input(setting->err, MISTAKE_UNKNOWN_KEY, "unknown key '%s' in the path '%s'", name,
+              setting->path);
     return NULL;
 }
 
@@ -109,17 +113,15 @@ static const struct yaml_node *unknown_item(const struct setting *setting,
     const char *all = schema_name_few(setting->arena, names, count);
     for (uint32_t i = 0; key->object != NULL && count > 0 && i < key->object->key_count; i++) {
         if (strcmp(key->object->keys[i].name, name) == 0) { /* "groups.copies" */
-            err_set(setting->err, ERR_INPUT,
-                    "unknown key '%s' in the path '%s'; did you mean '%s.%s'?", name, setting->path,
-                    names[0], name);
-            return NULL;
+            return unknown_key_of(setting, name,
+                                  arena_printf(setting->arena, "%s.%s", names[0], name));
         }
     }
     if (*all == '\0' || text_nearest(name, names, count) != NULL) {
         return unknown_name(setting, name, names, count);
     }
-    err_set(setting->err, ERR_INPUT, "unknown key '%s' in the path '%s'%s", name, setting->path,
-            all);
+    err_input(setting->err, MISTAKE_UNKNOWN_KEY, "unknown key '%s' in the path '%s'%s", name,
+              setting->path, all);
     return NULL;
 }
 
@@ -146,8 +148,8 @@ static const struct yaml_node *set_in_option(const struct setting *setting,
     const char *name = arena_strndup(setting->arena, rest, (size_t)(entry - 1 - rest));
     const struct yaml_node *map = yaml_find(options, name);
     if (map != NULL && map->kind != YAML_MAPPING) {
-        err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", name,
-                setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH, "'%s' is not a map, so '%s' cannot be set",
+                  name, setting->path);
         return NULL;
     }
     const struct yaml_node *value =
@@ -164,8 +166,8 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
     const struct yaml_node empty = {.kind = YAML_MAPPING, .place = setting->value->place};
     const struct yaml_node *map = node == NULL ? &empty : node;
     if (map->kind != YAML_MAPPING) {
-        err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", key->name,
-                setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH, "'%s' is not a map, so '%s' cannot be set",
+                  key->name, setting->path);
         return NULL;
     }
     if (key->form == SCHEMA_MAP_OF_LISTS || key->form == SCHEMA_SWEEP || key->object == NULL) {
@@ -202,8 +204,8 @@ static uint32_t find_item(const struct setting *setting, const struct schema_key
         size_t length = end == NULL ? 0 : (size_t)(end - *rest) - 1;
         const char *digits = arena_strndup(setting->arena, *rest + 1, length);
         if (end == NULL || !units_u64(digits, &index, setting->err) || index >= list->count) {
-            err_set(setting->err, ERR_INPUT, "the list in the path '%s' has no item '%s'",
-                    setting->path, digits);
+            err_input(setting->err, MISTAKE_INVALID_PATH,
+                      "the list in the path '%s' has no item '%s'", setting->path, digits);
             return UINT32_MAX;
         }
         *rest = end + 1;
@@ -250,8 +252,8 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
                                            const struct yaml_node *node, const char *rest)
 {
     if (node == NULL || node->kind != YAML_SEQUENCE) {
-        err_set(setting->err, ERR_INPUT, "'%s' has no items, so '%s' cannot be set", key->name,
-                setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH, "'%s' has no items, so '%s' cannot be set",
+                  key->name, setting->path);
         return NULL;
     }
     uint32_t index = find_item(setting, key, node, &rest);
@@ -262,8 +264,8 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
     if (*rest != '\0' && key->object != NULL) {
         value = set_in_object(setting, key->object, node->items[index], rest);
     } else if (*rest != '\0') {
-        err_set(setting->err, ERR_INPUT,
-                "the path '%s' continues after an item that has no subkeys", setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH,
+                  "the path '%s' continues after an item that has no subkeys", setting->path);
         return NULL;
     }
     if (*rest == '\0' && yaml_is_removal(value)) {
@@ -302,8 +304,8 @@ static const struct yaml_node *set_below(const struct setting *setting,
     case SCHEMA_SWEEP:
         return set_in_map(setting, key, node, rest);
     }
-    err_set(setting->err, ERR_INPUT, "the path '%s' continues after '%s', which has no subkeys",
-            setting->path, key->name);
+    err_input(setting->err, MISTAKE_INVALID_PATH,
+              "the path '%s' continues after '%s', which has no subkeys", setting->path, key->name);
     return NULL;
 }
 
@@ -313,8 +315,8 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
                                              const struct yaml_node *node, const char *rest)
 {
     if (node != NULL && node->kind != YAML_MAPPING) {
-        err_set(setting->err, ERR_INPUT,
-                "the path '%s' passes through a value that is not a mapping", setting->path);
+        err_input(setting->err, MISTAKE_INVALID_PATH,
+                  "the path '%s' passes through a value that is not a mapping", setting->path);
         return NULL;
     }
     const char *name = next_part(setting, &rest);

@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>
@@ -15,10 +16,10 @@
 
 static bool refuse(struct err *err, const char *text)
 {
-    return err_set(err, ERR_INPUT,
-                   "'%s' is not a list of seeds: write for example '42', '1..1000', '1000@1' "
-                   "(1000 seeds from 1) or '1,5,7'",
-                   text);
+    return err_input(err, MISTAKE_INVALID_SEEDS,
+                     "'%s' is not a list of seeds: write for example '42', '1..1000', '1000@1' "
+                     "(1000 seeds from 1) or '1,5,7'",
+                     text);
 }
 
 /* A number between blanks, none of them inside. */
@@ -51,16 +52,17 @@ static bool parse_range(char *part, struct seed_range *range, const char *text, 
     }
     if (cut != at) {
         if (right < left) {
-            return err_set(err, ERR_INPUT,
-                           "the seed range '%" PRIu64 "..%" PRIu64 "' is reversed: write '%" PRIu64
-                           "..%" PRIu64 "'",
-                           left, right, right, left);
+            return err_input(err, MISTAKE_INVALID_SEEDS,
+                             "the seed range '%" PRIu64 "..%" PRIu64
+                             "' is reversed: write '%" PRIu64 "..%" PRIu64 "'",
+                             left, right, right, left);
         }
         *range = (struct seed_range){left, right - left + 1};
-        return right - left < INT64_MAX || err_set(err, ERR_INPUT, "'%s' has too many seeds", text);
+        return right - left < INT64_MAX ||
+               err_input(err, MISTAKE_INVALID_SEEDS, "'%s' has too many seeds", text);
     }
     if (left == 0 || left > INT64_MAX || right > UINT64_MAX - (left - 1)) {
-        return err_set(err, ERR_INPUT, "'%s' has no seeds, or too many", text);
+        return err_input(err, MISTAKE_INVALID_SEEDS, "'%s' has no seeds, or too many", text);
     }
     *range = (struct seed_range){right, left};
     return true;
@@ -77,16 +79,17 @@ static bool add_range(struct seed_range *ranges, uint32_t *count, struct seed_ra
                       uint64_t *total, struct err *err)
 {
     if (*count == SEEDS_RANGES_MAX) {
-        return err_set(err, ERR_INPUT, "more than %d ranges of seeds", SEEDS_RANGES_MAX);
+        return err_input(err, MISTAKE_INVALID_SEEDS, "more than %d ranges of seeds",
+                         SEEDS_RANGES_MAX);
     }
     for (uint32_t index = 0; index < *count; index++) {
         if (overlap(&ranges[index], &range)) {
             uint64_t twice = range.first > ranges[index].first ? range.first : ranges[index].first;
-            return err_set(err, ERR_INPUT, "seed %" PRIu64 " is listed twice", twice);
+            return err_input(err, MISTAKE_INVALID_SEEDS, "seed %" PRIu64 " is listed twice", twice);
         }
     }
     if (range.count > INT64_MAX - *total) {
-        return err_set(err, ERR_INPUT, "too many seeds");
+        return err_input(err, MISTAKE_INVALID_SEEDS, "too many seeds");
     }
     ranges[(*count)++] = range;
     *total += range.count;
@@ -172,19 +175,19 @@ enum seeds_doubt seeds_doubt(const char *text, struct err *err)
     if (strlen(text) < DOUBT_BYTES / 2 && is_grouped(text)) {
         respell(text, "", count);
         respell(text, ", ", list);
-        err_set(err, ERR_INPUT,
-                "'%s' is read as a list of seeds: write '%s%s' for that many seeds, or '%s' for "
-                "the list",
-                text, strstr(text, "..") == NULL ? "1.." : "", count, list);
+        err_input(err, MISTAKE_AMBIGUOUS_SEEDS,
+                  "'%s' is read as a list of seeds: write '%s%s' for that many seeds, or '%s' for "
+                  "the list",
+                  text, strstr(text, "..") == NULL ? "1.." : "", count, list);
         return SEEDS_GROUPED;
     }
     if (text[0] == '\0' || strpbrk(text, "x,") != NULL || !units_u64(text, &only, NULL) ||
         only < 2) {
         return SEEDS_CLEAR;
     }
-    err_set(err, ERR_INPUT,
-            "this is the single seed %" PRIu64 ": write '1..%" PRIu64
-            "' for that many seeds, or '%" PRIu64 "..%" PRIu64 "' for this one",
-            only, only, only, only);
+    err_input(err, MISTAKE_AMBIGUOUS_SEEDS,
+              "this is the single seed %" PRIu64 ": write '1..%" PRIu64
+              "' for that many seeds, or '%" PRIu64 "..%" PRIu64 "' for this one",
+              only, only, only, only);
     return SEEDS_LONE;
 }

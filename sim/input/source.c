@@ -57,7 +57,7 @@ static bool decode_utf16(const char *file, struct source *source, bool is_little
             at += 2;
         }
         if (code >= 0xd800 && code < 0xe000) {
-            return diag_error(diag, place, 1,
+            return diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
                               "incomplete UTF-16 character: save the file as UTF-8");
         }
         length += at == 2 && code == BYTE_ORDER_MARK ? 0 : character_encode(code, text + length);
@@ -65,7 +65,8 @@ static bool decode_utf16(const char *file, struct source *source, bool is_little
         place.column = code == '\n' ? 1 : place.column + 1;
     }
     if (at < source->size) {
-        return diag_error(diag, place, 1, "incomplete UTF-16 character: save the file as UTF-8");
+        return diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
+                          "incomplete UTF-16 character: save the file as UTF-8");
     }
     source->text = text;
     source->size = length;
@@ -93,7 +94,7 @@ static bool check_characters(const char *file, const struct source *source, stru
     for (size_t at = 0; at < source->size;) {
         size_t length = character_length(source->text + at, source->size - at);
         if (length == 0) {
-            return diag_error(diag, place, 1,
+            return diag_error(diag, place, 1, MISTAKE_INVALID_ENCODING,
                               bytes[at] < 0x80 ? "the control character 0x%02x is not allowed"
                                                : "the byte 0x%02x is not UTF-8: save the file as "
                                                  "UTF-8",
@@ -109,7 +110,7 @@ static bool check_characters(const char *file, const struct source *source, stru
     }
     if (anchors > SOURCE_ANCHORS_MAX) {
         place.line = 0;
-        return diag_error(diag, place, 1,
+        return diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
                           "the file has %" PRIu32 " '&' characters (YAML anchors); the limit is %d",
                           anchors, SOURCE_ANCHORS_MAX);
     }
@@ -185,20 +186,21 @@ static bool load(FILE *in, struct spec_place place, size_t limit, struct text *c
         text_add_bytes(content, buffer, got);
     }
     if (ferror(in) && errno == EISDIR) {
-        return diag_error(diag, place, 1,
+        return diag_error(diag, place, 1, MISTAKE_NOT_A_FILE,
                           "this is a directory, not a file; to read results, use `squall gate`, "
                           "`report`, `trace` or `shrink`");
     }
     if (ferror(in)) {
-        return diag_error(diag, place, 1, "cannot read the file: %s", strerror(errno));
+        return diag_error(diag, place, 1, MISTAKE_UNREADABLE_FILE, "cannot read the file: %s",
+                          strerror(errno));
     }
     if (strncmp(text_of(content), "SQLite format 3", 15) == 0) {
-        return diag_error(diag, place, 1,
+        return diag_error(diag, place, 1, MISTAKE_NOT_TEXT,
                           "this is a database, not a text file; to read results, use `squall "
                           "gate`, `report`, `trace` or `shrink`");
     }
-    return content->length <= limit ||
-           diag_error(diag, place, 1, "the file has more than %zu bytes", limit);
+    return content->length <= limit || diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
+                                                  "the file has more than %zu bytes", limit);
 }
 
 bool source_load(const char *file, size_t limit, struct text *content, struct diag *diag)
@@ -208,7 +210,8 @@ bool source_load(const char *file, size_t limit, struct text *content, struct di
     outfile_protect(file);
     FILE *in = fopen(file, "rb");
     if (in == NULL) {
-        return diag_error(diag, place, 1, "cannot open the file: %s", strerror(errno));
+        return diag_error(diag, place, 1, MISTAKE_UNREADABLE_FILE, "cannot open the file: %s",
+                          strerror(errno));
     }
     bool is_fine = load(in, place, limit, content, diag);
     fclose(in);
@@ -232,8 +235,8 @@ bool source_read(const char *file, struct source *source, struct arena *arena, s
     ASSERT(file != NULL);
     if (source->size > SOURCE_BYTES_MAX) {
         const struct spec_place place = {file, 0, 1};
-        return diag_error(diag, place, 1, "the file has %zu bytes, more than %zu", source->size,
-                          SOURCE_BYTES_MAX);
+        return diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
+                          "the file has %zu bytes, more than %zu", source->size, SOURCE_BYTES_MAX);
     }
     if (!source_decode(file, source, arena, diag)) {
         return false;
@@ -251,8 +254,8 @@ static bool report(struct spec_place place, const struct lookalike *found, struc
     const bool is_quote = *ascii == '"' || *ascii == '\'';
     const bool is_sign = *ascii != '\0' && *ascii != ' ' && !is_quote;
     const bool is_vowel = strchr("aeiou", found->name[0]) != NULL;
-    diag_error(diag, place, 1, "%s %s (U+%04" PRIX32 "): %s%s%s", is_vowel ? "an" : "a",
-               found->name, found->code,
+    diag_error(diag, place, 1, MISTAKE_LOOKALIKE_CHARACTER, "%s %s (U+%04" PRIX32 "): %s%s%s",
+               is_vowel ? "an" : "a", found->name, found->code,
                *ascii == '\0'  ? "remove it"
                : *ascii == ' ' ? "write a plain space"
                : is_quote      ? "write an ASCII one"
@@ -267,7 +270,8 @@ static bool explain_indentation(const char *line, size_t size, struct spec_place
     for (size_t at = 0; at < size && (line[at] == ' ' || line[at] == '\t'); at++) {
         if (line[at] == '\t') {
             place.column = (uint32_t)at + 1;
-            diag_error(diag, place, 1, "this line is indented with a tab: use spaces");
+            diag_error(diag, place, 1, MISTAKE_TAB_INDENTATION,
+                       "this line is indented with a tab: use spaces");
             return true;
         }
     }
@@ -320,7 +324,7 @@ static bool explain_line(const char *line, size_t size, struct spec_place place,
             return false;
         }
         if (character == ':' && at + 1 < size && strchr("{[", line[at + 1]) != NULL) {
-            diag_error(diag, place, 1, "add a space after the colon");
+            diag_error(diag, place, 1, MISTAKE_MISSING_SPACE, "add a space after the colon");
             return true;
         }
         if (may_begin && (character == '"' || character == '\'')) {
@@ -352,7 +356,7 @@ static bool explain_colon(const char *line, size_t size, struct spec_place place
     for (const char *at = line; at < colon; at++) {
         place.column += ((unsigned char)*at & 0xc0) != 0x80 ? 1 : 0;
     }
-    diag_error(diag, place, 1, "add a space after the colon");
+    diag_error(diag, place, 1, MISTAKE_MISSING_SPACE, "add a space after the colon");
     return true;
 }
 
@@ -367,13 +371,15 @@ static bool explain_character(const char *line, size_t size, struct spec_place p
         return report(place, &found, diag);
     }
     if (at + 3 <= size && memcmp(line + at, "```", 3) == 0) {
-        diag_error(diag, place, 3, "this line is a Markdown code fence: remove it");
+        diag_error(diag, place, 3, MISTAKE_CODE_FENCE,
+                   "this line is a Markdown code fence: remove it");
         return true;
     }
     if (at >= size || strchr("@`%", line[at]) == NULL) {
         return false;
     }
-    diag_error(diag, place, 1, "a value that begins with '%c' needs quotes", line[at]);
+    diag_error(diag, place, 1, MISTAKE_MISSING_QUOTES, "a value that begins with '%c' needs quotes",
+               line[at]);
     return true;
 }
 
@@ -448,7 +454,7 @@ static bool explain_column(struct spec_place place, struct diag *diag)
         }
     }
     place.column = own;
-    return above != 0 && !diag_error(diag, place, 1,
+    return above != 0 && !diag_error(diag, place, 1, MISTAKE_MISALIGNED_KEY,
                                      "this line starts in column %u, but the key above starts in "
                                      "column %u: align the keys of a mapping",
                                      own, above);

@@ -57,17 +57,17 @@ bool version_read(const struct yaml_node *tree, uint32_t *number, struct diag *d
     }
     if (node->kind != YAML_SCALAR || !units_u64(node->text, &value, NULL)) {
         return diag_error(
-            diag, node->place, node->width,
+            diag, node->place, node->width, MISTAKE_UNSUPPORTED_VERSION,
             "'squall' must be a number, the scenario format version: write 'squall: %d'",
             VERSION_NEWEST);
     }
     if (value == 0) {
-        return diag_error(diag, node->place, node->width,
+        return diag_error(diag, node->place, node->width, MISTAKE_UNSUPPORTED_VERSION,
                           "there is no scenario format version 0: write 'squall: %d'",
                           VERSION_NEWEST);
     }
     if (value > VERSION_NEWEST) {
-        return diag_error(diag, node->place, node->width,
+        return diag_error(diag, node->place, node->width, MISTAKE_UNSUPPORTED_VERSION,
                           "the scenario uses format version %" PRIu64
                           ", but this squall supports versions up to %d",
                           value, VERSION_NEWEST);
@@ -144,7 +144,7 @@ static const struct yaml_node *rename_key(const struct renaming *renaming,
     *copy = *key;
     copy->text = arena_printf(renaming->arena, "%s%s", renaming->name, key->text + length);
     if (yaml_find_key(mapping, copy->text) != NULL) {
-        diag_error(renaming->diag, key->place, key->width,
+        diag_error(renaming->diag, key->place, key->width, MISTAKE_DUPLICATE_KEY,
                    "'%s' is the old name of '%s', and both are set: remove one", key->text,
                    copy->text);
     }

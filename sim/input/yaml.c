@@ -48,10 +48,11 @@ static uint32_t width_of(yaml_mark_t start, yaml_mark_t end)
 
 /* ------------------------------------------------------------------------------- graph to tree */
 
-static const struct yaml_node *fail(struct loader *loader, yaml_mark_t mark, const char *text)
+static const struct yaml_node *fail(struct loader *loader, yaml_mark_t mark, struct err_kind kind,
+                                    const char *text)
 {
     if (!loader->has_failed) {
-        diag_error(loader->diag, place_of(loader, mark), 1, "%s", text);
+        diag_error(loader->diag, place_of(loader, mark), 1, kind, "%s", text);
     }
     loader->has_failed = true;
     return NULL;
@@ -81,8 +82,8 @@ static bool check_keys(struct loader *loader, const struct yaml_node *const *key
             continue;
         }
         is_fine = diag_error(loader->diag, sorted[index]->place, sorted[index]->width,
-                             "key '%s' is already defined in line %" PRIu32, first->text,
-                             first->place.line);
+                             MISTAKE_DUPLICATE_KEY, "key '%s' is already defined in line %" PRIu32,
+                             first->text, first->place.line);
     }
     return is_fine;
 }
@@ -94,7 +95,8 @@ static const struct yaml_node *copy_scalar(struct loader *loader, const yaml_nod
 {
     const char *text = (const char *)from->data.scalar.value;
     if (strlen(text) != from->data.scalar.length) {
-        return fail(loader, from->start_mark, "a string must not contain NUL");
+        return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
+                    "a string must not contain NUL");
     }
     node->kind = YAML_SCALAR;
     node->text = arena_strdup(loader->arena, text);
@@ -112,7 +114,7 @@ static void doubt_comma(const struct loader *loader, const struct yaml_node *lef
         right->place.column == left->end_column + 1 && strspn(left->text, digits) <= 3 &&
         strspn(left->text, digits) == strlen(left->text) && right->text[0] == '0' &&
         strspn(right->text, digits) == 3) {
-        diag_warn(loader->diag, left->place, left->width,
+        diag_warn(loader->diag, left->place, left->width, MISTAKE_COMMA_IN_NUMBER,
                   "'%s,%s' is read as two list items: write '%s%s' for one number", left->text,
                   right->text, left->text, right->text);
     }
@@ -229,7 +231,7 @@ static bool merge_all(struct loader *loader, struct yaml_node *mapping)
             continue;
         }
         if (!may_be_merged(value)) {
-            diag_error(loader->diag, value->place, value->width,
+            diag_error(loader->diag, value->place, value->width, MISTAKE_INVALID_YAML,
                        "'<<' takes a mapping or a list of them, such as '*base'");
             loader->has_failed = true;
             return false;
@@ -260,7 +262,8 @@ static const struct yaml_node *copy_mapping(struct loader *loader, const yaml_no
         }
         if (keys[index]->kind != YAML_SCALAR) {
             const yaml_node_t *key = yaml_document_get_node(&loader->document, start[index].key);
-            return fail(loader, key->start_mark, "a key must be a scalar");
+            return fail(loader, key->start_mark, MISTAKE_UNSUPPORTED_YAML,
+                        "a key must be a scalar");
         }
         if (keys[index]->is_plain &&
             source_explain_key(keys[index]->place, keys[index]->text, loader->diag)) {
@@ -290,7 +293,8 @@ static bool has_tag(const yaml_node_t *node)
 
 static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t mark)
 {
-    return fail(loader, mark, "too many values (each use of an alias counts)");
+    return fail(loader, mark, MISTAKE_FILE_TOO_LARGE,
+                "too many values (each use of an alias counts)");
 }
 
 /* Recursive over the document; YAML_DEPTH_MAX bounds it. */
@@ -299,13 +303,14 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     const yaml_node_t *from = yaml_document_get_node(&loader->document, id);
     ASSERT(from != NULL);
     if (depth > YAML_DEPTH_MAX) {
-        return fail(loader, from->start_mark, "nested too deeply");
+        return fail(loader, from->start_mark, MISTAKE_FILE_TOO_LARGE, "nested too deeply");
     }
     if (++loader->node_count > YAML_NODES_MAX) {
         return refuse_count(loader, from->start_mark);
     }
     if (has_tag(from)) {
-        return fail(loader, from->start_mark, "tags ('!') are not supported");
+        return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
+                    "tags ('!') are not supported");
     }
     struct yaml_node *node = arena_alloc(loader->arena, sizeof(*node));
     node->place = place_of(loader, from->start_mark);
@@ -338,10 +343,12 @@ static const struct yaml_node *report_parser(const yaml_parser_t *parser, struct
         return NULL;
     }
     if (parser->context != NULL) {
-        diag_error(loader->diag, place_of(loader, mark), 1, "invalid YAML: %s, %s from line %zu",
-                   problem, parser->context, parser->context_mark.line + 1);
+        diag_error(loader->diag, place_of(loader, mark), 1, MISTAKE_INVALID_YAML,
+                   "invalid YAML: %s, %s from line %zu", problem, parser->context,
+                   parser->context_mark.line + 1);
     } else {
-        diag_error(loader->diag, place_of(loader, mark), 1, "invalid YAML: %s", problem);
+        diag_error(loader->diag, place_of(loader, mark), 1, MISTAKE_INVALID_YAML,
+                   "invalid YAML: %s", problem);
     }
     return NULL;
 }
@@ -374,7 +381,7 @@ static bool check_shape(struct loader *loader, const char *text, size_t size)
         const bool is_end =
             event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
         if (open >= YAML_DEPTH_MAX && !is_end) {
-            fail(loader, event.start_mark, "nested too deeply");
+            fail(loader, event.start_mark, MISTAKE_FILE_TOO_LARGE, "nested too deeply");
         }
         count += event.type >= YAML_ALIAS_EVENT && !is_end ? 1 : 0;
         if (count > YAML_NODES_MAX) {
@@ -408,7 +415,7 @@ static const struct yaml_node *read_document(yaml_parser_t *parser, struct loade
     const struct yaml_node *root = NULL;
     if (yaml_document_get_root_node(&loader->document) == NULL) {
         struct spec_place place = {loader->file, 0, 0};
-        diag_error(loader->diag, place, 1, "the file is empty");
+        diag_error(loader->diag, place, 1, MISTAKE_EMPTY_FILE, "the file is empty");
         loader->has_failed = true;
     } else {
         root = copy_node(loader, 1, 1);
@@ -422,7 +429,7 @@ static const struct yaml_node *read_document(yaml_parser_t *parser, struct loade
     }
     const yaml_node_t *second = yaml_document_get_root_node(&loader->document);
     if (second != NULL) {
-        fail(loader, second->start_mark,
+        fail(loader, second->start_mark, MISTAKE_SEVERAL_DOCUMENTS,
              "a second YAML document starts here: use one file per scenario");
     }
     yaml_document_delete(&loader->document);

@@ -263,7 +263,7 @@ bool capacity_resolve(struct plan *plan, struct diag *diag)
             const struct spec_load *load = &cell->spec.loads[k];
             struct err err = {0};
             if (load->utilization > 0 && !resolve_load(&cell->spec, k, &err)) {
-                diag_error(diag, load->utilization_place, 1,
+                diag_error(diag, load->utilization_place, 1, MISTAKE_UNKNOWN_CAPACITY,
                            "utilization%s%s: %s. Give the load '%s' a 'rate' instead",
                            *cell->label == '\0' ? "" : " with ", cell->label, err.text, load->name);
                 return false;

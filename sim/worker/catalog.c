@@ -80,8 +80,8 @@ bool catalog_check_built(const char *name, struct err *err)
         absent++;
     }
     return absent->name == NULL ||
-           err_set(err, ERR_INPUT, "the model '%s' is not available because %s", name,
-                   absent->reason);
+           err_input(err, MISTAKE_UNKNOWN_MODEL, "the model '%s' is not available because %s", name,
+                     absent->reason);
 }
 
 static const struct sq_model *find_model(void *context, const char *name, const char *base,
@@ -102,12 +102,13 @@ static const struct sq_model *find_model(void *context, const char *name, const 
     }
     const char *nearest = text_nearest(name, model_names, count);
     if (nearest != NULL) {
-        err_set(err, ERR_INPUT, "unknown model '%s'; did you mean '%s'?", name, nearest);
+        err_input(err, err_suggest(MISTAKE_UNKNOWN_MODEL, nearest),
+                  "unknown model '%s'; did you mean '%s'?", name, nearest);
     } else {
-        err_set(err, ERR_INPUT,
-                "unknown model '%s'; run `squall list models` to list the models, or write "
-                "'./name.so' to load a plugin",
-                name);
+        err_input(err, MISTAKE_UNKNOWN_MODEL,
+                  "unknown model '%s'; run `squall list models` to list the models, or write "
+                  "'./name.so' to load a plugin",
+                  name);
     }
     return NULL;
 }
@@ -160,7 +161,7 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
 {
     const struct spec_place place = {spec->file, 0, 0};
     if (catalog_runs_programs(spec) && !may_run_programs && !runs_nothing) {
-        diag_error(diag, place, 1,
+        diag_error(diag, place, 1, MISTAKE_PROCESSES_NOT_ALLOWED,
                    "this scenario runs programs on this machine ('model: process'), in separate "
                    "directories and without network access. Pass --allow-processes to permit this");
         return false;
@@ -175,7 +176,7 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
                                   ? models_check_program_options(group->options)
                                   : NULL;
         if (refusal != NULL) {
-            diag_error(diag, place, 1, "%s", refusal);
+            diag_error(diag, place, 1, MISTAKE_INVALID_OPTION, "%s", refusal);
             return false;
         }
     }

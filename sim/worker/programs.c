@@ -121,11 +121,12 @@ static bool check_program_path(const struct run_spec *spec, const struct spec_gr
                 ? "makes the list longer than 2048 bytes"
                 : refuse_directory(directory, listing->programs, listing->arena);
         if (reason != NULL) {
-            return diag_error(diag, place, 1, "programPath: '%.200s' %s", directory, reason);
+            return diag_error(diag, place, 1, MISTAKE_MISSING_PROGRAM, "programPath: '%.200s' %s",
+                              directory, reason);
         }
     }
     return directories->number == 0 || !sets_own_path(group) ||
-           diag_error(diag, place, 1,
+           diag_error(diag, place, 1, MISTAKE_CONFLICTING_KEYS,
                       "programPath: the group '%s' overrides it with PATH in 'environment'. Remove "
                       "that variable",
                       group->name);
@@ -147,9 +148,10 @@ bool programs_check(const struct run_spec *spec, struct diag *diag)
     for (uint32_t i = 0; i < programs.count; i++) {
         const struct named_program *program = vec_at(&programs, i);
         if (program->path[0] == '\0' && program->to_install != NULL) {
-            is_fine = diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1,
-                                 "requires: %.400s is not installed. Install %.400s", program->name,
-                                 program->to_install);
+            is_fine =
+                diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1, MISTAKE_MISSING_PROGRAM,
+                           "requires: %.400s is not installed. Install %.400s", program->name,
+                           program->to_install);
         }
     }
     vec_release(&programs);

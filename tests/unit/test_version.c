@@ -501,13 +501,14 @@ TEST(version, a_demand_is_an_error_in_version_2_and_a_warning_in_version_1)
     diag_set_version(&diag, "old.yaml", 1);
     diag_set_version(&diag, "new.yaml", 2);
     const struct spec_place old = {"old.yaml", 1, 4};
-    CHECK(diag_demand(&diag, old, 1, "'%s' has no effect", "b"));
-    CHECK(diag_demand(&diag, old, 1, "'%s' has no effect", "b"));
+    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' has no effect", "b"));
+    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' has no effect", "b"));
     CHECK_EQUAL(diag.count, 0);
     CHECK(!diag_has(&diag, old));
     CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' has no effect\n"
                           "    1 | a: b\n      |    ^\n1 warning\n");
-    CHECK(!diag_idle(&diag, (struct spec_place){"new.yaml", 1, 4}, 1, "'d' has no effect"));
+    CHECK(!diag_idle(&diag, (struct spec_place){"new.yaml", 1, 4}, 1, MISTAKE_NO_EFFECT,
+                     "'d' has no effect"));
     CHECK_EQUAL(diag.count, 1);
     CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' has no effect\n"
                           "    1 | a: b\n      |    ^\n"
@@ -524,7 +525,8 @@ TEST(version, a_demand_on_an_override_is_as_strict_as_the_scenario)
         struct scenario_setting setting;
         REQUIRE(scenario != NULL &&
                 scenario_setting_parse(scenario, "system.nodes=5", &arena, &setting, &diag));
-        CHECK_EQUAL(diag_demand(&diag, setting.value->place, 1, "x"), version == 1);
+        CHECK_EQUAL(diag_demand(&diag, setting.value->place, 1, MISTAKE_NO_EFFECT, "x"),
+                    version == 1);
         scenario_free(scenario);
         release();
     }
@@ -534,7 +536,7 @@ TEST(version, stored_text_owes_nothing)
 {
     init();
     diag.ignores_demands = true;
-    CHECK(diag_demand(&diag, (struct spec_place){0}, 1, "x"));
+    CHECK(diag_demand(&diag, (struct spec_place){0}, 1, MISTAKE_NO_EFFECT, "x"));
     CHECK_TEXT(printed(), "");
     release();
 }

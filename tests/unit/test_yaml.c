@@ -567,9 +567,9 @@ TEST(diag, errors_print_in_the_order_of_the_file_with_a_caret)
     diag_add_source(&diag, "t.yaml", source, sizeof(source) - 1);
     struct spec_place second = {"t.yaml", 2, 3};
     struct spec_place first = {"t.yaml", 1, 4};
-    CHECK(!diag_error(&diag, second, 7, "unknown key '%s'", "latancy"));
-    diag_error(&diag, first, 1, "bad");
-    diag_error(&diag, first, 1, "bad");
+    CHECK(!diag_error(&diag, second, 7, MISTAKE_INVALID_VALUE, "unknown key '%s'", "latancy"));
+    diag_error(&diag, first, 1, MISTAKE_INVALID_VALUE, "bad");
+    diag_error(&diag, first, 1, MISTAKE_INVALID_VALUE, "bad");
     char *text = print_diag();
     CHECK_TEXT(text, "t.yaml:1:4: error: bad\n"
                      "    1 | a: 1\n"
@@ -590,7 +590,7 @@ TEST(diag, only_the_first_twenty_are_shown)
     diag_init(&diag);
     for (uint32_t line = 1; line <= 25; line++) {
         struct spec_place place = {"t.yaml", line, 1};
-        diag_error(&diag, place, 1, "bad");
+        diag_error(&diag, place, 1, MISTAKE_INVALID_VALUE, "bad");
     }
     CHECK_EQUAL(diag.count, 25);
     char *text = print_diag();
@@ -608,12 +608,12 @@ TEST(diag, no_error_prints_nothing_and_one_is_singular)
     CHECK_TEXT(text, "");
     free(text);
     struct spec_place nowhere = {0};
-    diag_error(&diag, nowhere, 1, "bad");
+    diag_error(&diag, nowhere, 1, MISTAKE_INVALID_VALUE, "bad");
     struct spec_place file = {"x\033y", 0, 0};
     text = print_diag();
     CHECK_TEXT(text, "error: bad\n1 error\n");
     free(text);
-    diag_error(&diag, file, 1, "with a \033[31m control character");
+    diag_error(&diag, file, 1, MISTAKE_INVALID_VALUE, "with a \033[31m control character");
     text = print_diag();
     CHECK_TEXT(text, "error: bad\nx?y: error: with a ?[31m control character\n2 errors\n");
     free(text);
@@ -628,7 +628,7 @@ TEST(diag, a_long_line_is_shown_around_the_column)
     source[300] = 'Y';
     diag_add_source(&diag, "t", source, sizeof(source));
     struct spec_place place = {"t", 1, 301};
-    diag_error(&diag, place, 500, "here");
+    diag_error(&diag, place, 500, MISTAKE_INVALID_VALUE, "here");
     char *text = print_diag();
     char *shown = strchr(text, '\n') + 1;
     char *caret = strchr(shown, '\n') + 1;
@@ -644,7 +644,7 @@ TEST(diag, a_place_behind_the_end_of_the_file_is_harmless)
     diag_init(&diag);
     diag_add_source(&diag, "t", "a", 1);
     struct spec_place place = {"t", 99, 99};
-    diag_error(&diag, place, 5, "nowhere");
+    diag_error(&diag, place, 5, MISTAKE_INVALID_VALUE, "nowhere");
     char *text = print_diag();
     CHECK_TEXT(text, "t:99:99: error: nowhere\n   99 | \n      | ^\n1 error\n");
     free(text);
@@ -657,7 +657,7 @@ TEST(diag, what_a_terminal_would_obey_is_not_printed)
     static const char source[] = "\xc3\xa4\t\x1b[2J\xff\xc2\x9b. x";
     diag_add_source(&diag, "t", source, sizeof(source) - 1);
     struct spec_place place = {"t", 1, 11};
-    diag_error(&diag, place, 1, "here");
+    diag_error(&diag, place, 1, MISTAKE_INVALID_VALUE, "here");
     char *text = print_diag();
     CHECK_TEXT(text, "t:1:11: error: here\n    1 | \xc3\xa4 ?[2J??. x\n"
                      "      |           ^\n1 error\n");

@@ -338,10 +338,12 @@ static void build_time(struct build *build)
     spec->event_limit = (uint64_t)view_number(time, "eventLimit", 0);
     spec->window_ns = view_number(time, "window", 0);
     if (spec->warmup_ns >= spec->limit_ns) {
-        build_complain(build, time, "warmup", "the warm-up must be shorter than the run");
+        build_complain(build, time, "warmup", MISTAKE_INCONSISTENT_VALUES,
+                       "the warm-up must be shorter than the run");
     }
     if (spec->limit_ns / spec->window_ns > 10000000) {
-        build_complain(build, time, "window", "the window is too short: more than 10000000 bins");
+        build_complain(build, time, "window", MISTAKE_TOO_MANY,
+                       "the window is too short: more than 10000000 bins");
     }
 }
 

@@ -58,11 +58,12 @@ void build_thresholds(struct build *build);
 
 /* Reports at the value of `key` (or at the view itself when the key is absent) unless the view is
  * bad already. */
-void build_complain(struct build *build, struct view view, const char *key, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+void build_complain(struct build *build, struct view view, const char *key, struct err_kind kind,
+                    const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* The same for what is no plain error: by diag_demand, diag_idle or diag_useless. */
 void build_report(struct build *build, struct view view, const char *key, diag_report *report,
-                  const char *format, ...) __attribute__((format(printf, 5, 6)));
+                  struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
 /* Law of durations under `key`, a constant `otherwise` when absent; false after a complaint. */
 bool build_law(struct build *build, struct view view, const char *key, int64_t otherwise,
                struct dist *law);
@@ -104,6 +105,7 @@ struct view build_entry_view(const struct build *build, uint32_t index);
 struct build_entry build_named_groups(const struct build *build, const char *name);
 /* ... and this is what to say then. */
 const char *build_unknown_group(const struct build *build, const char *name);
+struct err_kind build_unknown_group_kind(const struct build *build, const char *name);
 /* Those that stand under `key`; none after a complaint. */
 struct build_entry build_find_groups(struct build *build, struct view view, const char *key);
 /* {node, zone, region, group, role} */

@@ -23,12 +23,14 @@ static bool read_entry(struct build *build, const struct yaml_node *node, struct
         if (text_is_same_word(word, words[kind])) {
             *entry = (struct spec_accept){(enum spec_unmet_kind)kind, subject};
             return *subject != '\0' ||
-                   diag_error(build->diag, node->place, node->width,
+                   diag_error(build->diag, node->place, node->width, MISTAKE_MISSING_VALUE,
                               "accept: '%s' has no subject: add one, or remove the colon", word);
         }
     }
     const char *nearest = text_nearest(word, words, ARRAY_COUNT(words));
-    return diag_error(build->diag, node->place, node->width, "accept: unknown kind '%s'%s", word,
+    return diag_error(build->diag, node->place, node->width,
+                      err_suggest(MISTAKE_UNKNOWN_VALUE, nearest), "accept: unknown kind '%s'%s",
+                      word,
                       nearest != NULL ? arena_printf(build->arena, "; did you mean '%s'?", nearest)
                                       : schema_name_few(build->arena, words, ARRAY_COUNT(words)));
 }

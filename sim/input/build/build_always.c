@@ -131,7 +131,7 @@ static void read_wanted(struct build *build, struct view view, struct spec_sql *
         }
     }
     if (count > 1) {
-        build_complain(build, view, keys[sql->wanted],
+        build_complain(build, view, keys[sql->wanted], MISTAKE_CONFLICTING_KEYS,
                        "a query can have only one of 'returns', 'equals', 'atMost' and 'atLeast'");
     }
     if (sql->wanted == SPEC_SQL_NOTHING) {
@@ -139,7 +139,8 @@ static void read_wanted(struct build *build, struct view view, struct spec_sql *
     }
     sql->value = view_text(view, keys[sql->wanted]);
     if (sql->wanted != SPEC_SQL_EQUALS && !is_number(sql->value)) {
-        build_complain(build, view, keys[sql->wanted], "'%s' is not a number", sql->value);
+        build_complain(build, view, keys[sql->wanted], MISTAKE_INVALID_NUMBER,
+                       "'%s' is not a number", sql->value);
     }
 }
 
@@ -150,7 +151,7 @@ static void read_nodes(struct build *build, struct view view, struct spec_sql *s
     sql->nodes = selector.nodes;
     if (selector.role != SQ_ROLE_NONE || view_has(view, "as")) {
         build_complain(
-            build, view, NULL,
+            build, view, NULL, MISTAKE_INAPPLICABLE_KEY,
             "'role' and 'as' apply only to faults: select databases by node, zone or group");
     }
 }
@@ -172,8 +173,8 @@ static void refuse_others(struct build *build, struct view view)
         const bool has_word = view_has(view, rows[i].word) ||
                               (rows[i].other != NULL && view_has(view, rows[i].other));
         if (view_has(view, rows[i].key) && !has_word) {
-            build_complain(build, view, rows[i].key, "'%s' requires '%s'", rows[i].key,
-                           rows[i].word);
+            build_complain(build, view, rows[i].key, MISTAKE_MISSING_PREREQUISITE,
+                           "'%s' requires '%s'", rows[i].key, rows[i].word);
         }
     }
 }
@@ -195,12 +196,12 @@ static void name_check(struct build *build, struct view view, const char *usual,
     const char *const *known = build->catalog->check_names;
     check->name = name != NULL ? name : usual;
     if (count_own(build->spec) == SPEC_OWN_CHECKS_MAX) {
-        build_complain(build, view, NULL, "a scenario can have at most %d custom checks",
-                       SPEC_OWN_CHECKS_MAX);
+        build_complain(build, view, NULL, MISTAKE_TOO_MANY,
+                       "a scenario can have at most %d custom checks", SPEC_OWN_CHECKS_MAX);
     }
     for (uint32_t i = 0; known != NULL && known[i] != NULL; i++) {
         if (strcmp(known[i], check->name) == 0) {
-            build_complain(build, view, "name",
+            build_complain(build, view, "name", MISTAKE_DUPLICATE_NAME,
                            "'%s' is the name of a built-in check: choose another name",
                            check->name);
         }
@@ -254,7 +255,7 @@ static void read_plugin(struct build *build, struct view view, struct spec_check
     if (is_found) {
         check->checker = checker;
     } else {
-        build_complain(build, view, "plugin", "%s", err.text);
+        build_complain(build, view, "plugin", MISTAKE_INVALID_PLUGIN, "%s", err.text);
     }
 }
 
@@ -267,7 +268,7 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
     }
     check->word = SPEC_ALWAYS;
     if (count != 1) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "write one of 'invariant: NAME', 'consistency: MODEL', 'sql: STATEMENT' and "
                        "'plugin: FILE'");
         return;

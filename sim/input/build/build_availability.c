@@ -60,8 +60,8 @@ static bool check_spelling(struct build *build, struct view view, const char *us
                            const char *other)
 {
     if (view_has(view, usual) && yaml_find(view.node, other) != NULL) {
-        build_complain(build, view, usual, "'%s' and '%s' set the same value: remove one", usual,
-                       other);
+        build_complain(build, view, usual, MISTAKE_CONFLICTING_KEYS,
+                       "'%s' and '%s' set the same value: remove one", usual, other);
         return false;
     }
     return true;
@@ -73,12 +73,13 @@ static bool check_life_keys(struct build *build, struct view view)
     const char *life = spelling(view, "mttf", "life");
     const char *repair = spelling(view, "mttr", "repair");
     if (!has_life(view)) {
-        build_complain(build, view, has_repair(view) ? repair : NULL,
+        build_complain(build, view, has_repair(view) ? repair : NULL, MISTAKE_MISSING_KEY,
                        "the time to failure is missing: add 'mttf'");
         return false;
     }
     if (!has_repair(view)) {
-        build_complain(build, view, life, "'%s' needs a repair time: add 'mttr'", life);
+        build_complain(build, view, life, MISTAKE_MISSING_KEY,
+                       "'%s' needs a repair time: add 'mttr'", life);
         return false;
     }
     return check_spelling(build, view, "mttf", "life") &&
@@ -95,10 +96,10 @@ static void read_life(struct build *build, struct view view, struct dist *life, 
     has_laws = build_law(build, view, spelling(view, "mttr", "repair"), 1, repair) && has_laws;
     const struct yaml_node *node = view_node(view, key);
     if (has_laws && (!is_positive(life) || !is_positive(repair))) {
-        build_complain(build, view, key,
+        build_complain(build, view, key, MISTAKE_TOO_SMALL,
                        "the time to failure and the repair time must be above 0s");
     } else if (has_laws && node->kind == YAML_SCALAR && life->kind == DIST_CONSTANT) {
-        diag_warn(build->diag, node->place, node->width,
+        diag_warn(build->diag, node->place, node->width, MISTAKE_CONSTANT_LIFETIME,
                   "'life: %s' is a constant lifetime. For a mean time to failure, write 'mttf: "
                   "%s'. To keep it constant, write 'life: {value: %s}'",
                   node->text, node->text, node->text);
@@ -116,7 +117,7 @@ static void read_zones(struct build *build, struct view view, struct spec_fleet 
     kind->count = count < fleet->machines ? count : fleet->machines;
     read_life(build, zones, &kind->life, &kind->repair);
     if (build->spec->zone_count > 0) {
-        build_complain(build, view, "zones",
+        build_complain(build, view, "zones", MISTAKE_CONFLICTING_KEYS,
                        "'availability.zones' already places the nodes in zones a, b, c, and so on: "
                        "remove 'system.zones'");
     }
@@ -134,10 +135,11 @@ static void read_kind(struct build *build, struct view groups, const struct spec
     } else if (has_repair(groups) || kind->shock_share == 0) {
         build_complain(
             build, groups, has_repair(groups) ? spelling(groups, "mttr", "repair") : NULL,
+            MISTAKE_MISSING_KEY,
             "groups need 'mttf' and 'mttr', or 'shocks' for correlated failures of their machines");
     }
     if (kind->count > fleet->machines) {
-        build_complain(build, groups, "count",
+        build_complain(build, groups, "count", MISTAKE_INCONSISTENT_VALUES,
                        "there are more groups than machines: lower 'count', or use "
                        "'availability.zones', which fits any number of machines");
     }
@@ -151,7 +153,7 @@ static void read_groups(struct build *build, struct view view, struct spec_fleet
     uint64_t common = fleet->shock_share;
     uint32_t count = 0;
     if (kinds > SPEC_GROUP_KINDS) {
-        build_complain(build, view, "groups",
+        build_complain(build, view, "groups", MISTAKE_TOO_MANY,
                        "there are %u kinds of groups, but at most %d are supported", kinds,
                        SPEC_GROUP_KINDS);
         return;
@@ -166,18 +168,18 @@ static void read_groups(struct build *build, struct view view, struct spec_fleet
         names[k - first] = fleet->groups[k].name;
         if (first > 0 && strcmp(fleet->groups[k].name, "zone") == 0) {
             build_complain(
-                build, groups, "name",
+                build, groups, "name", MISTAKE_CONFLICTING_KEYS,
                 "the zones are already declared in 'availability.zones': remove this group");
         }
         count += fleet->groups[k].count;
         common += fleet->groups[k].shock_share;
         if (count > GROUPS_MAX) {
-            build_complain(build, groups, "count",
+            build_complain(build, groups, "count", MISTAKE_TOO_MANY,
                            "there are %u groups of all kinds, but at most %d are supported", count,
                            GROUPS_MAX);
         }
         if (common > UINT64_C(1) << 32) {
-            build_complain(build, groups, "shocks",
+            build_complain(build, groups, "shocks", MISTAKE_INCONSISTENT_VALUES,
                            "the percentages of 'shocks', here and above, add up to more than 100%% "
                            "of a machine's failures");
             common = 0; /* said once */
@@ -195,15 +197,15 @@ static void read_each(struct build *build, struct view view, struct spec_fleet *
     const uint32_t count = view_count(view, "each");
     for (uint32_t i = 0; i < ARRAY_COUNT(alike); i++) {
         if (view_has(view, alike[i])) {
-            build_complain(build, view, alike[i],
+            build_complain(build, view, alike[i], MISTAKE_CONFLICTING_KEYS,
                            "'%s' needs identical machines, so it cannot be used with 'each'",
                            alike[i]);
             return;
         }
     }
     if (count != fleet->machines) {
-        build_complain(build, view, "each", "'each' lists %u machines, but there are %u", count,
-                       fleet->machines);
+        build_complain(build, view, "each", MISTAKE_WRONG_LENGTH,
+                       "'each' lists %u machines, but there are %u", count, fleet->machines);
         return;
     }
     struct spec_machine *each = arena_alloc_array(build->arena, count, sizeof(*each));
@@ -230,10 +232,10 @@ static void check_each(struct build *build, struct view view, struct spec_fleet 
     fleet->estimator =
         fleet->estimator == SPEC_ESTIMATOR_AUTO ? SPEC_ESTIMATOR_EXACT : fleet->estimator;
     if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
-        build_complain(build, view, "estimator",
+        build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "'each' works only with the estimators exact and decompose");
     } else if (!is_simple || parts > EACH_MAX) {
-        build_complain(build, view, "each",
+        build_complain(build, view, "each", MISTAKE_CONFLICTING_KEYS,
                        "'each' cannot be used with shocks or failover, and supports at most %d "
                        "machines and groups together",
                        EACH_MAX);
@@ -254,13 +256,13 @@ static uint32_t read_needed(struct build *build, struct view service, uint32_t m
     uint64_t number = 0;
     const char *nearest = text_nearest(text, words, ARRAY_COUNT(words));
     if (nearest != NULL) {
-        build_complain(build, service, "needed", "needed: unknown word '%s'; did you mean '%s'?",
-                       text, nearest);
+        build_complain(build, service, "needed", err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
+                       "needed: unknown word '%s'; did you mean '%s'?", text, nearest);
         return 0;
     }
     if (!units_u64(text, &number, NULL) || number < 1 || number > machines) {
         build_complain(
-            build, service, "needed",
+            build, service, "needed", MISTAKE_INVALID_VALUE,
             "needed: '%s' is not valid: write any, majority, all, or an integer from 1 to %u", text,
             machines);
         return 0;
@@ -286,7 +288,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     }
     build_check_unique(build, view, "services", names, count);
     if (count > SERVICES_MAX) {
-        build_complain(build, view, "services",
+        build_complain(build, view, "services", MISTAKE_TOO_MANY,
                        "there are %u services, but at most %d are supported", count, SERVICES_MAX);
     }
     if (count == 0) {
@@ -311,7 +313,7 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
         .validate_repair_ns = view_number(validate, spelling(validate, "mttr", "repair"), 1),
     };
     if (fleet->episodes.pilot == 1) {
-        build_complain(build, episodes, "pilot",
+        build_complain(build, episodes, "pilot", MISTAKE_TOO_SMALL,
                        "one trial run cannot show how much the downtime varies: set 'pilot' to 0, "
                        "or to at least 2");
     }
@@ -328,14 +330,14 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
                     fleet->groups[k].repair.kind == DIST_EMPIRICAL;
     }
     if (fleet->episodes.validate_ns > 0 && is_listed) {
-        build_complain(build, view, "validate",
+        build_complain(build, view, "validate", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "'validate' cannot accelerate empirical or gamma distributions");
     }
     if (fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         return;
     }
     if (fleet->service_count > 1) {
-        build_complain(build, view, "services",
+        build_complain(build, view, "services", MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "decompose measures one service, not %u: remove the others from 'services', "
                        "or use another estimator",
                        fleet->service_count);
@@ -343,14 +345,14 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
     const struct spec_group *group = build->spec->group_count > 0 ? &build->spec->groups[0] : NULL;
     if (group == NULL || group->count != fleet->machines || group->nodes_per_host != 1) {
         build_complain(
-            build, view, "estimator",
+            build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
             "decompose injects failures into the real code, so the first group must have a "
             "node for each of the %u machines, each on its own host; there are %u nodes on "
             "%u hosts",
             fleet->machines, group == NULL ? 0 : group->count,
             group == NULL ? 0 : group->count / group->nodes_per_host);
     } else if (build->spec->load_count == 0) {
-        build_complain(build, view, "estimator",
+        build_complain(build, view, "estimator", MISTAKE_MISSING_PREREQUISITE,
                        "decompose measures downtime at the clients: add a 'load'");
     }
 }
@@ -361,7 +363,7 @@ static void read_maintenance(struct build *build, struct view view, struct spec_
     fleet->maintenance_every_ns = view_number(maintenance, "every", 0);
     fleet->maintenance_ns = view_number(maintenance, "duration", 0);
     if (fleet->maintenance_ns > fleet->maintenance_every_ns / fleet->machines) {
-        build_complain(build, maintenance, "duration",
+        build_complain(build, maintenance, "duration", MISTAKE_INCONSISTENT_VALUES,
                        "the maintenance of %u machines in turn takes longer than 'every'",
                        fleet->machines);
     }
@@ -381,7 +383,7 @@ static void read_precision(struct build *build, struct view view, struct spec_fl
     fleet->runs_min = (uint32_t)view_number(precision, "minRuns", 10);
     if (fleet->half_width_millionths == 0 || fleet->confidence_millionths < MILLION / 2 ||
         fleet->confidence_millionths >= MILLION) {
-        build_complain(build, view, "precision",
+        build_complain(build, view, "precision", MISTAKE_OUT_OF_RANGE,
                        "precision: 'halfWidth' must be above 0%%, and 'confidence' at least 50%% "
                        "and below 100%%");
     }
@@ -396,7 +398,7 @@ static void read_placement(struct build *build, struct view view)
         const bool is_kept =
             strcmp(fleet_keys[i], "estimator") == 0 || strcmp(fleet_keys[i], "precision") == 0;
         if (view_has(view, fleet_keys[i]) && !is_kept) {
-            build_complain(build, view, fleet_keys[i],
+            build_complain(build, view, fleet_keys[i], MISTAKE_CONFLICTING_KEYS,
                            "'%s' cannot be used with 'placement', which estimates data loss and "
                            "has no repairs",
                            fleet_keys[i]);
@@ -429,19 +431,20 @@ static void read_placement(struct build *build, struct view view)
         .needed = 1,
         .place = fleet->place};
     if (replicas > nodes) {
-        build_complain(build, placement, "replicas", "there are more replicas than nodes");
+        build_complain(build, placement, "replicas", MISTAKE_INCONSISTENT_VALUES,
+                       "there are more replicas than nodes");
     } else if (lost < replicas) {
-        build_complain(build, placement, "lost",
+        build_complain(build, placement, "lost", MISTAKE_INCONSISTENT_VALUES,
                        "losing %u of %u nodes cannot destroy %u replicas: increase 'lost'", lost,
                        nodes, replicas);
     }
     if (fleet->placement.scatter + 1 < replicas || fleet->placement.scatter >= nodes) {
-        build_complain(build, placement, "scatter",
+        build_complain(build, placement, "scatter", MISTAKE_INCONSISTENT_VALUES,
                        "'scatter' must be at least 'replicas' minus 1, and less than 'nodes'");
     }
     if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_CRUDE) {
         build_complain(
-            build, view, "estimator",
+            build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
             "'placement' works only with the estimators crude (sampling) and exact (closed form)");
     }
     read_precision(build, view, fleet);
@@ -458,7 +461,7 @@ static void read_fleet(struct build *build, struct view view)
     }
     if (view_has(view, "placement")) {
         build_complain(
-            build, view, "placement",
+            build, view, "placement", MISTAKE_CONFLICTING_KEYS,
             "'placement' cannot be used with 'mttf', 'life' or 'each': write two scenarios");
         return;
     }
@@ -466,7 +469,7 @@ static void read_fleet(struct build *build, struct view view)
         for (uint32_t i = 0; i < ARRAY_COUNT(fleet_keys); i++) {
             if (view_has(view, fleet_keys[i])) {
                 build_complain(
-                    build, view, fleet_keys[i],
+                    build, view, fleet_keys[i], MISTAKE_MISSING_PREREQUISITE,
                     "'%s' needs machines that fail: add 'mttf' and 'mttr' to 'availability'",
                     fleet_keys[i]);
                 return;
@@ -478,7 +481,7 @@ static void read_fleet(struct build *build, struct view view)
     const char *const asked = view_has(view, "each") ? "each" : spelling(view, "mttf", "life");
     fleet->place = view_node(view, view_has(view, "estimator") ? "estimator" : asked)->place;
     if (build->spec->group_count > 1 && spec_is_client_group(&build->spec->groups[0])) {
-        build_complain(build, view, asked,
+        build_complain(build, view, asked, MISTAKE_UNSUPPORTED_ESTIMATOR,
                        "the machines that fail are those of the first group, which runs the "
                        "client: list the servers first");
     }
@@ -495,7 +498,8 @@ static void read_fleet(struct build *build, struct view view)
     fleet->shock_share = (uint64_t)view_number(view_at(view, "shocks"), "share", 0);
     fleet->correlation = (uint64_t)view_number(view, "correlation", 0);
     if (fleet->correlation >= UINT64_C(1) << 32) {
-        build_complain(build, view, "correlation", "correlation: the value must be below 100%%");
+        build_complain(build, view, "correlation", MISTAKE_TOO_LARGE,
+                       "correlation: the value must be below 100%%");
     }
     read_groups(build, view, fleet);
     read_maintenance(build, view, fleet);
@@ -529,23 +533,26 @@ static void read_detector(struct build *build, struct view view)
     }
     build_check_shown(build, view_node(view, "gauge"), SQ_NAME_GAUGE, detector->gauge);
     if ((load == NULL) == (detector->gauge == NULL)) {
-        build_complain(build, view, NULL, "a detector needs either 'load' or 'gauge'");
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
+                       "a detector needs either 'load' or 'gauge'");
     } else if (load != NULL && detector->load == UINT32_MAX) {
         const char *nearest = text_nearest(load, names, build->spec->load_count);
-        build_complain(build, view, "load",
+        build_complain(build, view, "load", err_suggest(MISTAKE_UNKNOWN_LOAD, nearest),
                        nearest != NULL ? "there is no load '%s'; did you mean '%s'?"
                                        : "there is no load '%s'",
                        load, nearest);
     } else if (load != NULL && build->spec->load_count == 1) {
-        build_complain(build, view, "load",
+        build_complain(build, view, "load", MISTAKE_INVALID_DETECTOR,
                        "'%s' is the only load: add another load for the clients", load);
     } else if (load != NULL && view_has(view, "atLeast")) {
-        build_complain(build, view, "atLeast", "'atLeast' is valid only with 'gauge'");
+        build_complain(build, view, "atLeast", MISTAKE_MISSING_PREREQUISITE,
+                       "'atLeast' is valid only with 'gauge'");
     } else if (load == NULL && !view_has(view, "atLeast")) {
-        build_complain(build, view, "gauge",
+        build_complain(build, view, "gauge", MISTAKE_MISSING_PREREQUISITE,
                        "'gauge' needs 'atLeast', the value below which the detector reports down");
     } else if (load == NULL && view_has(view, "failures")) {
-        build_complain(build, view, "failures", "'failures' is valid only with 'load'");
+        build_complain(build, view, "failures", MISTAKE_MISSING_PREREQUISITE,
+                       "'failures' is valid only with 'load'");
     }
 }
 
@@ -556,7 +563,8 @@ void build_availability(struct build *build)
     availability->window_ns = view_number(view, "window", 1);
     struct err err = {0};
     if (!predicate_up(view_text(view, "up"), availability, &err)) {
-        build_complain(build, view, "up", "%s", err.text);
+        build_complain(build, view, "up", err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s",
+                       err.text);
     }
     availability->idle_ns = view_number(view, "idle", 0);
     if (view_has(view, "detector")) {

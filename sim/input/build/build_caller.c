@@ -28,7 +28,8 @@ static bool *choose_groups(struct build *build, struct view view)
             chosen[groups.first + i] = true;
         }
         if (groups.count == 0) {
-            build_complain(build, view, "groups", "%s", build_unknown_group(build, wanted));
+            build_complain(build, view, "groups", build_unknown_group_kind(build, wanted), "%s",
+                           build_unknown_group(build, wanted));
         }
     }
     return chosen;
@@ -56,7 +57,7 @@ static bool *choose_loads(struct build *build, struct view view, bool is_all)
             continue;
         }
         const char *nearest = text_nearest(wanted, names, count);
-        build_complain(build, view, "loads",
+        build_complain(build, view, "loads", err_suggest(MISTAKE_UNKNOWN_LOAD, nearest),
                        nearest != NULL ? "unknown load '%s'; did you mean '%s'?"
                                        : "unknown load '%s'",
                        wanted, nearest);
@@ -70,11 +71,11 @@ static void check_no_selection(struct build *build, struct view view,
 {
     struct view selector = view_at(view, "selector");
     if (fault->mode != SPEC_MODE_ONE) {
-        build_complain(build, view, "mode",
+        build_complain(build, view, "mode", MISTAKE_INAPPLICABLE_KEY,
                        "'mode' applies to nodes: this kind of fault affects everything it names");
     }
     if (selector.node != NULL && selector.node->count > 0) {
-        build_complain(build, view, "selector",
+        build_complain(build, view, "selector", MISTAKE_INAPPLICABLE_KEY,
                        "'selector' applies to nodes: for this kind of fault use 'loads%s'",
                        fault->kind == SPEC_CLIENT_CHAOS ? "' and 'groups" : "");
     }
@@ -94,13 +95,14 @@ void build_scale(struct build *build, struct view view, struct spec_fault *fault
             most = target > most ? target : most;
         }
         if (fault->loads[i] && most * fault->factor / 1000000 > USERS_MAX) {
-            build_complain(build, view, "factor",
+            build_complain(build, view, "factor", MISTAKE_TOO_MANY,
                            "the load '%s' would have more than %d virtual users", load->name,
                            USERS_MAX);
         }
     }
     if (spec->load_count == 0) {
-        build_complain(build, view, NULL, "there is no load to scale");
+        build_complain(build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
+                       "there is no load to scale");
     }
 }
 
@@ -166,7 +168,7 @@ static void read_group_policies(struct build *build, struct view view, struct vi
                 continue;
             }
             if (first->client_count == 0) {
-                build_complain(build, view, "groups",
+                build_complain(build, view, "groups", MISTAKE_MISSING_CLIENT,
                                "the group '%s' has no client, so it makes no calls", entry->name);
                 break;
             }
@@ -187,19 +189,23 @@ void build_policy(struct build *build, struct view view, struct spec_fault *faul
     fault->loads = choose_loads(build, view, is_all);
     fault->groups = choose_groups(build, view);
     if (is_all && build->spec->load_count == 0) {
-        build_complain(build, view, NULL, "there is no load whose client policy could change");
+        build_complain(build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
+                       "there is no load whose client policy could change");
     }
     if (own.node == NULL) {
         return;
     }
     if (own.node->count == 0) {
-        build_complain(build, view, "client", "this policy changes nothing");
+        build_complain(build, view, "client", MISTAKE_INEFFECTIVE_FAULT,
+                       "this policy changes nothing");
     }
     if (view_has(own, "target")) {
-        build_complain(build, own, "target", "a policy fault cannot change the client's target");
+        build_complain(build, own, "target", MISTAKE_INAPPLICABLE_KEY,
+                       "a policy fault cannot change the client's target");
     }
     if (view_has(own, "count")) {
-        build_complain(build, own, "count", "a policy fault cannot change the number of clients");
+        build_complain(build, own, "count", MISTAKE_INAPPLICABLE_KEY,
+                       "a policy fault cannot change the number of clients");
     }
     read_load_policies(build, own, fault);
     read_group_policies(build, view, own, fault);

@@ -391,7 +391,8 @@ static void read_eventually(struct build *build, struct view view, struct spec_c
     check->baseline_min = (uint64_t)view_number(view, "minBaseline", 0);
     struct err err = {0};
     if (predicate != NULL && !predicate_recovery(predicate, &check->ratio_millionths, &err)) {
-        build_complain(build, view, "predicate", "%s", err.text);
+        build_complain(build, view, "predicate", err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s",
+                       err.text);
     }
 }
 
@@ -401,7 +402,7 @@ static void build_check(struct build *build, struct view view, struct spec_check
                      (view_has(view, "eventually") ? 1 : 0);
     *check = (struct spec_check){.name = "", .place = view.node->place};
     if (words != 1) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "a check needs exactly one of always, sometimes and eventually");
         return;
     }
@@ -427,11 +428,11 @@ static void add_others(struct build *build, struct view view, const struct spec_
     }
     const char *nearest = text_nearest(check->name, names, count_names(names));
     if (nearest != NULL) {
-        build_complain(build, view, "invariant", "unknown check '%s'; did you mean '%s'?",
-                       check->name, nearest);
+        build_complain(build, view, "invariant", err_suggest(MISTAKE_UNKNOWN_CHECK, nearest),
+                       "unknown check '%s'; did you mean '%s'?", check->name, nearest);
     } else {
-        build_complain(build, view, "invariant", "unknown check '%s': see 'squall list checks'",
-                       check->name);
+        build_complain(build, view, "invariant", MISTAKE_UNKNOWN_CHECK,
+                       "unknown check '%s': see 'squall list checks'", check->name);
     }
 }
 
@@ -442,8 +443,9 @@ static void add_check(struct build *build, struct view view, const struct spec_c
         const struct spec_check *other = &spec->checks[before];
         if (other->word == check->word && check->name[0] != '\0' &&
             strcmp(other->name, check->name) == 0) {
-            build_complain(build, view, NULL, "the check '%s' is already defined in line %" PRIu32,
-                           check->name, other->place.line);
+            build_complain(build, view, NULL, MISTAKE_DUPLICATE_NAME,
+                           "the check '%s' is already defined in line %" PRIu32, check->name,
+                           other->place.line);
             break;
         }
     }
@@ -517,8 +519,9 @@ static bool check_name(struct build *build, const struct yaml_node *node)
     }
     const char *nearest = text_nearest(node->text, names, count);
     if (nearest != NULL) {
-        diag_error(build->diag, node->place, node->width, "unknown check '%s'; did you mean '%s'?",
-                   node->text, nearest);
+        diag_error(build->diag, node->place, node->width,
+                   err_suggest(MISTAKE_UNKNOWN_CHECK, nearest),
+                   "unknown check '%s'; did you mean '%s'?", node->text, nearest);
     }
     return false;
 }
@@ -530,10 +533,10 @@ static void check_violated(struct build *build, const struct yaml_node *node)
         return;
     }
     if (has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
-        diag_error(build->diag, node->place, node->width,
+        diag_error(build->diag, node->place, node->width, MISTAKE_MISSING_PREREQUISITE,
                    "'%s' is a verdict of the recovery test: add 'metastability'", node->text);
     } else {
-        diag_error(build->diag, node->place, node->width,
+        diag_error(build->diag, node->place, node->width, MISTAKE_IMPOSSIBLE_EXPECTATION,
                    "'%s' is not among this scenario's checks, so it is never violated: add it to "
                    "'checks'",
                    node->text);
@@ -563,13 +566,15 @@ static void read_verdicts(struct build *build, struct view view)
         return;
     }
     if (!spec->metastability.is_asked) {
-        build_complain(build, view, NULL, "verdicts require 'metastability'");
+        build_complain(build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
+                       "verdicts require 'metastability'");
     } else if (!has_any) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_WRONG_LENGTH,
                        "'verdicts' is empty: list configurations under stable, metastable, "
                        "unstable, permanent or degraded");
     } else if (spec->expect_share == 0) {
-        build_complain(build, view, "share", "a share of 0%% cannot fail: use a higher one");
+        build_complain(build, view, "share", MISTAKE_TOO_SMALL,
+                       "a share of 0%% cannot fail: use a higher one");
     }
 }
 
@@ -593,7 +598,8 @@ static void read_because(struct build *build, struct view view)
         }
     }
     if (spec->because_count > 0 && !spec->metastability.is_asked) {
-        build_complain(build, view, "because", "verdicts require 'metastability'");
+        build_complain(build, view, "because", MISTAKE_MISSING_PREREQUISITE,
+                       "verdicts require 'metastability'");
     }
 }
 
@@ -602,7 +608,7 @@ static void check_gate(struct build *build, const struct yaml_node *node)
 {
     if (build->spec->metastability.has_gate &&
         has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
-        diag_error(build->diag, node->place, node->width,
+        diag_error(build->diag, node->place, node->width, MISTAKE_IMPOSSIBLE_EXPECTATION,
                    "with metastability.gate, list the configurations that are not stable under "
                    "'verdicts'");
     }
@@ -613,12 +619,13 @@ static const char *read_library(struct build *build, struct view view)
 {
     const char *declared = NULL;
     if (view_has(view, "library") && view_count(view, "library") == 0) {
-        build_complain(build, view, "library", "'library' is empty: name at least one version");
+        build_complain(build, view, "library", MISTAKE_WRONG_LENGTH,
+                       "'library' is empty: name at least one version");
     }
     for (uint32_t index = 0; index < view_count(view, "library"); index++) {
         const char *alternative = view_item_text(view, "library", index);
         if (!versions_is_valid(alternative)) {
-            build_complain(build, view, "library",
+            build_complain(build, view, "library", MISTAKE_INVALID_VALUE,
                            "'%s' is not a range of versions: write for example 'etcd 3.5.0..3.5.8'",
                            alternative);
         }
@@ -648,10 +655,11 @@ static void read_expect(struct build *build, struct view view)
         return;
     }
     if (view_has(view, "verdict")) {
-        build_complain(build, view, "verdict", "'verdict: pass' and 'violated' cannot be combined");
+        build_complain(build, view, "verdict", MISTAKE_CONFLICTING_KEYS,
+                       "'verdict: pass' and 'violated' cannot be combined");
     }
     if (count == 0) {
-        build_complain(build, view, "violated",
+        build_complain(build, view, "violated", MISTAKE_WRONG_LENGTH,
                        "'violated' is empty: name the check that must fail");
     }
     spec->expect = SPEC_EXPECT_VIOLATED;
@@ -667,17 +675,17 @@ static void read_expect(struct build *build, struct view view)
 static bool is_whole_entry(struct build *build, struct view view)
 {
     if (view_has(view, "check") == view_has(view, "signature")) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "a known bug needs exactly one of 'signature' and 'check'");
         return false;
     }
     if (view_has(view, "signature") && view_text(view, "signature")[0] == '\0') {
-        build_complain(build, view, "signature",
+        build_complain(build, view, "signature", MISTAKE_MISSING_VALUE,
                        "the signature is empty; copy it from the output of `squall run`");
         return false;
     }
     if (view_has(view, "check") && !view_has(view, "library")) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
                        "a known bug with 'check' also needs 'library': write for example "
                        "'library: libraft 0.15.0'");
         return false;
@@ -755,7 +763,7 @@ static void mark_named(struct build *build, const struct yaml_node *node)
         }
         load->is_trigger = true;
         if (!is_surge(spec, load)) {
-            diag_error(build->diag, node->place, node->width,
+            diag_error(build->diag, node->place, node->width, MISTAKE_INVALID_TRIGGER,
                        "the load '%s' cannot be a trigger: a trigger starts during the run, on top "
                        "of another load, and ends before the run does",
                        node->text);
@@ -765,10 +773,11 @@ static void mark_named(struct build *build, const struct yaml_node *node)
     const char *nearest = text_nearest(node->text, names, count);
     if (nearest != NULL) {
         diag_error(build->diag, node->place, node->width,
+                   err_suggest(MISTAKE_UNKNOWN_FAULT, nearest),
                    "no fault or load has the name '%s'; did you mean '%s'?", node->text, nearest);
     } else {
-        diag_error(build->diag, node->place, node->width, "no fault or load has the name '%s'",
-                   node->text);
+        diag_error(build->diag, node->place, node->width, MISTAKE_UNKNOWN_FAULT,
+                   "no fault or load has the name '%s'", node->text);
     }
 }
 
@@ -783,10 +792,11 @@ static void read_gate(struct build *build, struct view view, struct spec_metasta
     int64_t reject = view_number(view, "reject", 0);
     int64_t error = view_number(view, "error", 0);
     if (accept <= 0 || accept >= reject || reject >= whole) {
-        build_complain(build, view, NULL, "the gate needs 0%% < accept < reject < 100%%");
+        build_complain(build, view, NULL, MISTAKE_INCONSISTENT_VALUES,
+                       "the gate needs 0%% < accept < reject < 100%%");
     }
     if (error <= 0 || error >= half) {
-        build_complain(build, view, "error",
+        build_complain(build, view, "error", MISTAKE_OUT_OF_RANGE,
                        "the error probability must be above 0%% and below 50%%");
     }
     asked->has_gate = true;
@@ -842,7 +852,8 @@ static void read_metastability(struct build *build)
     struct err err = {0};
     const char *recovered = view_text(view, "recovered");
     if (recovered != NULL && !predicate_goodput(recovered, &asked->ratio_millionths, &err)) {
-        build_complain(build, view, "recovered", "%s", err.text);
+        build_complain(build, view, "recovered", err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s",
+                       err.text);
     }
     uint32_t count = view_count(view, "trigger");
     if (count == 0) {
@@ -860,7 +871,7 @@ static void read_metastability(struct build *build)
     }
     if (!has_any) {
         build_complain(
-            build, view, NULL,
+            build, view, NULL, MISTAKE_MISSING_PREREQUISITE,
             "there is no trigger: add a fault, or a load that starts and ends within the run");
     }
     if (view_has(view, "within") && asked->within_ns != WITHIN_NS_USUAL) {

@@ -518,7 +518,7 @@ uint32_t build_share(struct build *build, struct view view, const char *key)
         return MILLION;
     }
     if (!units_ratio(text, &millionths, NULL) || millionths > MILLION) {
-        build_complain(build, view, key,
+        build_complain(build, view, key, MISTAKE_INVALID_VALUE,
                        "%s: expected a percentage of at most 100%% with at most four decimals",
                        key);
         return MILLION;
@@ -561,13 +561,13 @@ static void read_hedging(struct build *build, struct view view, struct spec_clie
     if (percentile != NULL && strcmp(percentile, "none") != 0) {
         client->hedging.delay_share = build_share(build, view, "hedgingPercentile");
         if (client->hedging.delay_share > MILLION - MILLION / SPEC_RECENT_MAX) {
-            build_complain(build, view, "hedgingPercentile",
+            build_complain(build, view, "hedgingPercentile", MISTAKE_TOO_LARGE,
                            "hedgingPercentile: the maximum is 99.9%%, because it is measured over "
                            "1000 attempts");
         }
     }
     if (client->hedging.is_enabled && client->attempts_max > 1) {
-        build_complain(build, view, "enabled",
+        build_complain(build, view, "enabled", MISTAKE_CONFLICTING_KEYS,
                        "hedging and retries cannot be combined: write 'retry: {maxAttempts: 1}'");
     }
 }
@@ -591,7 +591,7 @@ static void read_breaker(struct build *build, struct view view, struct spec_clie
     if (client->breaker.failure_share == 0 || client->breaker.slow_share == 0) {
         bool is_failure = client->breaker.failure_share == 0;
         build_complain(build, view, is_failure ? "failureRateThreshold" : "slowCallRateThreshold",
-                       "a threshold of 0%% is always reached: use a higher one");
+                       MISTAKE_TOO_SMALL, "a threshold of 0%% is always reached: use a higher one");
     }
 }
 
@@ -616,7 +616,8 @@ static void read_queue(struct build *build, struct view view, struct spec_client
     client->queue_timeout_ns =
         client->queue_timeout_ns == SCHEMA_WORD ? 0 : client->queue_timeout_ns;
     if (client->queue_limit > 0 && client->concurrency_max == 0) {
-        build_complain(build, queue, "limit", "a queue is never used without 'maxConcurrency'");
+        build_complain(build, queue, "limit", MISTAKE_MISSING_PREREQUISITE,
+                       "a queue is never used without 'maxConcurrency'");
     }
 }
 
@@ -636,7 +637,7 @@ static void read_pacing(struct build *build, struct view view, struct spec_clien
         .rate_min_milli = (uint32_t)rate, /* per 1000 s */
     };
     if (rate < 1 || rate > MIN_RATE_MAX) {
-        build_complain(build, view, "minRate",
+        build_complain(build, view, "minRate", MISTAKE_OUT_OF_RANGE,
                        "minRate: expected a rate from 0.001/s to 1000000/s");
         client->pacing.rate_min_milli = 1;
     }
@@ -661,16 +662,17 @@ static void check_client(struct build *build, struct view view, const struct spe
     struct view retry = view_at(view, "retry");
     bool waits = client->backoff != SPEC_BACKOFF_NONE;
     if (waits && client->backoff_max_ns < client->backoff_initial_ns) {
-        build_complain(build, retry, "maxBackoff", "maxBackoff is less than initialBackoff");
+        build_complain(build, retry, "maxBackoff", MISTAKE_REVERSED_RANGE,
+                       "maxBackoff is less than initialBackoff");
     }
     bool is_endless = client->deadline_ns == INT64_MAX && client->attempts_max == UINT32_MAX;
     if (is_endless && !waits) {
-        build_complain(build, retry, "maxAttempts",
+        build_complain(build, retry, "maxAttempts", MISTAKE_ZERO_TIME_LOOP,
                        "unlimited attempts need a deadline or a backoff");
     } else if (is_endless && (client->pushback == SPEC_PUSHBACK_EXACT ||
                               client->pushback == SPEC_PUSHBACK_REPLACE)) {
         build_complain(
-            build, retry, "pushback",
+            build, retry, "pushback", MISTAKE_ZERO_TIME_LOOP,
             "unlimited attempts need a deadline when server pushback overrides the backoff");
     }
 }
@@ -692,7 +694,7 @@ static void limit_timeout(struct build *build, struct view view, struct spec_cli
     }
     const struct yaml_node *written = view_node(view, "timeout");
     if (client->timeout_ns < INT64_MAX && written != NULL && written->place.line > 0) {
-        build_report(build, view, "timeout", diag_demand,
+        build_report(build, view, "timeout", diag_demand, MISTAKE_INCONSISTENT_VALUES,
                      "the timeout of an attempt is longer than the deadline of the operation");
     }
     client->timeout_ns = client->deadline_ns;

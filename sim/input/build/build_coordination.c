@@ -168,7 +168,7 @@ static int64_t number_of(struct view view, const char *name)
 static void check_sum(struct build *build, struct view view, const char *first, const char *second)
 {
     if ((uint64_t)(number_of(view, first) + number_of(view, second)) > RNG_ALWAYS + 2) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_INCONSISTENT_VALUES,
                        "'%s' (default %s) and '%s' (default %s) add up to more than 100%%: lower "
                        "one of them",
                        first, schema_key_of(view.object, first)->initial, second,
@@ -198,7 +198,7 @@ static void read_watch(struct build *build, struct view view, struct spec_load *
     check_sum(build, view, "fromPast", "fromFuture");
     check_sum(build, view, "pollProportion", "compactProportion");
     if (load->watch.node > group->count) {
-        build_complain(build, view, "node",
+        build_complain(build, view, "node", MISTAKE_UNKNOWN_NODE,
                        "node: the group '%s' has %" PRIu32 " node%s: choose one of them",
                        group->name, group->count, group->count == 1 ? "" : "s");
     }
@@ -209,7 +209,7 @@ static void check_target(struct build *build, struct view view, const struct spe
 {
     const char *type = spec_workload_row(load->workload)->word;
     if (load->client.copies > 1) {
-        build_complain(build, view, "type",
+        build_complain(build, view, "type", MISTAKE_INVALID_TARGET,
                        "the type %s needs a single store, but '%s' has %" PRIu32
                        " copies: write 'target: %s-1'",
                        type, load->client.target, load->client.copies, load->client.target);
@@ -217,7 +217,7 @@ static void check_target(struct build *build, struct view view, const struct spe
     for (const struct spec_load *other = build->spec->loads; other < load; other++) {
         if (other->workload == load->workload &&
             other->client.target_group != load->client.target_group) {
-            build_complain(build, view, "type",
+            build_complain(build, view, "type", MISTAKE_INCONSISTENT_VALUES,
                            "the loads '%s' and '%s' of the type %s have different targets: give "
                            "them the same target, or use two scenarios",
                            other->name, load->name, type);
@@ -232,7 +232,7 @@ static void check_protocol(struct build *build, struct view view, const struct s
     const struct spec_group *group = &build->spec->groups[load->client.target_group];
     const char *protocol = spec_program_option(group, "protocol").text;
     if (protocol[0] != '\0' && strcmp(protocol, "client") != 0 && strcmp(protocol, "etcd") != 0) {
-        build_complain(build, view, "type",
+        build_complain(build, view, "type", MISTAKE_UNSUPPORTED_WORKLOAD,
                        "the protocol '%s' does not support the type %s: use the protocol 'client' "
                        "or 'etcd'",
                        protocol, spec_workload_row(load->workload)->word);

@@ -171,7 +171,7 @@ static void build_device(struct build *build, struct view view, struct spec_disk
         .sector_bytes = (uint32_t)sector,
     };
     if (sector != 512 && sector != 4096) {
-        build_complain(build, view, "sector",
+        build_complain(build, view, "sector", MISTAKE_OUT_OF_RANGE,
                        "the sector size must be 512B or 4KiB, not %" PRId64 "B", sector);
     }
     build_filesystem(view, disk);
@@ -190,7 +190,8 @@ void build_disk(struct build *build)
     build_device(build, view_at(disk, "default"), &spec->disk);
     uint32_t count = view_count(disk, "rules");
     if (count > DISK_RULES_MAX) {
-        build_complain(build, disk, "rules", "more than %d disk rules", DISK_RULES_MAX);
+        build_complain(build, disk, "rules", MISTAKE_TOO_MANY, "more than %d disk rules",
+                       DISK_RULES_MAX);
         return;
     }
     spec->disk_rules = arena_alloc_array(build->arena, count + 1, sizeof(*spec->disk_rules));

@@ -112,7 +112,7 @@ static void check_role(struct build *build, struct view view, const char *key,
         name = group->model->name;
     }
     if (name != NULL) {
-        build_report(build, view, key, diag_demand,
+        build_report(build, view, key, diag_demand, MISTAKE_UNSUPPORTED_BY_MODEL,
                      "nodes of the model '%s' never have the role %s", name, view_text(view, key));
     }
 }
@@ -128,10 +128,11 @@ static void check_as(struct build *build, struct view fault, struct view view, c
     }
     if (is_event && !view_has(fault, "when")) {
         build_complain(
-            build, view, "as",
+            build, view, "as", MISTAKE_MISSING_PREREQUISITE,
             "'as: event' selects the node that triggered 'when', but this fault has no 'when'");
     } else if (!is_known) {
-        build_complain(build, view, "as", "no other fault has the name '%s'", as);
+        build_complain(build, view, "as", MISTAKE_UNKNOWN_FAULT, "no other fault has the name '%s'",
+                       as);
     }
 }
 
@@ -158,7 +159,7 @@ static void check_probe(struct build *build, struct view view, const char *name)
     const struct sq_name *own = build->catalog->shown;
     for (uint32_t i = 0; own != NULL && own[i].name != NULL; i++) {
         if (own[i].kind == SQ_NAME_PROBE && strcmp(own[i].name, name) == 0) {
-            build_complain(build, view, "probe",
+            build_complain(build, view, "probe", MISTAKE_INVALID_TRIGGER,
                            "'%s' is observed by squall, not by a node: a fault can wait only for a "
                            "model's probe or for an 'event'",
                            name);
@@ -189,7 +190,7 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
         }
     }
     if (count != 1) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "'when' needs exactly one condition: write 'event: leader', 'probe: NAME' "
                        "or 'fsync: \"log*\"'");
         return;
@@ -215,7 +216,8 @@ void build_crash(struct build *build, struct view fault, const struct spec_selec
     static const char *const others[] = {"at", "every", "when", "swarm"};
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
         if (view_has(fault, others[i])) {
-            build_complain(build, fault, others[i], "write '%s' or 'crashAt', not both", others[i]);
+            build_complain(build, fault, others[i], MISTAKE_CONFLICTING_KEYS,
+                           "write '%s' or 'crashAt', not both", others[i]);
         }
     }
     *event =

@@ -78,11 +78,12 @@ static const struct action_row *find_action(struct build *build, struct view vie
         }
     }
     if (action == NULL) {
-        build_complain(build, view, NULL, "'action' is missing: %s has %s", kind_rows[kind].name,
-                       list_actions(build, kind));
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY, "'action' is missing: %s has %s",
+                       kind_rows[kind].name, list_actions(build, kind));
     } else {
-        build_complain(build, view, "action", "%s has no action '%s': write %s",
-                       kind_rows[kind].name, action, list_actions(build, kind));
+        build_complain(build, view, "action", MISTAKE_UNKNOWN_VALUE,
+                       "%s has no action '%s': write %s", kind_rows[kind].name, action,
+                       list_actions(build, kind));
     }
     return NULL;
 }
@@ -110,19 +111,22 @@ static void check_action_keys(struct build *build, struct view view, const struc
         const char *key = view.object->keys[index].name;
         bool is_there = view_has(view, key);
         if (is_there && is_of_action(key) && !has_word(row->allowed, key)) {
-            build_complain(build, view, key, "'%s' is not valid for the action '%s'", key,
-                           row->name);
+            build_complain(build, view, key, MISTAKE_INAPPLICABLE_KEY,
+                           "'%s' is not valid for the action '%s'", key, row->name);
         }
         if (!is_there && has_word(row->needed, key)) {
-            build_complain(build, view, NULL, "the action '%s' needs '%s'", row->name, key);
+            build_complain(build, view, NULL, MISTAKE_MISSING_KEY, "the action '%s' needs '%s'",
+                           row->name, key);
         }
     }
     if (row->action == SPEC_ACTION_CLOCK && !view_has(view, "timeOffset") &&
         !view_has(view, "drift")) {
-        build_complain(build, view, NULL, "the action 'clock' needs 'timeOffset' or 'drift'");
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
+                       "the action 'clock' needs 'timeOffset' or 'drift'");
     }
     if (view_number(view, "sites", 1) == 0 || view_number(view, "calls", 1) == 0) {
-        build_complain(build, view, NULL, "'sites' and 'calls' must be above 0%%");
+        build_complain(build, view, NULL, MISTAKE_TOO_SMALL,
+                       "'sites' and 'calls' must be above 0%%");
     }
 }
 
@@ -138,14 +142,15 @@ static void read_mode(struct build *build, struct view view, const char *key,
     const char *mode = view_text(view, "mode");
     if (!is_number && !is_percent) {
         if (value != NULL) {
-            build_complain(build, view, key, "the mode '%s' takes no %s", mode, key);
+            build_complain(build, view, key, MISTAKE_INAPPLICABLE_KEY, "the mode '%s' takes no %s",
+                           mode, key);
         }
         return;
     }
     const char *example = is_number ? "2" : "20%";
     if (value == NULL) {
-        build_complain(build, view, "mode", "the mode '%s' needs a %s: write '%s: %s'", mode, key,
-                       key, example);
+        build_complain(build, view, "mode", MISTAKE_MISSING_KEY,
+                       "the mode '%s' needs a %s: write '%s: %s'", mode, key, key, example);
         return;
     }
     uint64_t number = 0;
@@ -158,9 +163,9 @@ static void read_mode(struct build *build, struct view view, const char *key,
                millionths >= 10000 && millionths <= 1000000) {
         fault->mode_value = (uint32_t)(millionths / 10000);
     } else {
-        build_complain(build, view, key, "the mode '%s' needs %s, such as %s", mode,
-                       is_number ? "a number of nodes" : "an integer percentage from 1% to 100%",
-                       example);
+        build_complain(
+            build, view, key, MISTAKE_INVALID_VALUE, "the mode '%s' needs %s, such as %s", mode,
+            is_number ? "a number of nodes" : "an integer percentage from 1% to 100%", example);
     }
 }
 
@@ -181,7 +186,7 @@ static void read_batch(struct build *build, struct view view, struct spec_fault 
         fault->batch = (uint32_t)(millionths / 10000);
         fault->is_batch_percent = true;
     } else {
-        build_complain(build, view, "batch",
+        build_complain(build, view, "batch", MISTAKE_INVALID_VALUE,
                        "a batch must be 1 to %d nodes, or an integer percentage from 1%% to 100%%",
                        NODE_SET_MAX);
     }
@@ -200,7 +205,8 @@ static void read_rolling(struct build *build, struct view view, struct spec_faul
     bool is_rolling = fault->mode == SPEC_MODE_ROLLING;
     for (uint32_t index = 0; index < ARRAY_COUNT(keys) && !is_rolling; index++) {
         if (view_has(view, keys[index])) {
-            build_complain(build, view, keys[index], "'%s' requires 'mode: rolling'", keys[index]);
+            build_complain(build, view, keys[index], MISTAKE_MISSING_PREREQUISITE,
+                           "'%s' requires 'mode: rolling'", keys[index]);
         }
     }
     if (!is_rolling) {
@@ -209,16 +215,16 @@ static void read_rolling(struct build *build, struct view view, struct spec_faul
     read_batch(build, view, fault);
     fault->interval_ns = view_number(view, "interval", 0);
     if (fault->kind != SPEC_NODE_CHAOS && fault->kind != SPEC_APP_CHAOS) {
-        build_complain(build, view, "mode",
+        build_complain(build, view, "mode", MISTAKE_INAPPLICABLE_KEY,
                        "the mode 'rolling' applies only to NodeChaos and AppChaos");
     } else if (!view_has(view, "interval")) {
-        build_complain(build, view, "mode",
+        build_complain(build, view, "mode", MISTAKE_MISSING_KEY,
                        "the mode 'rolling' needs the time between batches: write 'interval: 5s'");
     } else if (fault->has_no_end) {
-        build_complain(build, view, "duration",
+        build_complain(build, view, "duration", MISTAKE_ENDLESS_FAULT,
                        "the first batch would never end: write a finite 'duration'");
     } else if (is_span(view)) {
-        build_complain(build, view, "between",
+        build_complain(build, view, "between", MISTAKE_INAPPLICABLE_KEY,
                        "the mode 'rolling' cannot fill a time range: write 'at' or 'every', and a "
                        "'duration' for each batch");
     }
@@ -232,18 +238,20 @@ static bool read_between(struct build *build, struct view view, struct spec_faul
         return true;
     }
     if (view_count(view, "between") != 2) {
-        build_complain(build, view, "between",
+        build_complain(build, view, "between", MISTAKE_WRONG_LENGTH,
                        "'between' needs a start and an end: write 'between: [40s, 60s]'");
         return false;
     }
     fault->from_ns = view_item_number(view, "between", 0);
     fault->until_ns = view_item_number(view, "between", 1);
     if (fault->from_ns >= fault->until_ns) {
-        build_complain(build, view, "between", "the end must be after the start");
+        build_complain(build, view, "between", MISTAKE_REVERSED_RANGE,
+                       "the end must be after the start");
         return false;
     }
     if (fault->from_ns >= build->spec->limit_ns) {
-        build_complain(build, view, "between", "the fault starts after the end of the run");
+        build_complain(build, view, "between", MISTAKE_PAST_END,
+                       "the fault starts after the end of the run");
         return false;
     }
     return true;
@@ -257,23 +265,24 @@ static void read_once(struct build *build, struct view view, struct spec_fault *
     if (view_has(view, "at")) {
         fault->at_ns = view_number(view, "at", 0);
         if (view_has(view, "between")) {
-            build_complain(build, view, "between",
+            build_complain(build, view, "between", MISTAKE_CONFLICTING_KEYS,
                            "'between' can be combined with 'every', but not with 'at'");
         }
         if (fault->at_ns >= build->spec->limit_ns) {
-            build_complain(build, view, "at", "the fault is injected after the end of the run");
+            build_complain(build, view, "at", MISTAKE_PAST_END,
+                           "the fault is injected after the end of the run");
         }
     } else if (view_has(view, "between")) {
         fault->at_ns = fault->from_ns;
         fault->duration =
             (struct dist){.kind = DIST_CONSTANT, .a = fault->until_ns - fault->from_ns};
         if (has_duration) {
-            build_complain(build, view, "duration",
+            build_complain(build, view, "duration", MISTAKE_CONFLICTING_KEYS,
                            "'between' without 'every' lasts for the whole range: remove "
                            "'duration', or write 'at'");
         }
     } else {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "the fault has no schedule: write 'at: 30s', 'every: {mean: 30s}', "
                        "'between: [40s, 60s]' or 'when: {event: leader}'");
     }
@@ -287,17 +296,18 @@ static void read_repeatedly(struct build *build, struct view view, struct spec_f
     bool has_law = build_law(build, view, "every", 0, &fault->every);
     fault->is_every_start = view_number(view, "everyFrom", fault->every.kind != DIST_CONSTANT) == 0;
     if (view_has(view, "at")) {
-        build_complain(build, view, "at", "write 'at' or 'every', not both");
+        build_complain(build, view, "at", MISTAKE_CONFLICTING_KEYS,
+                       "write 'at' or 'every', not both");
     }
     if (!has_law || fault->every.kind != DIST_CONSTANT) {
         return;
     }
     if (fault->every.a == 0) {
-        build_complain(build, view, "every",
+        build_complain(build, view, "every", MISTAKE_TOO_SMALL,
                        "the interval between injections must be longer than 0");
     } else if (fault->every.a >= until_ns - fault->from_ns) {
         build_report(
-            build, view, "every", diag_demand,
+            build, view, "every", diag_demand, MISTAKE_PAST_END,
             "the fault is never injected: its time range ends before the first interval does");
     }
 }
@@ -308,7 +318,8 @@ static void read_event(struct build *build, struct view view, struct spec_fault 
     static const char *const others[] = {"at", "every"};
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
         if (view_has(view, others[i])) {
-            build_complain(build, view, others[i], "write '%s' or 'when', not both", others[i]);
+            build_complain(build, view, others[i], MISTAKE_CONFLICTING_KEYS,
+                           "write '%s' or 'when', not both", others[i]);
         }
     }
     build_event(build, view, &fault->when);
@@ -328,11 +339,11 @@ static void read_when(struct build *build, struct view view, const struct action
     bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
-                       "the action '%s' has no duration: %s", row->name,
+                       MISTAKE_INAPPLICABLE_KEY, "the action '%s' has no duration: %s", row->name,
                        is_reset ? "write 'every' to repeat it" : "use 'kill' with a duration");
     } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
         build_complain(
-            build, view, NULL,
+            build, view, NULL, MISTAKE_MISSING_KEY,
             "the fault has no duration: write for example 'duration: 10s', or 'duration: forever'");
     }
     if (!read_between(build, view, fault)) {
@@ -352,7 +363,8 @@ static void read_when(struct build *build, struct view view, const struct action
         read_once(build, view, fault);
     }
     if (view_has(view, "everyFrom") && !view_has(view, "every")) {
-        build_complain(build, view, "everyFrom", "'everyFrom' requires 'every'");
+        build_complain(build, view, "everyFrom", MISTAKE_MISSING_PREREQUISITE,
+                       "'everyFrom' requires 'every'");
     }
 }
 
@@ -371,12 +383,12 @@ static void check_links(struct build *build, struct view view, const struct node
         return;
     }
     if (spec->node_count == 1) {
-        build_report(build, view, NULL, diag_demand,
+        build_report(build, view, NULL, diag_demand, MISTAKE_EMPTY_SELECTION,
                      "a single node has no links to other nodes: write 'clients: true' to affect "
                      "its links to clients");
     } else {
-        build_report(build, view, "target", diag_demand, "%s has no link to itself",
-                     build->node_names[node_set_first(&here)]);
+        build_report(build, view, "target", diag_demand, MISTAKE_EMPTY_SELECTION,
+                     "%s has no link to itself", build->node_names[node_set_first(&here)]);
     }
 }
 
@@ -388,17 +400,18 @@ static void read_shape(struct build *build, struct view view, const struct node_
         [SPEC_SHAPE_HALVES] = 2, [SPEC_SHAPE_BRIDGE] = 3, [SPEC_SHAPE_RING] = 4};
     if (fault->has_target) {
         build_complain(
-            build, view, "target",
+            build, view, "target", MISTAKE_CONFLICTING_KEYS,
             "'shape' and 'target' cannot be combined: the shape partitions the selected nodes");
     }
     if (fault->mode != SPEC_MODE_ONE && fault->mode != SPEC_MODE_ALL) {
-        build_complain(build, view, "mode", "a shape includes all selected nodes: remove 'mode'");
+        build_complain(build, view, "mode", MISTAKE_CONFLICTING_KEYS,
+                       "a shape includes all selected nodes: remove 'mode'");
     }
     struct node_set selected = fault->selector.nodes;
     node_set_keep(&selected, all);
     if (node_set_count(&selected) < least[fault->shape]) {
-        build_report(build, view, "shape", diag_useless, "this shape needs at least %u nodes",
-                     least[fault->shape]);
+        build_report(build, view, "shape", diag_useless, MISTAKE_EMPTY_SELECTION,
+                     "this shape needs at least %u nodes", least[fault->shape]);
     }
     fault->mode = SPEC_MODE_ALL;
 }
@@ -418,7 +431,7 @@ static void check_sides(struct build *build, struct view view, struct spec_fault
                         fault->selector.role == SQ_ROLE_NONE;
     if (fault->action == SPEC_ACTION_PARTITION && is_everybody && !fault->has_target &&
         !fault->targets_clients && !build_meets_clients(build->spec, fault)) {
-        build_report(build, view, "mode", diag_useless,
+        build_report(build, view, "mode", diag_useless, MISTAKE_EMPTY_SELECTION,
                      "a partition of all nodes isolates none of them: select fewer nodes, or write "
                      "a 'target'");
     }
@@ -433,7 +446,7 @@ static void read_network(struct build *build, struct view view, struct spec_faul
     fault->targets_clients = view_number(view, "clients", 0) == 1;
     if (fault->action == SPEC_ACTION_CLOG && fault->has_no_end) {
         build_complain(
-            build, view, "duration",
+            build, view, "duration", MISTAKE_ENDLESS_FAULT,
             "a clog that never ends is a partition: write a duration, or 'action: partition'");
     }
     const bool is_both =
@@ -478,8 +491,8 @@ static void check_listener(struct build *build, struct view view, const struct s
 {
     const struct sq_model *model = group->model;
     if (model->signal == NULL) {
-        build_complain(build, view, "signal", "the model '%s' accepts no signals%s",
-                       group->model_name,
+        build_complain(build, view, "signal", MISTAKE_UNSUPPORTED_BY_MODEL,
+                       "the model '%s' accepts no signals%s", group->model_name,
                        build->spec->group_count > 1 ? ": select a group that does" : "");
         return;
     }
@@ -489,13 +502,13 @@ static void check_listener(struct build *build, struct view view, const struct s
     if (spec_has_command(group, signal)) {
         if (view_has(view, "value") || view_has(view, "endValue")) {
             build_complain(build, view, view_has(view, "value") ? "value" : "endValue",
-                           "the command '%s' takes no value", signal);
+                           MISTAKE_INAPPLICABLE_KEY, "the command '%s' takes no value", signal);
         }
         return;
     }
     const struct sq_signal *idle = spec_signal(model, signal);
     if (idle != NULL) {
-        build_report(build, view, "signal", diag_demand,
+        build_report(build, view, "signal", diag_demand, MISTAKE_INEFFECTIVE_FAULT,
                      "the signal '%s' does not affect the model '%s' without '%s: %s'", signal,
                      group->model_name, idle->option, idle->choice);
         return;
@@ -510,8 +523,8 @@ static void check_listener(struct build *build, struct view view, const struct s
     for (int64_t i = 0; i < commands.number; i++, text += strlen(text) + 1) {
         known = i % 2 == 0 ? arena_printf(build->arena, "%s, '%s'", known, text) : known;
     }
-    build_report(build, view, "signal", diag_demand, "the model '%s' has no signal '%s': it has %s",
-                 group->model_name, signal, known);
+    build_report(build, view, "signal", diag_demand, MISTAKE_UNSUPPORTED_BY_MODEL,
+                 "the model '%s' has no signal '%s': it has %s", group->model_name, signal, known);
 }
 
 /* What is told, to models that all listen. */
@@ -522,13 +535,13 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
     const char *value = view_text(view, "value");
     uint64_t number = 0;
     if (value != NULL && !(units_u64(value, &number, NULL) && number < INT64_MAX)) {
-        build_complain(build, view, "value",
+        build_complain(build, view, "value", MISTAKE_INVALID_VALUE,
                        "the value of a signal must be an integer, such as 1000");
     }
     fault->signal_value = (int64_t)number;
     fault->has_end_value = view_has(view, "endValue");
     if (fault->has_end_value && !view_has(view, "duration") && !is_span(view)) {
-        build_complain(build, view, "endValue",
+        build_complain(build, view, "endValue", MISTAKE_MISSING_PREREQUISITE,
                        "'endValue' needs a 'duration': it is sent when the fault ends");
     }
     for (uint32_t i = 0; i < spec->group_count; i++) {
@@ -555,12 +568,12 @@ static void read_program_fault(struct build *build, struct view view, struct spe
         const char *advice =
             build->spec->group_count > 1 ? ", or select another group with 'selector'" : "";
         if (!spec_runs_programs(group)) {
-            build_complain(build, view, key,
+            build_complain(build, view, key, MISTAKE_UNSUPPORTED_BY_MODEL,
                            "'%s: %s' needs real programs, but the model is '%s': write "
                            "'model: process'%s",
                            key, view_text(view, key), group->model_name, advice);
         } else if (is_upgrade && spec_program_option(group, "upgrade").number == 0) {
-            build_complain(build, view, key,
+            build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
                            "the group '%s' has no second command: write the option 'upgrade: "
                            "[PROGRAM, ARGUMENT]'%s",
                            group->name, advice);
@@ -581,7 +594,8 @@ static void read_others(struct build *build, struct view view, struct spec_fault
     } else if (fault->action == SPEC_ACTION_POLICY) {
         build_policy(build, view, fault);
     } else if (fault->action == SPEC_ACTION_CAPACITY && fault->factor > RATIO_ONE) {
-        build_complain(build, view, "factor", "the remaining capacity must be at most 100%%");
+        build_complain(build, view, "factor", MISTAKE_TOO_LARGE,
+                       "the remaining capacity must be at most 100%%");
     }
 }
 
@@ -619,7 +633,7 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
     build_victims(build, view, view_at(view, "selector"), &fault->selector);
     if (node_set_is_empty(&fault->selector.nodes) && fault->selector.regions != 0 && row != NULL &&
         row->kind != SPEC_NETWORK_CHAOS) {
-        build_report(build, view, "selector", diag_useless,
+        build_report(build, view, "selector", diag_useless, MISTAKE_EMPTY_SELECTION,
                      "the selected regions contain no nodes");
     }
     read_when(build, view, row, fault);

@@ -67,11 +67,13 @@ static const struct sq_model *find_model(const struct yaml_node *name,
         return model;
     }
     if (is_other) {
-        diag_error(diag, name->place, name->width, "unknown model '%s'; did you mean '%s'?",
-                   name->text, nearest);
+        diag_error(diag, name->place, name->width, err_suggest(MISTAKE_UNKNOWN_MODEL, nearest),
+                   "unknown model '%s'; did you mean '%s'?", name->text, nearest);
     } else {
-        diag_error(diag, name->place, name->width, "%s",
-                   err.text[0] != '\0' ? err.text : "the model was not found");
+        diag_error(diag, name->place, name->width,
+                   err_kind_or(&err, err.code == ERR_NONE ? MISTAKE_UNKNOWN_MODEL
+                                                          : MISTAKE_INVALID_PLUGIN),
+                   "%s", err.text[0] != '\0' ? err.text : "the model was not found");
     }
     return NULL;
 }
@@ -156,7 +158,7 @@ static void read_options(struct build *build, struct view view, struct spec_grou
         struct schema_key key = option_key(&model->options[index]);
         if (!option_read(&model->options[index], node, build->folder, build->arena,
                          &values[index])) {
-            build_complain(build, view, "options",
+            build_complain(build, view, "options", MISTAKE_INVALID_PLUGIN,
                            "the model '%s' has an invalid default for its option '%s'", model->name,
                            key.name);
         }
@@ -193,13 +195,13 @@ static void check_calls(struct build *build, struct view view, const struct sq_m
         return;
     }
     if (model->abi_version < SPEC_MODEL_HOSTED) {
-        diag_warn(build->diag, name->place, name->width,
+        diag_warn(build->diag, name->place, name->width, MISTAKE_UNSIMULATED_CALL,
                   "the plugin calls %s on the real machine, because it was built with an older "
                   "squall.h; rebuild it to simulate files, memory and sleeping",
                   list);
         return;
     }
-    build_complain(build, view, "model",
+    build_complain(build, view, "model", MISTAKE_UNSIMULATED_CALL,
                    "the plugin calls functions that are not simulated: %s; to run them on the real "
                    "machine, write 'allowCalls: [%s]' next to 'model'",
                    list, list);
@@ -210,7 +212,7 @@ static void check_size(struct build *build, struct view view, const struct spec_
     const uint32_t limit =
         build->catalog->group_limit != NULL ? build->catalog->group_limit(group->model) : 0;
     if (limit > 0 && group->count > limit) {
-        build_complain(build, view, "nodes",
+        build_complain(build, view, "nodes", MISTAKE_TOO_MANY,
                        "the model '%s' supports at most %" PRIu32
                        " nodes per group: use several groups",
                        group->model_name, limit);
@@ -241,7 +243,7 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
         int64_t initial = 0;
         if (value != 0 && schema_read(key, key->initial, &initial, NULL) && value != initial) {
             const struct yaml_node *node = view_node(cpu, replaced[i]);
-            diag_warn(build->diag, node->place, node->width,
+            diag_warn(build->diag, node->place, node->width, MISTAKE_NO_EFFECT,
                       "'%s' has no effect on a program that has CPU costs of its own, such as "
                       "'cpuPerRequest'; remove it",
                       replaced[i]);
@@ -264,13 +266,15 @@ static void build_group(struct build *build, struct view view, const char *name,
         .nodes_per_host = (uint32_t)view_number(view, "nodesPerHost", 1),
     };
     if (build->spec->node_count + count > NODE_SET_MAX) {
-        build_complain(build, view, "nodes", "more than %d nodes in total", NODE_SET_MAX);
+        build_complain(build, view, "nodes", MISTAKE_TOO_MANY, "more than %d nodes in total",
+                       NODE_SET_MAX);
         group->count = 0;
     }
     build->spec->node_count += group->count;
     build_host(build, view_at(view, "host"), &group->host);
     if (!view_has(view, "model")) {
-        build_complain(build, view, NULL, "'model' is missing: write for example 'model: %s'",
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
+                       "'model' is missing: write for example 'model: %s'",
                        build->catalog->model_names != NULL && build->catalog->model_names[0] != NULL
                            ? build->catalog->model_names[0]
                            : "./mine.so");
@@ -312,6 +316,7 @@ static void check_names(struct build *build, struct view system)
             const uint32_t number = copy_number(entry, names[i]);
             if (number > 0 && number <= entry->count) {
                 build_complain(build, view_item(system, "groups", i), "name",
+                               MISTAKE_DUPLICATE_NAME,
                                "the group '%s' is also one of the %" PRIu32 " copies of '%s'",
                                names[i], entry->count, entry->name);
             }
@@ -337,7 +342,7 @@ static uint32_t read_entries(struct build *build, struct view system)
             .has_copies = view_has(view, "copies"),
         };
         if (node_count + (uint64_t)entry->count * nodes > NODE_SET_MAX && entry->count > 1) {
-            build_complain(build, view, "copies",
+            build_complain(build, view, "copies", MISTAKE_TOO_MANY,
                            "%" PRIu32 " copies of %" PRIu32 " node%s: more than %d nodes in total",
                            entry->count, nodes, nodes == 1 ? "" : "s", NODE_SET_MAX);
             entry->count = node_count + nodes < NODE_SET_MAX /* as many as there is room for */
@@ -406,13 +411,26 @@ const char *build_unknown_group(const struct build *build, const char *name)
                         name, nearest != NULL ? nearest : all);
 }
 
+struct err_kind build_unknown_group_kind(const struct build *build, const char *name)
+{
+    const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        names[i] = build->entries[i].name;
+        if (copy_number(&build->entries[i], name) > 0) {
+            return MISTAKE_UNKNOWN_GROUP;
+        }
+    }
+    return err_suggest(MISTAKE_UNKNOWN_GROUP, text_nearest(name, names, build->entry_count));
+}
+
 struct build_entry build_find_groups(struct build *build, struct view view, const char *key)
 {
     const char *wanted = view_text(view, key);
     ASSERT(wanted != NULL);
     const struct build_entry found = build_named_groups(build, wanted);
     if (found.count == 0) {
-        build_complain(build, view, key, "%s", build_unknown_group(build, wanted));
+        build_complain(build, view, key, build_unknown_group_kind(build, wanted), "%s",
+                       build_unknown_group(build, wanted));
     }
     return found;
 }
@@ -427,7 +445,8 @@ static void build_group_client(struct build *build, struct view view,
     struct spec_client *client = &group->clients[group->client_count];
     build_client(build, view, client);
     if (!view_has(view, "target")) {
-        build_complain(build, view, NULL, "'target' is missing: name the group to call");
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
+                       "'target' is missing: name the group to call");
         return;
     }
     const struct build_entry target = build_find_groups(build, view, "target");
@@ -438,16 +457,16 @@ static void build_group_client(struct build *build, struct view view,
     client->target_group = target.first;
     client->copies = target.has_copies ? target.count : 0;
     if (target.first < entry->first + entry->count && entry->first < target.first + target.count) {
-        build_complain(build, view, "target", "a group cannot call itself%s",
-                       entry->count > 1 ? " or its copies" : "");
+        build_complain(build, view, "target", MISTAKE_INVALID_TARGET,
+                       "a group cannot call itself%s", entry->count > 1 ? " or its copies" : "");
         return;
     }
     for (uint32_t i = 0; i < group->client_count; i++) {
         const struct spec_client *before = &group->clients[i];
         if (before->target_group < target.first + target.count &&
             target.first < before->target_group + spec_copies(before)) {
-            build_complain(build, view, "target", "the target '%s' is used twice in 'clients'",
-                           client->target);
+            build_complain(build, view, "target", MISTAKE_DUPLICATE_NAME,
+                           "the target '%s' is used twice in 'clients'", client->target);
             return;
         }
     }
@@ -462,7 +481,8 @@ static void build_group_clients(struct build *build, struct view view,
     struct spec_group *first = &build->spec->groups[entry->first];
     first->clients = arena_alloc_array(build->arena, count + 1, sizeof(struct spec_client));
     if (view_has(view, "client") && view_has(view, "clients")) {
-        build_complain(build, view, "clients", "write 'client' or 'clients', not both");
+        build_complain(build, view, "clients", MISTAKE_CONFLICTING_KEYS,
+                       "write 'client' or 'clients', not both");
         return;
     }
     if (view_has(view, "client")) {
@@ -511,7 +531,7 @@ static void build_several(struct build *build, struct view system)
                                         "options", "region", "allowCalls"};
     for (uint32_t index = 0; index < ARRAY_COUNT(alone); index++) {
         if (view_has(system, alone[index])) {
-            build_complain(build, system, alone[index],
+            build_complain(build, system, alone[index], MISTAKE_MISPLACED_KEY,
                            "'%s' must be set in each group when the system has 'groups'",
                            alone[index]);
         }
@@ -520,7 +540,8 @@ static void build_several(struct build *build, struct view system)
     build->entries =
         arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*build->entries));
     if (build->entry_count == 0) {
-        build_complain(build, system, "groups", "a system needs at least one group");
+        build_complain(build, system, "groups", MISTAKE_WRONG_LENGTH,
+                       "a system needs at least one group");
     }
     spec->group_count = read_entries(build, system);
     spec->groups = arena_alloc_array(build->arena, spec->group_count + 1, sizeof(*spec->groups));
@@ -541,7 +562,7 @@ static void check_program_path(struct build *build, struct view system)
         is_used = is_used || model == NULL || is_program(build, model);
     }
     if (!is_used && !build->diag->ignores_demands) {
-        build_complain(build, system, "programPath",
+        build_complain(build, system, "programPath", MISTAKE_MISSING_PREREQUISITE,
                        "'programPath' needs a group with 'model: process'");
     }
 }

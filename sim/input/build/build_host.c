@@ -31,7 +31,7 @@ static void check_slowdown(struct build *build, struct view view,
         idle = group;
     }
     if (idle != NULL) {
-        build_report(build, view, "slowdown", diag_demand,
+        build_report(build, view, "slowdown", diag_demand, MISTAKE_INEFFECTIVE_FAULT,
                      "'slowdown' does not affect '%s', whose service time uses no CPU: write "
                      "'uses: processor' there, or 'action: capacity, factor: 25%%'",
                      idle->name);
@@ -50,7 +50,8 @@ static void read_clocks(struct build *build, struct view view, struct spec_fault
         fault->jumps_monotonic = fault->jumps_monotonic || id == MONOTONIC;
     }
     if (count > 0 && !view_has(view, "timeOffset")) {
-        build_complain(build, view, "clockIds", "'clockIds' requires 'timeOffset'");
+        build_complain(build, view, "clockIds", MISTAKE_MISSING_PREREQUISITE,
+                       "'clockIds' requires 'timeOffset'");
     }
 }
 

@@ -172,7 +172,7 @@ static bool check_law_keys(const struct law_reader *reader)
                              strstr(reader->row->keys, spaced) != NULL;
         if (!belongs && view_has(law, key)) {
             build_complain(
-                reader->build, law, key,
+                reader->build, law, key, MISTAKE_INAPPLICABLE_KEY,
                 is_way ? "'%s' is valid only for the latency of a link"
                 : strcmp(key, "samples") == 0
                     ? "'%s' cannot be set alone: set the whole distribution, '{samples: ping.csv}'"
@@ -191,11 +191,12 @@ static int64_t need_either(struct law_reader *reader, const char *first, const c
     bool has_both = strcmp(first, second) != 0 && view_has(law, first) && view_has(law, second);
     const char *key = view_has(law, first) ? first : second;
     if (!view_has(law, key)) {
-        build_complain(reader->build, law, NULL, "the %s distribution needs '%s'",
-                       reader->row->name, first);
+        build_complain(reader->build, law, NULL, MISTAKE_MISSING_KEY,
+                       "the %s distribution needs '%s'", reader->row->name, first);
         reader->has_failed = true;
     } else if (has_both) {
-        build_complain(reader->build, law, second, "write '%s' or '%s', not both", first, second);
+        build_complain(reader->build, law, second, MISTAKE_CONFLICTING_KEYS,
+                       "write '%s' or '%s', not both", first, second);
         reader->has_failed = true;
     }
     return view_number(law, key, 0);
@@ -225,10 +226,11 @@ static void read_lognormal(struct law_reader *reader, struct dist *dist)
     struct err err = {0};
     int64_t mean = view_number(law, "mean", 0);
     if (view_has(law, "median") || view_has(law, "latency")) {
-        build_complain(reader->build, law, "mean", "write the mean or the median, not both");
+        build_complain(reader->build, law, "mean", MISTAKE_CONFLICTING_KEYS,
+                       "write the mean or the median, not both");
         reader->has_failed = true;
     } else if (!reader->has_failed && !dist_lognormal_of_mean(dist, mean, dist->b, &err)) {
-        build_complain(reader->build, law, "mean", "%s", err.text);
+        build_complain(reader->build, law, "mean", MISTAKE_INVALID_DISTRIBUTION, "%s", err.text);
         reader->has_failed = true;
     }
 }
@@ -251,7 +253,8 @@ static void read_shaped(struct law_reader *reader, struct dist *dist)
         is_fine = dist_gamma_of_mean(dist, mean, shape, points, &err);
     }
     if (!is_fine) {
-        build_complain(reader->build, reader->law, "mean", "%s", err.text);
+        build_complain(reader->build, reader->law, "mean", MISTAKE_INVALID_DISTRIBUTION, "%s",
+                       err.text);
         reader->has_failed = true;
     }
 }
@@ -301,7 +304,8 @@ static bool read_and_check(struct law_reader *reader, const char *key, struct di
     }
     read_law(reader, dist);
     if (!reader->has_failed && !dist_check(dist, &err)) {
-        build_complain(reader->build, reader->law, NULL, "%s: %s", key, err.text);
+        build_complain(reader->build, reader->law, NULL, MISTAKE_INVALID_DISTRIBUTION, "%s: %s",
+                       key, err.text);
         reader->has_failed = true;
     }
     return !reader->has_failed;
@@ -340,7 +344,8 @@ void build_jitter(struct build *build, struct view view, int64_t *latency_ns, st
     }
     switch (kind) {
     case JITTER_NONE:
-        build_complain(build, view, "jitter", "'jitter' needs a distribution other than none");
+        build_complain(build, view, "jitter", MISTAKE_MISSING_PREREQUISITE,
+                       "'jitter' needs a distribution other than none");
         return;
     case JITTER_UNIFORM:
         *latency_ns = latency > size ? latency - size : 0;
@@ -359,7 +364,7 @@ void build_jitter(struct build *build, struct view view, int64_t *latency_ns, st
     }
     struct err err = {0};
     if (!dist_check(jitter, &err)) {
-        build_complain(build, view, "jitter", "jitter: %s", err.text);
+        build_complain(build, view, "jitter", MISTAKE_INVALID_DISTRIBUTION, "jitter: %s", err.text);
     }
 }
 
@@ -391,7 +396,7 @@ static void read_measured(struct build *build, struct view view, int64_t floor_n
         return;
     }
     if (view_number(view, "jitter", 0) != 0) {
-        build_complain(build, view, "jitter",
+        build_complain(build, view, "jitter", MISTAKE_CONFLICTING_KEYS,
                        "'latency' is already a distribution: remove 'jitter'");
     }
     if (view_number(reader.law, "roundTrip", 0) == 1) {
@@ -420,7 +425,7 @@ void build_latency(struct build *build, struct view view, int64_t floor_ns, stru
     if (link->latency_ns == SCHEMA_WORD) {
         link->latency_ns = 2 * floor_ns;
         if (floor_ns == 0) {
-            build_complain(build, view, "latency",
+            build_complain(build, view, "latency", MISTAKE_UNKNOWN_DISTANCE,
                            "the distance is unknown: write a latency, or the coordinates of both "
                            "regions ('regions.NAME.at')");
         }

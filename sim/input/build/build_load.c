@@ -370,7 +370,7 @@ static int64_t read_rate(struct build *build, struct view view, const char *key,
         rate = scaled > LOAD_RATE_MAX ? LOAD_RATE_MAX + 1 : (int64_t)scaled;
     }
     if (rate > LOAD_RATE_MAX) {
-        build_complain(build, view, key, "%s: the maximum is %" PRId64 "/s", key,
+        build_complain(build, view, key, MISTAKE_TOO_LARGE, "%s: the maximum is %" PRId64 "/s", key,
                        LOAD_RATE_MAX / 1000);
         return LOAD_RATE_MAX;
     }
@@ -404,16 +404,17 @@ static void check_executor_keys(struct build *build, struct view load,
         snprintf(spaced, sizeof(spaced), " %s ", keys[index]);
         bool is_there = view_has(load, keys[index]);
         if (is_there && strstr(row->allowed, spaced) == NULL) {
-            build_complain(build, load, keys[index], "'%s' is not valid for the executor '%s'",
-                           keys[index], row->name);
+            build_complain(build, load, keys[index], MISTAKE_INAPPLICABLE_KEY,
+                           "'%s' is not valid for the executor '%s'", keys[index], row->name);
         }
         const bool is_replaced = index == 0 && view_has(load, "utilization");
         if (is_there && is_replaced) {
-            build_complain(build, load, "rate", "give either 'rate' or 'utilization', not both");
+            build_complain(build, load, "rate", MISTAKE_CONFLICTING_KEYS,
+                           "give either 'rate' or 'utilization', not both");
         }
         if (!is_there && !is_replaced && strstr(row->needed, spaced) != NULL) {
-            build_complain(build, load, NULL, "the executor '%s' needs '%s'", row->name,
-                           keys[index]);
+            build_complain(build, load, NULL, MISTAKE_MISSING_KEY, "the executor '%s' needs '%s'",
+                           row->name, keys[index]);
         }
     }
 }
@@ -423,7 +424,7 @@ static uint32_t read_users(struct build *build, struct view stage)
 {
     int64_t milli = -1 - view_number(stage, "target", -1);
     if (milli < 0 || milli % 1000 != 0 || milli / 1000 > VUS_MAX) {
-        build_complain(build, stage, "target",
+        build_complain(build, stage, "target", MISTAKE_INVALID_VALUE,
                        "the number of virtual users must be an integer of at most %d", VUS_MAX);
         return 0;
     }
@@ -435,12 +436,12 @@ static void read_replay(struct build *build, struct view view, struct spec_load 
     struct view replay = view_at(view, "replay");
     const char *requests = view_text(replay, "requests");
     if (view_has(replay, "file")) {
-        build_complain(build, replay, "file",
+        build_complain(build, replay, "file", MISTAKE_INAPPLICABLE_KEY,
                        "'file' cannot be set alone: set the whole 'replay', '{file: access.log}'");
         return;
     }
     if (requests == NULL) {
-        build_complain(build, view, "replay",
+        build_complain(build, view, "replay", MISTAKE_MISSING_KEY,
                        "the access log is missing: write 'replay: {file: access.log}'");
         return;
     }
@@ -448,7 +449,7 @@ static void read_replay(struct build *build, struct view view, struct spec_load 
                                      &load->access_count);
     if (load->accesses == NULL) {
         load->access_count = 0;
-        build_complain(build, replay, "requests",
+        build_complain(build, replay, "requests", MISTAKE_INVALID_VALUE,
                        "invalid request list: expected entries such as '0r0 1500u1+812'");
         return;
     }
@@ -483,13 +484,14 @@ static void read_executor(struct build *build, struct view view, struct spec_loa
         }
         stages[index].duration_ns = view_number(stage, "duration", 0);
         if (!has_users && stages[index].duration_ns > LOAD_STAGE_NS_MAX) {
-            build_complain(build, stage, "duration",
+            build_complain(build, stage, "duration", MISTAKE_TOO_LARGE,
                            "duration: a rate ramp can last at most %" PRId64 " days",
                            LOAD_STAGE_NS_MAX / (86400 * NS_PER_S));
         }
         total += stages[index].duration_ns;
         if (total > INT64_MAX / 2) {
-            build_complain(build, view, "stages", "the total duration of the stages is too long");
+            build_complain(build, view, "stages", MISTAKE_TOO_LARGE,
+                           "the total duration of the stages is too long");
             break;
         }
     }
@@ -504,10 +506,12 @@ static void read_executor(struct build *build, struct view view, struct spec_loa
         load->duration_ns = 1;
     }
     if (is_ramp && view_has(view, "stages") && total == 0) {
-        build_complain(build, view, "stages", "the total duration of the stages is 0");
+        build_complain(build, view, "stages", MISTAKE_TOO_SMALL,
+                       "the total duration of the stages is 0");
     }
     if (view_has(view, "timeUnit") && !rates.used_unit) {
-        build_complain(build, view, "timeUnit", "timeUnit applies only to rates without a unit");
+        build_complain(build, view, "timeUnit", MISTAKE_INAPPLICABLE_KEY,
+                       "timeUnit applies only to rates without a unit");
     }
 }
 
@@ -539,11 +543,12 @@ static void read_proportions(struct build *build, struct view view, struct spec_
             text_printf(&sum, "%s%s", i > 0 ? " + " : "", view_text(view, keys[i]));
         }
         if (i > 1 && share > 0 && load->workload != SPEC_WORKLOAD_REGISTER) {
-            build_complain(build, view, keys[i], "'%s' requires the type register", keys[i]);
+            build_complain(build, view, keys[i], MISTAKE_MISSING_PREREQUISITE,
+                           "'%s' requires the type register", keys[i]);
         }
     }
     if (!is_exact || total != 1000000) {
-        build_complain(build, view, "updateProportion",
+        build_complain(build, view, "updateProportion", MISTAKE_INCONSISTENT_VALUES,
                        "readProportion and updateProportion%s must sum to 100%%, not %s",
                        load->insert_proportion + load->scan_proportion + load->modify_proportion > 0
                            ? " and the other proportions"
@@ -567,23 +572,24 @@ static void read_steps(struct build *build, struct view view, struct spec_load *
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         if (view_has(view, keys[i]) && !spec_workload_is_transaction(load->workload) &&
             load->workload != SPEC_WORKLOAD_WATCH) {
-            build_complain(build, view, keys[i],
+            build_complain(build, view, keys[i], MISTAKE_MISSING_PREREQUISITE,
                            "'%s' requires the type list-append, rw-register or watch", keys[i]);
         }
     }
     if (load->steps_min > load->steps_max) {
-        build_complain(build, view, "minSteps", "minSteps is greater than maxSteps");
+        build_complain(build, view, "minSteps", MISTAKE_REVERSED_RANGE,
+                       "minSteps is greater than maxSteps");
     }
     const bool is_bank = load->workload == SPEC_WORKLOAD_BANK;
     if (view_has(view, "writesPerKey") && (is_bank || load->workload == SPEC_WORKLOAD_REGISTER ||
                                            spec_workload_is_coordination(load->workload))) {
-        build_complain(build, view, "writesPerKey",
+        build_complain(build, view, "writesPerKey", MISTAKE_INAPPLICABLE_KEY,
                        "'writesPerKey' is not valid for the type %s, which never replaces its keys",
                        row->word);
     }
     if (is_bank && (load->record_count < 2 || load->record_count > SQ_STEPS_MAX)) {
-        build_complain(build, view, "recordCount", "a bank must have 2 to %d accounts",
-                       SQ_STEPS_MAX);
+        build_complain(build, view, "recordCount", MISTAKE_OUT_OF_RANGE,
+                       "a bank must have 2 to %d accounts", SQ_STEPS_MAX);
         load->record_count = 2;
     }
 }
@@ -598,25 +604,27 @@ static void read_workload(struct build *build, struct view view, struct spec_loa
     load->is_latest = law == LATEST;
     load->is_scrambled = law != LATEST && view_number(view, "scrambled", 0) == 1;
     if (load->is_scrambled && load->zipf_theta_milli >= 1000) {
-        build_complain(build, view, "zipfTheta",
+        build_complain(build, view, "zipfTheta", MISTAKE_TOO_LARGE,
                        "zipfTheta: YCSB's scrambled distribution needs a value below 1: write "
                        "'scrambled: false' to use a larger skew");
     }
     if (load->is_latest && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "requestDistribution", "'latest' requires the type register");
+        build_complain(build, view, "requestDistribution", MISTAKE_MISSING_PREREQUISITE,
+                       "'latest' requires the type register");
     }
     load->value_bytes = (uint32_t)view_number(view, "valueSize", 0);
     load->is_paired = view_number(view, "order", 0) == 1;
     if (load->is_paired && !spec_load_is_closed(load)) {
-        build_complain(build, view, "order",
+        build_complain(build, view, "order", MISTAKE_MISSING_PREREQUISITE,
                        "update-then-read needs virtual users: the executor must be constant-vus or "
                        "ramping-vus");
     }
     if (load->is_paired && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "order", "'update-then-read' requires the type register");
+        build_complain(build, view, "order", MISTAKE_MISSING_PREREQUISITE,
+                       "'update-then-read' requires the type register");
     }
     if (load->executor == SPEC_REPLAY && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "type",
+        build_complain(build, view, "type", MISTAKE_UNSUPPORTED_WORKLOAD,
                        "an access log has only reads and updates: use the type register");
     }
     read_proportions(build, view, load);
@@ -669,6 +677,7 @@ static void check_steps(struct build *build, struct view view, const struct spec
     if (missing != 0) {
         const bool is_scan = load->workload == SPEC_WORKLOAD_REGISTER;
         build_complain(build, view, is_scan ? "scanProportion" : "type",
+                       MISTAKE_UNSUPPORTED_WORKLOAD,
                        "the model '%s' does not support the steps of this workload, %s%s",
                        model->name, names, who_knows(build, spec_load_steps(load)));
     }
@@ -696,7 +705,7 @@ static void check_loop(struct build *build, struct view view, const struct spec_
     bool has_pause = load->think.kind != DIST_CONSTANT || load->think.a > 0;
     if (load->executor == SPEC_CONSTANT_VUS && !has_pause &&
         may_end_at_once(&load->client, load->vus)) {
-        build_complain(build, view, "vus",
+        build_complain(build, view, "vus", MISTAKE_ZERO_TIME_LOOP,
                        "a client that can reject operations immediately (circuitBreaker, limits, "
                        "maxConcurrency) needs virtual users with a thinkTime");
     }
@@ -713,11 +722,12 @@ static void check_shards(struct build *build, struct view view, const struct spe
     const bool is_growing = load->writes_per_key > 0 || load->insert_proportion > 0;
     if (client->copies > 1 && several != NULL) {
         build_complain(build, view, load->scan_proportion > 0 ? "scanProportion" : "type",
+                       MISTAKE_INVALID_TARGET,
                        "%s span several keys, but the keys are sharded over the %" PRIu32
                        " copies of '%s': write 'target: %s-1'",
                        several, client->copies, client->target, client->target);
     } else if (load->record_count < client->copies && !is_growing) {
-        build_complain(build, view, "recordCount",
+        build_complain(build, view, "recordCount", MISTAKE_INCONSISTENT_VALUES,
                        "%" PRIu32 " key%s for %" PRIu32
                        " copies of '%s': some copies get no key; write 'recordCount: %" PRIu32 "'",
                        load->record_count, load->record_count == 1 ? "" : "s", client->copies,
@@ -758,7 +768,8 @@ static void build_load(struct build *build, struct view view, const char *name,
     struct view client = view_at(view, "client");
     build_client(build, client, &load->client);
     if (view_has(client, "target")) {
-        build_complain(build, client, "target", "'target' belongs to the load, not to its client");
+        build_complain(build, client, "target", MISTAKE_MISPLACED_KEY,
+                       "'target' belongs to the load, not to its client");
     }
     read_target(build, view, load);
     check_steps(build, view_at(view, "workload"), load);
@@ -766,7 +777,8 @@ static void build_load(struct build *build, struct view view, const char *name,
     load->region = build_find_region(build, view, "region") + 1;
     check_loop(build, view, load);
     if (load->start_ns >= build->spec->limit_ns) {
-        build_complain(build, view, "startTime", "the load starts after the end of the run");
+        build_complain(build, view, "startTime", MISTAKE_PAST_END,
+                       "the load starts after the end of the run");
     }
     no_effect_check_load(build, view, load);
 }
@@ -777,7 +789,8 @@ void build_loads(struct build *build)
     uint32_t count = view_count(build->root, "load");
     spec->loads = arena_alloc_array(build->arena, count + 1, sizeof(*spec->loads));
     if (count > SPEC_LOADS_MAX) {
-        build_complain(build, build->root, "load", "more than %d loads", SPEC_LOADS_MAX);
+        build_complain(build, build->root, "load", MISTAKE_TOO_MANY, "more than %d loads",
+                       SPEC_LOADS_MAX);
         return;
     }
     spec->load_count = count;
@@ -787,7 +800,7 @@ void build_loads(struct build *build)
     }
     struct view client = view_at(build->root, "client");
     if (view_has(client, "target")) {
-        build_complain(build, client, "target",
+        build_complain(build, client, "target", MISTAKE_MISPLACED_KEY,
                        "'target' belongs to a load, or to the client of a group");
     }
     /* Checked even when no load uses it. */

@@ -345,7 +345,7 @@ static bool read_unless(struct mixer *mixer, uint32_t entry, struct view action,
     const char *name = arena_strndup(build->arena, text, strcspn(text, "="));
     const uint32_t option = mix_find_option(group->model, name);
     if (strchr(text, '=') == NULL || option == group->model->option_count) {
-        build_complain(build, action, "unless",
+        build_complain(build, action, "unless", MISTAKE_INVALID_VALUE,
                        "write 'unless: OPTION=VALUE' with an option of the model '%s'",
                        group->model->name);
         return false;
@@ -396,7 +396,7 @@ static void add_action(struct mixer *mixer, uint32_t entry, struct view action, 
         const char *why = NULL;
         struct spec_mixed *mixed = add_fault(mixer, &draft, &why);
         if (mixed == NULL) {
-            build_complain(build, action, "signal", "%s", why);
+            build_complain(build, action, "signal", MISTAKE_UNSUPPORTED_BY_MODEL, "%s", why);
             return;
         }
         mixed->unless = condition.unless;
@@ -435,7 +435,7 @@ static int64_t declared_timeout(const struct mixer *mixer, uint32_t entry)
         return ns;
     }
     if (option == model->option_count || model->options[option].type != SQ_OPTION_DURATION) {
-        build_complain(build, mixer->models[entry], "timeout",
+        build_complain(build, mixer->models[entry], "timeout", MISTAKE_INVALID_VALUE,
                        "'%s' is neither a duration from 100us to 1h nor an option with a duration",
                        text);
         return 0;
@@ -463,7 +463,7 @@ static bool read_times(struct mixer *mixer)
     most_ns -= most_ns % (most_ns > NS_PER_MS ? NS_PER_MS : NS_PER_US);
     mixer->timeout_ns = timeout_ns < most_ns ? timeout_ns : most_ns;
     if (mixer->timeout_ns < PERCENT * NS_PER_US) {
-        build_complain(mixer->build, mixer->view, "quiet",
+        build_complain(mixer->build, mixer->view, "quiet", MISTAKE_RUN_TOO_SHORT,
                        "the warm-up and the quiet period leave no time for faults: raise "
                        "'time.limit', or shorten 'time.warmup' or 'faultMix.quiet'");
         return false;
@@ -471,7 +471,7 @@ static bool read_times(struct mixer *mixer)
     if (view_has(mixer->view, "timeout") && mixer->timeout_ns < timeout_ns) {
         const struct yaml_node *node = view_node(mixer->view, "timeout");
         char text[UNITS_BYTES];
-        diag_warn(mixer->build->diag, node->place, node->width,
+        diag_warn(mixer->build->diag, node->place, node->width, MISTAKE_RUN_TOO_SHORT,
                   "the fault mix uses a timeout of only %s, a tenth of the time between the "
                   "warm-up and the quiet period: raise 'time.limit'",
                   units_format_duration(mixer->timeout_ns, text, sizeof(text)));
@@ -500,7 +500,7 @@ static void check_skipped(struct mixer *mixer)
             text_nearest(node->text, (const char *const *)mixer->words.items, mixer->words.count);
         if (nearest == NULL || strcmp(nearest, node->text) != 0) {
             diag_error(
-                build->diag, node->place, node->width,
+                build->diag, node->place, node->width, err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
                 "skip: the fault mix has no fault, operator action or option '%s'%s", node->text,
                 nearest == NULL ? "" : arena_printf(build->arena, "; did you mean '%s'?", nearest));
         }
@@ -514,14 +514,14 @@ static void check_names(const struct mixer *mixer, uint32_t first)
     for (uint32_t i = first; i < spec->fault_count; i++) {
         for (uint32_t k = 0; k < i; k++) {
             if (strcmp(spec->faults[i].name, spec->faults[k].name) == 0) {
-                build_complain(mixer->build, mixer->view, NULL,
+                build_complain(mixer->build, mixer->view, NULL, MISTAKE_DUPLICATE_NAME,
                                "two faults have the name '%s': rename or remove one of them",
                                spec->faults[i].name);
             }
         }
     }
     if (spec->fault_count == first) {
-        build_complain(mixer->build, mixer->view, NULL,
+        build_complain(mixer->build, mixer->view, NULL, MISTAKE_EMPTY_FAULT_MIX,
                        "the fault mix has no faults for this system: skip fewer, or list some "
                        "under 'faultMix.add'");
     }
@@ -533,7 +533,7 @@ void build_mix(struct build *build)
     struct mixer mixer = {.build = build, .view = view_at(build->root, "faultMix")};
     const struct view system = view_at(build->root, "system");
     if (view_has(system, "groups") && view_has(system, "faultModel")) {
-        build_complain(build, system, "faultModel",
+        build_complain(build, system, "faultModel", MISTAKE_MISPLACED_KEY,
                        "'faultModel' must be set in each group when the system has 'groups'");
     }
     if (view_number(mixer.view, "enabled", 0) == 0 || build->diag->count > 0) {

@@ -78,8 +78,8 @@ struct view mix_fault_model(struct build *build, uint32_t entry)
     diag_init(&diag);
     const struct yaml_node *declared = parse_declared(model, build->arena, &diag);
     if (diag.count > 0) {
-        build_complain(build, group, "model", "the model declares an invalid fault model: %s",
-                       diag.entries[0].text);
+        build_complain(build, group, "model", MISTAKE_INVALID_PLUGIN,
+                       "the model declares an invalid fault model: %s", diag.entries[0].text);
     }
     diag_release(&diag);
     for (uint32_t i = 0; declared != NULL && i < declared->count; i++) {
@@ -144,12 +144,13 @@ static void add_value(struct reader *reader, const char *text)
     struct sq_value value = {.text = text};
     struct err err = {0};
     if (varied->value_count == VALUES_MAX) {
-        build_complain(reader->build, reader->model, "options",
+        build_complain(reader->build, reader->model, "options", MISTAKE_TOO_MANY,
                        "'%s' has more than %d values: list fewer", varied->name, VALUES_MAX);
         return;
     }
     if (varied->entry == NULL && !schema_read(&key, text, &value.number, &err)) {
-        build_complain(reader->build, reader->model, "options", "%s: %s", varied->name, err.text);
+        build_complain(reader->build, reader->model, "options",
+                       err_kind_or(&err, MISTAKE_INVALID_OPTION), "%s: %s", varied->name, err.text);
         return;
     }
     if (key.type == SCHEMA_RATE && value.number < 0) {
@@ -161,7 +162,7 @@ static void add_value(struct reader *reader, const char *text)
         reader->values[varied->value_count++] = value;
     } else if (view_node(reader->model, "options")->place.line > 0) {
         diag_warn(reader->build->diag, view_node(reader->model, "options")->place, 1,
-                  "the fault mix does not draw this value. %s",
+                  MISTAKE_INVALID_OPTION, "the fault mix does not draw this value. %s",
                   diag.count > 0 ? diag.entries[0].text : diag.warnings[0].text);
     }
     diag_release(&diag);
@@ -189,7 +190,7 @@ static void add_values(struct reader *reader, const char *text)
         return;
     }
     if (low > high) {
-        build_complain(reader->build, reader->model, "options",
+        build_complain(reader->build, reader->model, "options", MISTAKE_REVERSED_RANGE,
                        "%s: the range '%s' is empty: write the smaller value first",
                        reader->varied->name, text);
     }
@@ -241,14 +242,14 @@ static bool read_varied(struct reader *reader, const char *name, const struct ya
         .option = mix_find_option(model, name),
     };
     if (varied->option == model->option_count) {
-        build_complain(build, reader->model, "options", "the model '%s' has no option '%s'",
-                       model->name, name);
+        build_complain(build, reader->model, "options", MISTAKE_UNKNOWN_OPTION,
+                       "the model '%s' has no option '%s'", model->name, name);
         return false;
     }
     const enum sq_option_type type = model->options[varied->option].type;
     if (type == SQ_OPTION_LIST || type == SQ_OPTION_GROUP ||
         (type == SQ_OPTION_MAP) != (varied->entry != NULL)) {
-        build_complain(build, reader->model, "options",
+        build_complain(build, reader->model, "options", MISTAKE_INVALID_OPTION,
                        "'%s' cannot be drawn: name an option with a single value, or an entry such "
                        "as 'environment.NAME'",
                        name);

@@ -97,9 +97,10 @@ static void check_shown(struct build *build, const struct yaml_node *node, enum 
     const char *nearest = text_nearest(name, names.items, names.count);
     if (nearest != NULL) {
         diag_demand(build->diag, node->place, node->width,
+                    err_suggest(MISTAKE_UNKNOWN_OBSERVATION, nearest),
                     "this scenario has no %s '%s'; did you mean '%s'?", words[kind], name, nearest);
     } else {
-        diag_demand(build->diag, node->place, node->width,
+        diag_demand(build->diag, node->place, node->width, MISTAKE_UNKNOWN_OBSERVATION,
                     "this scenario has no %s '%s': see 'squall list %ss'", words[kind], name,
                     words[kind]);
     }

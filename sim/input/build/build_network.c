@@ -239,7 +239,7 @@ static void check_floor(struct build *build, struct view view, const struct span
     const int64_t least_ns =
         link->latency_ns + (is_spread ? link->jitter.a : dist_quantile(&link->jitter, 0));
     if (least_ns < span->floor_ns) {
-        build_complain(build, view, "latency",
+        build_complain(build, view, "latency", MISTAKE_FASTER_THAN_LIGHT,
                        "a one-way latency of %.8g ms is impossible: light in fiber takes %.8g ms "
                        "from %s to %s",
                        (double)least_ns / NS_PER_MS, (double)span->floor_ns / NS_PER_MS,
@@ -250,8 +250,8 @@ static void check_floor(struct build *build, struct view view, const struct span
 static void build_rule(struct build *build, struct view view, struct spec_link_rule *rule)
 {
     if (view_count(view, "between") != 2) {
-        build_complain(build, view, "between", "a link needs two ends, not %" PRIu32,
-                       view_count(view, "between"));
+        build_complain(build, view, "between", MISTAKE_WRONG_LENGTH,
+                       "a link needs two ends, not %" PRIu32, view_count(view, "between"));
         build_link(build, view, 0, &rule->link);
         return;
     }
@@ -305,7 +305,7 @@ static void check_places(struct build *build, uint32_t one, uint32_t other)
         const struct view region = view_item(build->root, "regions", both[i]);
         if (build->places[both[i]] == NULL && !view_has(region, "at")) {
             build_complain(
-                build, region, NULL,
+                build, region, NULL, MISTAKE_UNKNOWN_DISTANCE,
                 "the distance from '%s' to other regions is unknown: write its coordinates, such "
                 "as '{at: [53.3, -6.3]}', or add links in 'network.links'",
                 build->spec->regions[both[i]].name);
@@ -363,7 +363,8 @@ void build_network(struct build *build)
     build_link(build, view_at(network, "clients"), 0, &spec->link_clients);
     uint32_t count = view_count(network, "links");
     if (count > LINK_RULES_MAX) {
-        build_complain(build, network, "links", "more than %d links", LINK_RULES_MAX);
+        build_complain(build, network, "links", MISTAKE_TOO_MANY, "more than %d links",
+                       LINK_RULES_MAX);
         return;
     }
     spec->link_rules = arena_alloc_array(build->arena, count + 1, sizeof(*spec->link_rules));

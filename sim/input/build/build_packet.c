@@ -139,7 +139,7 @@ static void read_loss(struct build *build, struct view view, struct spec_fault *
 {
     struct view bursts = view_at(view, "gemodel");
     if (view_has(view, "loss") == (bursts.node != NULL)) {
-        build_complain(build, view, NULL,
+        build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
                        "write either a loss percentage or 'gemodel' for burst loss: 'loss: "
                        "{gemodel: {pg: 1%%, pb: 20%%}}'");
         return;
@@ -149,7 +149,7 @@ static void read_loss(struct build *build, struct view view, struct spec_fault *
     }
     if (view_has(view, "correlation")) {
         build_complain(
-            build, view, "correlation",
+            build, view, "correlation", MISTAKE_CONFLICTING_KEYS,
             "'correlation' cannot be combined with 'gemodel': 'pg' and 'pb' define the bursts");
     }
     fault->bursts = (struct spec_bursts){
@@ -159,7 +159,8 @@ static void read_loss(struct build *build, struct view view, struct spec_fault *
         .loss_good = (uint64_t)view_number(bursts, "oneK", 0),
     };
     if (fault->bursts.loss_bad == 0) {
-        build_complain(build, bursts, "oneH", "the loss rate in the bad state must be above 0%%");
+        build_complain(build, bursts, "oneH", MISTAKE_TOO_SMALL,
+                       "the loss rate in the bad state must be above 0%%");
     }
 }
 
@@ -178,6 +179,7 @@ void build_delayed(struct build *build, struct view view, struct spec_fault *fau
     if (fault->action != SPEC_ACTION_DELAY &&
         (view_has(delay, "correlation") || reorder.node != NULL)) {
         build_complain(build, delay, reorder.node != NULL ? "reorder" : "correlation",
+                       MISTAKE_INAPPLICABLE_KEY,
                        "'reorder' and 'correlation' apply only to network messages");
         return;
     }

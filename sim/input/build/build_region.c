@@ -63,7 +63,7 @@ static const struct globe_point *read_place(struct build *build, struct view reg
     if (view_count(region, "at") != 2 ||
         !read_degrees(view_item_text(region, "at", 0), 90 * DEGREE, &place->latitude) ||
         !read_degrees(view_item_text(region, "at", 1), 180 * DEGREE, &place->longitude)) {
-        build_complain(build, region, "at",
+        build_complain(build, region, "at", MISTAKE_INVALID_VALUE,
                        "expected a latitude from -90 to 90 and a longitude from -180 to 180: write "
                        "for example '[53.3, -6.3]'");
         return NULL;
@@ -110,7 +110,7 @@ static uint32_t find_region(struct build *build, const struct yaml_node *node)
         names[index] = spec->regions[index].name;
     }
     const char *nearest = text_nearest(node->text, names, spec->region_count);
-    diag_error(build->diag, node->place, node->width,
+    diag_error(build->diag, node->place, node->width, err_suggest(MISTAKE_UNKNOWN_REGION, nearest),
                nearest != NULL           ? "unknown region '%s'; did you mean '%s'?"
                : spec->region_count == 0 ? "unknown region '%s': the scenario defines no 'regions'"
                                          : "unknown region '%s'",
@@ -152,7 +152,8 @@ void build_regions(struct build *build)
     struct run_spec *spec = build->spec;
     const uint32_t count = view_count(build->root, "regions");
     if (count > REGIONS_MAX) {
-        build_complain(build, build->root, "regions", "more than %d regions", REGIONS_MAX);
+        build_complain(build, build->root, "regions", MISTAKE_TOO_MANY, "more than %d regions",
+                       REGIONS_MAX);
         return;
     }
     spec->regions = arena_alloc_array(build->arena, count + 1, sizeof(*spec->regions));

@@ -65,6 +65,7 @@ void build_restart(struct build *build, struct view view, struct spec_restart *r
         .interval_ns = view_number(view, "interval", 1),
     };
     if (restart->delay_max_ns < delay_ns) {
-        build_complain(build, view, "maxDelay", "'maxDelay' is shorter than 'delay'");
+        build_complain(build, view, "maxDelay", MISTAKE_REVERSED_RANGE,
+                       "'maxDelay' is shorter than 'delay'");
     }
 }

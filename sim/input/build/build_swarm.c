@@ -87,7 +87,7 @@ static void read_span(struct build *build, struct view view, int64_t *from_ns, i
         *until_ns = view_item_number(view, "between", 1);
     }
     if (view_count(view, "between") != 2 || *from_ns >= *until_ns) {
-        build_complain(build, view, "between",
+        build_complain(build, view, "between", MISTAKE_WRONG_LENGTH,
                        "'between' needs a start and an end: write 'between: [10s, 40s]'");
     }
 }
@@ -106,7 +106,8 @@ static void check_name(struct build *build, struct view view, const struct spec_
         is_taken |= strcmp(other, name) == 0;
     }
     if (is_taken) {
-        build_complain(build, view, "faults", "two faults have the name '%s'", name);
+        build_complain(build, view, "faults", MISTAKE_DUPLICATE_NAME,
+                       "two faults have the name '%s'", name);
     }
 }
 
@@ -123,7 +124,7 @@ void build_swarm(struct build *build, struct spec_fault *faults)
     int64_t until_ns;
     read_span(build, view, &from_ns, &until_ns);
     if (view_number(view, "strength", 1) == 0) {
-        build_complain(build, view, "strength", "'strength' must be above 0%%");
+        build_complain(build, view, "strength", MISTAKE_TOO_SMALL, "'strength' must be above 0%%");
     }
     build->spec->is_quorum_spared = view_number(view, "quorum", 0) == 1;
     for (uint32_t i = 0; i < build_swarm_size(build); i++) {

@@ -24,7 +24,8 @@ static const struct yaml_node *find_place(const struct build *build, struct view
     return owner->is_bad ? NULL : node;
 }
 
-void build_complain(struct build *build, struct view view, const char *key, const char *format, ...)
+void build_complain(struct build *build, struct view view, const char *key, struct err_kind kind,
+                    const char *format, ...)
 {
     const struct yaml_node *node = find_place(build, view, key);
     char text[1024];
@@ -33,12 +34,12 @@ void build_complain(struct build *build, struct view view, const char *key, cons
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     if (node != NULL) {
-        diag_error(build->diag, node->place, node->width, "%s", text);
+        diag_error(build->diag, node->place, node->width, kind, "%s", text);
     }
 }
 
 void build_report(struct build *build, struct view view, const char *key, diag_report *report,
-                  const char *format, ...)
+                  struct err_kind kind, const char *format, ...)
 {
     const struct yaml_node *node = find_place(build, view, key);
     char text[1024];
@@ -47,7 +48,7 @@ void build_report(struct build *build, struct view view, const char *key, diag_r
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     if (node != NULL) {
-        report(build->diag, node->place, node->width, "%s", text);
+        report(build->diag, node->place, node->width, kind, "%s", text);
     }
 }
 
@@ -62,8 +63,8 @@ void build_check_unique(struct build *build, struct view view, const char *key,
             const struct yaml_node *node = view_node(view, key)->items[index];
             const struct yaml_node *name = yaml_find(node, "name");
             node = name != NULL ? name : node;
-            diag_error(build->diag, node->place, node->width, "the name '%s' is used twice in '%s'",
-                       names[index], key);
+            diag_error(build->diag, node->place, node->width, MISTAKE_DUPLICATE_NAME,
+                       "the name '%s' is used twice in '%s'", names[index], key);
             break;
         }
     }
@@ -428,7 +429,7 @@ static void build_zones(struct build *build, struct view system)
     build_check_unique(build, system, "zones", names, count);
     bool is_full = open > 0 ? stated + open <= spec->node_count : stated == spec->node_count;
     if (count > 0 && !is_full) {
-        build_complain(build, system, "zones",
+        build_complain(build, system, "zones", MISTAKE_INCONSISTENT_VALUES,
                        "the zones cover %s%" PRIu32 " nodes, but the system has %" PRIu32 "%s",
                        open > 0 ? "at least " : "", stated + open, spec->node_count,
                        open > 0 ? "" : "; zones without 'nodes' split the remaining nodes");
@@ -569,19 +570,21 @@ static struct node_set find_nodes(struct build *build, struct view view,
         return (struct node_set){{0}};
     }
     const char *nearest = text_nearest(wanted, names, count);
+    const struct err_kind kinds[] = {MISTAKE_UNKNOWN_NODE, MISTAKE_UNKNOWN_ZONE,
+                                     MISTAKE_UNKNOWN_GROUP, MISTAKE_UNKNOWN_REGION};
     const char *elsewhere = find_elsewhere(build, wanted);
     if (*elsewhere != '\0') {
-        diag_useless(build->diag, node->place, node->width, "unknown %s '%s'%s", domains[domain],
-                     wanted, elsewhere);
+        diag_useless(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
+                     domains[domain], wanted, elsewhere);
     } else if (domain == DOMAIN_GROUP) {
-        diag_useless(build->diag, node->place, node->width, "%s",
-                     build_unknown_group(build, wanted));
+        diag_useless(build->diag, node->place, node->width, build_unknown_group_kind(build, wanted),
+                     "%s", build_unknown_group(build, wanted));
     } else if (nearest != NULL) {
-        diag_useless(build->diag, node->place, node->width, "unknown %s '%s'; did you mean '%s'?",
-                     domains[domain], wanted, nearest);
+        diag_useless(build->diag, node->place, node->width, err_suggest(kinds[domain], nearest),
+                     "unknown %s '%s'; did you mean '%s'?", domains[domain], wanted, nearest);
     } else {
-        diag_useless(build->diag, node->place, node->width, "unknown %s '%s'%s", domains[domain],
-                     wanted,
+        diag_useless(build->diag, node->place, node->width, kinds[domain], "unknown %s '%s'%s",
+                     domains[domain], wanted,
                      count == 0 && domain == DOMAIN_REGION ? ": the scenario defines no 'regions'"
                      : count == 0                          ? ": the system has none"
                                   : schema_name_few(build->arena, names, count));
@@ -615,7 +618,8 @@ void build_selector(struct build *build, struct view view, struct spec_selector 
         selector->regions = 0;
     }
     if (is_found && node_set_is_empty(&selector->nodes) && selector->regions == 0) {
-        build_report(build, view, NULL, diag_useless, "the selector matches no node");
+        build_report(build, view, NULL, diag_useless, MISTAKE_EMPTY_SELECTION,
+                     "the selector matches no node");
     }
     int64_t role = view_number(view, "role", -1);
     if (role >= 0) {
@@ -636,7 +640,7 @@ struct node_set build_nodes(struct build *build, struct view view, const char *k
     if (build->spec->region_count > 0 && strchr(text, '=') == NULL) {
         return find_nodes(build, view, view_node(view, key), DOMAIN_REGION, text);
     }
-    build_complain(build, view, key,
+    build_complain(build, view, key, MISTAKE_EMPTY_SELECTION,
                    "'%s' matches no nodes: write for example 'zone=a', 'node=n1' or 'group=store'",
                    text);
     return (struct node_set){{0}};

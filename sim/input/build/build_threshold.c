@@ -30,6 +30,7 @@ static void check_service(struct build *build, const struct yaml_node *metric,
     if (fleet->is_asked) {
         const char *nearest = text_nearest(asked, names, fleet->service_count);
         diag_error(build->diag, metric->place, metric->width,
+                   err_suggest(MISTAKE_UNKNOWN_SERVICE, nearest),
                    nearest != NULL ? "%s: %s '%s'; did you mean '%s'?"
                                    : "%s: %s '%s'; write for example '%s'",
                    metric->text,
@@ -38,7 +39,7 @@ static void check_service(struct build *build, const struct yaml_node *metric,
                    asked, nearest != NULL ? nearest : names[0]);
         return;
     }
-    diag_error(build->diag, metric->place, metric->width,
+    diag_error(build->diag, metric->place, metric->width, MISTAKE_UNKNOWN_SERVICE,
                is_loss ? "%s: there is no placement '%s'; define one with availability.placement"
                        : "%s: there is no fleet with a service '%s'; set the time to failure of "
                          "machines with availability.life",
@@ -50,7 +51,7 @@ static void check_arms(struct build *build, const struct yaml_node *metric,
                        const struct spec_threshold *threshold)
 {
     if (!build->spec->metastability.is_asked && strcmp(threshold->metric, "metastable") == 0) {
-        diag_error(build->diag, metric->place, metric->width,
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_MISSING_PREREQUISITE,
                    "%s: this metric needs the recovery test: add 'metastability'", metric->text);
     }
 }
@@ -60,7 +61,7 @@ static void check_void(struct build *build, const struct yaml_node *text,
                        const struct spec_threshold *threshold)
 {
     if (threshold->limit.is_void) {
-        diag_demand(build->diag, text->place, text->width,
+        diag_demand(build->diag, text->place, text->width, MISTAKE_CANNOT_FAIL,
                     "%s: '%s' cannot fail: every value satisfies it", threshold->metric,
                     text->text);
     }
@@ -117,7 +118,8 @@ static void check_than(struct build *build, const struct yaml_node *metric,
               "'metastability'";
     }
     if (why != NULL) {
-        diag_error(build->diag, metric->place, metric->width, "%s: %s", metric->text, why);
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_INVALID_COMPARISON, "%s: %s",
+                   metric->text, why);
     }
 }
 
@@ -135,12 +137,12 @@ static void check_region(struct build *build, const struct yaml_node *metric,
     }
     if ((told >> threshold->limit.metric & 1) == 0 || threshold->than != NULL ||
         threshold->status != NULL) {
-        diag_error(build->diag, metric->place, metric->width,
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_INVALID_CONDITION,
                    "%s: 'region:' applies only to latency, recovery, availability, success, "
                    "failures, goodput and amplification",
                    metric->text);
     } else if (!build_has_clients(spec, build_region_bit(spec, threshold->region))) {
-        diag_error(build->diag, metric->place, metric->width,
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_UNKNOWN_REGION,
                    "%s: no load is in the region '%s' ('load.NAME.region')", metric->text,
                    threshold->region);
     }
@@ -165,7 +167,7 @@ void build_thresholds(struct build *build)
         const char *region = take_tag(build->arena, "region:", &metric);
         if (map->items[index]->count == 0) {
             diag_idle(build->diag, map->keys[index]->place, map->keys[index]->width,
-                      "'%s' has no limit, so it cannot fail", metric);
+                      MISTAKE_CANNOT_FAIL, "'%s' has no limit, so it cannot fail", metric);
         }
         for (uint32_t at = 0; at < map->items[index]->count; at++) {
             const struct yaml_node *text = map->items[index]->items[at];
@@ -178,9 +180,12 @@ void build_thresholds(struct build *build)
                                                .region = region};
             if (!predicate_metric(build->arena, metric, &threshold, &err)) {
                 const struct yaml_node *key = map->keys[index];
-                diag_error(build->diag, key->place, key->width, "%s", err.text);
+                diag_error(build->diag, key->place, key->width,
+                           err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s", err.text);
             } else if (!catalog->read_threshold(&threshold, &err)) {
-                diag_error(build->diag, text->place, text->width, "%s: %s", metric, err.text);
+                diag_error(build->diag, text->place, text->width,
+                           err_kind_or(&err, MISTAKE_INVALID_CONDITION), "%s: %s", metric,
+                           err.text);
             } else {
                 check_service(build, map->keys[index], &threshold);
                 check_than(build, map->keys[index], &threshold);

@@ -52,7 +52,8 @@ static void check_key(const struct comparison *comparison, const struct discard_
                                       : "the new mapping replaces the old one. To keep the key, "
                                         "add it to the new mapping");
     }
-    diag_effect(comparison->diag, key->place, key->width, "discarded", text);
+    diag_effect(comparison->diag, key->place, key->width, MISTAKE_DISCARDED_VALUE, "discarded",
+                text);
 }
 
 static void compare(const struct comparison *comparison, const struct discard_step *trees,

@@ -356,7 +356,7 @@ static void visit_value(struct walk *walk, const char *key, const struct yaml_no
     const char *top = arena_strndup(&walk->arena, written, strcspn(written, ".["));
     /* An inherited value is named by where it is written. */
     const char *name = at->name == NULL ? written : is_within(at->name, top) ? at->name : top;
-    diag_effect(walk->diag, node->place, node->width, key,
+    diag_effect(walk->diag, node->place, node->width, MISTAKE_NO_EFFECT, key,
                 at->why == NULL || is_unmet(walk->cell->spec, at->path)
                     ? NULL
                     : arena_printf(&walk->arena, "'%s' has no effect%s", name, at->why));
@@ -440,6 +440,16 @@ static void visit_object(struct walk *walk, const struct schema_object *object, 
     }
 }
 
+/* The other kinds of unmet requests arise only during a run. */
+static struct err_kind mistake_of(enum spec_unmet_kind kind)
+{
+    if (kind == SPEC_UNMET_PAST_END) {
+        return MISTAKE_PAST_END;
+    }
+    ASSERT(kind == SPEC_UNMET_UNKNOWN_NODE || kind == SPEC_UNMET_IGNORED_KEY);
+    return kind == SPEC_UNMET_UNKNOWN_NODE ? MISTAKE_UNKNOWN_NODE : MISTAKE_IGNORED_KEY;
+}
+
 void effect_check(const struct effect_cell *cell, struct diag *diag)
 {
     const struct run_spec *spec = cell->spec;
@@ -454,7 +464,7 @@ void effect_check(const struct effect_cell *cell, struct diag *diag)
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         const struct spec_unmet *unmet = &spec->unmet[i];
         const bool is_quiet = unmet->text == NULL || spec_accepts(spec, unmet);
-        diag_effect(diag, unmet->place, 1, unmet->subject,
+        diag_effect(diag, unmet->place, 1, mistake_of(unmet->kind), unmet->subject,
                     is_quiet ? NULL
                              : arena_printf(&walk.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),
                                             unmet->subject, unmet->text));

@@ -76,8 +76,8 @@ static void check_switch(struct build *build, struct view view, const struct idl
     }
     struct diag_thing *outer = diag_begin(build->diag, view.node->place);
     if (!is_on) {
-        build_report(build, view, other, diag_idle, "'%s' has no effect without '%s: %s'", other,
-                     what->key, what->on);
+        build_report(build, view, other, diag_idle, MISTAKE_NO_EFFECT,
+                     "'%s' has no effect without '%s: %s'", other, what->key, what->on);
     }
     diag_end(build->diag, outer);
 }
@@ -91,8 +91,8 @@ static void check_route(struct build *build, struct view view, const char *key, 
     }
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
     if (!is_heeded) {
-        build_report(build, view, key, diag_idle, "'%s' has no effect without 'route: %s'", key,
-                     routes);
+        build_report(build, view, key, diag_idle, MISTAKE_NO_EFFECT,
+                     "'%s' has no effect without 'route: %s'", key, routes);
     }
     diag_end(build->diag, outer);
 }
@@ -157,7 +157,7 @@ void no_effect_check_load(struct build *build, struct view view, const struct sp
             char end[32];
             char whole[32];
             build_report(
-                build, stage, NULL, diag_demand,
+                build, stage, NULL, diag_demand, MISTAKE_PAST_END,
                 "stage %" PRIu32 " begins at %s, but the run ends at %s: write 'time: {limit: %s}'",
                 index + 1, units_format_duration(start_ns, at, sizeof(at)),
                 units_format_duration(build->spec->limit_ns, end, sizeof(end)),
@@ -230,7 +230,7 @@ static void check_host(struct build *build, struct view host, bool is_needed)
     const char *key = is_limit ? "connections" : "perConnection";
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
     if (!is_needed) {
-        build_report(build, view, key, diag_useless,
+        build_report(build, view, key, diag_useless, MISTAKE_MISSING_PREREQUISITE,
                      "no client opens connections: write 'client: {connection: {enabled: true}}'");
     }
     diag_end(build->diag, outer);
@@ -250,7 +250,7 @@ static void check_memory(struct build *build, struct view host, bool is_counted)
     const char *key = is_limit ? "memory" : "outOfMemory";
     struct diag_thing *outer = diag_begin(build->diag, view_node(host, key)->place);
     if (!is_counted) {
-        build_report(build, host, key, diag_useless,
+        build_report(build, host, key, diag_useless, MISTAKE_NO_EFFECT,
                      "'%s' has no effect: the memory of programs is not simulated, because their "
                      "resident size depends on the host's kernel. Use the program's own limit, "
                      "such as Redis's maxmemory",
@@ -300,8 +300,8 @@ void no_effect_check_groups(struct build *build)
                                 build->catalog->is_program(spec->groups[entry->first].model);
         if (spec->load_count > 0 && spec->groups[entry->first].client_count == 0 && !is_program &&
             !is_called(spec, entry, false)) {
-            build_report(build, group, "name", diag_demand, "no load or group calls the group '%s'",
-                         entry->name);
+            build_report(build, group, "name", diag_demand, MISTAKE_UNCALLED_GROUP,
+                         "no load or group calls the group '%s'", entry->name);
         }
         diag_end(build->diag, outer);
     }
@@ -339,7 +339,7 @@ void no_effect_check_consistency(struct build *build)
     const struct run_spec *spec = build->spec;
     for (uint32_t i = 0; build->diag->count == 0 && i < spec->check_count; i++) {
         if (strcmp(spec->checks[i].name, "linearizable") == 0 && spec->load_count > 0) {
-            diag_effect(build->diag, spec->checks[i].place, 1, "linearizable",
+            diag_effect(build->diag, spec->checks[i].place, 1, MISTAKE_WEAK_CHECK, "linearizable",
                         has_reads(spec) ? NULL
                                         : "no load reads, so this check sees only the final reads "
                                           "and cannot find a stale read; add reads to a load");
@@ -347,7 +347,7 @@ void no_effect_check_consistency(struct build *build)
         for (uint32_t level = 0; level < ARRAY_COUNT(levels); level++) {
             if (strcmp(spec->checks[i].name, levels[level]) == 0) {
                 diag_effect(
-                    build->diag, spec->checks[i].place, 1, levels[level],
+                    build->diag, spec->checks[i].place, 1, MISTAKE_WEAK_CHECK, levels[level],
                     has_transactions(spec)
                         ? NULL
                         : "no load has multi-key transactions, so this check cannot find isolation "
@@ -367,7 +367,7 @@ void no_effect_check_lost_fsync(struct build *build)
     for (uint32_t i = 0; build->diag->count == 0 && i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->action == SPEC_ACTION_LOST_FSYNC && !fault->is_swarm) {
-            diag_effect(build->diag, fault->place, 1, "lostFsync",
+            diag_effect(build->diag, fault->place, 1, MISTAKE_WEAK_CHECK, "lostFsync",
                         has_power_loss ? NULL
                                        : "'lostFsync' cannot lose data without a 'power-loss' "
                                          "fault; a killed process keeps the page cache");

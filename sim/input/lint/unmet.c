@@ -101,7 +101,7 @@ static void warn_if_cut(const struct search *search, const struct yaml_node *nod
             : past_end(search,
                        arena_printf(build->arena, "%s at %s", what, duration_text(search, at_ns)),
                        at_ns - 1);
-    diag_effect(build->diag, node->place, node->width, "cut", text);
+    diag_effect(build->diag, node->place, node->width, MISTAKE_CUT_SHORT, "cut", text);
 }
 
 static void check_load(struct search *search, struct view view, const struct spec_load *load)
@@ -277,7 +277,7 @@ static void check_estimate(struct search *search, bool runs_code)
         const struct yaml_node *node = view_node(build->root, written > 0         ? "faults"
                                                               : spec->mix != NULL ? "faultMix"
                                                                                   : "swarm");
-        diag_effect(build->diag, node->place, 1, "episodes",
+        diag_effect(build->diag, node->place, 1, MISTAKE_INEFFECTIVE_FAULT, "episodes",
                     "temporary faults affect only the checked run, not the estimated downtime. "
                     "Describe outages with 'availability.groups'");
     }

@@ -72,7 +72,7 @@ static uint32_t key_of(struct log *log, const char *text, size_t length)
 static bool add_request(struct log *log, const struct spec_access *request)
 {
     if (log->requests.count == ACCESS_LOG_MAX) {
-        return diag_error(log->diag, log->place, 1,
+        return diag_error(log->diag, log->place, 1, MISTAKE_FILE_TOO_LARGE,
                           "the file has more than %d requests: shorten it", ACCESS_LOG_MAX);
     }
     vec_append(&log->requests, request);
@@ -95,8 +95,8 @@ static bool read_size(struct log *log, const char *field, uint32_t *size)
     if (units_u64(field, &number, NULL)) {
         bytes = number < INT64_MAX ? (int64_t)number : INT64_MAX;
     } else if (!units_size(field, &bytes, NULL)) {
-        return diag_error(log->diag, log->place, 1, "'%s' is not a size such as '2326' or '2KiB'",
-                          field);
+        return diag_error(log->diag, log->place, 1, MISTAKE_INVALID_ROW,
+                          "'%s' is not a size such as '2326' or '2KiB'", field);
     }
     *size = bytes > ACCESS_LOG_SIZE_MAX ? ACCESS_LOG_SIZE_MAX : (uint32_t)bytes;
     return true;
@@ -109,14 +109,14 @@ static bool read_server_row(struct log *log, char *row)
     char *end = time != NULL ? strchr(time, ']') : NULL;
     char *method = end != NULL ? strchr(end, '"') : NULL;
     if (method == NULL) {
-        return diag_error(log->diag, log->place, 1,
+        return diag_error(log->diag, log->place, 1, MISTAKE_INVALID_ROW,
                           "the line does not match '… [31/May/2024:12:00:00 +0200] \"GET /a "
                           "HTTP/1.1\" 200 2326'");
     }
     *end = '\0';
     struct spec_access request = {.at_ns = cell_instant(time + 1, &log->style)};
     if (request.at_ns < 0) {
-        return diag_error(log->diag, log->place, 1,
+        return diag_error(log->diag, log->place, 1, MISTAKE_INVALID_ROW,
                           "'%s' is not a timestamp such as '31/May/2024:12:00:00 +0200'", time + 1);
     }
     method++;
@@ -148,27 +148,29 @@ static bool read_table_row(struct log *log, struct sheet *table, const struct sh
                                   .kind = kind_of(kind, strlen(kind))};
     log->place.line = row->line;
     if (request.at_ns == CELL_AMBIGUOUS && strpbrk(time, "/-") == NULL) {
-        diag_warn(log->diag, log->place, 1, "%s",
+        diag_warn(log->diag, log->place, 1, MISTAKE_SUSPICIOUS_VALUE, "%s",
                   cell_explain(&table->arena, time, request.at_ns, ""));
         log->style.point = strchr(time, ',') != NULL ? ',' : '.';
         log->style.is_comma_alone = false;
         request.at_ns = cell_instant(time, &log->style);
     }
     if (request.at_ns < 0 && cell_has_word(row->cells[0], "total|totals|sum")) {
-        diag_warn(log->diag, log->place, 1, "this line is a total, and is left out");
+        diag_warn(log->diag, log->place, 1, MISTAKE_OMITTED_ROWS,
+                  "this line is a total, and is left out");
         return true;
     }
     if (request.at_ns == CELL_NO_UNIT) {
-        return diag_error(log->diag, log->place, 1,
+        return diag_error(log->diag, log->place, 1, MISTAKE_MISSING_UNIT,
                           "the times have no unit: add it to the header, as in 'time_ms'");
     }
     if (request.at_ns < 0) {
-        return diag_error(log->diag, log->place, 1, "%s",
+        return diag_error(log->diag, log->place, 1, MISTAKE_INVALID_ROW, "%s",
                           cell_explain(&table->arena, time, request.at_ns,
                                        "a time such as '2024-05-31T12:00:00.5' or '12.5ms'"));
     }
     if (request.kind == 0 && *kind != '\0') {
-        return diag_error(log->diag, log->place, 1, "'%s' is neither a read nor an update", kind);
+        return diag_error(log->diag, log->place, 1, MISTAKE_INVALID_ROW,
+                          "'%s' is neither a read nor an update", kind);
     }
     request.key = *key == '\0' ? SPEC_ACCESS_ANY : key_of(log, key, strlen(key));
     return read_size(log, sheet_cell(row, log->columns[COLUMN_SIZE]), &request.size) &&
@@ -192,14 +194,14 @@ static bool read_table(struct log *log, const char *content)
     log->style = cell_style_of(&table, log->columns[COLUMN_TIME]);
     bool is_fine =
         log->columns[COLUMN_TIME] != SHEET_NO_COLUMN ||
-        diag_error(log->diag, log->place, 1,
+        diag_error(log->diag, log->place, 1, MISTAKE_MISSING_COLUMN,
                    "the header has no column 'time': write a header such as 'time,key,kind,size'");
     for (uint32_t i = 0; i < table.rows.count && is_fine; i++) {
         is_fine = read_table_row(log, &table, sheet_row(&table, i));
     }
     for (uint32_t i = 0; is_fine && sheet_omissions(&table, i) != NULL; i++) {
-        diag_warn(log->diag, (struct spec_place){log->place.file, 0, 0}, 1, "%s",
-                  sheet_omissions(&table, i));
+        diag_warn(log->diag, (struct spec_place){log->place.file, 0, 0}, 1, MISTAKE_OMITTED_ROWS,
+                  "%s", sheet_omissions(&table, i));
     }
     sheet_release(&table);
     return is_fine;
@@ -219,8 +221,9 @@ static bool read_rows(struct log *log, const char *content)
         is_fine = read_server_row(log, row);
     }
     text_release(&lines);
-    return is_fine && (log->requests.count > 0 ||
-                       diag_error(log->diag, log->place, 1, "the file has no requests"));
+    return is_fine &&
+           (log->requests.count > 0 ||
+            diag_error(log->diag, log->place, 1, MISTAKE_EMPTY_FILE, "the file has no requests"));
 }
 
 /* ------------------------------------------------------------------------------------- the text */
@@ -297,13 +300,15 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     text_add(&requests, "0a");
     bool is_fine = source_load(path, FILE_BYTES_MAX, &content, diag);
     if (is_fine && strlen(text_of(&content)) != content.length) {
-        is_fine = diag_error(diag, log.place, 1, "the file is not text: it contains a NUL byte");
+        is_fine = diag_error(diag, log.place, 1, MISTAKE_NOT_TEXT,
+                             "the file is not text: it contains a NUL byte");
     }
     if (is_fine && read_rows(&log, text_of(&content))) {
         text_clear(&requests);
         print_requests(&log, &requests);
     } else {
-        diag_error(diag, name->place, name->width, "cannot read requests from '%s'", path);
+        diag_error(diag, name->place, name->width, MISTAKE_INVALID_TABLE,
+                   "cannot read requests from '%s'", path);
     }
     const struct yaml_node *taken =
         yaml_scalar_new(arena, name->place, arena_strdup(arena, text_of(&requests)));

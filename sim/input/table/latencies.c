@@ -118,18 +118,19 @@ static bool refuse_columns(const struct reader *reader, const struct candidates 
                            const struct candidates *bare)
 {
     if (timed->count > 0) {
-        return diag_error(reader->diag, reader->place, 1,
+        return diag_error(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_COLUMN,
                           "more than one column contains times (%s): keep only one, or name "
                           "exactly one of them 'latency_ms'",
                           timed->labels);
     }
     if (bare->count > 0) {
-        return diag_error(reader->diag, reader->place, 1,
+        return diag_error(reader->diag, reader->place, 1, MISTAKE_MISSING_UNIT,
                           "the times have no unit (column %s): add it to each value ('38.2ms') or "
                           "to the header ('rtt_ms')",
                           bare->labels);
     }
-    return diag_error(reader->diag, reader->place, 1, "no column has times such as '38.2ms'");
+    return diag_error(reader->diag, reader->place, 1, MISTAKE_MISSING_COLUMN,
+                      "no column has times such as '38.2ms'");
 }
 
 static bool find_column(struct reader *reader)
@@ -157,7 +158,7 @@ static bool find_column(struct reader *reader)
     const struct candidates *best = &timed[timed[0].count > 0 ? 0 : timed[1].count > 0 ? 1 : 2];
     if (symbol.count == 1 && (best->count != 1 || best->column != symbol.column)) {
         reader->latencies->column = symbol.column;
-        return reader->doubt(reader->diag, reader->place, 1,
+        return reader->doubt(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_COLUMN,
                              "more than one column contains times (%s), and only %s has a unit "
                              "symbol: keep only one",
                              timed[2].labels, symbol.labels);
@@ -167,14 +168,14 @@ static bool find_column(struct reader *reader)
     }
     reader->latencies->column = best->column;
     if (best != &timed[0] && bare[0].count > 0) {
-        return reader->doubt(reader->diag, reader->place, 1,
+        return reader->doubt(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_COLUMN,
                              "only column %s has a unit, but column %s is named like a latency: "
                              "add its unit to the header ('latency_ms'), or remove that column",
                              best->labels, bare[0].labels);
     }
     if (best != &timed[0] &&
         cell_has_word(sheet_cell(&table->header, best->column), "timestamp|stamp|epoch|unix|ts")) {
-        return reader->doubt(reader->diag, reader->place, 1,
+        return reader->doubt(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_COLUMN,
                              "only column %s has a unit, but it is named like a timestamp: add "
                              "the unit of the latencies to their header ('latency_ms')",
                              best->labels);
@@ -203,7 +204,7 @@ static bool check_first_row(struct reader *reader)
     reader->place.line = reader->table->header.count > 0 ? reader->table->header.line : row->line;
     return reader->table->header.count > 0 || !has_comma || strchr(text, ',') == NULL ||
            cell_duration(text, &style) == CELL_NO_TIME ||
-           diag_error(reader->diag, reader->place, 1,
+           diag_error(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_NUMBER,
                       "'%s' could be one number or two columns: use '.' as the decimal separator, "
                       "or add a header line",
                       text);
@@ -233,14 +234,14 @@ static bool read_row(struct reader *reader, const struct sheet_row *row, struct 
     const char *cell = sheet_cell(row, reader->latencies->column);
     reader->place.line = row->line;
     if (table->separator == ',' && row->count > table->width && reader->latencies->tool == NULL) {
-        return diag_error(reader->diag, reader->place, 1,
+        return diag_error(reader->diag, reader->place, 1, MISTAKE_AMBIGUOUS_NUMBER,
                           "'%s' has more columns than the first line: use '.' as the decimal "
                           "separator, or ';' between columns",
                           text_of_row(table, row));
     }
     int64_t ns = strchr(cell, ':') != NULL ? CELL_NO_TIME : cell_duration(cell, style);
     if (ns == CELL_AMBIGUOUS) {
-        if (!reader->doubt(reader->diag, reader->place, 1, "%s",
+        if (!reader->doubt(reader->diag, reader->place, 1, MISTAKE_SUSPICIOUS_VALUE, "%s",
                            cell_explain(&table->arena, cell, ns, ""))) {
             return false;
         }
@@ -249,7 +250,7 @@ static bool read_row(struct reader *reader, const struct sheet_row *row, struct 
         ns = cell_duration(cell, style);
     }
     if (ns < 0) {
-        return diag_error(reader->diag, reader->place, 1, "%s",
+        return diag_error(reader->diag, reader->place, 1, MISTAKE_INVALID_ROW, "%s",
                           cell_explain(&table->arena, cell, ns, "a time such as '38.2ms'"));
     }
     vec_append(&reader->latencies->times, &ns);
@@ -297,7 +298,8 @@ static bool read_rows(struct reader *reader)
     omit_sum(reader);
     reader->place.line = 0;
     return reader->latencies->times.count > 0 ||
-           diag_error(reader->diag, reader->place, 1, "the file has no times; %s",
+           diag_error(reader->diag, reader->place, 1, MISTAKE_TOO_FEW_ROWS,
+                      "the file has no times; %s",
                       table->left_out.count > 0
                           ? sheet_omissions(table, 0)
                           : "no row has the metric http_req_duration or grpc_req_duration");
@@ -318,12 +320,12 @@ bool latencies_init(struct latencies *latencies, const char *path, const char *t
                             .outcome = SHEET_NO_COLUMN,
                             .metric = SHEET_NO_COLUMN};
     if (is_histogram_log(&latencies->table)) {
-        return diag_error(diag, reader.place, 1,
+        return diag_error(diag, reader.place, 1, MISTAKE_UNSUPPORTED_FORMAT,
                           "this is an HdrHistogram log, whose times are compressed: export a table "
                           "with one time per row and a header such as 'latency_ms'");
     }
     if (latencies->table.rows.count == 0) {
-        return diag_error(diag, reader.place, 1, "the file has no times");
+        return diag_error(diag, reader.place, 1, MISTAKE_EMPTY_FILE, "the file has no times");
     }
     const bool is_fine = check_first_row(&reader) && (find_tool(&reader) || find_column(&reader)) &&
                          read_rows(&reader);

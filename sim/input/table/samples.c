@@ -51,19 +51,6 @@ static const struct yaml_node *points_of(const struct vec *times, struct spec_pl
 
 /* ------------------------------------------------------------------------------- laws */
 
-/* A scenario whose table has two readings still runs, with a warning. */
-__attribute__((format(printf, 4, 5))) static bool warn(struct diag *diag, struct spec_place place,
-                                                       uint32_t width, const char *format, ...)
-{
-    char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    diag_warn(diag, place, width, "%s", text);
-    return true;
-}
-
 /* The quantiles of a file; after a report such that nothing else is said about them. */
 static const struct yaml_node *load(const struct yaml_node *name, const char *folder,
                                     struct arena *arena, struct diag *diag)
@@ -76,19 +63,20 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     struct text content;
     text_init(&content);
     if (yaml_read(path, &content, diag)) {
-        struct latencies latencies;
-        if (latencies_init(&latencies, path, text_of(&content), warn, diag)) {
+        struct latencies latencies; /* an ambiguous table causes only a warning */
+        if (latencies_init(&latencies, path, text_of(&content), diag_warn, diag)) {
             points = points_of(&latencies.times, name->place, arena);
         }
         for (uint32_t i = 0; points != NULL && sheet_omissions(&latencies.table, i) != NULL; i++) {
-            diag_warn(diag, (struct spec_place){path, 0, 0}, 1, "%s",
+            diag_warn(diag, (struct spec_place){path, 0, 0}, 1, MISTAKE_OMITTED_ROWS, "%s",
                       sheet_omissions(&latencies.table, i));
         }
         latencies_release(&latencies);
     }
     text_release(&content);
     if (points == NULL) {
-        diag_error(diag, name->place, name->width, "cannot read samples from '%s'", path);
+        diag_error(diag, name->place, name->width, MISTAKE_INVALID_TABLE,
+                   "cannot read samples from '%s'", path);
     }
     return points != NULL ? points : points_of(&hour, name->place, arena);
 }
@@ -120,7 +108,8 @@ const struct yaml_node *samples_take(const struct yaml_node *tree, const char *f
         return tree;
     }
     if (yaml_find(tree, "points") != NULL) {
-        diag_error(diag, name->place, name->width, "write 'samples' or 'points', not both");
+        diag_error(diag, name->place, name->width, MISTAKE_CONFLICTING_KEYS,
+                   "write 'samples' or 'points', not both");
     }
     const struct yaml_node *points = load(name, folder, arena, diag);
     tree = yaml_with(arena, tree, yaml_find_key(tree, "samples"), NULL);
