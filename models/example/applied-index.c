@@ -14,9 +14,9 @@
 
 #define KEYS       64
 #define STORE_TIME 10000000 /* ns between two stores */
-#define APPLY_TIME 50000    /* ns of processor time for an entry */
+#define APPLY_TIME 50000    /* CPU time per entry, in ns */
 
-/* What is stored: the data, and how much of the log is in them. */
+/* The stored state: the data, and the index of the last log entry that it includes. */
 struct backend {
     uint64_t applied;
     uint64_t digest;
@@ -49,7 +49,7 @@ static void apply(struct sq_env *env, uint64_t index, struct entry entry)
     if (!env->options[OPTION_ATOMIC].number) {
         backend->applied = index;
     }
-    env->cpu->work(env, APPLY_TIME); /* others may run: the store, for one */
+    env->cpu->work(env, APPLY_TIME); /* lets other fibers run, such as the store */
     backend->applied = index;
     backend->values[entry.key] = entry.value;
     backend->digest = (backend->digest ^ entry.value) * UINT64_C(0x9E3779B97F4A7C15);
@@ -68,7 +68,7 @@ static void store_main(struct sq_env *env, void *argument)
     }
 }
 
-/* Applies what the log has and the data have not. */
+/* Applies the log entries that the data lacks. */
 static enum sq_status recover(struct sq_env *env, struct node *node)
 {
     size_t got = 0;

@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* A state is the number and a line feed, where the reading ends; no bytes are 0. */
+/* A state is a number and a line feed, which ends the parsing. An empty state is 0. */
 static uint64_t number_of(struct merge_bytes state)
 {
     return state.size == 0 ? 0 : strtoull(state.data, NULL, 10);
@@ -22,7 +22,7 @@ static void write_number(struct merge_buffer *out, uint64_t number)
     }
 }
 
-/* What both began with does not matter: nobody is below it. */
+/* The common ancestor is irrelevant, because neither side is below it. */
 static enum merge_outcome merge(struct merge_buffer *out, struct merge_bytes old,
                                 struct merge_bytes left, struct merge_bytes right)
 {

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Of one run. */
+/* The state of one run. */
 struct late {
     const struct sq_judge *judge;
     sq_time limit;

@@ -19,20 +19,20 @@ struct row {
     uint32_t capacity;
 };
 
-/* A request under way. */
+/* A request in progress. */
 struct transaction {
     struct transaction *next;
     struct sq_reply_to reply_to;
     uint32_t count;
     struct sq_step steps[SQ_STEPS_MAX];
-    struct row before[SQ_STEPS_MAX]; /* what each step found, to undo it */
-    uint64_t *words;                 /* the answer: how many follow, then they */
+    struct row before[SQ_STEPS_MAX]; /* each step's old row, for a rollback */
+    uint64_t *words;                 /* the response: a count, then the results */
     uint32_t word_count;
 };
 
 struct store {
     struct row rows[KEYS];
-    struct transaction *first; /* those that wait for their turn */
+    struct transaction *first; /* the queue of waiting transactions */
     struct transaction **last;
     sq_fiber worker;
 };
@@ -66,7 +66,7 @@ static void append(struct sq_env *env, struct row *row, uint64_t value)
     row->list[row->length++] = value;
 }
 
-/* Does a step and says its results; false when it cannot be done. */
+/* Executes a step and appends its results. Returns false if the step fails. */
 static bool do_step(struct sq_env *env, struct transaction *transaction, const struct sq_step *step)
 {
     struct row *row = &((struct store *)env->state)->rows[step->key];
@@ -100,7 +100,7 @@ static bool do_step(struct sq_env *env, struct transaction *transaction, const s
     }
 }
 
-/* Puts back what the first `count` steps have changed, the last one first. */
+/* Rolls back the first `count` steps, the last one first. */
 static void undo(struct sq_env *env, const struct transaction *transaction, uint32_t count)
 {
     struct store *store = env->state;
@@ -121,7 +121,7 @@ static void answer(struct sq_env *env, struct transaction *transaction, enum sq_
     env->mem->free(env, transaction);
 }
 
-/* `pause` is what a step takes: other code of the node runs meanwhile. */
+/* `pause` is the duration of a step. Other code of the node runs meanwhile. */
 static void run(struct sq_env *env, struct transaction *transaction, sq_time pause)
 {
     const struct store *store = env->state;

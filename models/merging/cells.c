@@ -134,7 +134,7 @@ static void restore(struct cells *cells)
     }
 }
 
-/* Applies one step and appends how many results it has, then those. */
+/* Applies one step, and appends its result count and its results. */
 static enum sq_status apply_step(struct cells *cells, const struct merge_update *update,
                                  struct object *words)
 {

@@ -9,7 +9,7 @@
 #include "../shared/checksum.h"
 
 struct record {
-    uint64_t checksum; /* of the offset and the steps */
+    uint64_t checksum; /* checksum of the offset and the steps */
     uint64_t count;
     struct sq_step steps[SQ_STEPS_MAX]; /* the log has only `count` of them */
 };

@@ -8,7 +8,7 @@
 
 #define MS           INT64_C(1000000)
 #define TTL_MS_MAX   (INT64_C(1) << 40)
-#define WATCH_IDLE   (60000 * MS) /* after which a watch is dropped */
+#define WATCH_IDLE   (60000 * MS) /* idle time after which a watch is dropped */
 #define ACCESS_STEPS (1U << SQ_STEP_PUT | 1U << SQ_STEP_DELETE | 1U << SQ_STEP_GET)
 
 /* Each item begins with a 64-bit word, which array_find compares. */

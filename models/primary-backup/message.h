@@ -19,7 +19,7 @@ enum message_kind {
 struct message {
     uint32_t kind; /* enum message_kind */
     uint32_t count;
-    uint64_t epoch; /* of the sender */
+    uint64_t epoch; /* the sender's epoch */
     uint64_t position;
     uint64_t position_epoch;
     int64_t stamp; /* primary: its clock at sending; backup: the stamp that it echoes */

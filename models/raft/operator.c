@@ -13,7 +13,7 @@ struct request {
     struct raft_change change;
     struct raft_transfer transfer;
     struct replica *replica;
-    const char *name; /* of the signal */
+    const char *name; /* the signal's name */
     raft_id id;
 };
 
@@ -29,7 +29,8 @@ static void on_change(struct raft_change *change, int status)
     env->mem->free(env, request);
 }
 
-/* libraft says that it is over, not how: its own leadership is all that there is to look at. */
+/* libraft reports the end of a transfer but not its result. Only this node's leadership can be
+ * checked. */
 static void on_transfer(struct raft_transfer *transfer)
 {
     struct request *request = transfer->data;
@@ -83,7 +84,7 @@ static int hand_over(struct request *request)
     return raft_transfer(&request->replica->raft, &request->transfer, request->id, on_transfer);
 }
 
-/* The others are given up: this node is the group from its next start on. */
+/* Abandons the other members. After its next start, this node is the whole group. */
 static int recover(struct replica *replica)
 {
     struct raft_configuration configuration;
@@ -117,7 +118,7 @@ static int leave(struct request *request)
 {
     struct replica *replica = request->replica;
     if (replica->io.on_closed != NULL) {
-        return RAFT_CANCELED; /* it is on its way out */
+        return RAFT_CANCELED; /* the node is stopping */
     }
     replica->io.observer.is_started = false;
     replica->raft.data = request;
@@ -128,7 +129,7 @@ static int leave(struct request *request)
 static const struct {
     const char *name;
     int (*begin)(struct request *request);
-    bool has_member; /* the value names one */
+    bool has_member; /* the value names a member */
 } signals[] = {
     {"add", add, true},
     {"assign", make_voter, true},

@@ -73,7 +73,7 @@ struct update {
 };
 
 struct read {
-    struct raft_barrier barrier; /* first: libraft gives it back */
+    struct raft_barrier barrier; /* first, because libraft returns its address */
     struct raft_dqlite *model;
     struct sq_reply_to to;
     uint64_t key;
@@ -81,21 +81,21 @@ struct read {
 
 struct raft_dqlite {
     struct replica replica; /* first */
-    void *files;            /* of dqlite's VFS */
+    void *files;            /* files of dqlite's VFS */
     struct kv *kv;
-    bool is_outdated;     /* others' pages were applied since `kv` has read its tables */
+    bool is_outdated;     /* other nodes' pages were applied since `kv` read its tables */
     struct update *first; /* waiting */
     struct update *last;
     uint32_t waiting;
-    struct update *working; /* those of the transaction that is in the log, and not applied */
+    struct update *working; /* updates of the logged but unapplied transaction */
     struct raft_apply apply;
     struct raft_barrier barrier;
-    bool is_catching_up;   /* the barrier is under way */
-    raft_term writes_term; /* in which this leader has applied all that was in its log before */
+    bool is_catching_up;   /* the barrier is in flight */
+    raft_term writes_term; /* term in which this leader has applied all earlier entries */
     uint64_t examined;     /* position */
 };
 
-static sqlite3_vfs dqlite_vfs; /* of the process; its pAppData is that of the node that runs */
+static sqlite3_vfs dqlite_vfs; /* shared by all nodes; pAppData is the running node's */
 
 static void enter(const struct raft_dqlite *model)
 {
@@ -196,7 +196,7 @@ static enum sq_status open_store(struct raft_dqlite *model)
     return status;
 }
 
-/* The store with what has been applied. */
+/* Refreshes the store to include the applied entries. */
 static enum sq_status refresh(struct raft_dqlite *model)
 {
     const enum sq_status status = model->is_outdated ? kv_rollback(model->kv) : SQ_OK;
@@ -204,8 +204,8 @@ static enum sq_status refresh(struct raft_dqlite *model)
     return status;
 }
 
-/* Is it sound, and the same as on the other nodes? That takes a scan, so it is asked now and then,
- * and at the same positions everywhere. */
+/* Checks that the database is valid and equal on all nodes. That takes a scan, so it runs only
+ * occasionally, at the same log positions on every node. */
 static void examine(struct raft_dqlite *model)
 {
     struct sq_env *env = model->replica.env;
@@ -221,7 +221,7 @@ static void examine(struct raft_dqlite *model)
     }
 }
 
-/* Each node does so by itself, as dqlite's server has it. */
+/* Each node checkpoints independently, as in dqlite's server. */
 static void checkpoint(struct raft_dqlite *model)
 {
     struct sqlite3 *db = kv_connection(model->kv);
@@ -241,7 +241,7 @@ static void checkpoint(struct raft_dqlite *model)
 
 /* --------------------------------------------------------------------------------- the leader */
 
-/* Answers with what was found, or with `status` if that is not SQ_OK. */
+/* Responds with the result, or with `status` if that is not SQ_OK. */
 static void answer(struct replica *replica, struct sq_reply_to to, const struct answer *found,
                    enum sq_status status)
 {
@@ -250,7 +250,7 @@ static void answer(struct replica *replica, struct sq_reply_to to, const struct 
                                                  found->reply, found->whole});
 }
 
-/* Answers those of the transaction: each with its own result, unless none has one. */
+/* Responds to the transaction's updates, each with its own result unless `status` is an error. */
 static void finish(struct raft_dqlite *model, enum sq_status status)
 {
     struct replica *replica = &model->replica;
@@ -262,7 +262,7 @@ static void finish(struct raft_dqlite *model, enum sq_status status)
     }
 }
 
-/* What was held back is forgotten. It may be in the log, though, and be applied later. */
+/* Discards the pending transaction. It may still be in the log, and be applied later. */
 static void give_up(struct raft_dqlite *model, enum sq_status status)
 {
     enter(model);
@@ -325,7 +325,7 @@ static void write_next(struct raft_dqlite *model)
         result = raft_apply(raft, &model->apply, &entry, 1, on_applied);
         assert(result != 0 || model->apply.index == position);
     }
-    if (result != 0) { /* it is in no log */
+    if (result != 0) { /* the entry is in no log */
         raft_free(entry.base);
         give_up(model, result == RAFT_NOTLEADER ? SQ_E_NOT_LEADER : SQ_E_UNAVAILABLE);
     }
@@ -348,7 +348,7 @@ static void on_caught_up(struct raft_barrier *barrier, int result)
     }
 }
 
-/* At the end of each event. */
+/* Runs at the end of each event. */
 static void go_on(struct replica *replica)
 {
     struct raft_dqlite *model = (struct raft_dqlite *)replica;
@@ -489,7 +489,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsign
     return 0;
 }
 
-/* With no connection: SQLite would go on with what it knows of the pages before. */
+/* No connection may be open, because SQLite would keep using its cached pages. */
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
 {
     struct raft_dqlite *model = fsm->data;
@@ -502,7 +502,7 @@ static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
         return RAFT_CORRUPT;
     }
     replica_charge(&model->replica, buffer->len);
-    raft_free(buffer->base); /* it is the state machine's now */
+    raft_free(buffer->base); /* the state machine now owns it */
     examine(model);
     model->examined = kv_position(model->kv);
     env->trace->sometimes(env, "raft.restored-snapshot");

@@ -99,8 +99,7 @@ bool store_scan(const uint8_t *bytes, size_t size, const struct store_segment *s
     *end = offset < size ? offset : size;
     *next_index = index;
     for (size_t at = offset; at < size; at += 8) {
-        bool is_out_of_place =
-            is_begun && at == offset; /* valid, but not the one that belongs here */
+        bool is_out_of_place = is_begun && at == offset; /* valid, but in the wrong position */
         if (store_record_decode(bytes, size, at, &record, &synced) &&
             (is_out_of_place || synced >= index)) {
             return false;
@@ -132,8 +131,8 @@ uint64_t store_batch_add(struct sq_env *env, struct store_batch *batch, uint64_t
                                   .data = data,
                                   .size = (uint32_t)size,
                                   .hash = checksum_entry(term, type, data, size)};
-    /* All before this batch is durable by the time it is written: batches are written one after
-     * another. */
+    /* All earlier entries are durable when this batch is written, because batches are written one
+     * at a time. */
     record_encode(batch->bytes + batch->size, batch->first_index - 1, &record);
     batch->size = needed;
     batch->last_index = index;

@@ -31,8 +31,8 @@ static uint64_t stamp_for(const struct io *io, const struct raft_message *messag
     return peer->received_term == term ? peer->received_stamp : 0;
 }
 
-/* As libraft's own transport (uv_send.c): a connection that breaks is made again at once, and one
- * that cannot be made is tried again after CONNECT_RETRY_DELAY. */
+/* As in libraft's own transport (uv_send.c), a broken connection is reopened immediately. A failed
+ * connect is retried after CONNECT_RETRY_DELAY. */
 static int transmit(struct io *io, raft_id id, const struct sq_buffer *message)
 {
     struct sq_env *env = io->env;
@@ -93,7 +93,7 @@ int transport_send(struct raft_io *raft_io, struct raft_io_send *request,
 
 void transport_run_sends(struct io *io)
 {
-    /* A call-back may send again, which appends to the array. */
+    /* A callback may send again, which appends to the array. */
     for (uint32_t i = 0; i < io->send_count; i++) {
         struct io_send send = io->sends[i];
         if (send.on_sent != NULL) {
@@ -177,7 +177,7 @@ sq_time transport_quorum_contact(const struct io *io)
     if (others == 0) {
         return io->env->clock->monotonic(io->env);
     }
-    /* The latest echo that at least so many others have reached. Groups are small. */
+    /* Finds the latest echo that enough other voters have reached. Groups are small. */
     sq_time best = INT64_MIN;
     for (uint32_t i = 0; i < io->env->group_size; i++) {
         const struct io_peer *candidate = &io->peers[i];

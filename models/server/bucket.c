@@ -20,7 +20,7 @@ void buckets_init(struct buckets *buckets, int64_t rate, int64_t burst)
                                 .burst = (unsigned __int128)(uint64_t)burst * TOKEN};
 }
 
-/* The index of the first that does not come before the owner's. */
+/* Returns the index of the first bucket that does not sort before the owner's. */
 static uint32_t find(const struct buckets *buckets, uint32_t owner)
 {
     uint32_t from = 0;

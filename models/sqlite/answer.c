@@ -14,7 +14,7 @@ void answer_drop(struct sq_env *env, struct answer *answer)
     answer->whole = NULL;
 }
 
-/* The outcome of a request, from the store that has just found it. */
+/* Records the outcome of the request that the store has just applied. */
 static enum sq_status note(struct kv *kv, const struct sq_kv_request *request,
                            enum sq_status outcome, struct answer *answer)
 {

@@ -16,7 +16,7 @@ enum {
 
 struct locks_database {
     struct locks_link link; /* first */
-    int level;              /* the highest that any of them has */
+    int level;              /* the highest level of any holder */
     uint32_t readers;       /* connections with SHARED or more */
     uint32_t index_users;
     uint32_t region_count;
@@ -126,7 +126,7 @@ void locks_lower(struct locks_holder *holder, int level)
         return;
     }
     if (database != NULL) {
-        if (holder->level > SQLITE_LOCK_SHARED) { /* nobody else has more than SHARED */
+        if (holder->level > SQLITE_LOCK_SHARED) { /* no other holder has more than SHARED */
             database->level = SQLITE_LOCK_SHARED;
         }
         if (level == SQLITE_LOCK_NONE && --database->readers == 0) {
@@ -165,7 +165,7 @@ int locks_index_map(struct sq_env *env, struct locks_holder *holder, uint32_t re
     return SQLITE_OK;
 }
 
-/* Has another connection a lock that forbids this one? */
+/* Does another connection hold a conflicting lock? */
 static bool is_taken(const struct locks_holder *holder, uint32_t index, bool wants_shared)
 {
     const int lock = holder->database->index_locks[index];

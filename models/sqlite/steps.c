@@ -59,7 +59,7 @@ static const char *const statement_text[STATEMENT_COUNT] = {
     [STATEMENT_ANSWERS_CLEAR] = "DELETE FROM answer",
 };
 
-/* Another connection may have made them since this one looked. */
+/* Another connection may have created the tables since this one checked. */
 static const char schema[] =
     "CREATE TABLE IF NOT EXISTS list(key INTEGER, place INTEGER, value INTEGER,"
     " PRIMARY KEY(key, place)) WITHOUT ROWID;"
@@ -71,13 +71,13 @@ static const char schema[] =
 struct steps {
     struct sq_env *env;
     sqlite3 *db;
-    sqlite3_stmt *statements[STATEMENT_COUNT]; /* prepared when they are needed first */
+    sqlite3_stmt *statements[STATEMENT_COUNT]; /* prepared on first use */
     int code;                                  /* SQLITE_OK until something fails */
     bool only_looks;
     uint64_t change;
-    enum sq_status status; /* of the answer */
+    enum sq_status status; /* status of the response */
     uint64_t *words;       /* a struct sq_kv_reply and what follows it */
-    size_t count;          /* of words, from 1 */
+    size_t count;          /* number of words, at least 1 */
     size_t capacity;
 };
 
@@ -132,7 +132,7 @@ static sqlite3_stmt *statement_of(struct steps *steps, enum statement which)
     if (steps->code == SQLITE_OK && *statement == NULL) {
         const int code = sqlite3_prepare_v3(steps->db, statement_text[which], -1,
                                             SQLITE_PREPARE_PERSISTENT, statement, NULL);
-        /* A table that nobody has made is empty to who only looks. */
+        /* A read-only step treats a missing table as empty. */
         steps->code = code == SQLITE_ERROR && steps->only_looks ? SQLITE_OK : code;
     }
     return steps->code == SQLITE_OK ? *statement : NULL;
@@ -181,7 +181,7 @@ static uint64_t column(const struct steps *steps, enum statement which, int inde
     return (uint64_t)sqlite3_column_int64(steps->statements[which], index);
 }
 
-/* Are the tables there, as far as this connection knows? */
+/* Do the tables exist, as far as this connection knows? */
 static bool has_tables(struct steps *steps)
 {
     const int code = sqlite3_table_column_metadata(steps->db, NULL, "ticket", NULL, NULL, NULL,
@@ -199,7 +199,7 @@ static void make_tables(struct steps *steps)
     }
 }
 
-/* ---------------------------------------------------------------------- the answer */
+/* -------------------------------------------------------------------- the response */
 
 static void say(struct steps *steps, uint64_t word)
 {
@@ -211,7 +211,7 @@ static void say(struct steps *steps, uint64_t word)
     steps->words[steps->count++] = word;
 }
 
-/* An answer without words yet. */
+/* Begins an empty response. */
 static void answer_begin(struct steps *steps, enum sq_status status)
 {
     steps->status = status;
@@ -226,7 +226,7 @@ static void answer_end(struct steps *steps)
 
 /* ---------------------------------------------------------------------- steps */
 
-/* The key's value; 0: it has none, or 0. */
+/* Returns the key's value, or 0 if it has none. */
 static uint64_t value_of(struct steps *steps, uint64_t key)
 {
     const bool is_there = begin(steps, STATEMENT_VALUE, key, 0, 0);
@@ -248,7 +248,7 @@ static void set_value(struct steps *steps, uint64_t key, uint64_t value)
     steps->change += row_hash(key, value, NULL, 0);
 }
 
-/* Where the first value of the list is; 0: it is empty. */
+/* Returns the position of the list's first value, or 0 if it is empty. */
 static uint64_t first_place(struct steps *steps, uint64_t key)
 {
     const bool is_there = begin(steps, STATEMENT_FIRST, key, 0, 0);
@@ -257,7 +257,7 @@ static uint64_t first_place(struct steps *steps, uint64_t key)
     return place;
 }
 
-/* Returns how many were before it. */
+/* Appends a value, and returns the number of values before it. */
 static uint64_t append(struct steps *steps, uint64_t key, uint64_t value)
 {
     const bool is_there = begin(steps, STATEMENT_LAST, key, 0, 0);
@@ -289,7 +289,8 @@ static void take(struct steps *steps, uint64_t key)
     }
 }
 
-/* Says all columns of every row of a statement that has begun, and ends it. */
+/* Appends all columns of every row of a started statement to the response, and ends the
+ * statement. */
 static void say_rows(struct steps *steps, enum statement which, bool is_row)
 {
     while (is_row) {
@@ -335,7 +336,7 @@ static void set_ticket(struct steps *steps, uint64_t last)
     run(steps, STATEMENT_TICKET_SET, last, 0, 0);
 }
 
-/* The value grows, unless it must not fall below 0 and would. */
+/* Adds to the value, unless that would make it negative where this is forbidden. */
 static bool add(struct steps *steps, const struct sq_step *step)
 {
     const uint64_t sum = value_of(steps, step->key) + step->value;
@@ -346,7 +347,7 @@ static bool add(struct steps *steps, const struct sq_step *step)
     return true;
 }
 
-/* False: it cannot be done. */
+/* Returns false if the step fails. */
 static bool do_step(struct steps *steps, const struct sq_step *step)
 {
     switch ((enum sq_step_kind)step->kind) {
@@ -394,7 +395,7 @@ static bool do_step(struct steps *steps, const struct sq_step *step)
 
 /* ---------------------------------------------------------------------- requests */
 
-/* Of the row of `answer` that a statement has. */
+/* Hashes the statement's current row of the table `answer`. */
 static uint64_t answer_row_hash(const struct steps *steps, enum statement which)
 {
     sqlite3_stmt *row = steps->statements[which];
@@ -428,7 +429,7 @@ static void remember_answer(struct steps *steps, uint64_t session)
                  (steps->count - 1) * sizeof(*steps->words));
 }
 
-/* All steps up to one that cannot be done. */
+/* Executes the steps until one fails. */
 static void answer_steps(struct steps *steps, const struct sq_kv_request *request, const void *data)
 {
     answer_begin(steps, SQ_OK);
@@ -449,7 +450,7 @@ static void answer_steps(struct steps *steps, const struct sq_kv_request *reques
     answer_end(steps);
 }
 
-/* The same inside a savepoint. */
+/* Executes the steps inside a savepoint. */
 static void try_steps(struct steps *steps, const struct sq_kv_request *request, const void *data,
                       bool is_look)
 {
@@ -527,7 +528,7 @@ uint64_t steps_change(struct steps *steps)
     return change;
 }
 
-/* Before a scan of all: are there tables? */
+/* Begins a full scan. Returns false if there are no tables. */
 static bool begin_scan(struct steps *steps)
 {
     steps->code = SQLITE_OK;
@@ -602,7 +603,7 @@ int steps_dump(struct steps *steps, struct dump_bytes *bytes)
     return steps->code;
 }
 
-/* False: it is damaged. */
+/* Returns false if the dump is damaged. */
 static bool load_rows(struct steps *steps, struct dump_cursor *cursor)
 {
     struct contents contents;

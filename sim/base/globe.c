@@ -12,7 +12,7 @@
 #define ONE_Q48       (INT64_C(1) << 48)
 #define PI_Q48        INT64_C(0x3243f6a8885a3)
 #define HALF_TURN     INT64_C(180000000) /* millionths of a degree */
-#define RADIUS_M      6371009            /* mean one of the earth, IUGG */
+#define RADIUS_M      6371009            /* mean radius of the earth (IUGG) */
 #define LIGHT_M_PER_S 299792458
 #define COSINE_TERMS  16
 
@@ -26,7 +26,8 @@ static int64_t radians_q48(int64_t millionths)
     return (int64_t)((swide)millionths * PI_Q48 / HALF_TURN);
 }
 
-/* Of an angle within a half turn: its Taylor series, whose next term is below 2^-60 there. */
+/* Returns the cosine of an angle within a half turn. It sums the Taylor series, whose next term is
+ * below 2^-60 in that range. */
 static int64_t cosine_q48(int64_t angle_q48)
 {
     const int64_t square = multiply_q48(angle_q48, angle_q48);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Unicode lookalikes that keyboards, word processors and web pages substitute for ASCII: no-break
+ * Unicode lookalikes that keyboards, office programs and web pages substitute for ASCII: no-break
  * spaces, typographic quotes, dashes, full-width letters. */
 #ifndef SQUALL_BASE_LOOKALIKE_H
 #define SQUALL_BASE_LOOKALIKE_H

@@ -17,8 +17,8 @@ static bool is_digit(char character)
     return character >= '0' && character <= '9';
 }
 
-/* Takes digits, of which those from `decimals_from` on are decimals; other characters are skipped.
- * Zeros behind the point are held back until something follows them. */
+/* Reads the digits and skips other characters. Digits from `decimals_from` on are decimals.
+ * Trailing zeros after the point are dropped. */
 static bool take(const char *text, size_t length, size_t decimals_from, struct number *number)
 {
     uint32_t zeros = 0;
@@ -81,13 +81,13 @@ struct token {
     size_t last; /* index of the last separator */
 };
 
-/* Is the blank at `at` between groups of digits, as in "10 000"? */
+/* Does the space at `at` separate groups of digits, as in "10 000"? */
 static bool parts_thousands(const char *at)
 {
     return is_digit(at[1]) && is_digit(at[2]) && is_digit(at[3]) && !is_digit(at[4]);
 }
 
-/* False: too long. */
+/* Returns false if the token is too long. */
 static bool copy_token(const char **from, struct token *token)
 {
     const char *at = *from;
@@ -114,7 +114,7 @@ static bool copy_token(const char **from, struct token *token)
     return true;
 }
 
-/* Is it one to three digits, and then groups of three behind `separator`? */
+/* Is the text one to three digits, followed by groups of three that begin with `separator`? */
 static bool has_thousands(const char *text, size_t length, char separator)
 {
     size_t group = 0;
@@ -156,7 +156,7 @@ static enum number_form judge(const struct token *token, struct number *number,
     return NUMBER_RESPELT;
 }
 
-/* "e3", "E-6" behind a number; 0 when there is none. */
+/* Reads an exponent such as "e3" or "E-6". Returns 0 if there is none. */
 static int32_t read_exponent(const char **at)
 {
     if (**at != 'e' && **at != 'E') {
@@ -191,7 +191,7 @@ enum number_form number_read(const char **at, struct number *number, struct numb
             return NUMBER_LONG;
         }
         *at += length;
-        /* Three decimals that end in a zero are more than a number needs. */
+        /* Three decimals that end in a zero may be a group of thousands. */
         const bool is_padded = whole <= 3 && length == whole + 4 && text[length - 1] == '0';
         return is_padded && text[0] != '0' && take(text, length, length, other) ? NUMBER_POINT
                                                                                 : NUMBER_PLAIN;

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define FIRST_ADDRESS 0x0a000001 /* of the first node of the system: 10.0.0.1 */
+#define FIRST_ADDRESS 0x0a000001 /* address of the first node: 10.0.0.1 */
 #define WORD_SIZE     128
 #define SPACES        " \t\r\n"
 #define LETTERS       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"

@@ -4,7 +4,7 @@
 #ifndef SQUALL_BASE_PROBE_NAME_H
 #define SQUALL_BASE_PROBE_NAME_H
 
-#define PROBE_NAME_SIZE     64 /* as the results store it */
+#define PROBE_NAME_SIZE     64 /* size of a name in the results */
 #define PROBE_NAME_FUNCTION "function:"
 /* Every assertion hits this probe. A scenario that requires it requires all of their probes. */
 #define PROBE_NAME_ASSERTIONS "antithesis.all"

@@ -14,7 +14,7 @@
 
 #define ONE_Q62     (UINT64_C(1) << 62)
 #define HEAD        64 /* the formula takes over here */
-#define ZETA_BITS   28 /* 10^10 fits in 62 bits with so many behind the point */
+#define ZETA_BITS   28 /* fraction bits with which 10^10 fits in 62 bits */
 #define RANK_BITS   20
 #define HASH_START  UINT64_C(0xcbf29ce484222325)
 #define HASH_FACTOR UINT64_C(1099511628211)

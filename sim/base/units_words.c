@@ -8,11 +8,11 @@
 
 #include <string.h>
 
-/* Without blanks and in lower case, except where the case tells one unit from another. */
+/* A unit's name, without spaces. It is in lower case, unless the case distinguishes two units. */
 struct word {
     const char *written;
     const char *unit;
-    int32_t zeros; /* that go to the number: "10k/s" */
+    int32_t zeros; /* zeros that are appended to the number: "10k/s" */
 };
 
 #define TABLES(units_, words_)                                                                     \
@@ -128,7 +128,7 @@ static const struct unit bandwidth_units[] = {
     {"TiB/s", UINT64_C(1) << 40, 1},
 };
 
-/* Behind them may stand "/s" or "per second". */
+/* These words may be followed by "/s" or "per second". */
 static const struct word bandwidth_words[] = {
     {"bit", "bit", 0},        {"bits", "bit", 0},       {"kbit", "kbit", 0},
     {"kbits", "kbit", 0},     {"kilobit", "kbit", 0},   {"kilobits", "kbit", 0},
@@ -144,7 +144,7 @@ static const struct word bandwidth_words[] = {
 
 static const struct unit rate_units[] = {{"/s", 1000, 1}, {"/m", 1000, 60}, {"/h", 1000, 3600}};
 
-/* Before them may stand what is counted ("requests"). */
+/* These words may follow the name of the counted items ("requests"). */
 static const struct word rate_words[] = {
     {"/s", "/s", 0},      {"/1s", "/s", 0}, {"ps", "/s", 0},   {"rps", "/s", 0},  {"qps", "/s", 0},
     {"tps", "/s", 0},     {"hz", "/s", 0},  {"/m", "/m", 0},   {"/1m", "/m", 0},  {"/min", "/m", 0},

@@ -17,8 +17,8 @@
 
 #define ALONE_NAMED 3
 
-/* Finds out which cell of the stored campaign each cell of the plan is; its id is 0 where there is
- * none to compare with. */
+/* Matches each cell of the plan with a cell of the stored campaign. The id is 0 if no stored cell
+ * matches. */
 struct matching {
     struct baseline *baseline;
     struct plan *plan;

@@ -11,7 +11,7 @@
  * written. `name`: the user's name for the results. `is_chosen`: the user selected seeds, so other
  * baseline seeds are not reported as missing. After a failure there is nothing to release. */
 struct baseline_load_options {
-    const char *path; /* of the results file; NULL: there is none of this scenario */
+    const char *path; /* the results file; NULL: the scenario has none */
     const char *name;
     bool is_chosen;
 };

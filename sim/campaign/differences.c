@@ -24,7 +24,7 @@
 struct stored_file {
     const char *name;
     struct package_file then;
-    const char *change; /* of an input: "changed", "missing" or "present"; NULL: a named program */
+    const char *change; /* an input's "changed", "missing" or "present"; NULL: a named program */
 };
 
 struct search {
@@ -34,7 +34,7 @@ struct search {
     struct vec files;    /* struct stored_file */
     struct vec programs; /* struct named_program */
     struct map hashes;   /* for inputs_state */
-    const char *directory;        /* of the scenario file */
+    const char *directory;        /* directory of the scenario file */
     const char *stored_directory; /* the same for the stored run; NULL: unknown */
 };
 
@@ -145,7 +145,7 @@ static const char *find_directory(struct search *search, const struct spec_group
     return NULL;
 }
 
-/* path. A checkout on a laptop has another directory than the one in CI. */
+/* The row has one column, the path. A checkout on a laptop has another directory than in CI. */
 static bool locate_scenario(void *context, const struct results_row *row)
 {
     struct search *search = context;
@@ -191,8 +191,8 @@ static bool compare_input(void *context, const struct results_row *row)
     return true;
 }
 
-/* name, real_path, package, version. Groups can have different programs of the same name, so an
- * unchanged one is preferred. */
+/* The row has the columns name, real_path, package and version. Groups can have different programs
+ * of the same name, so an unchanged one is preferred. */
 static bool take_program(void *context, const struct results_row *row)
 {
     struct search *search = context;

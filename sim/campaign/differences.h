@@ -8,7 +8,7 @@
 #include "analysis/results/results.h"
 #include "sim/input/plan.h"
 
-/* In the order in which they are listed. */
+/* The kinds are in the order in which they are listed. */
 enum difference_kind {
     DIFFERENCE_SCENARIO, /* its text or its overrides */
     DIFFERENCE_SQUALL,
@@ -27,7 +27,7 @@ struct difference {
     const char *name;
     const char *stored;  /* a version or a path; of a file or CPU feature: "present" or "missing" */
     const char *current; /* the same; of a file also "changed" */
-    const char *package; /* of a file: the package that it had; else "" */
+    const char *package; /* a file's former package; otherwise "" */
 };
 
 /* Appends a struct difference for each. Their texts are in the arena. */

@@ -30,7 +30,7 @@ static bool are_alike(const struct edge_point *one, const struct edge_point *oth
            one->verdict == other->verdict;
 }
 
-/* The nearest point at or behind `from` that was run; size_count: none. */
+/* Returns the first point from `from` on that was run, or size_count. */
 static uint32_t find_run(const struct edge *edge, const struct edge_point *line, uint32_t from)
 {
     while (from < edge->size_count && line[from].state != EDGE_RUN) {

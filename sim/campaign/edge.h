@@ -30,7 +30,7 @@ struct edge {
  * arena. */
 void edge_init(struct edge *edge, struct arena *arena, uint32_t values, uint32_t sizes,
                uint64_t seeds);
-/* For experiment_run. */
+/* Returns the source of runs for experiment_run. */
 struct campaign_source edge_source(struct edge *edge, uint32_t jobs);
 /* Counts, per cell and verdict, the seeds that were skipped because the points on both sides had
  * that verdict. */

@@ -169,7 +169,7 @@ static bool is_recorded(struct results *results, uint64_t hash)
 bool freshness_is_newer(const struct stamp *shard, bool is_sibling, struct results *results,
                         const struct stamp *own)
 {
-    /* A rerun that adds nothing to the same campaign is no news. */
+    /* A rerun that adds nothing to the same campaign does not make it stale. */
     const bool is_same = shard->campaign == own->campaign && shard->campaign != 0;
     const bool has_records = has_table(results, "shard_seen");
     if (has_records && is_recorded(results, is_same ? shard->content : shard->invocation)) {

@@ -13,11 +13,11 @@
 struct stamp {
     const char *path;
     const char *problem; /* why the file is unusable; NULL: it is usable */
-    enum err_code code;  /* of the problem */
+    enum err_code code;  /* the problem's error code */
     uint64_t campaign;   /* hash of the scenario, settings, seeds and build; 0: none is stored */
     uint64_t content;    /* hash of the campaign and all runs */
     uint64_t invocation; /* hash of the content and the last `squall run` on the file */
-    char started_at[32]; /* of the newest `squall run` */
+    char started_at[32]; /* start of the newest `squall run` */
     uint32_t index;      /* the shard of the last `squall run` */
     uint32_t of;
     bool has_only_shards; /* no unsharded `squall run` wrote to it */
@@ -39,7 +39,7 @@ bool freshness_record(struct results *results, const struct vec *shards, struct 
 /* The same for all shards in `directory`. */
 bool freshness_record_directory(struct results *results, const char *directory, struct err *err);
 
-/* Says why the results file at `path` is stale and what to do; NULL: it is current. */
+/* Returns why the results file at `path` is stale and how to update it. NULL: it is current. */
 const char *freshness_check(const char *path, struct arena *arena);
 
 #endif

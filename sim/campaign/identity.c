@@ -44,13 +44,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ENGINE_UNNUMBERED 1 /* of results without identities */
+#define ENGINE_UNNUMBERED 1 /* engine number of results without identities */
 #define JUDGE_UNNUMBERED  1
 #define POINT_AXES_MAX    16
 
-/* ------------------------------------------------------------ of a plan */
+/* ------------------------------------------------- identities of a plan */
 
-/* Keys of a normalised scenario that only describe or judge, with the mapping that they are in. */
+/* Keys of a normalised scenario that only describe it or evaluate its runs, each with its parent
+ * mapping. */
 static const struct {
     const char *mapping;
     const char *key;
@@ -72,7 +73,7 @@ static bool is_key(const char *line, const char *key)
     return strncmp(line, key, length) == 0 && line[length] == ':';
 }
 
-/* Does the line open one of those keys? `mapping`: the line of the mapping that it is in. */
+/* Does the line start one of those keys? `mapping` is the line of its parent mapping. */
 static bool is_judging(const char *line, const char *mapping)
 {
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {
@@ -85,11 +86,11 @@ static bool is_judging(const char *line, const char *mapping)
     return false;
 }
 
-/* The lines that decide what a run stores, one after the other. The text is our own: two blanks a
- * level, and what belongs to a key is deeper than the key. */
+/* Iterates over the lines that determine a run's stored results. squall wrote the text, so each
+ * level is indented by two spaces, and a value is indented more than its key. */
 struct deciding {
     const char *next;
-    const char *top; /* line of the key of the file that it is in */
+    const char *top; /* line of the enclosing top-level key */
     const char *line;
     size_t length;
     size_t depth;
@@ -131,11 +132,11 @@ static uint64_t hash_deciding(const char *canonical)
     return hash;
 }
 
-/* ------------------------------------------------------------ of two scenarios */
+/* ------------------------------------------------- comparison of two scenarios */
 
 #define LEVELS_MAX 16
 
-/* The next line that is about what happens to the system, and not about the system itself. */
+/* Advances to the next line outside `system` and `client`. */
 static bool next_asking(struct deciding *deciding)
 {
     bool is_there;
@@ -204,7 +205,7 @@ static void add_asks(const struct run_spec *spec, struct text *asks)
     }
 }
 
-/* Hashes of code that were worked out. */
+/* A cache of code hashes. */
 struct codes {
     struct vec models; /* const struct sq_model * */
     struct vec hashes; /* uint64_t */
@@ -290,8 +291,8 @@ static void identify(const struct run_spec *spec, struct codes *codes, struct ar
     text_release(&asks);
 }
 
-/* Cells that differ in how they are judged only have the same runs: the second and later ones are
- * told apart by their number. Points of an experiment keep other series, so they are apart too. */
+/* Cells that differ only in their evaluation have the same runs, so later ones get a distinguishing
+ * number. Points of an experiment keep other series, so they also get their own identities. */
 const struct results_identity *identity_of_plan(struct plan *plan)
 {
     ASSERT(plan != NULL);
@@ -316,9 +317,9 @@ const struct results_identity *identity_of_plan(struct plan *plan)
     return identities;
 }
 
-/* ------------------------------------------------------------ of stored cells */
+/* ------------------------------------------------- identities of stored cells */
 
-/* A cell of another build, as the file has it. */
+/* A stored cell of another build. */
 struct stored {
     int64_t cell_id;
     int64_t scenario_id;
@@ -384,7 +385,7 @@ static bool keep_identity(struct reading *reading, const struct stored *stored,
     return results_identify_cell(reading->results, stored->cell_id, &found, reading->err);
 }
 
-/* The plan of a stored scenario; false: today's squall cannot read it. */
+/* Builds the plan of a stored scenario. Returns false if this build cannot read it. */
 static bool build_stored(const struct reading *reading, const char *yaml,
                          const struct plan_options *options, struct scenario **scenario,
                          struct plan *plan)
@@ -441,7 +442,7 @@ static bool read_point(struct reading *reading, const struct stored *stored, con
     return is_fine;
 }
 
-/* All rows of one scenario. */
+/* Reads all rows of one scenario. */
 static bool read_cells(struct reading *reading, const struct stored *rows, uint32_t count)
 {
     struct scenario *scenario;

@@ -41,7 +41,7 @@ static void add_each(struct text *text, const struct job_export *export, const c
     }
 }
 
-/* For engines that give each shard a whole machine. */
+/* Adds the jobs for schedulers that give each shard a whole machine. */
 static void add_chosen_jobs(struct text *text, const struct job_export *export)
 {
     if (export->has_jobs) {
@@ -49,7 +49,7 @@ static void add_chosen_jobs(struct text *text, const struct job_export *export)
     }
 }
 
-/* Writes a text in which a mark begins something of the reader's own. */
+/* Writes a text, and escapes a mark that the reading program would interpret. */
 static void write_escaped(FILE *out, const struct text *text, const char *mark, const char *as)
 {
     const char *at = text_of(text);
@@ -172,7 +172,7 @@ static void write_k8s(const struct job_export *export, FILE *out)
             "          workingDir: /campaign\n",
             export->shards, export->shards);
     fputs("          command: [", out);
-    write_escaped(out, &words, "$(", "$$("); /* a variable of the pod's */
+    write_escaped(out, &words, "$(", "$$("); /* $( begins a pod variable */
     fprintf(out,
             "--shard, auto/%u, --record-only, --jobs, \"%u\"]\n"
             "          resources: {requests: {cpu: %u}}\n"
@@ -182,7 +182,7 @@ static void write_k8s(const struct job_export *export, FILE *out)
     text_release(&words);
 }
 
-/* A step that runs a line of the shell. */
+/* Writes a step that runs a shell command. */
 static void write_step(FILE *out, const struct text *line, const char *more)
 {
     struct text json;

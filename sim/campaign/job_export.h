@@ -12,7 +12,7 @@ struct job_export {
     /* "squall", "run", ...: the command without the shard options. No word has a line break. */
     const char *const *words;
     uint32_t word_count;
-    const char *const *results; /* of each scenario, as `squall merge` takes them */
+    const char *const *results; /* each scenario's results, for `squall merge` */
     uint32_t result_count;
     const char *folder; /* the directory that contains them all */
     uint32_t shards;

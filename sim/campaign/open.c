@@ -28,7 +28,7 @@ int fail(const struct err *err)
     return err->code == ERR_INPUT ? EXIT_USAGE : EXIT_INTERNAL;
 }
 
-/* A name stands for itself, and then for a file of the shipped scenarios. */
+/* True if the path exists and is not a directory. */
 static bool is_file(const char *path)
 {
     struct stat status;
@@ -54,7 +54,7 @@ const char *installed_scenarios(void)
     return folder;
 }
 
-/* The first file, in order of name, that fits the pattern of the shell. */
+/* Finds the first file, by name, that matches the shell pattern. */
 static bool find_by_pattern(const char *pattern, char *path, size_t size)
 {
     glob_t found;
@@ -93,7 +93,8 @@ const char *find_scenario(const char *name, char *room, size_t size)
     return NULL;
 }
 
-/* The shipped scenario in `folder` that `name`, a path or a part of one, may mean, or "". */
+/* Returns the shipped scenario in `folder` that best matches `name`, a full or partial path, or
+ * "". */
 static const char *find_nearest(const char *folder, const char *name, char *nearest, size_t size)
 {
     char pattern[8192];
@@ -120,7 +121,7 @@ static const char *find_nearest(const char *folder, const char *name, char *near
     return nearest;
 }
 
-/* The scenario of a file or a name; NULL when it cannot be had, which is then in `diag`. */
+/* Loads the scenario of a file or a name. On failure it returns NULL, with the error in `diag`. */
 static struct scenario *load(const char *name, struct diag *diag)
 {
     static char found[4096];
@@ -134,7 +135,7 @@ static struct scenario *load(const char *name, struct diag *diag)
                    "no such file; did you mean the scenario '%s'?", nearest);
         return NULL;
     }
-    return scenario_load(file != NULL ? file : name, catalog_get(), diag); /* which says why not */
+    return scenario_load(file != NULL ? file : name, catalog_get(), diag); /* reports the error */
 }
 
 static void prepare(const struct sq_model *model)
@@ -173,7 +174,8 @@ static void protect_named_files(const struct spec_group *group)
     }
 }
 
-/* Only the models that will run: one that an override replaces may configure the same library. */
+/* Prepares only the models that will run. A model that an override replaces may configure the same
+ * library. */
 static void prepare_models(const struct plan *plan)
 {
     for (uint32_t i = 0; i < plan->cell_count; i++) {
@@ -185,7 +187,7 @@ static void prepare_models(const struct plan *plan)
     }
 }
 
-/* What estimators can do is known without running them. */
+/* Checks that the estimators support the fleets, which needs no run. */
 static bool check_fleets(const struct plan *plan, struct diag *diag)
 {
     for (uint32_t i = 0; i < plan->cell_count && diag->kept < DIAG_MAX; i++) {
@@ -198,7 +200,7 @@ static bool check_fleets(const struct plan *plan, struct diag *diag)
     return diag->count == 0;
 }
 
-/* Does a model set SQLite up by itself? Those of squall do it in one way. */
+/* May the model configure SQLite itself? All built-in models use the same configuration. */
 static bool is_own_master(const struct sq_model *model)
 {
     uint32_t i = 0;
@@ -224,7 +226,7 @@ static void check_statement(const struct run_spec *spec, const struct spec_sql *
     }
 }
 
-/* Whether a text is a statement, SQLite knows, and it must be set up for the models first. */
+/* SQLite validates the SQL statements, so the models must configure it first. */
 static bool prepare_plan(struct plan *plan, struct diag *diag)
 {
     for (uint32_t i = 0; i < plan->cell_count; i++) {
@@ -290,8 +292,7 @@ static void keep_error(struct opened *opened, const struct diag *diag)
     }
 }
 
-/* Of a scenario that has been read; NULL: it could not be. Tells what is in `diag`, and releases
- * it. */
+/* Opens a scenario that has been read, or NULL if reading failed. Prints and releases `diag`. */
 static int open_scenario(struct opened *opened, const struct plan_options *options,
                          struct diag *diag)
 {

@@ -32,7 +32,7 @@ void installed_path(const char *what, char *path, size_t size);
 /* The directory of the installed scenarios. */
 const char *installed_scenarios(void);
 
-/* Prints "squall: <text>" to stderr and gives the exit status that the error stands for. */
+/* Prints "squall: <text>" to stderr, and returns the error's exit status. */
 int fail(const struct err *err);
 
 #endif

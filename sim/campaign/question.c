@@ -26,7 +26,7 @@ const char *question_seeds(struct plan *plan)
     return text;
 }
 
-/* Counts for each cell the seeds that it does not need. */
+/* Counts the seeds that each cell does not need. */
 static bool find_spared(struct plan *plan, const struct question_options *options,
                         struct results *results, struct asked *asked, struct err *err)
 {
@@ -35,7 +35,7 @@ static bool find_spared(struct plan *plan, const struct question_options *option
     bool is_fine = true;
     uint32_t cell;
     uint64_t index;
-    for (uint32_t i = 0; i < plan->cell_count; i++) { /* the others need all, however many */
+    for (uint32_t i = 0; i < plan->cell_count; i++) { /* the other cells need all seeds */
         stopping.cells[i].look = stopping_may_stop(&stopping.cells[i]) ? stopping.cells[i].look : 1;
     }
     while (is_fine && stopping_next(&stopping, &cell, &index)) {

@@ -9,10 +9,10 @@
 #include "sim/input/plan.h"
 
 struct question_options {
-    const int64_t *cell_ids; /* of the plan's cells in `results` */
+    const int64_t *cell_ids; /* ids of the plan's cells in `results` */
     const char *const *sets; /* --set of the command line */
     uint32_t set_count;
-    const char *folder; /* of the results, for the replay commands; NULL: the default */
+    const char *folder; /* results directory for replay commands; NULL: the default */
 };
 
 /* Fills `asked`, whose memory belongs to the plan. Seeds that a gate or a precision target no

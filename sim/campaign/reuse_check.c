@@ -23,9 +23,9 @@ struct candidate {
 struct proof {
     const struct pool_options *pool;
     const struct results_found *found;
-    uint32_t cell;        /* whose runs are being read */
+    uint32_t cell;        /* the cell whose runs are being read */
     struct vec chosen;    /* struct candidate */
-    struct candidate one; /* the first of all by its draw: repeated when no other is chosen */
+    struct candidate one; /* the run with the lowest draw, repeated if no other is chosen */
     uint64_t one_draw;
     uint32_t given;
     uint32_t same;

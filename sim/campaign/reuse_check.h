@@ -11,7 +11,7 @@
 #define REUSE_CHECK_DIFFERENCE_SIZE 160
 
 enum reuse_check_outcome {
-    REUSE_CHECK_PASSED, /* or there is nothing to compare */
+    REUSE_CHECK_PASSED, /* also if there is nothing to compare */
     REUSE_CHECK_FAILED,
     REUSE_CHECK_CUT, /* is_cancelled */
 };

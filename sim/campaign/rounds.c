@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-/* The end of the round after the seeds that are all there. */
+/* Finds the end of the round that follows the complete seeds. */
 static bool find_end(const struct plan *plan, struct results *results, int64_t cell_id,
                      uint64_t *end, struct err *err)
 {
@@ -24,7 +24,7 @@ static bool find_end(const struct plan *plan, struct results *results, int64_t c
     return true;
 }
 
-/* `ends` has what the first round does: all seeds of the cells that cannot stop. */
+/* On entry, `ends` describes the first round: all seeds of the cells that cannot stop early. */
 static bool read_merged(struct plan *plan, struct results *results, uint64_t *ends, struct err *err)
 {
     const struct results_identity *identities = identity_of_plan(plan);

@@ -22,8 +22,8 @@
 struct engine {
     const char *name;
     const char *index;
-    const char *count; /* NULL: it does not say how many there are */
-    uint64_t first;    /* index of the first one */
+    const char *count; /* NULL: the scheduler gives no count */
+    uint64_t first;    /* index of the first process */
 };
 
 static const struct engine machines[] = {
@@ -33,7 +33,7 @@ static const struct engine machines[] = {
     {"CircleCI", "CIRCLE_NODE_INDEX", "CIRCLE_NODE_TOTAL", 0},
     {"Buildkite", "BUILDKITE_PARALLEL_JOB", "BUILDKITE_PARALLEL_JOB_COUNT", 0},
 };
-/* mpirun starts its processes with those of Slurm's variables that its own process has. */
+/* The processes of mpirun inherit its Slurm variables. */
 static const struct engine processes[] = {
     {"Open MPI", "OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE", 0},
     {"MPI", "PMI_RANK", "PMI_SIZE", 0},
@@ -46,7 +46,7 @@ struct place {
     uint64_t count; /* 0: not known */
 };
 
-/* False: it is set to something else than a number. */
+/* Returns false if the variable is set but is not a number. */
 static bool read_variable(const char *name, uint64_t *value, bool *is_set, struct err *err)
 {
     const char *text = name == NULL ? NULL : getenv(name);
@@ -94,8 +94,8 @@ static bool take(const struct engine *engine, struct place *place, struct err *e
     return true;
 }
 
-/* The first engine that has set its variables; else `place` stays as it is. One that starts a
- * single process need not number it. */
+/* Finds the first scheduler whose variables are set. If there is none, `place` is unchanged. A
+ * scheduler that starts a single process need not number it. */
 static bool find_place(const struct engine *engines, uint32_t count, struct place *place,
                        struct text *said, struct err *err)
 {
@@ -120,7 +120,7 @@ static bool find_place(const struct engine *engines, uint32_t count, struct plac
     return true;
 }
 
-/* `of`: how many there are, as the user says; 0: the engine knows. */
+/* `of` is the shard count that the user gave. If it is 0, the scheduler supplies the count. */
 static bool ask_engines(uint64_t of, struct shard *shard, struct text *said, struct err *err)
 {
     struct place machine = {0, 1};

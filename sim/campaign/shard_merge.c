@@ -24,9 +24,9 @@
 struct counting {
     struct results *results;
     const struct plan *plan;
-    uint32_t count; /* of shards */
+    uint32_t count; /* number of shards */
     uint64_t *absent;
-    struct results_identity identity; /* of the cell that is looked at */
+    struct results_identity identity; /* identity of the current cell */
     struct arena arena;
     struct err *err;
 };
@@ -92,7 +92,7 @@ bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
     return is_fine;
 }
 
-/* ------------------------------------------------------------------------------ what it comes to
+/* --------------------------------------------------------------------------------- merged outcome
  */
 
 struct needing {
@@ -107,7 +107,7 @@ static bool is_needed(const void *context, uint64_t seed)
     return !plan_find_seed(needing->plan, seed, &index) || index < needing->end;
 }
 
-/* Takes away what shards have made of cells that had enough. */
+/* Deletes the runs that shards made for cells that already had enough. */
 static bool drop_surplus(struct shard_merge *joining, struct results *results,
                          struct stored *stored, uint64_t *dropped, struct err *err)
 {
@@ -125,7 +125,7 @@ static bool drop_surplus(struct shard_merge *joining, struct results *results,
     return is_fine;
 }
 
-/* The merged campaign as it is to be judged. */
+/* Opens the merged campaign for evaluation. */
 static bool open_whole(struct shard_merge *joining, struct results *results, struct stored *stored,
                        struct err *err)
 {
@@ -160,7 +160,7 @@ static uint32_t line_of(const struct map *lines, enum outcome_kind kind, const c
     return line == NULL ? 0 : (uint32_t)*line;
 }
 
-/* Lines are those of the scenario as it was written, which the shards have read. */
+/* Restores the line numbers of the original scenario file, which the shards have read. */
 static bool restore_lines(struct results *results, struct outcome *outcome, struct err *err)
 {
     struct map lines;
@@ -205,7 +205,7 @@ static bool conclude(struct shard_merge *joining, struct results *results, struc
 
 /* --------------------------------------------------------------------------------------- public */
 
-/* What the first file was asked for: the others must have been asked for the same. */
+/* Opens the campaign of the first file. The other files must have the same campaign. */
 static bool open_first(struct stored *stored, const char *file, struct err *err)
 {
     struct results *results = results_open(file, RESULTS_READ, err);
@@ -214,7 +214,7 @@ static bool open_first(struct stored *stored, const char *file, struct err *err)
     return is_fine;
 }
 
-/* SQLite does not say which of two attached files is damaged. */
+/* Finds the damaged file, because SQLite does not report which of two attached files it is. */
 static void blame_damage(const char *file, struct err *err)
 {
     struct err damage = {0};

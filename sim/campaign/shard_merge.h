@@ -19,7 +19,7 @@ struct shard_merge {
     uint64_t asked;
     uint64_t missing;
     char digest[17];
-    struct text absent; /* lines: which shards lack how many runs */
+    struct text absent; /* one line for each shard with missing runs */
 };
 
 /* Adds the runs of the files (struct stamp) to `results` and stores the outcome, as a campaign

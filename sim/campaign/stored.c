@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What the file says of the newest campaign. */
+/* The stored description of the newest campaign. */
 struct memory {
     struct arena arena;
     const char *file; /* path of the scenario; "" when not known */
@@ -23,7 +23,7 @@ struct memory {
     const char *seeds;
     uint64_t runs_min;
     enum asked_end end;
-    const char *scenario_id; /* of the newest cells, where nothing more is known */
+    const char *scenario_id; /* scenario of the newest cells, as a fallback */
     const char *build_id;
 };
 
@@ -32,7 +32,7 @@ static const char *keep(struct memory *memory, const struct results_value *value
     return arena_strdup(&memory->arena, value->text);
 }
 
-/* ------------------------------------------------------------------------------ what was asked */
+/* ------------------------------------------------------------------------------ requested runs */
 
 static bool take_asked(void *context, const struct results_row *row)
 {
@@ -56,7 +56,7 @@ static bool take_newest(void *context, const struct results_row *row)
     return false;
 }
 
-/* All seeds of the file, as ranges: "1..20,42". */
+/* Lists all seeds of the file as ranges: "1..20,42". */
 static bool list_seeds(struct results *results, struct arena *arena, const char **text,
                        struct err *err)
 {
@@ -201,7 +201,7 @@ static bool open_scenario(struct stored *stored, const struct memory *memory, co
     return is_fine;
 }
 
-/* So that what is wrong with them is not told of the stored scenario. */
+/* Validates the seeds first, so that their errors are not blamed on the stored scenario. */
 static bool check_seeds(struct memory *memory, const char *seeds, struct err *err)
 {
     struct seed_range *ranges;
@@ -211,7 +211,7 @@ static bool check_seeds(struct memory *memory, const char *seeds, struct err *er
            seeds_parse(seeds, &memory->arena, &ranges, &range_count, &seed_count, err);
 }
 
-/* `is_all`: the seeds are those of the campaign. */
+/* `is_all` is true if the seeds are all seeds of the campaign. */
 static bool ask(struct stored *stored, const struct memory *memory, bool is_all,
                 struct results *results, struct err *err)
 {
@@ -233,7 +233,7 @@ static bool ask(struct stored *stored, const struct memory *memory, bool is_all,
     stored->asked.end = is_all ? memory->end : ASKED_WHOLE;
     stored->vague = choice.vague;
     stored->is_whole = choice.chosen == choice.there;
-    stored->asked.is_part = true; /* overrides are in the text, and not told apart */
+    stored->asked.is_part = true; /* the text merges in the overrides */
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         if (matching.commands[i] != NULL && matching.commands[i][0] != '\0') {
             stored->asked.cells[i].replay = matching.commands[i];
@@ -262,8 +262,8 @@ bool stored_open(struct stored *stored, struct results *results, const char *see
     return is_fine;
 }
 
-/* Claims of the file beside those of the outcome, which are in the same order. Either may have been
- * held against a baseline, and the other not. Files of earlier releases have no findings. */
+/* Pairs the file's claims with those of the outcome, which have the same order. Only one side may
+ * have been compared with a baseline. Files of earlier releases have no findings. */
 struct reading {
     struct outcome *outcome;
     uint32_t next;
@@ -297,7 +297,7 @@ bool stored_complete(struct results *results, bool has_digest, struct outcome *o
     bool has = false;
     char digest[17] = "";
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        outcome->claims[i].line = 0; /* it is one of the stored text, which nobody wrote */
+        outcome->claims[i].line = 0; /* the user never saw the stored text */
     }
     if (!results_choose_all(results, err) ||
         (has_digest && !results_digest(results, digest, err)) ||

@@ -21,14 +21,14 @@
 #include <string.h>
 
 struct search {
-    const struct cell *cell; /* NULL: the rows are those of the right cell */
-    const char *const *sets; /* what makes the stored scenario this cell */
+    const struct cell *cell; /* NULL: the rows already belong to the right cell */
+    const char *const *sets; /* settings that select this cell */
     uint32_t set_count;
     struct stored_digest *stored;
     const char *digest;
 };
 
-/* Does the normalised scenario `yaml` have the runs of this very cell? */
+/* Does the normalised scenario `yaml` give the same runs as this cell? */
 static bool describes(const char *yaml, const struct search *search)
 {
     const struct cell *cell = search->cell;
@@ -107,7 +107,7 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
 {
     static const char by_id[] = "c.cell_id=CAST(?1 AS INTEGER)";
     static const char by_label[] = "c.label=?1";
-    /* Settings that stand on the replay line, one a line in ?1. */
+    /* Matches the settings of the replay command. Parameter ?1 has one setting per line. */
     static const char by_settings[] =
         "EXISTS (SELECT 1 FROM cell_param p WHERE p.cell_id=c.cell_id) AND NOT EXISTS (SELECT 1 "
         "FROM cell_param p WHERE p.cell_id=c.cell_id AND "

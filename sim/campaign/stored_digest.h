@@ -10,7 +10,7 @@
 struct stored_question {
     const struct cell *cell;
     int64_t cell_id;         /* the stored cell, where it is known; 0: search for it */
-    const char *const *sets; /* of the command line: how cells of experiments are named */
+    const char *const *sets; /* command-line settings, which name an experiment's cells */
     uint32_t set_count;
     uint64_t seed;
     const char *arm;     /* "control"; NULL: the run as the scenario has it */
@@ -28,7 +28,8 @@ struct stored_digest {
     bool has_other_scenario; /* only with stored_question.digest */
     /* stored by this build of squall from the same code under test, so it must match */
     bool is_ours;
-    /* How this CPU differs from that of the stored run, which is then not ours; "": it does not. */
+    /* How this CPU differs from that of the stored run, or "". If it differs, `is_ours` is
+     * false. */
     char other_cpu[512];
 };
 

@@ -13,7 +13,7 @@
 #define ROUNDS_DEFAULT 8
 #define ROUNDS_MIN     3
 #define ROUNDS_MAX     1000
-#define TOLERANCE      0.25 /* of the fit's error, and of the measurement's */
+#define TOLERANCE      0.25 /* limit of the fit's and the measurement's error */
 
 static const char doc[] =
     "Measures the CPU costs of a scenario's programs on this machine, and prints them as options "

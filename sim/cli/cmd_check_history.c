@@ -70,7 +70,7 @@ static const struct argp_option options[] = {
     {0},
 };
 
-/* What decides. */
+/* The method that checks the history. */
 enum road {
     ROAD_SEARCH,   /* linearizability.h, of any model */
     ROAD_SEQUENCE, /* sequential.h, the same */
@@ -82,7 +82,7 @@ enum road {
 struct arguments {
     const char *file;
     const char *initial;
-    const char *consistency; /* NULL: the usual one */
+    const char *consistency; /* NULL: the default */
     enum jepsen_model model;
     enum road road;
     enum transactions_promise promise;
@@ -114,7 +114,7 @@ static void parse_promise(struct argp_state *state, const char *text)
     }
 }
 
-/* The judge of the model's elements; NULL: it has none. */
+/* Returns the element checker of the model, or NULL. */
 static elements_judge judge_of(enum jepsen_model model)
 {
     return elements_find(model == JEPSEN_APPEND ? "log" : jepsen_model_name(model));
@@ -127,7 +127,7 @@ static bool has_initial_value(enum jepsen_model model)
            model != JEPSEN_LIST_APPEND && model != JEPSEN_LOG && model != JEPSEN_UNIQUE_IDS;
 }
 
-/* Fills in what follows from the model, and refuses what does not go with it. */
+/* Sets the model's defaults, and rejects options that the model does not support. */
 static void settle(struct argp_state *state, struct arguments *arguments)
 {
     const enum jepsen_model model = arguments->model;
@@ -269,7 +269,7 @@ static void judge(struct judged *judged, int64_t initial)
                                                                                      : EXIT_HELD;
 }
 
-/* Operations by what became of them. */
+/* Counts the operations by outcome. */
 static void count_outcomes(const struct op_history *op_history, uint64_t counts[4])
 {
     for (uint32_t i = 0; i < op_history->operations.count; i++) {

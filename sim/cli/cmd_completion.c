@@ -72,12 +72,12 @@ static const struct {
      "complete -c squall -f -a '(__squall)'\n"},
 };
 
-/* The word that is being typed. */
+/* The command line that is being completed. */
 static struct {
-    char **words; /* ends with it */
+    char **words; /* the last word is being typed */
     uint32_t count;
-    const char *typed; /* its end, which is completed: "j" of "--format=j" */
-    bool is_explained; /* a tab and a help follow */
+    const char *typed; /* the part to complete: "j" of "--format=j" */
+    bool is_explained; /* a tab and a help text follow each offer */
 } asked;
 
 static void offer_for(const char *argument);
@@ -95,7 +95,8 @@ static void offer(const char *word, const char *help)
     printf("\n");
 }
 
-/* What a pattern finds, from `from` characters on and without its end, which is `end`. */
+/* Offers the files that match a pattern, without the suffix `end`. With `is_named`, it omits their
+ * directories. */
 static void offer_files(const char *pattern, const char *end, bool is_named)
 {
     glob_t found;
@@ -153,7 +154,7 @@ static void offer_keys(void)
     schema_continue(asked.typed, offer_key, end);
 }
 
-/* The words that a key takes, if the path is its whole one. */
+/* Offers the values of a key if its whole path has been typed. */
 static void offer_values(void *context, const char *path, const struct schema_key *key)
 {
     if (strcmp(path, context) != 0) {
@@ -196,7 +197,7 @@ static bool offer_row(void *context, const struct results_row *row)
     return true;
 }
 
-/* The seeds that fail in the results of what was typed before, the shortest runs first. */
+/* Offers the failing seeds of the results on the command line, shortest run first. */
 static void offer_seeds(void)
 {
     static const char sql[] = "SELECT DISTINCT seed, verdict FROM run "
@@ -225,7 +226,8 @@ static const struct {
     {"TEMPLATE", offer_templates}, {"SEED", offer_seeds},          {"SEEDS", offer_seeds},
 };
 
-/* For "SCENARIO|RESULTS", "[OLD] NEW...", "json|text": what is in lower case stands for itself. */
+/* Offers completions for an argument such as "SCENARIO|RESULTS", "[OLD] NEW..." or "json|text".
+ * Lower-case words are literals. */
 static void offer_for(const char *argument)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyz-";
@@ -250,7 +252,7 @@ static void offer_for(const char *argument)
 
 /* ------------------------------------------------------------------------------- argp's tables */
 
-/* The row of an option as it was typed, or NULL. Recursive over tables, which end. */
+/* Returns the row of a typed option, or NULL. The recursion over the tables is finite. */
 static const struct argp_option *find_option(const struct argp *argp, const char *typed)
 {
     for (const struct argp_option *row = argp->options;
@@ -270,7 +272,7 @@ static const struct argp_option *find_option(const struct argp *argp, const char
     return found;
 }
 
-/* Recursive over tables, which end. */
+/* The recursion over the tables is finite. */
 static void offer_options(const struct argp *argp)
 {
     for (const struct argp_option *row = argp->options;
@@ -287,7 +289,7 @@ static void offer_options(const struct argp *argp)
     }
 }
 
-/* Recursive over tables, which end. */
+/* The recursion over the tables is finite. */
 static void offer_arguments(const struct argp *argp)
 {
     if (argp->args_doc != NULL) {
@@ -299,7 +301,7 @@ static void offer_arguments(const struct argp *argp)
     }
 }
 
-/* What argp calls for --version, with the tables of the command that is being typed. */
+/* argp calls this hook for --version, with the tables of the command that is being completed. */
 static void offer_from(FILE *stream, struct argp_state *state)
 {
     (void)stream;

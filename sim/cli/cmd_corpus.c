@@ -149,9 +149,9 @@ struct findings {
     struct vec sizes; /* uint64_t, events of each */
     const struct plan *plan;
     const struct arguments *arguments;
-    struct seed_range *ranges; /* wanted; none: all */
+    struct seed_range *ranges; /* wanted seeds; none: all */
     uint32_t range_count;
-    const char *file; /* of the results' scenario, and its text */
+    const char *file; /* the results' scenario file, and its text */
     const char *yaml;
 };
 
@@ -269,7 +269,7 @@ static bool read_results(struct findings *findings, struct err *err)
     struct text path;
     uint64_t count = 0;
     text_init(&path);
-    model_sqlite_single.prepare(); /* before SQLite is used: runs will need it as it sets it up */
+    model_sqlite_single.prepare(); /* configures SQLite before its first use */
     struct results *results = NULL;
     const bool is_fine = (arguments->seeds == NULL ||
                           seeds_parse(arguments->seeds, &findings->arena, &findings->ranges,
@@ -286,7 +286,7 @@ static bool read_results(struct findings *findings, struct err *err)
     return is_fine;
 }
 
-/* Is every cell with a finding still what has run? */
+/* Is every cell with a finding unchanged since it ran? */
 static bool are_same(const struct findings *findings, const struct plan *now,
                      const struct plan *then)
 {
@@ -302,7 +302,7 @@ static bool are_same(const struct findings *findings, const struct plan *now,
     return are;
 }
 
-/* Opens the scenario of the results, if it is what has run. */
+/* Opens the scenario of the results, if it is unchanged since it ran. */
 static int open_file(const struct findings *findings, struct opened *opened)
 {
     const struct plan_options plan_options = {0};
@@ -328,7 +328,7 @@ static int open_file(const struct findings *findings, struct opened *opened)
     return status;
 }
 
-/* Writes the findings beside the scenario. */
+/* Writes the findings to the corpus in the scenario's directory. */
 static int add_to_file(const struct findings *findings, const char *file)
 {
     const char *slash = strrchr(file, '/');
@@ -403,7 +403,7 @@ static int add(const struct arguments *arguments)
 /* ------------------------------------------------------------------------------------------- list
  */
 
-/* Is the line about what the command line names? */
+/* Does the line belong to the scenario that the command line names? */
 static bool is_named(const struct arguments *arguments, const struct corpus_line *line)
 {
     return line->is_seed && (arguments->name == NULL || folder_exists(arguments->name) ||
@@ -442,7 +442,7 @@ static int list(const struct arguments *arguments, struct corpus *corpus)
 struct pruning {
     const struct arguments *arguments;
     struct corpus *corpus;
-    const char **reasons; /* of each line that goes; NULL: it stays */
+    const char **reasons; /* why each line is removed; NULL: it is kept */
     bool *are_done;
 };
 
@@ -454,7 +454,7 @@ static void note_passing(void *context, const struct delivery *delivery)
     }
 }
 
-/* Looks at all lines about one scenario. */
+/* Evaluates all lines of one scenario. */
 static int judge_lines(const struct pruning *pruning, const char *path, const struct plan *plan)
 {
     struct corpus *corpus = pruning->corpus;
@@ -500,7 +500,7 @@ static int judge_scenario(const struct pruning *pruning, const char *path)
     return status;
 }
 
-/* Why the line goes; NULL: it stays. */
+/* Returns why the line is removed, or NULL if it is kept. */
 static const char *reason_of(const struct pruning *pruning, const char *text)
 {
     const char *reason = NULL;
@@ -569,8 +569,8 @@ static bool take_file(void *context, const struct results_row *row)
     return false;
 }
 
-/* What is meant by the name of a scenario, a folder, or results: a path. False: there is no such
- * thing. */
+/* Resolves the name of a scenario, a directory or results to a path. Returns false if none
+ * exists. */
 static bool find_named(const char *name, struct text *path)
 {
     char room[4096];
@@ -586,7 +586,7 @@ static bool find_named(const char *name, struct text *path)
         text_add(path, name);
         return true;
     }
-    model_sqlite_single.prepare(); /* before SQLite is used */
+    model_sqlite_single.prepare(); /* configures SQLite before its first use */
     struct results *results = are_there ? results_open(text_of(path), RESULTS_READ, NULL) : NULL;
     is_found = results != NULL &&
                results_query(results, "SELECT file FROM outcome", NULL, 0, take_file, path, NULL);
@@ -594,7 +594,7 @@ static bool find_named(const char *name, struct text *path)
     return is_found;
 }
 
-/* Does it with the corpus beside what is named. */
+/* Calls `act` with the corpus of the named scenario, directory or results. */
 static int look_after(struct arguments *arguments,
                       int (*act)(const struct arguments *arguments, struct corpus *corpus))
 {

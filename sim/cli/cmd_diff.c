@@ -113,8 +113,8 @@ struct side {
     FILE *records;
     struct failure failure; /* the run, when it can be made here */
     bool is_open;
-    bool is_recorded; /* by somebody else */
-    bool is_told;     /* `lines` are those up to the parting, which happens in `event` */
+    bool is_recorded; /* the side is an existing recording */
+    bool is_told;     /* `lines` end at the divergence, which is in `event` */
     uint64_t event;
     struct trace_text lines;
 };
@@ -167,7 +167,7 @@ static int open_side(struct side *side, const struct failure_options *asked, str
                                        .has_seed = true};
         memcpy(own.sets, head.sets, sizeof(head.sets));
         side->is_open = head.scenario[0] != '\0' && failure_open(&side->failure, &own) == EXIT_HELD;
-        return EXIT_HELD; /* without words, if need be */
+        return EXIT_HELD; /* continue without descriptions */
     }
     own.scenario = side->name;
     const int status = failure_open(&side->failure, &own);
@@ -175,13 +175,13 @@ static int open_side(struct side *side, const struct failure_options *asked, str
     return status;
 }
 
-/* Hands on what a reader shall see: so many counted records. */
+/* Passes a limited number of counted records to a reader. */
 struct gate {
     struct trace_sink sink; /* first */
     struct trace_text *reader;
     uint64_t left;
     struct trace_record last;
-    uint64_t event; /* that it is of */
+    uint64_t event; /* the event of `last` */
 };
 
 static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
@@ -243,7 +243,7 @@ static bool record_side(struct side *side, struct err *err)
 /* ------------------------------------------------------------------------------------ the parting
  */
 
-/* Finds the words for a side's events up to the parting. */
+/* Describes a side's events up to the divergence. */
 static void find_words(struct side *side, const struct trace_record *parted, uint64_t number)
 {
     if (!side->is_open) {
@@ -314,7 +314,7 @@ static int tell(struct side sides[2], const struct recording_parting *parting)
 
 struct digests {
     struct arena *arena;
-    struct map found; /* of the first results: hash of seed and label -> hash of the digest */
+    struct map found; /* first results: hash of seed and label -> hash of the digest */
     bool is_second;
     struct failure_options *both;
     uint64_t *seeds;
@@ -338,7 +338,7 @@ static bool take_digest(void *context, const struct results_row *row)
     return !digests->has_parted;
 }
 
-/* The shortest run that both results have, with another digest. */
+/* Chooses the shortest run that both results have with different digests. */
 static int choose_run(struct arguments *arguments, struct arena *arena)
 {
     static const char sql[] =
@@ -428,7 +428,7 @@ int cmd_diff(int argc, char **argv)
     struct arena arena;
     arena_init(&arena);
     if (arguments.names[1] != arguments.names[0]) {
-        model_sqlite_single.prepare(); /* before SQLite is used, which the other side may need */
+        model_sqlite_single.prepare(); /* configures SQLite for the other side */
     }
     const bool are_stored = arguments.seed_count == 0 && are_results(arguments.names[0]) &&
                             are_results(arguments.names[1]);

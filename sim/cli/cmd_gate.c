@@ -147,7 +147,7 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
     return true;
 }
 
-/* Judges the open results, and writes all formats. */
+/* Evaluates the open results, and writes all formats. */
 static int judge_all(struct results *results, const char *path, struct gate_arguments *arguments)
 {
     struct err err = {0};

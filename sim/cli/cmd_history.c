@@ -79,7 +79,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* Which model and which key to write, as asked. */
+/* Chooses the model and the key to write, from the arguments. */
 static bool choose_words(const struct arguments *arguments, struct op_history *op_history,
                          struct jepsen_target *target, struct err *err)
 {
@@ -148,7 +148,7 @@ static int write_history(const struct arguments *arguments, const struct runner 
     return is_fine ? EXIT_HELD : fail(&err);
 }
 
-/* Is it the run that the file has? */
+/* Checks that the run has the stored digest. */
 static int check_digest(const struct failure *failure, const char *path, uint64_t digest)
 {
     char hex[17];
@@ -188,7 +188,7 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
     return EXIT_NONDETERMINISM;
 }
 
-/* Makes the run again; nothing is written when it is another one. */
+/* Repeats the run. Writes nothing if it differs from the stored run. */
 static int run_again(const struct arguments *arguments, const struct failure *failure,
                      const char *path)
 {

@@ -53,12 +53,12 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* The kinds are those of the table. */
+/* Adds the kinds in the table to the help text. */
 static char *add_kinds(int key, const char *text, void *input)
 {
     (void)input;
     if (key != ARGP_KEY_HELP_POST_DOC) {
-        return (char *)(uintptr_t)text; /* argp frees only what is new */
+        return (char *)(uintptr_t)text; /* argp frees only a new text */
     }
     struct text help;
     text_init(&help);

@@ -65,7 +65,7 @@ static void add_file(struct arena *arena, struct vec *files, const char *path)
     vec_append(files, &kept);
 }
 
-/* Adds the results of shards that are in the folder; false: there are none. */
+/* Adds the shards' results in the directory. Returns false if there are none. */
 static bool add_shards(struct arena *arena, struct vec *files, const char *folder)
 {
     const uint32_t before = files->count;
@@ -73,8 +73,8 @@ static bool add_shards(struct arena *arena, struct vec *files, const char *folde
     return files->count > before;
 }
 
-/* Is this the file that the others are merged into? It adds nothing to itself, and would wait for
- * itself for ever; "merge . *" names it all the same. */
+/* Is this the output file? "merge . *" names it as an input, but merging it into itself would
+ * deadlock. */
 static bool is_out(const char *path, const char *out, struct arena *arena)
 {
     return is_same_file(path, arena_printf(arena, "%s/results.sqlite", out));
@@ -99,7 +99,7 @@ static bool find_files(const struct arguments *arguments, const char *out, struc
                        err_set(err, ERR_INPUT, "no shard results in '%s'", out));
 }
 
-/* The folder of the merged results: as it is named, or that of a scenario. */
+/* Returns the output directory: the given one, or that of a scenario. */
 static const char *find_out(const struct arguments *arguments, struct arena *arena)
 {
     static const char file[] = "/results.sqlite";
@@ -146,7 +146,7 @@ struct merging {
     struct arena *arena;
     struct vec inputs;       /* struct stamp */
     struct stamp old;        /* `campaign` is 0 if OUT holds none */
-    struct results *results; /* those of `old`, or NULL */
+    struct results *results; /* the results of `old`, or NULL */
 };
 
 static bool is_sibling(const struct merging *merging, const struct stamp *input)

@@ -83,7 +83,7 @@ static void print_points(const struct pinpoint_found *found, uint32_t continuati
     }
 }
 
-/* Everything between the point before the step and the one behind it. */
+/* Prints the events between the points before and after the step. */
 static void print_events(const struct failure *failure, const struct pinpoint_found *found)
 {
     const struct pinpoint_point *earlier = vec_at(&found->points, found->step);

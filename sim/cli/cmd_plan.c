@@ -112,7 +112,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* Seconds of a processor that a run takes, by what is stored of the scenario; 0: nothing is. */
+/* Returns the CPU seconds per run, from the scenario's stored runs. Returns 0 if there are none. */
 static double find_cost_s(const struct plan *plan, const char *out)
 {
     struct text path;
@@ -236,8 +236,8 @@ static void add_regressions(struct plan *plan, const struct arguments *arguments
     }
 }
 
-/* The exported gate would judge only the last scenario that writes to a directory. `names` and
- * `files` are those of the scenarios so far. */
+/* The exported gate would evaluate only the last scenario that writes to a directory. `names` and
+ * `files` belong to the scenarios so far. */
 static int check_directory(const struct vec *names, const struct vec *files, const char *scenario,
                            const struct arguments *arguments)
 {

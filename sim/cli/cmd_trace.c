@@ -100,7 +100,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 /* --------------------------------------------------------------------------------- the story */
 
-/* All that happens in the window. */
+/* Records all events in the window. */
 static void record(const struct failure_trace *telling, const struct arguments *arguments,
                    struct story *story)
 {
@@ -117,7 +117,8 @@ static void record(const struct failure_trace *telling, const struct arguments *
     telling->runner->cell = NULL;
 }
 
-/* What led to the violation of `check`, NULL: to the first one; false: there is none. */
+/* Finds the events that led to the violation of `check`, or to the first violation if it is NULL.
+ * Returns false if there is no such violation. */
 static bool tell(const struct failure_trace *telling, const char *check, struct story *story)
 {
     struct run_result result;
@@ -172,7 +173,7 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     struct text text;
     const bool is_drawn = arguments->form <= FORM_SVG;
     runner_init(&runner, arguments->failure.sets, arguments->failure.set_count);
-    runner.world->cpu_clock_ns = NULL; /* listening is slow: time.cpuLimit is for campaigns */
+    runner.world->cpu_clock_ns = NULL; /* tracing is slow, and time.cpuLimit is for campaigns */
     story_init(&whole);
     story_init(&shown);
     text_init(&text);

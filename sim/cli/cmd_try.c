@@ -89,8 +89,8 @@ static bool is_same_key(const char *left, const char *right)
     return length == strcspn(right, "=") && strncmp(left, right, length) == 0;
 }
 
-/* Left: what is set twice, the first time, and beside it what is set once; without any such key the
- * scenario as it is. Right: the last value of each. Returns the number of pictures. */
+/* Splits the settings. The left side gets each key's first value, and the right side its last. If
+ * no key is set twice, the left side gets no settings. Returns the number of charts. */
 static uint32_t part_settings(const struct settings *all, struct settings *sides)
 {
     bool has_pair = false;
@@ -120,7 +120,7 @@ static const char *title_of(struct arena *arena, const struct settings *side)
     for (uint32_t i = 0; i < side->count; i++) {
         const char *set = side->sets[i];
         const size_t key = strcspn(set, "=");
-        size_t last = key; /* the end of a path says enough */
+        size_t last = key; /* the end of a path identifies it */
         while (last > 0 && set[last - 1] != '.') {
             last--;
         }
@@ -143,7 +143,7 @@ static int run_side(struct arguments *arguments, const struct settings *side,
     }
     if (!arguments->is_chosen || arguments->label != NULL) {
         status = choose_cell(&opened.plan, arguments->scenario, arguments->label, &cell);
-        arguments->is_chosen = true; /* which one is said once */
+        arguments->is_chosen = true; /* print the choice only once */
     }
     if (status == EXIT_HELD) {
         struct runner runner;

@@ -14,9 +14,9 @@
 #include <unistd.h>
 
 #define EXAMPLES_MAX 100000
-#define DEPTH_MAX    2 /* of subdirectories */
+#define DEPTH_MAX    2 /* depth of subdirectories */
 
-/* In reading order. Other directories follow, with their names as headings. */
+/* The topics are in reading order. Other directories follow, with their names as headings. */
 static const struct {
     const char *topic;
     const char *title;

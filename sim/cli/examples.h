@@ -15,7 +15,7 @@ struct example {
     const char *former_name;
     const char *summary;
     const char *description;
-    bool is_summary_derived; /* it is the first sentence of the description */
+    bool is_summary_derived; /* the summary is the description's first sentence */
     bool is_recommended;     /* it has the label `recommended: "yes"` */
     bool is_alias;           /* the file is the former name of another one */
 };

@@ -303,7 +303,7 @@ static int open_results(struct failure *failure, const struct failure_options *a
     struct text path;
     struct err err = {0};
     text_init(&path);
-    model_sqlite_single.prepare(); /* before SQLite is used: runs need it as it sets it up */
+    model_sqlite_single.prepare(); /* configures SQLite before its first use */
     const bool is_found = find_results(asked->scenario, &path, &err) &&
                           choose_run(text_of(&path), asked, choice, &err);
     const int status = is_found ? open_choice(failure, choice, text_of(&path)) : fail(&err);
@@ -337,8 +337,8 @@ static int take_stored_settings(struct failure *failure, const struct choice *ch
     return status;
 }
 
-/* The seed and the cell of a scenario when no seed was given: its only one, or what its results
- * say. A seed of the results only means something with their settings. */
+/* Chooses the seed and the cell if no seed was given: the scenario's only seed, or a run of its
+ * results. A stored seed is meaningful only with the stored settings. */
 static int choose_seed(struct failure *failure, const struct failure_options *asked,
                        struct choice *choice)
 {

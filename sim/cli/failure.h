@@ -14,7 +14,8 @@
 
 struct failure_options {
     const char *scenario; /* or results: a directory or a file */
-    const char *label;    /* of the cell; NULL: the first, or that of the shortest failing run */
+    /* Cell label; NULL: the first cell, or that of the shortest failing run. */
+    const char *label;
     const char *sets[FAILURE_SETS];
     uint32_t set_count;
     uint64_t seed;

@@ -112,7 +112,7 @@ bool find_results_of(const struct plan *plan, const char *out, struct text *path
     return find_results(out != NULL ? out : usual, path, NULL);
 }
 
-/* Does the folder hold results in folders of their own, as out/ does? */
+/* Does the directory have subdirectories with results, as out/ does? */
 static bool holds_results(const char *folder)
 {
     glob_t found;

@@ -8,7 +8,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 
-/* In the order of search results. */
+/* The kinds are in the order of search results. */
 enum index_kind {
     INDEX_KEY,
     INDEX_FAULT,

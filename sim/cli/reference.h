@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 struct reference_page {
-    const char *name; /* of the file, without ".md" */
+    const char *name; /* file name without ".md" */
     const char *title;
     bool (*print)(struct err *err); /* prints the text below the title */
 };

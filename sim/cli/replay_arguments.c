@@ -180,7 +180,8 @@ static void parse_json(struct argp_state *state, const char *text)
     }
 }
 
-/* A trajectory is one of clocks alone: it has none of the parts of a run. */
+/* A trajectory simulates only failure and repair times, so options for the parts of a run do not
+ * apply. */
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
 {
     if (arguments->hides_syscalls && arguments->logged == NULL) {
@@ -210,7 +211,7 @@ static void check_together(struct argp_state *state, const struct replay_argumen
     }
 }
 
-/* Where the run is to stop, and who is to see it there. */
+/* Parses the options that stop the run or attach a debugger. */
 static error_t parse_end(int key, char *argument, struct argp_state *state)
 {
     struct replay_arguments *arguments = state->input;
@@ -253,7 +254,7 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         arguments->order = parse_number(state, argument);
         return 0;
     case ARGP_KEY_SUCCESS:
-        if (arguments->halt != 0) { /* it is where the process before gdb was to stop */
+        if (arguments->halt != 0) { /* `halt` replaces the parent's stop condition */
             arguments->is_stopping = false;
             arguments->until_ns = INT64_MAX;
             arguments->until_event = UINT64_MAX;

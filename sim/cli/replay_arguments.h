@@ -10,8 +10,8 @@
 #include <stdio.h>
 
 struct replay_arguments {
-    const char *scenario; /* or results: a folder or a file */
-    const char *label;    /* of the cell; NULL: the first one */
+    const char *scenario; /* or results: a directory or a file */
+    const char *label;    /* cell label; NULL: the first cell */
     uint32_t cell;
     int64_t cell_id; /* with results: the stored cell; else 0 */
     enum run_arm arm;
@@ -19,17 +19,17 @@ struct replay_arguments {
     struct decompose_class episode;
     uint32_t episode_number;
     bool has_episode;
-    uint64_t order; /* of delivery; 0: the seed's own */
+    uint64_t order; /* delivery order; 0: the seed's own */
     const char *sets[64];
     uint32_t set_count;
     uint64_t seed;
     bool has_seed;
-    const char *path; /* of a trajectory; NULL: none */
+    const char *path; /* trajectory; NULL: none */
     const char *service;
     int64_t until_ns;
     uint64_t until_event;
     bool is_stopping;
-    const char *check; /* to stop before; NULL: the first that is violated */
+    const char *check; /* stop before its violation; NULL: before the first violation */
     bool is_debugged;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
@@ -43,7 +43,7 @@ struct replay_arguments {
     const char *out;     /* where the results are; NULL: out/NAME */
     const char *command; /* with results: replays the cell from its scenario file; NULL: unknown */
     const char *record;
-    const char *git; /* folder */
+    const char *git; /* directory */
     struct result_violation failure;
     bool has_failure;
     uint32_t heap_slot;

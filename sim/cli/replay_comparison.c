@@ -21,7 +21,7 @@ enum answer { ANSWER_NONE, ANSWER_NO, ANSWER_YES };
 struct comparison {
     const struct replay_arguments *arguments;
     const struct replayed *replayed;
-    char hex[17];                  /* of the replay; "": it has none */
+    char hex[17];                  /* digest of the replay; "": it has none */
     struct stored_digest newest;   /* preferably of the same code; it decides the exit status */
     struct stored_digest original; /* the run with the expected digest, or else `newest` */
     struct vec differences;        /* struct difference: from `original` */

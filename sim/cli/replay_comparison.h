@@ -14,7 +14,7 @@ struct replayed {
     uint64_t digest; /* RUNNER_NO_DIGEST: the code under test has crashed */
     int status;      /* the exit status without the comparison */
     bool is_whole;
-    /* Of a stopped replay: the digest if it had continued. --expect-hash accepts both. */
+    /* The digest that a stopped replay would have had at its end. --expect-hash accepts both. */
     uint64_t whole_digest;
     const struct run_result *result; /* NULL: the code under test has crashed */
 };

@@ -15,7 +15,7 @@
 #define PHRASES_MAX   16
 #define PHRASE_BYTES  128
 #define NAME_COLUMNS  34
-#define BRIEF_ENTRIES 5 /* of each kind */
+#define BRIEF_ENTRIES 5 /* entries of each kind */
 
 enum rank {
     RANK_NONE,
@@ -143,7 +143,7 @@ static bool is_name(const char *name, const char *phrase)
 struct query {
     char phrases[PHRASES_MAX][PHRASE_BYTES]; /* the query and its synonyms; if loose, its words */
     uint32_t count;
-    const char *names; /* of its row of synonyms */
+    const char *names; /* names in its row of synonyms */
     bool is_loose;
 };
 

@@ -18,7 +18,7 @@ struct terminal_row {
     uint32_t lines_max; /* a longer text ends with "..."; 0: no limit */
 };
 
-/* Prints an indented name with a text beside it, wrapped at spaces to 100 columns. */
+/* Prints an indented name and its text, wrapped at spaces to 100 columns. */
 void terminal_row(const struct terminal_row *row);
 
 #endif

@@ -36,7 +36,7 @@ void upgrade_files_release(struct upgrade_files *batch)
     arena_release(&batch->arena);
 }
 
-/* With its final slash; "" for the current directory. */
+/* Returns the directory with its final slash, or "" for the current directory. */
 static const char *directory_of(const char *path, struct arena *arena)
 {
     const char *slash = strrchr(path, '/');

@@ -33,14 +33,14 @@ static wide stage_measure(const struct arrivals_stage *stage)
     return (wide)(uint64_t)stage->duration_ns * (uint64_t)(stage->from + stage->to);
 }
 
-/* By how much the rate changes over the stage, whichever way. */
+/* Returns the absolute change of the rate over the stage. */
 static uint64_t slope_of(const struct arrivals_stage *stage)
 {
     int64_t change = stage->to - stage->from;
     return (uint64_t)(change > 0 ? change : -change);
 }
 
-/* Measure of the first t_ns of a sloping stage, floored. */
+/* Returns the measure of the first t_ns of a sloping stage, rounded down. */
 static wide measure_until(const struct arrivals_stage *stage, int64_t t_ns)
 {
     ASSERT(stage->duration_ns > 0);
@@ -58,7 +58,7 @@ static wide measure_until(const struct arrivals_stage *stage, int64_t t_ns)
     return straight - curve - (remainder % duration != 0 ? 1 : 0);
 }
 
-/* About when a sloping stage reaches `amount`, by the formula above. */
+/* Estimates when a sloping stage reaches `amount`, by the formula above. */
 static int64_t guess_time(const struct arrivals_stage *stage, wide amount)
 {
     const uint64_t duration = (uint64_t)stage->duration_ns;
@@ -86,8 +86,8 @@ static int64_t first_reaching(const struct arrivals_stage *stage, wide amount)
         const wide up = amount + (rate - 1);
         return (int64_t)(up <= UINT64_MAX ? (uint64_t)up / rate : up / rate);
     }
-    int64_t high = guess_time(stage, amount); /* will reach it */
-    int64_t low = high;                       /* will not */
+    int64_t high = guess_time(stage, amount); /* upper bound */
+    int64_t low = high;                       /* lower bound */
     int64_t step = 1;
     while (measure_until(stage, high) < amount) {
         low = high;
@@ -121,7 +121,7 @@ static void check_rate(int64_t rate)
     ASSERT(rate <= LOAD_RATE_MAX);
 }
 
-/* Moves to the stage after the present one; false when there is none. */
+/* Moves to the next stage. Returns false if there is none. */
 static bool next_stage(struct arrivals *arrivals)
 {
     const struct spec_load *spec = arrivals->spec;
@@ -167,7 +167,7 @@ uint64_t arrivals_draw_gap(struct arrivals *arrivals)
     return is_first && spec->executor == SPEC_CONSTANT_ARRIVAL_RATE ? 0 : (uint64_t)EVENT;
 }
 
-/* How many requests of the log come before this time. */
+/* Returns the number of logged requests before this time. */
 static uint32_t accesses_before(const struct spec_load *spec, int64_t at_ns)
 {
     uint32_t count = 0;

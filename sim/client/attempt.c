@@ -74,7 +74,7 @@ void attempt_arm(struct call *call, int64_t at_ns)
         }
         return;
     }
-    /* A process that stood still hears an answer when the deadline has passed. */
+    /* A paused process can receive a response after the deadline. */
     time_ns = time_ns > sched->now_ns ? time_ns : sched->now_ns;
     if (call->timer != 0 && sched_rearm(sched, call->timer, time_ns)) {
         return;
@@ -167,7 +167,7 @@ struct call_attempt attempt_take(struct call *call, uint32_t index)
     return attempt;
 }
 
-/* How long it took, for hedges that leave at a percentile. */
+/* Records the attempt's latency, for hedges that are sent at a percentile. */
 static void remember(struct stub *stub, const struct call_attempt *attempt)
 {
     if (stub->policy->hedging.is_enabled && stub->policy->hedging.delay_share > 0) {
@@ -273,7 +273,7 @@ static void bear_refusal(struct call *call)
     attempt_arm(call, time_add(world_now(stub->world), delay > 0 ? delay : 1));
 }
 
-/* A permit for one more attempt: false when the breaker refuses it. */
+/* Gets a permit for another attempt. Returns false if the circuit breaker refuses. */
 static bool ask_breaker(struct stub *stub, bool is_retry, uint32_t *permit)
 {
     const struct spec_breaker *policy = &stub->policy->breaker;
@@ -313,7 +313,7 @@ static void schedule_hedge(struct call *call)
         time_add(world_now(stub->world), usual_ns >= 0 ? usual_ns : hedging->delay_ns);
 }
 
-/* One more attempt, which no limit holds back. */
+/* Sends another attempt, which has passed all limits. */
 static void leave(struct call *call, uint32_t permit, bool is_retry)
 {
     if (call->is_hedged) {
@@ -341,7 +341,7 @@ static void launch(struct call *call)
     }
     const bool is_retry = call->is_retry;
     if (is_retry) {
-        call->is_retry = false; /* from now on the attempt is */
+        call->is_retry = false; /* the attempt now holds the retry */
         stub->budget.retries--;
     }
     leave(call, permit, is_retry);
@@ -387,7 +387,7 @@ void attempt_start(struct call *call)
     attempt_arm(call, stub->paced.first == call ? pacer_ready_ns(&stub->pacer, now) : INT64_MAX);
 }
 
-/* --------------------------------------------------------------------------- lines of waiting */
+/* ------------------------------------------------------------------------------------- queues */
 
 static bool has_room(const struct stub *stub)
 {
@@ -466,7 +466,7 @@ bool attempt_hedge(struct call *call)
                      !attempt_are_retries_off(stub) && has_connection(stub) &&
                      stub->pending.first == NULL && !is_overfull(stub) &&
                      stub->paced.first == NULL && ask_breaker(stub, true, &permit);
-    if (may_leave && attempt_take_budget(call, SQ_OK) && /* it follows no failure */
+    if (may_leave && attempt_take_budget(call, SQ_OK) && /* a hedge follows no failure */
         throttle_ask(&stub->throttle, world_now(stub->world)) &&
         pacer_take(&stub->pacer, world_now(stub->world))) {
         attempt_tell(stub, "client.hedged");

@@ -55,7 +55,7 @@ static bool is_left_out(const struct balance *balance, uint32_t index)
 
 /* ------------------------------------------------------------------------------------ ejection */
 
-/* Of those whose time is over. */
+/* Readmits the nodes whose ejection has expired. */
 static void end_ejections(struct balance *balance, int64_t now_ns)
 {
     for (uint32_t index = 0; balance->ejected > 0 && index < balance->size; index++) {
@@ -76,7 +76,7 @@ static void eject(struct balance *balance, const struct spec_outlier *policy,
     const int64_t longest_ns = policy->longest_ns > base_ns ? policy->longest_ns : base_ns;
     const int64_t sweeps = (now_ns - node->until_ns) / interval_ns;
     node->ejections = sweeps < node->ejections ? node->ejections - (uint32_t)sweeps : 0;
-    if (node->ejections * base_ns < longest_ns) { /* Envoy: else it would take long to forget */
+    if (node->ejections * base_ns < longest_ns) { /* as in Envoy, to bound the count's decay time */
         node->ejections++;
     }
     int64_t time_ns = node->ejections * base_ns;
@@ -111,7 +111,7 @@ bool balance_judge(struct balance *balance, const struct spec_outlier *policy, s
     return true;
 }
 
-/* How many nodes there are to choose from. */
+/* Returns the number of eligible nodes. */
 static uint32_t count_choices(struct balance *balance, const struct spec_outlier *policy,
                               int64_t now_ns)
 {
@@ -125,7 +125,7 @@ static uint32_t count_choices(struct balance *balance, const struct spec_outlier
 
 /* -------------------------------------------------------------------------------------- routing */
 
-/* Any of the nodes to choose from. */
+/* Picks a random eligible node. */
 static uint32_t draw(struct balance *balance, uint32_t choices)
 {
     uint32_t skip = (uint32_t)rng_below(&balance->chance, choices);
@@ -150,7 +150,8 @@ static uint32_t draw_least(struct balance *balance, uint32_t choices, uint32_t d
     return best;
 }
 
-/* One of the nearest; after a failure the next one, which may be farther. */
+/* Chooses one of the nearest nodes. After a failure it chooses the next node, which may be
+ * farther. */
 static uint32_t draw_near(struct balance *balance, const struct call *call)
 {
     if (call->attempts > 0) {
@@ -170,8 +171,9 @@ static uint32_t take_turn(struct balance *balance)
     return index;
 }
 
-/* The node, or the next one at which no attempt of the call is out, nor has been where the policy
- * wants that; the node when there is none. */
+/* Returns the first eligible node from `index` on that has no attempt of the call in flight. If the
+ * policy requires it, nodes that were already tried are skipped too. Falls back to the node at
+ * `index`. */
 static sq_node elsewhere(const struct balance *balance, const struct spec_client *policy,
                          const struct call *call, uint32_t index)
 {
@@ -242,7 +244,7 @@ bool balance_reconnects(struct balance *balance, const struct spec_client *polic
     if (balance->first + balance->turn == node) {
         balance->turn = next_index(balance, balance->turn);
     }
-    return balance->turn != 0; /* else all were tried */
+    return balance->turn != 0; /* otherwise all nodes were tried */
 }
 
 void balance_hang_up(struct balance *balance, const struct spec_client *policy, sq_node node)

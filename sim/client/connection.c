@@ -50,12 +50,12 @@ struct connection {
     struct stub *stub;
     sq_node node;
     enum state state;
-    uint32_t number;      /* of the last try, from 1 */
+    uint32_t number;      /* number of the last try, from 1 */
     int64_t since_ns;     /* its start */
-    int64_t next_ns;      /* the next one may start */
-    int64_t backoff_ns;   /* from then to the one after it, without jitter */
-    sched_handle timer;   /* CONNECTING: its end, FAILED: the next try */
-    sched_handle refusal; /* of attempts that came too early */
+    int64_t next_ns;      /* earliest start of the next try */
+    int64_t backoff_ns;   /* delay after the next try, without jitter */
+    sched_handle timer;   /* CONNECTING: the timeout; FAILED: the next try */
+    sched_handle refusal; /* refuses attempts that came too early */
 };
 
 static struct connection *connection_to(const struct stub *stub, sq_node node)
@@ -69,7 +69,7 @@ static const struct spec_connection *policy_of(const struct connection *connecti
     return &connection->stub->policy->connection;
 }
 
-/* Does a call wait for the next try, however far away that is? */
+/* Do calls wait for the next try to connect, however late it is? */
 static bool is_patient(const struct stub *stub)
 {
     const struct spec_client *policy = stub->policy;
@@ -104,8 +104,8 @@ static int64_t end_of_try(const struct connection *connection)
     return connection->next_ns > least_ns ? connection->next_ns : least_ns;
 }
 
-/* The node has so many round trips to answer, with this one; 0: it is told that the connection is
- * closed. */
+/* Sends a handshake message. `round_trips` counts the remaining round trips, including this one. 0
+ * notifies the node that the connection is closed. */
 static void ask(const struct connection *connection, uint32_t round_trips)
 {
     const struct stub *stub = connection->stub;
@@ -159,7 +159,7 @@ static void fail(struct connection *connection)
     }
 }
 
-/* Sends what has waited; `channel` as in struct packet. */
+/* Sends the waiting attempts. `channel` has the same meaning as in struct packet. */
 static void let_go(struct stub *stub, sq_node node, uint32_t channel)
 {
     const uint32_t size = call_slab_size(&stub->calls);
@@ -192,7 +192,7 @@ static void close(struct connection *connection)
     }
 }
 
-/* The time of the present state is over, unless it has changed meanwhile. */
+/* Handles the expiry of the current state, unless the state has changed meanwhile. */
 static void advance(struct connection *connection)
 {
     const int64_t now = world_now(connection->stub->world);
@@ -358,7 +358,7 @@ void connection_on_reply(struct stub *stub, const struct packet *packet)
     struct connection *connection = connection_to(stub, packet->from);
     const uint32_t round_trips = net_channel_trips(packet->reply_to.call);
     if (packet->reply_to.call != net_channel_call(connection->number, round_trips)) {
-        return; /* of an earlier one */
+        return; /* the response belongs to an earlier try */
     }
     if (packet->status != SQ_OK && connection->state == CONNECTING) {
         fail(connection);
@@ -396,7 +396,7 @@ void connection_reset(struct stub *stub, sq_node node)
 {
     struct connection *connection = connection_to(stub, node);
     ASSERT(connection_is_open(stub, node));
-    ask(connection, 0); /* the node learns it too */
+    ask(connection, 0); /* notifies the node */
     if (connection->state == READY) {
         close(connection);
     } else {

@@ -23,8 +23,8 @@ struct contender {
     uint64_t lease;
     uint64_t key;
     uint64_t token;
-    int64_t ttl_ns;     /* as granted */
-    int64_t release_ns; /* of a holder */
+    int64_t ttl_ns;     /* granted time to live */
+    int64_t release_ns; /* when a holder releases the lock */
     int64_t resume_ns;  /* the end of its pause */
     bool is_busy;
     bool is_holder;

@@ -38,7 +38,7 @@ static void grow(struct recent *recent)
     recent->sorted = resize(recent->sorted, recent->room);
 }
 
-/* How many of the sorted ones are smaller. */
+/* Returns the number of sorted durations that are smaller. */
 static uint32_t rank_of(const struct recent *recent, int64_t duration_ns)
 {
     uint32_t low = 0;

@@ -133,7 +133,7 @@ void request_complete(struct history *history, uint64_t id, const struct stub_re
     }
     if (status == SQ_E_PRECONDITION && operation->kind == SQ_KV_STEPS &&
         !has_condition(operation)) {
-        status = SQ_E_ABORT; /* or it would count as answered (sq_is_answered) */
+        status = SQ_E_ABORT; /* otherwise it would count as a success (sq_is_answered) */
     }
     enum sq_outcome outcome = SQ_OUTCOME_INFO;
     if (status == SQ_OK) {

@@ -16,10 +16,10 @@
 
 #include <stdlib.h>
 
-#define STALL_NS NS_PER_S /* of polls that bring nothing, although a change is due */
+#define STALL_NS NS_PER_S /* limit for empty polls while a change is due */
 
 struct watcher {
-    uint64_t id; /* of its watch; 0: it has none */
+    uint64_t id; /* id of its watch; 0: it has none */
     uint64_t key;
     uint64_t next; /* the first revision that it has not received; 0: the store's next one */
     uint64_t polls;

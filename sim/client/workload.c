@@ -20,7 +20,7 @@
 #include <stdlib.h>
 
 #define ORDINAL_BITS 40
-#define AMOUNT_MAX   5 /* as in Jepsen's bank */
+#define AMOUNT_MAX   5 /* largest transfer, as in Jepsen's bank */
 
 void workload_init(struct workload *workload, const struct spec_load *spec, uint32_t load,
                    struct zipf_cache *cache)
@@ -112,7 +112,7 @@ static enum asked draw_kind(const struct spec_load *spec, struct rng *kinds)
     return ASKED_READ;
 }
 
-/* What the log says of the request is stronger than what was drawn. */
+/* Overrides the random choices with the fields of the logged request. */
 static void follow_log(struct workload *workload, uint32_t index, struct sq_operation *operation)
 {
     const struct spec_load *spec = workload->spec;
@@ -165,7 +165,7 @@ static void draw_request(struct workload *workload, struct workload_source *sour
 
 /* --------------------------------------------------------------------------------------- steps */
 
-/* A new value for the key, which makes place for another one when it was the last. */
+/* Returns a new value for the key. After its last permitted write, a new key replaces the key. */
 static uint64_t write_value(struct workload *workload, struct workload_key *key)
 {
     const uint64_t value = workload_new_value(workload);
@@ -178,7 +178,7 @@ static uint64_t write_value(struct workload *workload, struct workload_key *key)
     return value;
 }
 
-/* One that was to be written before, or none. */
+/* Picks one of the key's last two values, or none. */
 static uint64_t pick_value(const struct workload_key *key, struct workload_source *source)
 {
     const uint64_t values[] = {0, key->last_but_one, key->last};
@@ -216,7 +216,7 @@ static struct sq_step draw_step(struct workload *workload, struct workload_sourc
     return step;
 }
 
-/* All accounts are read, or something is taken from one and given to another. */
+/* Generates a read of all accounts, or a transfer between two accounts. */
 static uint32_t draw_bank(struct workload *workload, struct workload_source *source)
 {
     const uint32_t count = workload->spec->record_count;

@@ -9,7 +9,7 @@
 #include "sim/base/vec.h"
 #include "squall.h"
 
-#define NOTES_PER_KIND     256 /* in a run; further subjects are counted under NOTES_OTHERS */
+#define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
 #define NOTES_OTHERS       "(others)"
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384
@@ -19,7 +19,7 @@ struct notes_item {
     sq_node node;
     uint64_t count;
     char subject[NOTES_SUBJECT_SIZE];
-    char text[NOTES_TEXT_SIZE]; /* of the first one */
+    char text[NOTES_TEXT_SIZE]; /* text of the first occurrence */
 };
 
 struct notes {

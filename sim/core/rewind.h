@@ -25,7 +25,7 @@ void sched_rewind(struct sched *sched, void (*visit)(struct sched_event *event, 
 /* Includes the packets and the TCP connections. */
 void net_rewind(struct net *net, int64_t ns);
 void tcp_rewind(struct tcp *tcp, int64_t ns);
-/* For any pending event: corrects the instant that an event of a connection carries. */
+/* Corrects the time in a pending event of a connection. Accepts any pending event. */
 void tcp_rewind_event(struct sched_event *event, int64_t ns);
 
 #endif

@@ -49,14 +49,14 @@
 #define TIMEOUT_FIRST_NS (1 * NS_PER_S)
 #define VARIATION_NS_MIN (200 * NS_PER_MS)
 #define TIMEOUT_NS_MAX   (120 * NS_PER_S)
-#define DOUBLINGS_MAX    9 /* from the shortest time-out to the longest */
-#define LATER_ONES       3 /* that have arrived: what is missing before them is lost */
-#define LINEAR_TIMEOUTS  4 /* of a connection that is being made, before they double */
+#define DOUBLINGS_MAX    9 /* from the shortest timeout to the longest */
+#define LATER_ONES       3 /* later arrivals after which a message counts as lost */
+#define LINEAR_TIMEOUTS  4 /* connection timeouts before they start to double */
 #define MAKE_RETRIES     (6 + LINEAR_TIMEOUTS)
 #define TICK_NS          (4 * NS_PER_MS)
-#define WHEEL_SLOTS      64 /* of a level of timers; the next one is eight times as coarse */
+#define WHEEL_SLOTS      64 /* slots per timer level; the next level is 8 times as coarse */
 #define WHEEL_SHIFT      3
-#define WHEEL_NS         (512 * TICK_NS) /* of the coarsest level that a timer here is in */
+#define WHEEL_NS         (512 * TICK_NS) /* slot width of the coarsest level in use */
 
 struct tcp {
     struct net *net;
@@ -64,8 +64,8 @@ struct tcp {
     struct link *link;
     struct net_way way;
     int64_t give_up_ns;  /* after the first retransmission */
-    struct rng chance;   /* of acknowledgements */
-    int64_t ticking_ns;  /* for how long the ticks of the sender had been counted at time 0 */
+    struct rng chance;   /* random stream for acknowledgements */
+    int64_t ticking_ns;  /* the sender's tick clock at time 0 */
     int64_t smoothed_ns; /* SRTT; 0: nothing measured on this connection */
     int64_t variation_ns;
     struct tcp *sibling;    /* the next private connection of the link */
@@ -73,26 +73,26 @@ struct tcp {
     bool is_private;
     /* the sender's side */
     uint32_t connection;  /* its number, from 1 */
-    uint32_t timeouts;    /* without an answer */
-    bool is_broken;       /* the next message learns it */
-    bool is_stalled;      /* the timer ran out: the first message is on its way, all others wait */
+    uint32_t timeouts;    /* consecutive timeouts without an acknowledgement */
+    bool is_broken;       /* the next send reports the break */
+    bool is_stalled;      /* after a timeout, only the first message is in flight */
     bool has_called;      /* requests were sent */
     uint64_t sent;        /* messages of this connection */
-    struct packet *first; /* not acknowledged, linked by `next` */
+    struct packet *first; /* unacknowledged messages, linked by `next` */
     struct packet *last;
-    struct packet *unheard; /* the first of them of which no acknowledgement is on its way */
+    struct packet *unheard; /* the first message without an acknowledgement in flight */
     int64_t timer_since_ns;
-    int64_t progress_ns;     /* the last acknowledgement, or when `first` was sent after a rest */
-    int64_t resent_since_ns; /* first retransmission without an answer; 0: none */
+    int64_t progress_ns;     /* the last acknowledgement, or the first send after an idle period */
+    int64_t resent_since_ns; /* first unacknowledged retransmission; 0: none */
     sched_handle timer;
     int64_t timer_at_ns;
     /* the receiver's side */
-    uint32_t hearing;            /* the connection that it hears */
+    uint32_t hearing;            /* the connection that it receives from */
     uint32_t dead;               /* connections up to this number are closed */
-    uint32_t cut;                /* and these were reset on the way, with requests and answers */
+    uint32_t cut;                /* connections up to this number were reset in transit */
     uint64_t expected;           /* the next message in order */
-    uint32_t early;              /* messages that have arrived and wait for one before them */
-    uint64_t latest[LATER_ONES]; /* messages that arrived as first ones, the latest first: + 1 */
+    uint32_t early;              /* messages that wait for an earlier one */
+    uint64_t latest[LATER_ONES]; /* sequence + 1 of the latest first transmissions, newest first */
     uint32_t gaps;               /* bit i: something before latest[i] was missing */
     int64_t last_ack_ns;
 };
@@ -104,7 +104,7 @@ static int64_t ticks_of(int64_t time_ns)
     return (time_ns + TICK_NS - 1) / TICK_NS;
 }
 
-/* In ticks, after so many without an answer. */
+/* Returns the timeout in ticks after `timeouts` consecutive timeouts. */
 static int64_t timeout_of(const struct tcp *tcp, uint32_t timeouts)
 {
     int64_t timeout_ns = TIMEOUT_FIRST_NS;
@@ -124,7 +124,7 @@ static int64_t timeout_of(const struct tcp *tcp, uint32_t timeouts)
     return ticks < most ? ticks : most;
 }
 
-/* When Linux looks at a timer that was set at `since_ns`. */
+/* Returns when Linux fires a timer that was set at `since_ns`. */
 static int64_t end_of_timeout(const struct tcp *tcp, int64_t since_ns, uint32_t timeouts)
 {
     const int64_t ticks = timeout_of(tcp, timeouts);
@@ -168,7 +168,7 @@ static struct packet *packet_at(uint64_t word)
 
 /* ---------------------------------------------------------------------------- the sender's side */
 
-/* What the sender knows by now. */
+/* Processes the acknowledgements that have reached the sender by now. */
 static void settle(struct tcp *tcp)
 {
     const int64_t now = world_now(tcp->world);
@@ -188,7 +188,7 @@ static void settle(struct tcp *tcp)
     }
 }
 
-/* The connection is gone with all that it kept. */
+/* Discards the connection and its queued messages. */
 static void forget(struct tcp *tcp)
 {
     while (tcp->first != NULL) {
@@ -208,10 +208,10 @@ static void forget(struct tcp *tcp)
     tcp->is_broken = false;
 }
 
-/* And who sends on it hears so, now or with the next message. */
+/* Breaks the connection. The sender is notified now or when it sends the next message. */
 static void break_off(struct tcp *tcp, enum sq_status how)
 {
-    const bool was_used = tcp->sent > 0; /* else nobody has noticed */
+    const bool was_used = tcp->sent > 0; /* an unused connection breaks unnoticed */
     forget(tcp);
     if (tcp->is_private) {
         const struct tcp_owner owner = tcp->owner;
@@ -249,7 +249,8 @@ static void start_timer(struct tcp *tcp, int64_t at_ns)
     event->words[0] = tcp->way.to;
 }
 
-/* It may stand late, for a connection that has ended or a time-out that was doubled. */
+/* Arms the timer. An existing timer may be late, if it was set for an earlier connection or a
+ * doubled timeout. */
 static void keep_timer(struct tcp *tcp)
 {
     const int64_t now = world_now(tcp->world);
@@ -263,7 +264,7 @@ static void keep_timer(struct tcp *tcp)
     }
 }
 
-/* The timer has run out once more. */
+/* Returns true if the connection must be aborted after this timeout. */
 static bool is_hopeless(struct tcp *tcp)
 {
     const int64_t now = world_now(tcp->world);
@@ -306,7 +307,7 @@ static void on_timer(void *context, struct sched_event *event)
     transmit(tcp, tcp->first);
 }
 
-/* Sends again what is missing before the message `until`, and remembers that it did. */
+/* Retransmits the missing messages before `until`, and marks them as retransmitted. */
 static void send_missing(struct tcp *tcp, uint64_t until)
 {
     for (struct packet *packet = tcp->first; packet != NULL && packet->sequence < until;
@@ -321,7 +322,7 @@ static void send_missing(struct tcp *tcp, uint64_t until)
     }
 }
 
-/* The sender has heard that messages before words[2] are missing. */
+/* The sender learns that messages before words[2] are missing. */
 static void on_gap(void *context, struct sched_event *event)
 {
     struct tcp *tcp = context;
@@ -331,7 +332,7 @@ static void on_gap(void *context, struct sched_event *event)
     }
 }
 
-/* What was sent by the timer is acknowledged: the rest may go. */
+/* The timer's retransmission was acknowledged, so the remaining messages are sent. */
 static void on_relief(void *context, struct sched_event *event)
 {
     struct tcp *tcp = context;
@@ -341,9 +342,9 @@ static void on_relief(void *context, struct sched_event *event)
     }
     tcp->is_stalled = false;
     tcp->gaps = 0;
-    tcp->latest[0] = tcp->expected; /* what is sent now is in order again */
+    tcp->latest[0] = tcp->expected; /* the next transmissions are in order */
     for (struct packet *packet = tcp->first; packet != NULL; packet = packet->next) {
-        packet->is_resent = false; /* three later ones may tell of it again */
+        packet->is_resent = false; /* allows another fast retransmit */
         if (!packet->has_arrived) {
             transmit(tcp, packet);
         }
@@ -386,7 +387,7 @@ static bool send_message(struct tcp *tcp, struct packet *packet)
 
 /* -------------------------------------------------------------------------- the receiver's side */
 
-/* What it has asked so far will not be answered. */
+/* Notifies the caller that its pending requests will get no response. */
 static void tell_caller(struct tcp *tcp)
 {
     struct packet *packet = packet_new(tcp->net, 0);
@@ -397,7 +398,7 @@ static void tell_caller(struct tcp *tcp)
     net_hand_over(tcp->net, packet);
 }
 
-/* The sender hears that the connection is closed. */
+/* The sender learns that the connection is closed. */
 static void on_closed(void *context, struct sched_event *event)
 {
     struct tcp *tcp = context;
@@ -425,8 +426,8 @@ static void close_connection(struct tcp *tcp, uint32_t connection, bool is_death
     }
 }
 
-/* Acknowledges all up to the expected message, and says so when one before three others is
- * missing. */
+/* Acknowledges all messages before the expected one. Reports a gap if three later messages have
+ * arrived. */
 static void acknowledge(struct tcp *tcp)
 {
     const int64_t at_ns = tcp->connection == tcp->hearing
@@ -453,7 +454,7 @@ static void acknowledge(struct tcp *tcp)
     }
 }
 
-/* Of messages that are sent for the first time, the next one follows the latest. */
+/* Records the order of first transmissions, and whether this one follows a gap. */
 static void note_order(struct tcp *tcp, uint64_t sequence)
 {
     if (sequence < tcp->latest[0]) {
@@ -466,7 +467,7 @@ static void note_order(struct tcp *tcp, uint64_t sequence)
     tcp->latest[0] = sequence + 1;
 }
 
-/* The message that was expected, and those that have waited for it. */
+/* Delivers the expected message and the messages that waited for it. */
 static void hand_over(struct tcp *tcp, struct packet *packet)
 {
     const struct packet *end = packet;
@@ -511,7 +512,7 @@ static void on_arrival(void *context, struct sched_event *event)
         tcp->latest[0] = 0;
         tcp->gaps = 0;
     }
-    if (packet->has_arrived) { /* again, as its acknowledgement was lost or late */
+    if (packet->has_arrived) { /* a duplicate, because its acknowledgement was lost or late */
         packet_unref(tcp->net, packet);
         acknowledge(tcp);
         return;
@@ -528,7 +529,7 @@ static void on_arrival(void *context, struct sched_event *event)
     acknowledge(tcp);
 }
 
-/* ------------------------------------------------------------------------- requests and answers */
+/* ----------------------------------------------------------------------- requests and responses */
 
 static void send_call(struct tcp *tcp, struct packet *packet);
 
@@ -549,7 +550,7 @@ static void on_call_timer(void *context, struct sched_event *event)
     send_call(tcp, packet);
 }
 
-/* It did not arrive: once more when its timer runs out. `sequence` counts how often. */
+/* Retransmits a lost packet when its timer expires. `sequence` counts the retransmissions. */
 static void wait_for_timer(struct tcp *tcp, struct packet *packet)
 {
     const int64_t now = world_now(tcp->world);
@@ -593,7 +594,8 @@ static void send_call(struct tcp *tcp, struct packet *packet)
 
 /* ----------------------------------------------------------------------------------------- both */
 
-/* What so many time-outs take that begin with the shortest one: tcp_timer.c, tcp_model_timeout. */
+/* Returns the total time of `retries` timeouts, starting with the shortest (tcp_timer.c,
+ * tcp_model_timeout). */
 static int64_t time_of_retries(uint32_t retries)
 {
     const uint32_t doublings = retries < DOUBLINGS_MAX ? retries : DOUBLINGS_MAX;

@@ -25,7 +25,8 @@
 /* ----------------------------------------------------------------------------------------- search
  */
 
-/* Counts the record, and gives its place. What libraries tell is left out: not every run has it. */
+/* Counts the record, and returns its position. Library logs are not counted, because only some runs
+ * have them. */
 static uint64_t place_of(struct breakpoint_count *count, uint64_t number,
                          const struct trace_record *record)
 {
@@ -37,7 +38,7 @@ static uint64_t place_of(struct breakpoint_count *count, uint64_t number,
     return count->number << SINCE_BITS | (count->since & ((1 << SINCE_BITS) - 1));
 }
 
-/* The client has seen what is wrong, so the code that is to blame is the one that told it. */
+/* A client has seen the violation, so the breakpoint is in the code that sent the response. */
 static void on_complete(struct breakpoint_search *search, const struct trace_record *record,
                         const struct sq_operation *operation)
 {
@@ -84,7 +85,7 @@ static void look(struct trace_sink *sink, uint64_t number, const struct trace_re
     }
 }
 
-/* It is known at once: whose code runs now has done it. */
+/* The violation was detected immediately, so the running code caused it. */
 static void on_violation(void *context, const struct result_violation *violation)
 {
     struct breakpoint_search *search = context;
@@ -111,14 +112,15 @@ void breakpoint_search_end(struct breakpoint_search *search, struct runner *runn
 /* ------------------------------------------------------------------------------------------- halt
  */
 
-/* Where the code under test goes on after its call, for the debugger; 0: it is not on the stack. */
+/* The return address in the code under test, for the debugger. It is 0 if that code is not on the
+ * stack. */
 extern volatile uintptr_t halt_place;
 volatile uintptr_t halt_place;
 void halt_here(void);
 
 __attribute__((noinline)) void halt_here(void)
 {
-    __asm__ volatile("" ::: "memory"); /* else calls would be left out */
+    __asm__ volatile("" ::: "memory"); /* keeps the compiler from removing calls */
 }
 
 static uintptr_t find_place(void)

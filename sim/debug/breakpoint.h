@@ -30,7 +30,7 @@ struct breakpoint_search {
     bool has_answer; /* the record is that of the response that shows the violation */
 };
 
-/* Of a run that runner_begin_spec has begun; until breakpoint_search_end. */
+/* Searches a run that runner_begin_spec has begun, until breakpoint_search_end. */
 void breakpoint_search_begin(struct breakpoint_search *search, struct runner *runner);
 void breakpoint_search_end(struct breakpoint_search *search, struct runner *runner);
 

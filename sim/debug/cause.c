@@ -37,7 +37,7 @@ static void forget(struct cause *cause, uint32_t index)
     memmove(asked, asked + 1, (cause->asked.count - index) * sizeof(*asked));
 }
 
-/* Its words, and for which update it is. */
+/* Records the description of the work that begins, and its update. */
 static void on_begin(struct cause *cause, const struct world *world,
                      const struct trace_record *record, const struct item *item)
 {

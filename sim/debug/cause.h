@@ -16,7 +16,7 @@ struct cause {
 
 void cause_init(struct cause *cause);
 void cause_release(struct cause *cause);
-/* For a sink of the trace: a record of this node. */
+/* Handles a trace record of this node. Call it from a trace sink. */
 void cause_on_record(struct cause *cause, const struct world *world,
                      const struct trace_record *record, const void *subject);
 /* Describes the cause, "update key 7 := 596", or "" if unknown. Call it on the working fiber, or

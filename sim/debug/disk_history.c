@@ -56,13 +56,13 @@ static void touch_in(struct branch *branch, const char *name, uint64_t from, uin
     }
     kept->from = from < kept->from ? from : kept->from;
     kept->to = to > kept->to ? to : kept->to;
-    if (to == UINT64_MAX) { /* it may be another file by now */
+    if (to == UINT64_MAX) { /* the name may now refer to another file */
         kept->version = 0;
     }
 }
 
-/* Bytes from `from` to `to` may be others now. A folder that was made is a name with a slash behind
- * it, and git has no empty folders. */
+/* Marks the bytes from `from` to `to` as possibly changed. A new directory's name ends in a slash,
+ * and git has no empty directories. */
 static void touch(struct recorded *recorded, const char *name, uint64_t from, uint64_t to)
 {
     if (!recorded->is_own && name != NULL && name[0] != '\0' && name[strlen(name) - 1] != '/') {
@@ -87,7 +87,7 @@ void export_touch_all(struct recorded *recorded)
     }
 }
 
-/* The place for one more line about what happens now. */
+/* Returns the text to which a line about the current event is added. */
 static struct text *note(struct recorded *recorded, struct branch *branch)
 {
     node_set_add(&recorded->export->awake, recorded->node->index);
@@ -139,7 +139,7 @@ static void on_call(struct disk_filter *filter, struct disk_call *call, uint32_t
     case DISK_REMOVE:
         touch(recorded, call->name, 0, UINT64_MAX);
         break;
-    case DISK_SYNC: /* some file systems go back when it fails; a mapping may have changed */
+    case DISK_SYNC: /* a failed sync may revert pages, and a mapping may have changed */
         if (spec_disk_of(spec, recorded->node->index)->failed_sync != SPEC_FAILED_REVERTED &&
             (call->inode == NULL || call->inode->window == NULL)) {
             return;
@@ -152,7 +152,7 @@ static void on_call(struct disk_filter *filter, struct disk_call *call, uint32_t
     note_call(recorded, &recorded->main, call);
 }
 
-/* It has ended. */
+/* Handles the end of a disk call. */
 static void on_called(struct recorded *recorded, const struct disk_call *call)
 {
     if (call->method == DISK_SYNC || call->method == DISK_SYNC_DIR) {
@@ -195,7 +195,7 @@ static void on_life(struct recorded *recorded, const struct trace_record *record
     if (record->word != SQ_LIFE_READY && record->word != SQ_LIFE_PAUSE &&
         record->word != SQ_LIFE_RESUME) {
         recorded->has_new_gauges |= recorded->gauges.count > 0;
-        vec_clear(&recorded->gauges); /* they were those of its process */
+        vec_clear(&recorded->gauges); /* the gauges belonged to its process */
     }
 }
 
@@ -204,7 +204,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
 {
     static const uint64_t value_mask = (UINT64_C(1) << 48) - 1;
     struct export *export = (struct export *)sink;
-    export->is_on |= number <= 1; /* before, the last run of this world ends */
+    export->is_on |= number <= 1; /* earlier records end the world's previous run */
     if (!export->is_on || record->node >= export->world->node_count) {
         return;
     }
@@ -248,7 +248,7 @@ static bool run(struct export *export, struct disk_history_place until)
     return true;
 }
 
-/* All that is there becomes the first commit. */
+/* Runs to the start, and makes the existing files the first commit. */
 static bool run_to_start(struct export *export)
 {
     const struct disk_history_order *order = export->order;
@@ -309,7 +309,7 @@ static bool run_all(struct export *export)
     return run(export, order->until);
 }
 
-/* -------------------------------------------------------------------------------- life and death
+/* ----------------------------------------------------------------------------- setup and teardown
  */
 
 static void begin_branch(struct branch *branch, const char *name)
@@ -341,7 +341,7 @@ static void release_branch(struct branch *branch)
     map_release(&branch->by_name);
 }
 
-/* Begins the run. Nodes boot with it, so what listens to them is there before. */
+/* Begins the run. The listeners are attached first, because the nodes boot immediately. */
 static void listen(struct export *export, const struct failure_trace *run)
 {
     struct world *world = export->world;
@@ -392,7 +392,7 @@ static void remove_folder(const char *folder)
     nftw(folder, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 
-/* The failure in a repository of the node's own, unless that commit is gone since. */
+/* Tags the failure in the node's own repository, unless that commit no longer exists. */
 static bool tag_own(struct recorded *recorded, const char *folder)
 {
     struct err *err = recorded->export->err;
@@ -409,7 +409,7 @@ static bool tag_own(struct recorded *recorded, const char *folder)
     return git_import_end(&recorded->import, err);
 }
 
-/* Puts what a process keeps itself in the place of what was written about it. */
+/* Replaces a node's generated repository with the one that its process keeps. */
 static bool copy_own(const struct export *export, const char *folder)
 {
     bool is_fine = true;
@@ -495,7 +495,7 @@ bool disk_history_write(const struct failure_trace *run, const struct disk_histo
     bool is_fine =
         make_repositories(export, unfinished) && run_all(export) && copy_own(export, unfinished);
     struct err ending = {0};
-    export->err = is_fine ? err : &ending; /* the first one counts */
+    export->err = is_fine ? err : &ending; /* the first error is reported */
     is_fine = end(export) && is_fine;
     if (is_fine && rename(unfinished, order->folder) != 0) {
         is_fine = err_set(err, ERR_SYSTEM, "cannot create directory '%s': %s", order->folder,

@@ -63,8 +63,8 @@ static FILE *commit(struct recorded *recorded, struct branch *branch)
     return to;
 }
 
-/* A name of the simulated disk may be any text; git refuses some, and this must not leave the
- * folder of who checks it out. */
+/* Escapes a file name. The simulated disk accepts any name, but git refuses some, and no name may
+ * escape the checkout's directory. */
 static void add_escaped(struct text *path, const char *name)
 {
     for (const char *at = name; *at != '\0'; at++) {
@@ -84,7 +84,7 @@ static void add_escaped(struct text *path, const char *name)
     }
 }
 
-/* Of a part of a file, or with UINT32_MAX of all of it. */
+/* Returns the path of a part of a file, or of the whole file for UINT32_MAX. */
 static const char *path_of(struct export *export, const struct kept *kept, uint32_t part)
 {
     struct text *path = &export->path;
@@ -108,7 +108,7 @@ static void drop(struct recorded *recorded, struct branch *branch, struct kept *
     vec_clear(&kept->parts);
 }
 
-/* A part of the file, when it is not what the repository has. */
+/* Saves a part of the file if it differs from the repository. */
 static void save_part(struct recorded *recorded, struct branch *branch, struct kept *kept,
                       uint32_t part)
 {
@@ -175,7 +175,7 @@ static bool has_room(const struct recorded *recorded, const char *name)
     return true;
 }
 
-/* Is the branch up to date with the file? */
+/* Updates the file in the branch. Returns false on failure. */
 static bool save(struct recorded *recorded, struct branch *branch, struct kept *kept,
                  bool *is_settled)
 {
@@ -256,7 +256,7 @@ static void close_commit(struct recorded *recorded, struct branch *branch)
     branch->is_open = false;
 }
 
-/* What this event has made of the node. */
+/* Commits this event's changes to the node. */
 static bool take(struct recorded *recorded)
 {
     char tip[GIT_BARE_NAME_SIZE];
@@ -281,7 +281,7 @@ static bool take(struct recorded *recorded)
     recorded->is_lively = false;
     recorded->is_other = false;
     recorded->is_synced = false;
-    /* A signal cuts short what was being written; `run` ends then. */
+    /* A signal interrupts the write, and `run` then ends. */
     return is_fine && (ferror(recorded->import.to) == 0 || interrupt_seen() ||
                        err_set(recorded->export->err, ERR_SYSTEM, "git exited early"));
 }

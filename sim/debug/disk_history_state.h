@@ -14,7 +14,7 @@
 #define NAME_BYTES  256
 #define FILES_MAX   (UINT32_C(1) << 24)
 #define GAUGES_MAX  10000
-#define WORDS_BYTES 4096 /* of what happened in one event; the rest is left out */
+#define WORDS_BYTES 4096 /* limit of one event's description */
 
 /* A file as the last commit of a branch has it. */
 struct kept {
@@ -34,8 +34,8 @@ struct branch {
     bool is_durable;
     bool has_commit;
     bool is_open;       /* a commit is being written */
-    struct text events; /* what has changed it in the present event, a line each */
-    struct map by_name; /* hash -> struct kept *; that two names have one does not happen */
+    struct text events; /* the current event's changes, one per line */
+    struct map by_name; /* hash -> struct kept *; collisions are ignored */
     struct vec touched; /* struct kept * */
     struct vec free;    /* the same, for other files */
 };
@@ -57,11 +57,11 @@ struct recorded {
     struct cause cause;
     struct vec gauges; /* struct gauge */
     bool has_new_gauges;
-    bool is_lively; /* something happened to its life: a commit, even if no file has changed */
-    bool is_other;  /* any file may have changed */
-    bool is_synced; /* the medium may have more than before */
-    char failed[GIT_BARE_NAME_SIZE]; /* its own repository stood there before the failure; or "" */
-    bool is_own; /* its process keeps a repository there: that is the one to write, as it lies */
+    bool is_lively;                  /* a lifecycle event: commit even if no file has changed */
+    bool is_other;                   /* any file may have changed */
+    bool is_synced;                  /* the medium may have more than before */
+    char failed[GIT_BARE_NAME_SIZE]; /* HEAD of its own repository before the failure, or "" */
+    bool is_own; /* its process keeps a repository, which is exported unchanged */
     bool is_raw; /* the power failed, and no process has looked at the disk since */
 };
 

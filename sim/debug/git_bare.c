@@ -56,7 +56,7 @@ bool git_bare_tip(const struct disk *disk, char tip[GIT_BARE_NAME_SIZE])
     return strspn(tip, "0123456789abcdef") == GIT_BARE_NAME_SIZE - 1;
 }
 
-/* Would it be a file below the folder? A simulated disk takes any name. */
+/* Does the name stay inside the directory? A simulated disk accepts any name. */
 static bool is_inside(const char *name)
 {
     bool is_fine = true;

@@ -41,7 +41,7 @@ static bool make_empty(const char *folder)
            write_file(folder, "config", "[core]\n\trepositoryformatversion = 0\n\tbare = true\n");
 }
 
-/* Starts git, with /dev/null for what it prints when nobody writes to it. Returns an errno. */
+/* Starts git. If it has no input pipe, its stderr goes to /dev/null. Returns an errno. */
 static int start(pid_t *pid, char *const *arguments, const int *from)
 {
     struct vec variables;
@@ -61,7 +61,7 @@ static int start(pid_t *pid, char *const *arguments, const int *from)
         posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
     }
     posix_spawnattr_init(&attributes);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP); /* Ctrl-C is for us alone */
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP); /* only squall gets Ctrl-C */
     /* While real programs run, reading the timestamp counter traps. git would inherit that. */
     int counter = PR_TSC_ENABLE;
     prctl(PR_GET_TSC, &counter);
@@ -74,7 +74,7 @@ static int start(pid_t *pid, char *const *arguments, const int *from)
     return error;
 }
 
-/* False: git has not ended well. */
+/* Returns false if git failed. */
 static bool wait_for(pid_t pid)
 {
     int status = 0;
@@ -132,8 +132,7 @@ bool git_import_resume(struct git_import *import, const char *folder, struct err
     }
     import->to = fdopen(ends[1], "w");
     ASSERT(import->to != NULL);
-    setvbuf(import->to, NULL, _IOFBF,
-            PIPE_BYTES); /* each change of process costs more than a copy */
+    setvbuf(import->to, NULL, _IOFBF, PIPE_BYTES); /* a context switch costs more than a copy */
     fcntl(ends[1], F_SETPIPE_SZ, PIPE_BYTES);
     return true;
 }

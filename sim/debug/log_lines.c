@@ -13,7 +13,7 @@
 
 #define NAME_BYTES 128
 
-/* Is it one of the names? */
+/* Does `name` match one of the names? */
 static bool is_named(const char *names, const char *name)
 {
     for (const char *at = names; *at != '\0';) {

@@ -17,7 +17,7 @@ struct log_lines {
 
 /* Parses the value of --log, "node=n1,n2" or "all", and sets `nodes` to the names. */
 bool log_lines_parse(const char *text, const char **nodes);
-/* From now on lines are printed, until log_lines_end. */
+/* Prints lines from now until log_lines_end. */
 void log_lines_begin(struct log_lines *lines, struct world *world, const char *nodes);
 void log_lines_end(struct log_lines *lines, struct world *world);
 

@@ -12,7 +12,7 @@
 
 struct recording_head {
     const char *scenario; /* as the user named it; "": it is not known */
-    const char *label;    /* of the cell; "": the first */
+    const char *label;    /* cell label; "": the first cell */
     uint64_t seed;
     const char *sets[RECORDING_SETS]; /* "PATH=VALUE" */
     uint32_t set_count;
@@ -24,7 +24,7 @@ void recording_read_head(FILE *file, struct recording_head *head, struct arena *
 
 /* The point where two recordings diverge. */
 struct recording_parting {
-    uint64_t number; /* of the record, from 1; for equal recordings, their length */
+    uint64_t number; /* record number from 1; the length of equal recordings */
     bool has_left;   /* false: it has ended before */
     bool has_right;
     struct trace_record left;

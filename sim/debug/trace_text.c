@@ -20,7 +20,7 @@ static void write_line(struct text *line, const struct world *world,
     text_add(line, "\n");
 }
 
-/* Processors and timers go on between all that happens. */
+/* Excludes CPU and timer records, which occur between all other events. */
 static bool is_telling(const struct trace_record *record, const void *subject)
 {
     return record->kind != TRACE_CPU && record->kind != TRACE_WAKE && record->kind != TRACE_STUB &&
@@ -37,7 +37,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
         fwrite(record, sizeof(*record), 1, reader->records);
     }
     if (is_handling || record->time_ns < reader->from_ns) {
-        return; /* what is handled is seen by what it does */
+        return; /* the handler's actions have their own records */
     }
     if (reader->out != NULL) {
         write_line(&reader->line, reader->world, record, subject);

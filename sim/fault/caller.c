@@ -22,7 +22,7 @@ static void set_scale(const struct fault_set *set, uint32_t load)
     load_set_scale(set->world->loads[load], (uint32_t)factor);
 }
 
-/* The active policy fault that struck the caller last; NULL: none. */
+/* Returns the active policy fault that was last injected into the caller, or NULL. */
 static const struct spec_fault *latest_policy(const struct fault_set *set, bool is_load,
                                               uint32_t index)
 {
@@ -60,7 +60,7 @@ static void set_group_policy(const struct fault_set *set, uint32_t index)
     }
 }
 
-/* Sets the scales of the fault's loads anew, as those say that are active now. */
+/* Recomputes the scales of the fault's loads from the active faults. */
 void strike_scale(struct fault_process *process, struct node *node)
 {
     (void)node;
@@ -76,7 +76,7 @@ void revert_scale(struct fault_process *process, struct node *node)
     strike_scale(process, node);
 }
 
-/* Sets the policies of the fault's callers anew, as those say that are active now. */
+/* Recomputes the policies of the fault's callers from the active faults. */
 void strike_policy(struct fault_process *process, struct node *node)
 {
     (void)node;

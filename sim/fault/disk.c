@@ -14,12 +14,12 @@ struct fault_disk {
     struct fault_disk *next;
 };
 
-/* Does the fault hit this call? Draws its chance. Only what `may_change` counts. */
+/* Decides at random whether the fault affects this call. Counts the call only if `may_change`. */
 static bool is_hit(struct fault_process *process, const struct disk_call *call, uint32_t method_bit,
                    bool may_change)
 {
     const struct spec_fault *fault = process->fault;
-    const char *path = call->path != NULL ? call->path : ""; /* of the directory itself */
+    const char *path = call->path != NULL ? call->path : ""; /* NULL: the directory itself */
     const bool is_known = process->count->reach == FAULT_FOUND_FILE;
     const bool is_meant = (fault->methods & method_bit) != 0;
     if ((!is_meant && is_known) || (fault->path != NULL && !text_glob(fault->path, path))) {
@@ -52,7 +52,7 @@ static void fail(struct disk_filter *filter, struct disk_call *call, uint32_t me
     }
 }
 
-/* At least one byte, and not all. */
+/* Shortens a write to at least one byte, but less than all. */
 static void cut(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
 {
     struct fault_process *process = ((struct fault_disk *)filter)->process;
@@ -77,7 +77,7 @@ static void rot(struct disk_filter *filter, struct disk_call *call, uint32_t met
     }
 }
 
-/* Is one of its files there already? */
+/* Checks whether one of the fault's files already exists. */
 static void find_file(struct fault_process *process, const struct disk *disk)
 {
     const char *name;
@@ -132,7 +132,7 @@ void strike_bit_rot(struct fault_process *process, struct node *node)
     add_filter(process, node, rot);
 }
 
-/* A disk fault ends for all its nodes at once, so the first of them takes all filters away. */
+/* A disk fault ends on all its nodes together, so the first node removes all filters. */
 void revert_disk(struct fault_process *process, struct node *node)
 {
     (void)node;

@@ -15,7 +15,7 @@
 
 #include <string.h>
 
-/* In front of the disk of each node, before the filters of faults. */
+/* A listener precedes the fault filters on each node's disk. */
 struct listener {
     struct disk_filter filter; /* first */
     const struct node *node;
@@ -67,8 +67,8 @@ void fault_hear(struct fault_set *set, const struct node *node, struct fault_eve
     }
 }
 
-/* Run 1 leaves the first state after the first change, and so on: who comes too late for all states
- * of a change takes those of the next. */
+/* Run 1 leaves the first state after the first change, and so on. A run whose number exceeds the
+ * states of a change continues with the next change. */
 bool fault_is_its_turn(struct fault_process *process)
 {
     struct world *world = process->set->world;
@@ -92,7 +92,7 @@ static void hear_call(struct disk_filter *filter, struct disk_call *call, uint32
     }
     const uint32_t changes = SPEC_IO_WRITE | SPEC_IO_SYNC | SPEC_IO_DIRECTORY;
     if ((method_bit & changes) != 0 && (world->awaited & (1u << SPEC_EVENT_IO)) != 0) {
-        call->extra_ns++; /* so that the power can go before the next call */
+        call->extra_ns++; /* lets the power fail before the next call */
         fault_hear(world->faults, node, (struct fault_event){SPEC_EVENT_IO, 0, call->path});
     }
 }

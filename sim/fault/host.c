@@ -37,7 +37,7 @@ void revert_clock(struct fault_process *process, struct node *node)
     jump(fault, node, -fault->clock_offset_ns);
 }
 
-/* ------------------------------------------------------------------------------ back and forth */
+/* ------------------------------------------------------------------------------- clock strobes */
 
 static void swing(struct fault_process *process)
 {
@@ -74,7 +74,7 @@ static void push_swing(struct fault_process *process)
     event->words[1] = process->told.id;
 }
 
-/* Once for all that are struck. */
+/* One strobe serves all target nodes. */
 void strike_strobe(struct fault_process *process, struct node *node)
 {
     if (node->index == node_set_first(&process->struck)) {
@@ -93,7 +93,7 @@ void revert_strobe(struct fault_process *process, struct node *node)
 
 /* ------------------------------------------------------------------------------- standing still */
 
-/* Does an active fault keep the clocks of the node where they are? */
+/* Does an active fault stop the node's clocks? */
 static bool is_standing(const struct fault_set *set, const struct node *node)
 {
     bool is_standing = fault_is_suspended(set, node);
@@ -125,7 +125,7 @@ void revert_stop(struct fault_process *process, struct node *node)
     fault_set_clocks(process, node);
 }
 
-/* ---------------------------------------------------------------------------------- processors */
+/* ---------------------------------------------------------------------------------------- CPUs */
 
 /* The products of all slowdowns and of all capacities that are active on the host. */
 static void set_speed(const struct fault_set *set, const struct node *node)
@@ -187,7 +187,7 @@ void revert_connections(struct fault_process *process, struct node *node)
 
 /* -------------------------------------------------------------------------------------- memory */
 
-/* The largest of all shares that are active on the node. */
+/* Applies the largest fraction among the node's active faults. */
 static void set_scarcity(const struct fault_set *set, struct node *node)
 {
     uint64_t probability = 0;

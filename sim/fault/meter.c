@@ -9,7 +9,8 @@
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
 
-/* A jump is seen by who asks for the time of day, another speed by whoever uses the clock. */
+/* A clock jump affects only reads of the wall clock. A changed speed affects every use of the
+ * clock. */
 static void read_clock(const struct fault_process *process, const struct node *node,
                        struct fault_count *sum)
 {
@@ -22,7 +23,7 @@ static void read_clock(const struct fault_process *process, const struct node *n
     sum->changed += looks;
 }
 
-/* Is the node the first of its host that is struck? */
+/* Is the node the first target node on its host? */
 static bool is_first(const struct fault_process *process, const struct node *node)
 {
     struct node_set all = fault_host(node->world, node->index);

@@ -22,7 +22,7 @@
 #define FEW_NODES 64
 #define MILLION   1000000
 
-/* Draws that hang together. */
+/* A sequence of correlated random numbers. */
 struct chain {
     uint64_t last;
     bool has_last;
@@ -39,9 +39,9 @@ struct fault_link {
     bool is_bad;      /* bursts */
 };
 
-/* Out of 2^32. With a correlation as Linux draws it (net/sched/sch_netem.c: get_crandom): a mean of
- * the last draw and a new one. So draws gather around one half, and a small percentage is met less
- * often than it says. */
+/* Returns a random number below 2^32. Correlation works as in Linux (net/sched/sch_netem.c:
+ * get_crandom), as a weighted mean of the last number and a new one. Correlated numbers cluster
+ * around one half, so a small percentage occurs less often than specified. */
 static uint64_t draw(struct rng *rng, struct chain *chain, uint64_t correlation)
 {
     const uint64_t fresh = rng_u64(rng) >> 32;
@@ -73,7 +73,7 @@ static bool is_hit(struct net_filter *filter)
     return draw(chance_of(filter), &link->effects, fault->correlation) < fault->probability;
 }
 
-/* The message meets the state that the link is in, and the next one that which is drawn now (netem:
+/* The link's current state applies to this message, and the newly drawn state to the next (netem:
  * loss_gilb_ell). */
 static bool is_hit_in_burst(struct net_filter *filter)
 {
@@ -85,7 +85,7 @@ static bool is_hit_in_burst(struct net_filter *filter)
     return rng_chance(chance_of(filter), was_bad ? bursts->loss_bad : bursts->loss_good);
 }
 
-/* Does the message overtake those that are delayed? */
+/* Does the message overtake the delayed messages? */
 static bool is_ahead(struct net_filter *filter)
 {
     struct fault_link *link = (struct fault_link *)filter;
@@ -113,7 +113,7 @@ static int64_t delay_of(struct net_filter *filter)
     return time_add(delay_ns, time_scale((uint64_t)age_ns, fault->delay_growth, MILLION));
 }
 
-/* A message passes by; of one that is lost already nothing can be changed. */
+/* Counts a message. A message that is already lost does not count as changed. */
 static void pass(const struct net_filter *filter, const struct net_verdict *verdict,
                  bool is_changed)
 {
@@ -127,7 +127,7 @@ static void cut(struct net_filter *filter, struct net_verdict *verdict, uint32_t
     verdict->is_dropped = true;
 }
 
-/* It leaves when the link is open again. */
+/* Holds the message until the link reopens. */
 static void keep_back(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
 {
     (void)size;
@@ -180,7 +180,8 @@ static bool is_reset(void *context)
     return is_reset;
 }
 
-/* Of the connections between two nodes either all are reset or none, of clients each by itself. */
+/* Resets either all or none of the connections between two nodes. Each client connection is decided
+ * separately. */
 static void reset_pair(struct fault_process *process, endpoint one, endpoint other)
 {
     const struct world *world = process->set->world;
@@ -223,7 +224,7 @@ bool fault_divide(struct fault_process *process)
     return count >= 4;
 }
 
-/* In a ring, do the two see each other all the same? */
+/* Are the two nodes still connected in the ring? */
 static bool are_neighbours(const struct fault_process *process, sq_node one, sq_node other)
 {
     if (process->fault->shape != SPEC_SHAPE_RING) {
@@ -233,11 +234,11 @@ static bool are_neighbours(const struct fault_process *process, sq_node one, sq_
     const uint32_t ahead = process->places[one];
     const uint32_t behind = process->places[other];
     const uint32_t apart = ahead > behind ? ahead - behind : behind - ahead;
-    const uint32_t others = count / 2; /* that make a majority with the node */
+    const uint32_t others = count / 2; /* neighbours that form a majority with the node */
     return (apart < count - apart ? apart : count - apart) <= (others + 1) / 2;
 }
 
-/* The regions that are struck as a whole: the fault names them, and has all their nodes. */
+/* Returns the regions that the fault names and whose nodes are all targets. */
 static uint64_t regions_struck(const struct fault_process *process)
 {
     const struct run_spec *spec = process->set->world->spec;
@@ -255,8 +256,8 @@ static bool is_in(const struct fault_process *process, uint32_t load, uint64_t r
     return region > 0 && (regions >> (region - 1) & 1) != 0;
 }
 
-/* Do the clients of a load stand on the other side? Without a target that is where no region is
- * struck. */
+/* Are the clients of a load on the other side? If the fault has no `target`, that side is all
+ * unaffected regions. */
 static bool is_other_side(const struct fault_process *process, uint32_t load)
 {
     const uint64_t struck = regions_struck(process);
@@ -280,8 +281,8 @@ bool fault_meets_clients(const struct fault_process *process)
 
 /* --------------------------------------------------------------------------------------- links */
 
-/* Is the link between one that is struck and one on the other side? Clients of the regions that are
- * struck are as the nodes there. */
+/* Does the link join an affected endpoint and one on the other side? Clients in an affected region
+ * count as affected. */
 static bool has_link(const struct fault_process *process, endpoint struck, endpoint other)
 {
     const uint32_t node_count = process->set->world->node_count;
@@ -300,7 +301,7 @@ static bool has_link(const struct fault_process *process, endpoint struck, endpo
            !are_neighbours(process, struck, other);
 }
 
-/* What is lost no other fault can change, so those that lose messages come first. */
+/* Faults that drop messages come first, because no other fault can change a lost message. */
 static const struct net_filter effects[] = {
     [SPEC_ACTION_PARTITION] = {.apply = cut, .rank = 0},
     [SPEC_ACTION_LOSS] = {.apply = lose, .rank = 1},
@@ -342,8 +343,8 @@ static struct net_filter *filter_of(struct net_cover *cover, struct net_way way)
     return &link->filter;
 }
 
-/* A connection that nothing was sent over draws all the same when its end dies. Up to so many nodes
- * those under a fault exist from then on, and the digests of runs rest on that. */
+/* An unused connection still draws a random number when one end dies. With at most FEW_NODES nodes,
+ * a fault creates all links that it covers. The digests of runs depend on this. */
 static void make_links(const struct fault_process *process)
 {
     const struct world *world = process->set->world;
@@ -362,14 +363,14 @@ static void make_links(const struct fault_process *process)
 void strike_links(struct fault_process *process, struct node *node)
 {
     (void)node;
-    if (process->cover.filter_of == NULL) { /* once for all that are struck */
+    if (process->cover.filter_of == NULL) { /* once for all target nodes */
         process->cover.filter_of = filter_of;
         net_cover_add(process->set->world->net, &process->cover);
         make_links(process);
     }
 }
 
-/* A network fault ends for all its nodes at once, so the first of them takes all filters away. */
+/* A network fault ends on all its nodes together, so the first node removes all filters. */
 void revert_links(struct fault_process *process, struct node *node)
 {
     (void)node;
@@ -387,13 +388,13 @@ void revert_links(struct fault_process *process, struct node *node)
     }
 }
 
-/* The connections of the node to the other side, and with the first node those of the clients that
- * are struck. */
+/* Resets the node's connections to the other side. The call for the first node also resets those of
+ * the affected clients. */
 void strike_reset(struct fault_process *process, struct node *node)
 {
     const struct world *world = process->set->world;
     for (sq_node other = 0; other < world->node_count; other++) {
-        /* Inside the struck set a pair is met from both ends. */
+        /* A pair of two target nodes is visited from both ends. */
         const bool is_met = other < node->index && has_link(process, other, node->index);
         if (has_link(process, node->index, other) && !is_met) {
             reset_pair(process, node->index, other);

@@ -14,7 +14,7 @@
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 
-/* The nodes of a host follow each other. */
+/* The nodes of a host have consecutive indexes. */
 struct node_set fault_host(const struct world *world, sq_node node)
 {
     const struct host *host = world->nodes[node].host;
@@ -29,7 +29,7 @@ struct node_set fault_host(const struct world *world, sq_node node)
     return node_set_range(first, end - first);
 }
 
-/* Power goes by hosts: all nodes of a struck node's host are struck. */
+/* A power fault affects whole hosts, so this adds all nodes that share a host with a target. */
 struct node_set fault_whole_hosts(const struct world *world, const struct node_set *struck)
 {
     struct node_set all = *struck;
@@ -47,7 +47,7 @@ static void power_off(struct node *node, bool is_wiped, enum spec_survival survi
     bool was_down = node->state == NODE_DOWN;
     node_crash(node, SQ_LIFE_POWER);
     if (was_down) {
-        world_life(node->world, &node->env, SQ_LIFE_POWER); /* the page cache goes even so */
+        world_life(node->world, &node->env, SQ_LIFE_POWER); /* the page cache is still lost */
     }
     node->host->is_off = true;
     if (is_wiped) {
@@ -92,7 +92,7 @@ void fault_take_away(struct fault_set *set, const struct node_set *nodes)
     }
     const struct node_set all = fault_whole_hosts(set->world, nodes);
     node_set_join(&set->away, &all);
-    struct node_set lit = {{0}}; /* those that had power */
+    struct node_set lit = {{0}}; /* nodes that had power */
     for (sq_node i = 0; i < set->world->node_count; i++) {
         if (node_set_has(&all, i) && !set->world->nodes[i].host->is_off) {
             node_set_add(&lit, i);
@@ -227,8 +227,8 @@ bool fault_is_suspended(const struct fault_set *set, const struct node *node)
     return is_suspended;
 }
 
-/* What is sent there is lost, or sent again later: nothing on the host hears it. Its disk goes on,
- * as it is the hypervisor's, and so does what its connections had still to send. */
+/* Nothing on a suspended host receives messages, so they are lost or retransmitted. Its disk
+ * belongs to the hypervisor and keeps working. Its connections still send their queued data. */
 void strike_suspend(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
@@ -314,8 +314,8 @@ void strike_signal(struct fault_process *process, struct node *node)
     tell_signal(process, node, process->fault->signal_value);
 }
 
-/* A signal that is to be sent again at the end reaches who is up then, and nobody else. Who has
- * ended because of it starts again. */
+/* A signal that is repeated at the end reaches only the nodes that are up then. A node that exited
+ * because of the signal restarts. */
 void revert_signal(struct fault_process *process, struct node *node)
 {
     if (node->has_left) {

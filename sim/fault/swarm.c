@@ -33,7 +33,7 @@ struct rng fault_stream(const struct world *world, const struct spec_fault *faul
     return rng_keyed(world->seed, name, number, hash_text(purpose));
 }
 
-/* Uniform between a hundredth of the most and all of it. */
+/* The strength is uniform between 1% and 100% of the maximum. */
 static void draw_strength(const struct world *world, struct spec_fault *fault)
 {
     struct rng rng = fault_stream(world, fault, 0, "strength");
@@ -47,9 +47,8 @@ static void draw_strength(const struct world *world, struct spec_fault *fault)
     fault->probability = (uint64_t)time_scale(fault->probability, strength, whole);
 }
 
-/* Seed 1 crashes after the first I/O and keeps nothing that was not synced, seed 2 keeps
- * everything, and so on: neighbouring seeds look at every state that a disk may be in after every
- * I/O. */
+/* Seed 1 crashes after the first I/O and keeps no unsynced data, seed 2 keeps all of it, and so on.
+ * Consecutive seeds thus cover each kind of disk state after every I/O. */
 static const struct spec_fault *draw_crash(struct world *world, const struct spec_fault *fault)
 {
     static const enum spec_survival images[SPEC_CRASH_IMAGES] = {
@@ -148,7 +147,7 @@ void fault_tell_swarm(const struct fault_set *set, struct text *out)
         const struct spec_fault *fault = process->fault;
         if (!fault->is_swarm || fault->mixed != NULL ||
             (i > 0 && process[-1].index == process->index)) {
-            continue; /* or one more of mode each */
+            continue; /* or a further process of `mode: each` */
         }
         text_printf(out, "%s%s", comma, fault->name);
         if (fault->strength > 0) {

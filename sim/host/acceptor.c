@@ -17,7 +17,7 @@
 
 #include "sim/host/node.h"
 
-/* Whose connection it is: the same for all incarnations of a node that calls. */
+/* Identifies the connection's caller. The key is the same across restarts of a calling node. */
 static uint64_t key_of(const struct node *node, const struct packet *packet)
 {
     const uint32_t caller = packet->reply_to.caller;

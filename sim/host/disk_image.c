@@ -9,7 +9,7 @@
 #include "sim/host/disk_state.h"
 #include "sim/host/node.h"
 
-#define HOLE UINT16_MAX /* as the length of a page */
+#define HOLE UINT16_MAX /* a page length that marks a hole */
 
 struct entry {
     uint64_t parent; /* the serial of its directory */

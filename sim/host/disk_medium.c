@@ -5,11 +5,11 @@
 #include "sim/base/hash.h"
 #include "sim/host/disk_state.h"
 
-#define MARK_BITS 40 /* of a mark: operations of a file */
+#define MARK_BITS 40 /* bits of a mark that count a file's operations */
 #define MARK_MASK ((UINT64_C(1) << MARK_BITS) - 1)
 
-/* Does the medium have the first `count` operations of the file? Not when a sync has failed and
- * left stale pages: there are holes in what was written. */
+/* Have the first `count` operations of the file reached the medium? They have not if a failed sync
+ * left stale pages, because the written data then has holes. */
 static bool has_reached(const struct disk *disk, int64_t now_ns, const struct disk_inode *inode,
                         uint64_t count)
 {
@@ -36,7 +36,7 @@ static bool has_safe_name(const struct disk *disk, int64_t now_ns, const struct 
     return true;
 }
 
-/* A mark is the number of the inode, and how many operations it had. */
+/* A mark is the inode's number and its count of operations. */
 uint64_t disk_unsafe(const struct disk *disk, int64_t now_ns, const char *name)
 {
     const struct disk_name *found = disk_directory_find(&disk->directory, name);

@@ -8,11 +8,11 @@
 #include "sim/host/disk.h"
 #include "sim/host/disk_power.h"
 
-/* How often the kernel looks for old data. */
+/* The interval at which the kernel writes back old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)
 #define DISK_MEMORIES      2
 
-/* What every call needs comes first, on as few lines of the processor's cache as possible. */
+/* The fields that every call uses come first, on as few cache lines as possible. */
 struct disk {
     struct disk_trail trail;
     const struct spec_disk *spec;
@@ -21,8 +21,8 @@ struct disk {
     struct vec flights; /* struct flight */
     uint32_t handle_free;
     uint32_t flight_free;
-    uint32_t life;            /* of the process; part of every ticket */
-    int64_t free_at_ns;       /* when the device has served all that it was asked so far */
+    uint32_t life;            /* the process's incarnation; part of every ticket */
+    int64_t free_at_ns;       /* when the device finishes its queued requests */
     uint64_t booked_ns;       /* the sum of all service times */
     int64_t operation_ns_min; /* 1/iops */
     uint64_t syncs;

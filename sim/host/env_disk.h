@@ -14,7 +14,7 @@ extern const struct sq_disk_ops env_disk_ops;
 uint64_t env_disk_begin(struct sq_env *env, struct disk_call *call);
 /* Blocks until the call is done, and returns its status. */
 enum sq_status env_disk_end(struct sq_env *env, struct disk_call *call, uint64_t content);
-/* Both in one step. */
+/* Combines the two steps above. */
 enum sq_status env_disk_do(struct sq_env *env, struct disk_call *call);
 
 #endif

@@ -20,9 +20,9 @@ struct operator_node {
 
 struct operator_state {
     struct operator_node *nodes;
-    struct operator_job *jobs;       /* of faults, the latest first */
+    struct operator_job *jobs;       /* jobs of faults, the latest first */
     struct comparison **comparisons; /* by group; NULL before the closing, or for no `compare` */
-    uint32_t stop_count;             /* of stop signals that were sent */
+    uint32_t stop_count;             /* stop signals sent */
 };
 
 static struct operator_node *state_of(struct node *node)

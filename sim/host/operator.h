@@ -18,12 +18,12 @@ struct world;
 struct operator_job {
     struct operator_job *next;
     struct node *node;
-    uint32_t life;       /* of the node, when the job was issued */
+    uint32_t life;       /* the node's incarnation when the job was issued */
     const char *command; /* a name from the option `commands`; NULL: the option `compare` */
     const char *fault;   /* the name of the fault that issued it */
     bool is_done;
     const char *failure; /* NULL: it has succeeded, or is not done */
-    const char *output;  /* of `compare`: standard output, followed by a NUL */
+    const char *output;  /* standard output of `compare`, followed by a NUL */
     size_t size;
 };
 
@@ -41,7 +41,7 @@ struct operator_stalls {
     uint64_t probability; /* per system call, out of 2^32; 0: no fault is active */
     int64_t max_ns;
     uint64_t rng;   /* generator state, seeded by the fault */
-    uint64_t calls; /* that could have stalled */
+    uint64_t calls; /* calls that could have stalled */
     uint64_t stalled;
 };
 

@@ -9,16 +9,17 @@
 #include "sim/host/program.h"
 #include "sim/spec/program.h"
 
-#define POLL_NS          (10 * NS_PER_MS) /* between looks at the commands of a round */
+#define POLL_NS          (10 * NS_PER_MS) /* interval for polling a round's commands */
 #define FIRST_BACKOFF_NS (250 * NS_PER_MS)
-#define SHOWN_BYTES      60 /* of a line that differs */
-#define CONTEXT_BYTES    20 /* of these, before the difference */
+#define SHOWN_BYTES      60 /* bytes shown of a differing line */
+#define CONTEXT_BYTES    20 /* shown bytes before the difference */
 
 struct comparison {
     struct world *world;
     const struct spec_group *group;
-    struct operator_job **jobs; /* of this round, by node of the group; NULL: the node is down */
-    int64_t deadline_ns;        /* of the start of the last round */
+    /* This round's jobs, by node of the group; NULL: the node is down. */
+    struct operator_job **jobs;
+    int64_t deadline_ns; /* latest start of the last round */
     int64_t backoff_ns;
     bool is_last_round;
     bool is_over;
@@ -104,7 +105,7 @@ static bool is_checksum_of_nothing(const char *output)
     return false;
 }
 
-/* False: the round is no proof of agreement, and another one follows. */
+/* Returns false if the round does not prove agreement, so that another round follows. */
 static bool judge_round(const struct comparison *comparison)
 {
     const struct operator_job *first = NULL;

@@ -13,9 +13,9 @@
 #include "sim/host/node.h"
 
 #define LINE_BYTES  64
-#define STACK_LINES 6  /* that a fiber has used when it blocks */
+#define STACK_LINES 6  /* cache lines of a blocked fiber's stack */
 #define DISK_LINES  5  /* up to the changes of its directory */
-#define STATE_LINES 34 /* at most, of what a model keeps and has allocated next to that */
+#define STATE_LINES 34 /* most cache lines of a model's state and adjacent allocations */
 
 enum step { STEP_FIRST = 11, STEP_SECOND = 7, STEP_THIRD = 3 }; /* events from now */
 
@@ -57,10 +57,10 @@ __attribute__((always_inline)) static inline void fetch_disk(const struct disk *
     }
 }
 
-/* What an event is about. */
+/* The objects that an event will use. */
 struct next {
     const struct node *node;
-    const struct task *task; /* a fiber that is about to go on */
+    const struct task *task; /* a fiber that is about to resume */
     const struct packet *packet;
 };
 
@@ -102,7 +102,7 @@ __attribute__((always_inline)) static inline void fetch_second(const struct next
         fetch(next->node->main, 2);
         fetch(next->node->disk, 1);
         if (next->packet == NULL || next->node->main_job.ns == 0) {
-            fetch_state(next->node); /* else the processor comes first */
+            fetch_state(next->node); /* otherwise the CPU runs first */
         }
     }
     if (next->task != NULL) {

@@ -23,7 +23,7 @@ void supervisor_started(struct node *node)
     supervisor->starts++;
 }
 
-/* May it be started once more now? */
+/* Does the restart limit allow another start now? */
 static bool is_below_limit(const struct node *node)
 {
     const struct spec_restart *policy = &node->group->host.restart;
@@ -36,7 +36,7 @@ static void restart(void *context, struct sched_event *event)
 {
     struct node *node = context;
     if (node->life != event->words[0]) {
-        return; /* somebody else has started it */
+        return; /* the node has already been restarted */
     }
     if (!is_below_limit(node)) {
         world_probe(node->world, node->index, "process.given-up");

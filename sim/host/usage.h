@@ -57,7 +57,7 @@ struct usage {
 
 /* Utilization after the warm-up, out of USAGE_FULL. */
 struct usage_summary {
-    uint32_t mean;    /* of all nodes */
+    uint32_t mean;    /* mean of all nodes */
     uint32_t busiest; /* the mean of the busiest node */
     uint32_t peak;    /* the busiest node in the busiest window */
 };

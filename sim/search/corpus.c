@@ -22,7 +22,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#define WHY_BYTES 100 /* "a word of why": the replay tells the rest */
+#define WHY_BYTES 100 /* limit of a reason; the replay has the details */
 
 static const char head[] = "# Regression seeds that once failed a check. `squall run` runs them "
                            "first; `squall corpus` manages them.\n";
@@ -35,7 +35,7 @@ static bool is_control(char byte)
     return (unsigned char)byte < ' ' || byte == 0x7f;
 }
 
-/* A word without blanks stands as it is, any other in quotes, and none as "-". */
+/* Appends a word. It is quoted if it has spaces, and a missing word is written as "-". */
 static void add_word(struct text *text, const char *word)
 {
     bool is_plain = word[0] != '#' && strcmp(word, "-") != 0;
@@ -58,7 +58,7 @@ static void add_word(struct text *text, const char *word)
     text_add(text, "\"");
 }
 
-/* The byte behind a backslash; false: it is none. */
+/* Reads the escaped byte after a backslash. Returns false if the escape is invalid. */
 static bool read_escape(const char **at, char *byte)
 {
     static const char digits[] = "0123456789abcdef";
@@ -81,7 +81,7 @@ static bool read_escape(const char **at, char *byte)
     return true;
 }
 
-/* The next word, behind blanks; NULL: there is none, or it does not end. */
+/* Skips spaces and reads a word. Returns NULL if it is missing or unterminated. */
 static const char *read_word(const char **at, struct arena *arena)
 {
     const char *text = *at + strspn(*at, " \t");
@@ -123,7 +123,7 @@ static bool read_seed(const char *text, struct arena *arena, struct corpus_seed 
            units_u64(number, &seed->seed, NULL);
 }
 
-/* Whoever begins a line like this means a seed. */
+/* Does the line begin like a seed line? */
 static bool is_meant(const char *text)
 {
     const size_t length = strcspn(text, " \t");
@@ -163,7 +163,8 @@ bool corpus_parse(struct corpus *corpus, const char *path, const char *text, str
     return true;
 }
 
-/* The folder of a scenario, or `beside` itself, as the beginning of a path. */
+/* Appends the directory of the scenario `beside`, or the directory `beside` itself, as a path
+ * prefix. */
 static void add_folder(struct text *path, const char *beside)
 {
     const char *slash = strrchr(beside, '/');
@@ -204,8 +205,8 @@ bool corpus_open(struct corpus *corpus, const char *beside, struct err *err)
     return is_fine;
 }
 
-/* The lock is the folder's: it leaves no file, and the corpus is another one when it is written. A
- * file system without locks has none. */
+/* Locks the directory, because that leaves no lock file and each write replaces the corpus file. A
+ * file system without locks gets no lock. */
 bool corpus_open_alone(struct corpus *corpus, const char *beside, struct err *err)
 {
     struct text path;
@@ -266,7 +267,7 @@ static int compare(const struct corpus_seed *left, const struct corpus_seed *rig
     return order != 0 ? order : (left->seed > right->seed) - (left->seed < right->seed);
 }
 
-/* On one line, and cut where it is long. */
+/* Shortens the reason to one line of limited length. */
 static const char *shorten(struct arena *arena, const char *why)
 {
     while (*why != '\0' && (*why == ' ' || is_control(*why))) {
@@ -289,8 +290,8 @@ static const char *shorten(struct arena *arena, const char *why)
     return is_whole ? text : arena_printf(arena, "%s…", text);
 }
 
-/* Behind the last line that comes before it in the order; else before the first seed, and what is
- * written above that. */
+/* Returns the position after the last line that sorts before the new one. If there is none, the
+ * position is before the first seed and its comments. */
 static uint32_t find_place(const struct corpus *corpus, const struct corpus_seed *seed)
 {
     uint32_t first = corpus->lines.count;
@@ -378,7 +379,7 @@ enum corpus_lack corpus_find(const struct plan *plan, const struct corpus_seed *
     return CORPUS_NO_CELL;
 }
 
-/* Adds those seeds of a range that do not come first anyhow. */
+/* Adds the seeds of a range that are not already scheduled first. */
 static void add_rest(struct vec *ranges, struct seed_range range, uint32_t first_count)
 {
     while (range.count > 0) {

@@ -26,7 +26,7 @@ struct corpus_seed {
 };
 
 struct corpus_line {
-    const char *text; /* as it stands in the file */
+    const char *text; /* the line's text in the file */
     bool is_seed;
     struct corpus_seed seed;
 };

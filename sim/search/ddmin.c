@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* Where a part begins. */
+/* Returns the start of a part. */
 static uint32_t edge(const struct ddmin *ddmin, uint32_t part)
 {
     return (uint32_t)((uint64_t)ddmin->count * part / ddmin->parts);
@@ -28,7 +28,7 @@ void ddmin_init(struct ddmin *ddmin, uint32_t count, struct arena *arena)
 
 uint32_t ddmin_candidates(const struct ddmin *ddmin)
 {
-    /* Of two parts, each is all but the other. */
+    /* With two parts, each part is the other's complement. */
     return ddmin->parts <= 2 ? ddmin->parts : 2 * ddmin->parts;
 }
 

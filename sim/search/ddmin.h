@@ -21,7 +21,7 @@ struct ddmin {
 
 /* Starts with all `count` items, which must reproduce the failure. Memory comes from the arena. */
 void ddmin_init(struct ddmin *ddmin, uint32_t count, struct arena *arena);
-/* How many candidates there are to try now; 0: it is done. */
+/* Returns the number of candidates to try now. 0: the search is done. */
 uint32_t ddmin_candidates(const struct ddmin *ddmin);
 /* Writes a candidate's items, ascending, and returns their number. `things` needs room for all
  * remaining items. */

@@ -32,7 +32,8 @@ static const struct yaml_node *find_item(const struct yaml_node *faults, const c
     return NULL;
 }
 
-/* A fault of the swarm as an item; NULL: it is none, but a load, which is reported as one too. */
+/* Writes a fault of the swarm as a YAML item. Returns NULL for a load, which is also reported as a
+ * fault. */
 static const struct yaml_node *write_item(const struct run_spec *spec,
                                           const struct result_fault *struck, struct arena *arena)
 {
@@ -63,8 +64,8 @@ static const char *selector_text(struct arena *arena, const char *names, size_t 
     return arena_printf(arena, "{node: [%.*s]}", (int)length, names);
 }
 
-/* Whom it struck, and on which other side, by name. Where the scenario says it by regions, clients
- * may be meant, who have no names. */
+/* Names the affected nodes and those on the other side. A selector of regions may include clients,
+ * which have no names. */
 static const struct yaml_node *pin_targets(const struct yaml_node *item, const char *target,
                                            struct arena *arena)
 {
@@ -100,7 +101,7 @@ static const struct yaml_node *pin_one(const struct yaml_node *item,
                                          "crashAt", "between", "swarm"};
     const struct yaml_node *duration = tree_edit_at(item, "duration");
     const bool is_span = duration == NULL && tree_edit_at(item, "between") != NULL;
-    /* What it waited for comes first, at the same instant. */
+    /* The triggering event must come first, although it has the same time. */
     const int64_t is_caused =
         tree_edit_at(item, "when") != NULL || tree_edit_at(item, "crashAt") != NULL;
     for (uint32_t i = 0; i < ARRAY_COUNT(timing); i++) {
@@ -123,7 +124,7 @@ static const struct yaml_node *pin_one(const struct yaml_node *item,
     return is_about_callers ? item : pin_targets(item, struck->target, arena);
 }
 
-/* How often the fault of this strike has struck, this time included. */
+/* Returns how often this fault has been injected, including this time. */
 static uint32_t number_of(const struct vec *struck, uint32_t index)
 {
     const struct result_fault *own = vec_at(struck, index);

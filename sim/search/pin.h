@@ -10,7 +10,7 @@
 #include "sim/spec/run.h"
 
 struct pin {
-    const struct yaml_node *tree; /* of the scenario */
+    const struct yaml_node *tree; /* the scenario's tree */
     const struct run_spec *spec;  /* the same, compiled */
     const struct vec *struck;     /* struct result_fault, in order of start */
     const char *only; /* name of the fault to pin, the others stay as they are; NULL: all */

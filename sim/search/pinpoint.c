@@ -29,7 +29,7 @@ struct pinpoint {
     struct pinpoint_found *found;
     struct trials trials;
     struct instants instants;
-    struct cell *cells; /* of the continuations of one instant */
+    struct cell *cells; /* the continuations of one instant */
     bool *breaks;
 };
 
@@ -65,7 +65,7 @@ static uint32_t find_instant(const struct pinpoint *pinpoint, int64_t time_ns)
     return low;
 }
 
-/* The run itself, with its instants; false: it breaks no check. */
+/* Makes the original run, and records its instants. Returns false if it violates no check. */
 static bool run_once(struct pinpoint *pinpoint)
 {
     const struct pinpoint_options *options = pinpoint->options;
@@ -90,7 +90,7 @@ static bool run_once(struct pinpoint *pinpoint)
     return violation != NULL;
 }
 
-/* Lets the run go on from an instant with other chance, and adds the point. */
+/* Continues the run from an instant with other random choices, and adds the point. */
 static bool add_point(struct pinpoint *pinpoint, uint32_t instant)
 {
     const struct pinpoint_options *options = pinpoint->options;
@@ -137,7 +137,7 @@ static uint32_t find_step(const struct vec *points, uint32_t from, uint32_t unti
     return step;
 }
 
-/* Could chance alone have made the rise behind this point? */
+/* Could the rise after this point be random noise? */
 static bool is_doubtful(const struct vec *points, uint32_t index, uint32_t continuations)
 {
     const struct pinpoint_point *earlier = vec_at(points, index);

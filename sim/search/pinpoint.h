@@ -14,7 +14,7 @@ struct pinpoint_options {
     const char *check;      /* NULL: the first that the run violates */
     uint32_t continuations; /* per instant */
     uint32_t jobs;
-    int64_t deadline_ns; /* of real_wall_ns; INT64_MAX: none */
+    int64_t deadline_ns; /* in real_wall_ns; INT64_MAX: none */
 };
 
 struct pinpoint_point {

@@ -22,8 +22,8 @@
 
 #define ROUNDS      6
 #define BATCH       32 /* scenarios that are tried together */
-#define SEEDS_FEW   3  /* where most of the changes do no harm, and there are many */
-#define SEEDS_USUAL 10 /* and at last SHRINK_SEEDS_MAX, when runs are short */
+#define SEEDS_FEW   3  /* for many changes that mostly keep the failure */
+#define SEEDS_USUAL 10 /* finally SHRINK_SEEDS_MAX, if runs are short */
 
 /* ----------------------------------------------------------------------------------- one attempt
  */
@@ -57,7 +57,7 @@ bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob)
     knob->base = shrink->tree;
     uint32_t low = 0;
     uint32_t high = knob->count;
-    uint32_t middle = 0; /* the least may do, and then nothing else needs to be asked */
+    uint32_t middle = 0; /* try the smallest value first, which ends the search */
     while (low < high) {
         const struct yaml_node *tree = knob->make(shrink, knob, knob->values[middle]);
         if (tree != NULL && shrink_attempt(shrink, &tree, 1, &knob->effort)) {
@@ -79,7 +79,7 @@ static uint32_t fault_count(const struct shrink *shrink)
     return faults != NULL ? faults->count : 0;
 }
 
-/* The scenario with all defaults, for comparisons; NULL: there is no such scenario. */
+/* Returns the scenario with all defaults, for comparisons. NULL: the scenario is invalid. */
 static const char *canonical_of(struct shrink *shrink, const struct yaml_node *tree)
 {
     struct trials_plan opened;
@@ -113,7 +113,8 @@ static bool prepares_program(const char *path)
            strcmp(path, "system.options.readyTimeout") == 0;
 }
 
-/* Takes out every key below the paths that `is_out` agrees to, mappings before what is in them. */
+/* Removes each key below the paths for which `is_out` is true. A mapping is tried before its
+ * contents. */
 static void take_out(struct shrink *shrink, struct vec *paths,
                      bool (*is_out)(struct shrink *shrink, const struct yaml_node *tree))
 {
@@ -136,7 +137,7 @@ static void take_out(struct shrink *shrink, struct vec *paths,
     }
 }
 
-/* Leaves out what the language adds by itself. */
+/* Removes the settings that equal their defaults. */
 static void leave_defaults_out(struct shrink *shrink)
 {
     static const char *const root = "";
@@ -161,7 +162,7 @@ static void add_paths(struct shrink *shrink, struct vec *paths, const char *abov
     }
 }
 
-/* What is not needed for the failure goes back to its default. */
+/* Resets the settings that the failure does not need. */
 static void leave_settings_out(struct shrink *shrink)
 {
     static const char *const of_system[] = {"options", "host", "zones", NULL};
@@ -195,7 +196,7 @@ static void leave_settings_out(struct shrink *shrink)
 /* ---------------------------------------------------------------------------------------- checks
  */
 
-/* Does the check ask what is back at the end? So does a verdict of four arms. */
+/* Does the check need time for recovery at the end? The recovery test's verdict does too. */
 static bool needs_time(const char *name)
 {
     bool needs = strcmp(name, "verdict") == 0;
@@ -205,7 +206,7 @@ static bool needs_time(const char *name)
     return needs;
 }
 
-/* Only the checks that name the one that is broken; none where it comes by itself. */
+/* Keeps only the checks that name the violated check. An implicit check needs none. */
 static const struct yaml_node *with_one_check(struct shrink *shrink, const struct yaml_node *tree)
 {
     const struct yaml_node *checks = tree_edit_at(tree, "checks");
@@ -226,8 +227,8 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
                                            tree_edit_list(&shrink->arena, kept, count));
 }
 
-/* Only the broken check stays, and nothing that judges campaigns; as much of that as does no harm:
- * a verdict of four arms needs its 'metastability'. */
+/* Removes the other checks and the keys that evaluate campaigns, as far as the failure allows. A
+ * recovery test's verdict needs its 'metastability'. */
 static void judge_less(struct shrink *shrink)
 {
     static const char *const judging[] = {"formerName",   "summary",      "description", "labels",
@@ -251,7 +252,8 @@ static void judge_less(struct shrink *shrink)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* Writes down what struck: all of it, or else what can be of it, fault by fault. */
+/* Fixes the times and targets of the injected faults. If that fails for all together, it tries each
+ * fault alone. */
 static void pin_all(struct shrink *shrink)
 {
     struct trials_plan opened;
@@ -276,7 +278,7 @@ static void pin_all(struct shrink *shrink)
     trials_close(&opened);
 }
 
-/* Replaces the fault mix by what the seed drew, so that faults can be removed one by one. */
+/* Replaces the fault mix with the seed's faults, so that they can be removed one by one. */
 static void unmix(struct shrink *shrink)
 {
     struct trials_plan opened;
@@ -356,13 +358,13 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
 {
     struct shrink_size last = {0};
     leave_defaults_out(shrink);
-    char limit[32]; /* a default of it would not get shorter */
+    char limit[32]; /* a default limit would not shrink */
     units_format_duration(shrink->run.limit_ns, limit, sizeof(limit));
     shrink->tree = tree_edit_put(&shrink->arena, shrink->tree, "time.limit", limit);
     shrink_end(shrink);
     pin_all(shrink);
     drop_faults(shrink, 1);
-    shrink_end(shrink); /* the shorter the runs, the sooner the rest is done */
+    shrink_end(shrink); /* shorter runs speed up the remaining steps */
     tell(shrink, options, &last);
     for (uint32_t round = 0; round < ROUNDS && !shrink->trials.is_over; round++) {
         const struct shrink_size before = last;
@@ -378,7 +380,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         if (is_same && shrink->seeds == SHRINK_SEEDS_MAX) {
             break;
         }
-        if (is_same) { /* the rest takes long, and may be cut short */
+        if (is_same) { /* the remaining steps are slow, and may be cut short */
             leave_settings_out(shrink);
             shrink->seeds = SHRINK_SEEDS_MAX;
         }
@@ -386,7 +388,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     leave_settings_out(shrink);
 }
 
-/* A text of any number of lines. */
+/* Adds a comment of any number of lines. */
 static void add_comment(struct text *out, const char *text)
 {
     while (*text != '\0') {
@@ -414,7 +416,7 @@ static void add_counts(struct text *out, const struct shrink_found *found)
                 found->is_whole ? "" : ", stopped before the search was complete");
 }
 
-/* The smallest scenario as a file. */
+/* Writes the smallest scenario as a file. */
 static void write_scenario(struct shrink *shrink, const struct shrink_options *options,
                            struct shrink_found *found)
 {

@@ -25,7 +25,7 @@ struct shrink_options {
     const char *check; /* NULL: the first that the run violates */
     uint32_t jobs;
     uint64_t runs_max;
-    int64_t deadline_ns; /* of real_wall_ns; INT64_MAX: none */
+    int64_t deadline_ns; /* in real_wall_ns; INT64_MAX: none */
     /* called after each reduction */
     void (*on_step)(uint64_t runs, const struct shrink_size *size);
 };
@@ -35,7 +35,7 @@ struct shrink_found {
     char check[RESULT_NAME_SIZE];
     struct shrink_size before;
     struct shrink_size after;
-    uint64_t seed; /* that the smaller scenario needs */
+    uint64_t seed; /* the seed that the smaller scenario needs */
     uint64_t runs;
     bool is_whole; /* false: it was interrupted, or out of runs or time */
     struct text scenario;

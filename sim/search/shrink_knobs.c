@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define INSTANTS_MAX 256
-#define SETTLE_NS    (10 * NS_PER_MS) /* for a process to be ready again */
+#define SETTLE_NS    (10 * NS_PER_MS) /* time for a process to become ready again */
 
 static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
 {
@@ -22,7 +22,7 @@ static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
     }
 }
 
-/* Round values from `least`, a power of ten, up to what is below the present one. */
+/* Adds round values from `least`, a power of ten, to below the present value. */
 static void add_values(struct shrink_knob *knob, int64_t least, int64_t present)
 {
     int64_t power = least;
@@ -60,7 +60,8 @@ static const struct yaml_node *put_count(struct shrink *shrink, const struct shr
 /* ----------------------------------------------------------------------------------------- nodes
  */
 
-/* "[n1, n2]" with names up to `count`: a fault that struck another node strikes one of these. */
+/* Rewrites a list such as "[n1, n2]" to use names up to `count`. A fault on a removed node moves to
+ * one of them. */
 static const char *rename_nodes(struct shrink *shrink, const struct yaml_node *names,
                                 uint32_t count)
 {
@@ -98,7 +99,7 @@ static const struct yaml_node *put_nodes(struct shrink *shrink, const struct shr
     return tree;
 }
 
-/* Fewer copies of a group. Returns how many there were. */
+/* Reduces the copies of a group. Returns their original number. */
 static uint32_t lower_copies(struct shrink *shrink, const char *path)
 {
     uint64_t copies = 0;
@@ -139,7 +140,7 @@ void shrink_nodes(struct shrink *shrink)
 /* ----------------------------------------------------------------------------------------- loads
  */
 
-/* The load as so many operations at one instant. */
+/* Replaces the load with a burst of simultaneous operations. */
 static const struct yaml_node *put_burst(struct shrink *shrink, const struct shrink_knob *knob,
                                          int64_t value)
 {
@@ -185,7 +186,7 @@ static int64_t first_fault(const struct yaml_node *tree)
     return first_ns;
 }
 
-/* A few operations at once: where the load begins, or shortly before the first fault. */
+/* Tries a small burst at the start of the load, or shortly before the first fault. */
 static bool make_burst(struct shrink *shrink, const char *path, int64_t start_ns)
 {
     static const int64_t before_ns[] = {NS_PER_S, 100 * NS_PER_MS, 10 * NS_PER_MS};
@@ -203,7 +204,7 @@ static bool make_burst(struct shrink *shrink, const char *path, int64_t start_ns
     return is_found;
 }
 
-/* Lower numbers of a load that stays what it is. */
+/* Lowers the numbers of a load without changing its kind. */
 static void thin_load(struct shrink *shrink, const char *path, const struct spec_load *load)
 {
     struct arena *arena = &shrink->arena;
@@ -228,7 +229,7 @@ static void thin_load(struct shrink *shrink, const char *path, const struct spec
     }
 }
 
-/* One key is easier to follow than a thousand, and updates are what is lost. */
+/* Tries one key and only updates. One key is easier to follow, and only updates can be lost. */
 static void simplify_workload(struct shrink *shrink, const char *path, const struct spec_load *load)
 {
     struct arena *arena = &shrink->arena;
@@ -293,8 +294,7 @@ static uint32_t list_instants(struct shrink *shrink, const char *paths[INSTANTS_
     return count;
 }
 
-/* What happens at knob->at_ns or later happens so much earlier that only `value` of the gap before
- * it is left. */
+/* Moves all events from knob->at_ns on earlier, so that the gap before them shrinks to `value`. */
 static const struct yaml_node *close_gap(struct shrink *shrink, const struct shrink_knob *knob,
                                          int64_t value)
 {
@@ -324,7 +324,7 @@ static int64_t next_instant(struct shrink *shrink, int64_t after_ns)
     return next_ns;
 }
 
-/* When the last fault is over that ends by itself. */
+/* Returns the end of the last temporary fault. */
 static int64_t last_end(const struct shrink *shrink)
 {
     const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
@@ -337,7 +337,7 @@ static int64_t last_end(const struct shrink *shrink)
     return last_ns;
 }
 
-/* Leaves out values below the least. */
+/* Drops the values below `least`. */
 static void raise_values(struct shrink_knob *knob, int64_t least)
 {
     uint32_t count = 0;
@@ -348,8 +348,8 @@ static void raise_values(struct shrink_knob *knob, int64_t least)
     knob->count = count;
 }
 
-/* Brings what follows a gap nearer; returns when it happens then. The run does not end before its
- * faults do, and a little later: what is cut off is hard to read. */
+/* Shortens a gap, and returns the new time of the events after it. The run ends shortly after its
+ * faults, because a truncated run is hard to read. */
 static int64_t shrink_gap(struct shrink *shrink, int64_t from_ns, int64_t until_ns, uint32_t seeds)
 {
     struct shrink_knob knob = {.make = close_gap,

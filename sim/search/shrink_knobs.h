@@ -10,7 +10,7 @@
 #define SHRINK_VALUES    80
 
 struct shrink {
-    struct arena arena; /* of all trees */
+    struct arena arena; /* holds all trees */
     struct trials trials;
     const struct yaml_node *tree; /* the smallest so far ... */
     struct trials_run run;        /* ... and its run that violates the check */
@@ -20,7 +20,7 @@ struct shrink {
 };
 
 struct shrink_effort {
-    uint32_t seeds;            /* to try: that of the run, and further ones */
+    uint32_t seeds;            /* seeds to try: the run's own, then further ones */
     bool has_fewer_operations; /* require fewer operations; else at most as many */
 };
 
@@ -30,7 +30,7 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
                     const struct shrink_effort *effort);
 
 struct shrink_knob {
-    /* The scenario `base` with this value; NULL: there is none. */
+    /* Returns the scenario `base` with this value, or NULL. */
     const struct yaml_node *(*make)(struct shrink *shrink, const struct shrink_knob *knob,
                                     int64_t value);
     const struct yaml_node *base; /* set by shrink_lower */

@@ -17,7 +17,7 @@ const struct yaml_node *tree_edit_put(struct arena *arena, const struct yaml_nod
                                       const char *path, const char *value);
 const struct yaml_node *tree_edit_put_node(struct arena *arena, const struct yaml_node *tree,
                                            const char *path, const struct yaml_node *value);
-/* Copy without a key; the same tree when it has none. */
+/* Returns a copy without the key, or the same tree if it lacks the key. */
 const struct yaml_node *tree_edit_drop(struct arena *arena, const struct yaml_node *tree,
                                        const char *path);
 /* The same for a mapping and its own keys; value NULL: without it. */

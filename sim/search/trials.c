@@ -17,14 +17,14 @@
 struct batch {
     struct trials *trials;
     const struct trials_question *question;
-    const uint32_t *origins; /* of each cell: its tree */
+    const uint32_t *origins; /* each cell's tree */
     const struct cell *cells;
     uint32_t cell_count;
-    uint64_t next; /* order to give */
+    uint64_t next; /* the next order to issue */
     uint64_t runs_before;
     bool is_found;
     struct trials_run *run;
-    bool *breaks; /* of each cell; NULL: the first one that does is looked for */
+    bool *breaks; /* each cell's result; NULL: stop at the first violating cell */
 };
 
 void trials_run_init(struct trials_run *run)

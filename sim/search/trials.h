@@ -9,14 +9,14 @@
 #include "sim/input/plan.h"
 
 struct trials {
-    const char *file; /* of the scenario; plugins are searched in its directory */
+    const char *file; /* the scenario file; plugins are searched in its directory */
     char
         /* the check to violate; "": any, and the first one violated is stored here */
         check[RESULT_NAME_SIZE];
     uint32_t jobs;
     uint64_t runs;       /* runs used so far */
     uint64_t runs_max;   /* the run budget */
-    int64_t deadline_ns; /* of real_wall_ns */
+    int64_t deadline_ns; /* in real_wall_ns */
     bool is_over;        /* out of runs or time, interrupted or failed: nothing more is found */
     struct err err;      /* a host error, else ERR_NONE */
 };
@@ -36,7 +36,7 @@ struct trials_run {
     uint64_t seed;
     uint32_t node_count;
     int64_t limit_ns;
-    uint64_t operations; /* that clients requested */
+    uint64_t operations; /* operations that clients requested */
     struct vec faults;   /* struct result_fault */
     struct result_violation violation;
 };
@@ -51,7 +51,7 @@ bool trials_find(struct trials *trials, const struct trials_question *question,
  * false if the trials ended early (is_over). */
 bool trials_each(struct trials *trials, const struct cell *cells, uint32_t count, uint64_t seed,
                  bool *breaks);
-/* The violation that is looked for; NULL: the run has none. */
+/* Returns the wanted violation, or NULL if the run has none. */
 const struct result_violation *trials_violation(const char *check, const struct run_result *result);
 /* Compiles the tree into a plan. On failure `diag`, which may be NULL, has the reason. */
 struct trials_plan {

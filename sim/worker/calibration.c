@@ -15,11 +15,11 @@
 
 #define SEED            1
 #define WINDOW_REQUESTS 256             /* a window has at least this many requests */
-#define WINDOW_OWN_NS   (4 * NS_PER_MS) /* and this much CPU time of the programs' code */
+#define WINDOW_OWN_NS   (4 * NS_PER_MS) /* and this CPU time in the programs' code */
 #define SILENCE_NS      (30 * NS_PER_S) /* without a request, after which the run ends */
 #define REQUEST_GAP_NS  INT64_C(100000) /* the least time between batches, per request */
 #define UTILIZATION     0.4
-#define FAILED_PERCENT  10 /* of the operations; more would make the costs those of errors */
+#define FAILED_PERCENT  10 /* limit of failed operations, which would distort the costs */
 
 struct trial {
     struct calibration *calibration;
@@ -30,7 +30,7 @@ struct trial {
     char problem[512]; /* "": none */
 };
 
-/* What has happened in the current window. */
+/* The counts of the current window. */
 struct progress {
     int64_t requests;
     int64_t own_ns;
@@ -136,7 +136,7 @@ static void release(struct trial *trial)
 static bool run_window(struct trial *trial, uint32_t index, struct err *err)
 {
     const int64_t start_ns = trial->now_ns;
-    int64_t request_ns = start_ns; /* when a program last read one */
+    int64_t request_ns = start_ns; /* when a program last read a request */
     struct progress progress = {0};
     trial->batch = calibration_batch[index % CALIBRATION_SIZES];
     while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS) {

@@ -134,8 +134,8 @@ static uint64_t three_digits(uint64_t value)
     return (value + (unit / 2)) / unit * unit;
 }
 
-/* In the child. result->ok is the capacity per 1000 s, or 0 with a reason in the verdict: unknown
- * if goodput never stops growing, else fail. */
+/* Runs in the child. result->ok is the capacity per 1000 s. On failure it is 0, and the verdict is
+ * unknown if goodput never stops growing, or fail otherwise. */
 static void search(void *context, uint32_t load, struct run_result *result)
 {
     struct arena arena;

@@ -31,7 +31,8 @@ static bool is_path(const char *name)
 
 #define PATH_SIZE 4096
 
-/* The file that the scenario in the folder `base` means; false: it must not be opened. */
+/* Resolves a file name of the scenario in the directory `base`. Returns false if the file must not
+ * be opened. */
 static bool find_file(const char *name, const char *base, char path[PATH_SIZE], struct err *err)
 {
     if (is_refusing) {
@@ -227,7 +228,7 @@ static void take_signal(struct sq_env *env, const char *name, int64_t value)
 }
 
 static const struct sq_model absent = {
-    .abi_version = 0, /* of no version: nothing boots it */
+    .abi_version = 0, /* invalid, so that nothing boots it */
     .size = sizeof(struct sq_model),
     .name = "absent",
     .version = "",
@@ -245,7 +246,7 @@ static const struct sq_model *find_or_absent(void *context, const char *name, co
     return model != NULL ? model : &absent;
 }
 
-/* Stored runs need none. */
+/* Stored runs need no checker. */
 static bool find_no_checker(struct spec_checker *checker, const char *path, const char *base,
                             struct err *err)
 {

@@ -22,7 +22,7 @@ static const struct {
 } libraries[] = {
     {"libraft.so", "libraft"}, {"libsqlite3.so", "sqlite"}, {"libdqlite.so", "dqlite"}};
 
-/* Loaded files: one, and all that it needs, in the order in which they are named. */
+/* A loaded file and all its dependencies, in the order in which they are named. */
 struct objects {
     const struct link_map *items[OBJECTS_MAX];
     uint32_t count;
@@ -67,7 +67,7 @@ static void add_needed(struct objects *objects, const struct link_map *object)
     }
 }
 
-/* `name`: as the linker has it; NULL: the program. */
+/* `name` is the linker's name of the object, or NULL for the program. */
 static void find_objects(struct objects *objects, const char *name)
 {
     objects->count = 0;
@@ -77,7 +77,7 @@ static void find_objects(struct objects *objects, const char *name)
     }
 }
 
-/* Is it a library under test? Of one model, when its version is given. */
+/* Is the object a library under test? If `version` is given, only that model's libraries count. */
 static bool is_library(const struct link_map *object, const char *version)
 {
     const char *slash = strrchr(object->l_name, '/');
@@ -115,7 +115,7 @@ static const char *file_of(const void *address)
     return is_found && object != NULL ? object->l_name : "";
 }
 
-/* `version`: of a built-in model. */
+/* `version` is that of a built-in model. */
 static uint64_t hash_code(const void *address, const char *version)
 {
     struct objects program;

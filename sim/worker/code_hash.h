@@ -13,7 +13,7 @@
 /* Depends only on the bytes, not on the paths. It reads the files, so cache the result. */
 uint64_t code_hash(const struct sq_model *model);
 uint64_t code_hash_of_checker(const struct sq_checker *checker);
-/* Of any file's contents; 0 if it is empty or cannot be read. */
+/* Hashes a file's contents. Returns 0 if it is empty or cannot be read. */
 uint64_t code_hash_file(const char *path);
 
 #endif

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-/* A set, with one bit for each feature. */
+/* Returns a set with one bit for each feature. */
 uint64_t cpu_features_of_host(void);
 /* The name of a bit of a set; NULL: no feature has this or a higher bit. */
 const char *cpu_features_name(uint32_t bit);

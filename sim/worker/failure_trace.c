@@ -11,8 +11,8 @@
 #include <string.h>
 
 #define TOLD_MAX   5
-#define EVENTS_MAX 2000000 /* of a run: a second or two */
-#define RUNS_EACH  20      /* a longer one is told when so many more were made */
+#define EVENTS_MAX 2000000 /* events per run, which take a second or two */
+#define RUNS_EACH  20      /* runs per additional trace of a longer run */
 
 void failure_trace_make(const struct failure_trace *telling,
                         const struct result_violation *violation, struct story *story)
@@ -24,7 +24,7 @@ void failure_trace_make(const struct failure_trace *telling,
     char text[RESULT_NAME_SIZE + 16];
     focus_init(&focus, world, violation);
     story_init(&whole);
-    telling->runner->cell = telling->cell; /* for what fails meanwhile */
+    telling->runner->cell = telling->cell; /* identifies a failure during the rerun */
     telling->runner->seed = telling->seed;
     world_reset(world, telling->spec, telling->seed, NULL);
     recorder_begin(&recorder, world, &whole, &focus);
@@ -44,7 +44,7 @@ void failure_trace_make(const struct failure_trace *telling,
     story_release(&whole);
 }
 
-/* ---------------------------------------------------------------------------- of a campaign */
+/* --------------------------------------------------------------------- traces of a campaign */
 
 struct teller {
     struct results *results;
@@ -68,7 +68,7 @@ static bool is_new(const struct teller *teller, uint32_t index)
     return i == index;
 }
 
-/* The place in the plan of a cell of the outcome. */
+/* Finds the plan's index of a cell of the outcome. */
 static bool find_cell(const struct teller *teller, uint32_t index, uint32_t *cell)
 {
     const struct plan *plan = teller->pool->plan;
@@ -100,7 +100,7 @@ static void choose(struct teller *teller)
                                results_run_id(teller->results,
                                               teller->outcome->cells[failure->cell].id,
                                               failure->seed))) {
-            order.seed_index = failure->cell; /* it comes back with the delivery */
+            order.seed_index = failure->cell; /* the delivery returns this index */
             teller->orders[teller->count++] = order;
         }
     }

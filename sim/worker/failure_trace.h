@@ -13,9 +13,9 @@
 #define FAILURE_TRACE_EVENTS 32
 
 struct failure_trace {
-    struct runner *runner; /* whose world has just run it */
+    struct runner *runner; /* its world has just made the run */
     const struct cell *cell;
-    const struct run_spec *spec; /* of the cell, or derived from it */
+    const struct run_spec *spec; /* the cell's spec, or a derived one */
     uint64_t seed;
 };
 

@@ -32,9 +32,9 @@ static bool is_watching;
 static bool is_looking;
 static uint32_t deaths;
 
-/* Where the code of a node was. */
+/* The location of a node's code. */
 struct scene {
-    bool is_own; /* it was the code under test */
+    bool is_own; /* the node was in the code under test */
     uint32_t names;
     char text[320]; /* ": f in libx.so, called by g, h"; "" when not known */
 };
@@ -53,15 +53,15 @@ static void add_name(struct scene *scene, const struct symbol *symbol)
     scene->names++;
 }
 
-/* `has_said`: the code has called squall to end, so what is of squall on top of it does not count.
- */
+/* `has_said` is true if the code under test called squall to end. squall's frames on top of the
+ * stack are then ignored. */
 static void look_at(struct scene *scene, void *const *frames, int count, bool has_said)
 {
     bool is_decided = has_said;
     scene->is_own = true;
     for (int i = 0; i < count && scene->names < NAMES_MAX; i++) {
         struct symbol symbol;
-        /* But for the first one, they are where a call returns to. */
+        /* All frames but the first are return addresses. */
         symbol_find((uintptr_t)frames[i] - (i > 0 ? 1 : 0), &symbol);
         if (symbol.owner == SYMBOL_SQUALL && !is_decided) {
             scene->is_own = false;
@@ -77,7 +77,7 @@ static void look_at(struct scene *scene, void *const *frames, int count, bool ha
 
 #if defined(__x86_64__)
 #define PLACE(context) ((uintptr_t)(context)->uc_mcontext.gregs[REG_RIP])
-/* After a call of what is no code, its return address is on top of the stack. */
+/* After a call to an invalid address, the return address is on top of the stack. */
 #define CALLER(context) (*(void **)(context)->uc_mcontext.gregs[REG_RSP])
 #elif defined(__aarch64__)
 #define PLACE(context)  ((uintptr_t)(context)->uc_mcontext.pc)
@@ -129,12 +129,12 @@ static void tell_signal(const struct node *node, int number, const void *address
     }
 }
 
-/* Leaves the handler, and what called it, for ever. */
+/* Leaves the handler and its callers, and never returns. */
 static _Noreturn void end_guest(const char *what, const struct scene *scene)
 {
     char how[480];
     snprintf(how, sizeof(how), "%s%s", what, scene->text);
-    char *callers = strstr(how, ", called by "); /* some may be of a node that waits */
+    char *callers = strstr(how, ", called by "); /* some frames may belong to a waiting node */
     how[callers != NULL ? (size_t)(callers - how) : strlen(how)] = '\0';
     deaths++;
     is_looking = false;
@@ -218,7 +218,7 @@ bool fatal_signal_watch(void (*otherwise)(int number))
     }
     is_watching = true;
     void *frame;
-    backtrace(&frame, 1); /* loads what it needs now, and not in a handler */
+    backtrace(&frame, 1); /* loads its libraries outside a signal handler */
     sigprocmask(SIG_SETMASK, NULL, &usual_mask);
     sigaltstack(&(stack_t){.ss_sp = handler_stack, .ss_size = STACK_BYTES}, NULL);
     struct sigaction action = {.sa_sigaction = on_signal,
@@ -235,7 +235,7 @@ uint32_t fatal_signal_count(void)
     return deaths;
 }
 
-/* What assert() calls, in whatever library. */
+/* assert() calls this function in every library. */
 __attribute__((visibility("default"))) void
 assertion_failed(const char *expression, const char *file, unsigned int line,
                  const char *function) __asm__("__assert_fail");

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define BEFORE_NS INT64_C(1000000000) /* how far back messages of a node matter */
+#define BEFORE_NS INT64_C(1000000000) /* how far back a node's messages are relevant */
 
 static void add_key(struct focus *focus, uint64_t key, uint64_t value)
 {
@@ -22,8 +22,7 @@ static bool is_write(const struct sq_step *step)
            step->kind != SQ_STEP_SCAN && step->kind != SQ_STEP_ID;
 }
 
-/* Who calls the group by its keys calls other shards as well, whose lives have nothing to do with
- * it. */
+/* A client that routes by key also calls other shards. Their lifecycle events are irrelevant. */
 static void leave_out_shards(struct focus *focus, const struct run_spec *spec, uint32_t group)
 {
     for (uint32_t i = 0; i < spec->load_count; i++) {

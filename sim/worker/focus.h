@@ -20,7 +20,7 @@ struct focus_key {
 struct focus {
     int64_t from_ns; /* nothing before it matters */
     int64_t until_ns;
-    uint32_t node; /* that shows it, or SQ_NODE_NONE */
+    uint32_t node; /* the node that shows the violation, or SQ_NODE_NONE */
     uint32_t operations[RESULT_OPERATIONS_MAX];
     uint32_t operation_count; /* 0: the violation concerns only the nodes' internal protocol */
     struct focus_key keys[FOCUS_KEYS_MAX];

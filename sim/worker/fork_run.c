@@ -27,7 +27,7 @@
 void fork_run_exit_with_parent(pid_t parent)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) { /* it was gone before */
+    if (getppid() != parent) { /* the parent has already exited */
         _exit(0);
     }
 }

@@ -21,7 +21,7 @@
 
 struct function {
     uintptr_t address;
-    uintptr_t base; /* of its file */
+    uintptr_t base; /* base address of its file */
     char name[PROBE_NAME_SIZE];
 };
 
@@ -101,7 +101,7 @@ struct file {
     uintptr_t hook; /* see call_target */
 };
 
-/* Local functions follow the symbol of their source file, which tells equal names apart. */
+/* Local functions follow the symbol of their source file, which distinguishes equal names. */
 static void read_table(const struct file *file, const ElfW(Shdr) * table, const char *names)
 {
     const ElfW(Sym) *symbols = (const ElfW(Sym) *)(const void *)(file->image + table->sh_offset);

@@ -16,7 +16,7 @@
 /* Collects the inputs of a run and of its arms and episodes. */
 struct inputs {
     struct vec paths;  /* char, as in struct notes */
-    struct map hashes; /* of file contents, by inode and change time; kept between runs */
+    struct map hashes; /* content hashes by inode and change time; kept between runs */
     struct timespec began;
 };
 
@@ -26,7 +26,7 @@ uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since);
 bool inputs_is_missing(uint64_t state);
 
-/* It lives as long as its worker. */
+/* The struct lives as long as its worker. */
 void inputs_init(struct inputs *inputs);
 /* Call this before the run starts. */
 void inputs_begin(struct inputs *inputs);
@@ -37,8 +37,8 @@ void inputs_finish(struct inputs *inputs, struct run_result *result);
 /* Adds the host's CPU features (cpu_features.h) to result->inputs. */
 void inputs_add_cpu_features(struct run_result *result);
 
-/* Deletes the stored runs of the plan whose inputs have changed, and says so on stderr. `found`:
- * the plan's cells in the results file. */
+/* Deletes the stored runs of the plan whose inputs have changed, and reports that on stderr.
+ * `found` has the plan's cells in the results file. */
 bool inputs_drop_stale(struct results *results, const struct plan *plan,
                        const struct results_found *found, struct err *err);
 /* Has an input of this stored run changed? */

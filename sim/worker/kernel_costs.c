@@ -23,7 +23,7 @@
 
 #define CONNECTIONS 32
 #define ROUNDS      301
-#define SLOW_ROUNDS 31 /* of the tests that take longer */
+#define SLOW_ROUNDS 31 /* rounds of the slower tests */
 #define SMALL_BYTES 64
 #define LARGE_BYTES 16384
 #define WAIT_MS     10000
@@ -169,7 +169,7 @@ static void receive_on(struct bench *bench, int index, int size)
     check(bench, recv(bench->server[index], bench->data, (size_t)size, MSG_WAITALL) == size);
 }
 
-/* A busy server: it finds data on all connections, and answers on all. */
+/* Times a busy server, which reads from and responds on all connections. */
 static struct timing time_batches(struct bench *bench, int size, uint32_t rounds)
 {
     double send_ns[ROUNDS] = {0};
@@ -226,7 +226,7 @@ static void time_messages(struct bench *bench, double cost_ns[COST_COUNT])
 
 /* ----------------------------------------------------------------------------------- processes */
 
-/* Moves the calling process to the `rank`th CPU of the set, if it has so many. */
+/* Moves the calling process to the `rank`th CPU of the set, if that CPU exists. */
 static void pin(const cpu_set_t *allowed, int rank)
 {
     for (size_t cpu = 0; cpu < CPU_SETSIZE; cpu++) {

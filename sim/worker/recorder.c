@@ -28,14 +28,14 @@ static bool is_heard(const struct recorder *recorder, int64_t time_ns)
     return time_ns >= recorder->from_ns && time_ns <= recorder->until_ns;
 }
 
-/* A new event, unless it is too early, or has nothing to do with what is looked for. */
+/* Adds an event, unless it is too early or unrelated to the focus. */
 static struct story_event *add(struct recorder *recorder, enum story_kind kind,
                                enum story_weight weight, uint32_t who, int64_t time_ns)
 {
     if (!is_heard(recorder, time_ns) || (recorder->focus != NULL && weight == STORY_ASIDE)) {
         return NULL;
     }
-    /* Of a window all is shown that there is room for. */
+    /* Without a focus, all events of the window are shown if they fit. */
     static const enum story_weight usual[STORY_KIND_COUNT] = {
         [STORY_OPERATION] = STORY_SHOWS, [STORY_MESSAGE] = STORY_CARRIES,
         [STORY_LIFE] = STORY_AROUND,     [STORY_FAULT] = STORY_AROUND,
@@ -49,7 +49,7 @@ static struct story_event *add(struct recorder *recorder, enum story_kind kind,
     return event;
 }
 
-/* What becomes of a node is around the violation, unless that is about another shard. */
+/* A node's lifecycle is context for the violation, unless the node is in another shard. */
 static enum story_weight weight_of_node(const struct recorder *recorder, uint32_t node)
 {
     const bool is_other = recorder->focus != NULL && node_set_has(&recorder->focus->others, node);
@@ -61,7 +61,7 @@ static void set_words(struct recorder *recorder, struct story_event *event)
     story_set_text(recorder->story, event, text_of(&recorder->words));
 }
 
-/* Goes on until finish. */
+/* Keeps the event open until finish. */
 static uint32_t keep_open(const struct recorder *recorder, struct story_event *event)
 {
     event->end_ns = STORY_OPEN;
@@ -79,14 +79,15 @@ static struct story_event *finish(struct recorder *recorder, uint32_t index, int
 
 /* -------------------------------------------------------------------------------- operations */
 
-/* Loads have the lanes behind the nodes; the audits of all of them share the last one. */
+/* The lanes of the loads follow those of the nodes. The final reads of all loads share the last
+ * lane. */
 static uint32_t lane_of(const struct recorder *recorder, uint32_t who)
 {
     const uint32_t last = recorder->story->lanes.count - 1;
     return who < last ? who : last;
 }
 
-/* Judges of several steps call operations by their numbers. */
+/* Checkers of multi-step operations refer to operations by number. */
 static void add_operation(struct recorder *recorder, const struct sq_operation *operation)
 {
     if (operation->kind == SQ_KV_STEPS) {
@@ -142,7 +143,7 @@ static uint64_t call_of(const struct packet *packet)
     return hash_mix(packet->reply_to.call, packet->reply_to.caller);
 }
 
-/* The operation of a client that the message is for, or NOBODY. */
+/* Returns the client operation that the message serves, or NOBODY. */
 static uint32_t operation_of(struct recorder *recorder, const struct packet *packet)
 {
     if (packet->kind == PACKET_REQUEST && recorder->attempted != 0 &&
@@ -166,7 +167,7 @@ static bool shows(const struct recorder *recorder, uint32_t operation)
     return false;
 }
 
-/* `words` are those of the packet. */
+/* `words` is the packet's description. */
 static enum story_weight weigh(const struct recorder *recorder, const struct packet *packet,
                                uint32_t operation)
 {
@@ -200,7 +201,8 @@ static void on_send(struct recorder *recorder, const struct trace_record *record
     const struct sq_operation *asks = packet->kind == PACKET_REQUEST && operation != STORY_NOBODY
                                           ? vec_at(&recorder->world->history.operations, operation)
                                           : NULL;
-    if (asks != NULL && asks->kind == SQ_KV_STEPS) { /* the words of a packet have no room for it */
+    /* The packet's description has no room for it. */
+    if (asks != NULL && asks->kind == SQ_KV_STEPS) {
         text_add(&recorder->words, ": ");
         add_operation(recorder, asks);
     }
@@ -290,7 +292,8 @@ static int64_t start_of(const struct disk_call *call, const struct trace_record 
     return call->began_ns < record->time_ns ? call->began_ns : record->time_ns;
 }
 
-/* A transaction writes a file again and again: that is told once, with how often and from where. */
+/* A transaction writes a file repeatedly. One event shows these writes, with their count and first
+ * offset. */
 static void add_write(struct recorder *recorder, const struct trace_record *record,
                       const struct disk_call *call)
 {
@@ -320,7 +323,7 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
     }
 }
 
-/* Is the node at work for what is looked for? */
+/* Is the node serving an operation of the focus? */
 static bool is_serving(const struct recorder *recorder, uint32_t node)
 {
     const struct focus *focus = recorder->focus;
@@ -333,8 +336,8 @@ static uint64_t file_key(uint32_t node, const char *name)
     return hash_mix(hash_text(name != NULL ? name : ""), node);
 }
 
-/* Does the call take away, for the first time, what an operation that is looked for has written?
- * It may have been synced, and be gone all the same. A file that is renamed keeps it. */
+/* Does the call remove, for the first time, data that an operation of the focus wrote? Even synced
+ * data can be removed. Renaming a file keeps its data. */
 static bool takes_away(struct recorder *recorder, uint32_t node, const struct disk_call *call)
 {
     if (call->status != SQ_OK || recorder->written.count == 0) {
@@ -422,8 +425,8 @@ static void on_life(struct recorder *recorder, const struct trace_record *record
                                           : STORY_NOBODY;
 }
 
-/* The node of that name, sought from `first` on, as most names stand in the order of nodes; their
- * count when it is that of a load. */
+/* Finds the named node, starting at `first` because most names are in node order. Returns the node
+ * count for the name of a load. */
 static uint32_t find_node(const struct world *world, uint32_t first, const char *name,
                           size_t length)
 {
@@ -437,8 +440,8 @@ static uint32_t find_node(const struct world *world, uint32_t first, const char 
     return world->node_count;
 }
 
-/* Adds the names of one side of a fault's target, of other shards only how many there are; false:
- * there is nobody else. */
+/* Adds the node names of one side of a fault. Nodes of other shards are only counted. Returns false
+ * if the side has no other nodes. */
 static bool add_side(struct recorder *recorder, const char *side, const char *end)
 {
     const struct world *world = recorder->world;
@@ -466,8 +469,8 @@ static bool add_side(struct recorder *recorder, const char *side, const char *en
     return has_own;
 }
 
-/* Whom a fault strikes. Of many shards those nodes are named that the violation is about; false:
- * there are none. */
+/* Adds the fault's targets. With many shards, it names only the nodes that the violation concerns.
+ * Returns false if there are none. */
 static bool add_target(struct recorder *recorder, const char *target)
 {
     static const char bar[] = " | ";
@@ -493,7 +496,7 @@ static void on_fault(struct recorder *recorder, const struct trace_record *recor
         finish(recorder, (uint32_t)*index, record->time_ns);
         return;
     }
-    /* One that began before, and goes on, matters as well. */
+    /* A fault that began earlier and is still active is relevant too. */
     struct story_event *event =
         record->time_ns <= recorder->until_ns
             ? story_add(recorder->story, STORY_FAULT, STORY_NOBODY, record->time_ns)
@@ -624,7 +627,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     } else if (record->kind == TRACE_END) {
         stop_handling(recorder, record);
     } else if (subject == NULL) {
-        return; /* it says nothing that another record does not say */
+        return; /* other records have the same information */
     } else if (record->kind == TRACE_INVOKE) {
         on_invoke(recorder, record, subject);
     } else if (record->kind == TRACE_ATTEMPT) {

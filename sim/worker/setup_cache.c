@@ -21,7 +21,7 @@
 
 #define CACHE_BYTES_MAX (INT64_C(1) << 30)
 #define CACHE_FILES_MAX 1000
-#define LOCK_OFFSETS    INT32_MAX /* some network file systems have no larger ones */
+#define LOCK_OFFSETS    INT32_MAX /* some network file systems have no larger offsets */
 #define LOCK_POLL_NS    (10 * NS_PER_MS)
 #define SUFFIX          ".image"
 
@@ -54,7 +54,7 @@ static void make_parents(char *path)
     }
 }
 
-/* It polls, because a worker that sleeps for long counts as blocked (patience.h). */
+/* The function polls, because a worker that sleeps for long counts as blocked (patience.h). */
 int setup_cache_lock(uint64_t key)
 {
     char path[PATH_MAX];

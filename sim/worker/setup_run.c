@@ -37,7 +37,7 @@ struct trailer {
     uint64_t inputs_size;
     uint64_t input_count;
     uint64_t failure_size; /* with its NUL; 0: the command succeeded */
-    uint64_t checksum;     /* of all bytes before it */
+    uint64_t checksum;     /* checksum of all bytes before it */
 };
 
 /* ---------------------------------------------------------------------------------------- keys */
@@ -243,7 +243,7 @@ static _Noreturn void run_child(struct world *world, uint32_t group, int file)
 
 /* ---------------------------------------------------------------------------------- the parent */
 
-/* It polls, because a worker that sleeps for long counts as blocked (patience.h). */
+/* The function polls, because a worker that sleeps for long counts as blocked (patience.h). */
 int setup_run(struct world *world, uint32_t group)
 {
     const pid_t parent = getpid();

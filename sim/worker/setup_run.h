@@ -20,9 +20,9 @@ struct setup_result {
     uint64_t input_count;
 };
 
-/* A hash of what the scenario contributes to the result. It reads no files. */
+/* Hashes the scenario's part of the setup. It reads no files. */
 uint64_t setup_run_key(const struct run_spec *spec, uint32_t group);
-/* A hash of what squall and the installed programs contribute. */
+/* Hashes the parts of squall and the installed programs. */
 uint64_t setup_run_code(const struct run_spec *spec, uint32_t group);
 /* Runs the command in a child process, on a copy of the world, in which no node may be running.
  * Returns a descriptor of the encoded result. A host error does not return. */

@@ -29,7 +29,8 @@ static bool is_system(const char *file)
     return is_system;
 }
 
-/* In a table of symbols: the function that has the address, which counts from the file's own 0. */
+/* Finds the function that contains the address in a symbol table. The address is relative to the
+ * file's base. */
 static const char *find_in_table(const char *image, const ElfW(Shdr) * table, const char *names,
                                  uint64_t address)
 {
@@ -68,7 +69,7 @@ static void find_in_image(const char *image, size_t size, uint64_t address, stru
     }
 }
 
-/* By system calls: those of the C library are for the code of the node that runs
+/* Uses raw system calls, because the C library's functions are simulated while a node runs
  * (interpose_file.c). */
 static void find_in_file(const char *path, uint64_t address, struct symbol *symbol)
 {

@@ -18,8 +18,8 @@
 #include <string.h>
 
 #define WORDS_ROOM    256
-#define TARGETS_SHOWN 16 /* so many names are written out, ... */
-#define TARGETS_FIRST 3  /* ... and of more these */
+#define TARGETS_SHOWN 16 /* this many names are written out, ... */
+#define TARGETS_FIRST 3  /* ... and this many of a longer list */
 
 const char *trace_who(const struct world *world, uint32_t who)
 {
@@ -46,7 +46,7 @@ static void add_duration(struct text *out, int64_t ns)
 
 /* ---------------------------------------------------------------------------------- operations */
 
-/* Several steps: as judges of histories write them. */
+/* Writes a multi-step operation in the notation of the history checkers. */
 static void add_steps(struct text *out, const struct world *world,
                       const struct sq_operation *operation)
 {
@@ -179,7 +179,7 @@ static void add_message(struct text *out, const struct world *world,
     text_printf(out, " (%" PRIu32 " bytes)", packet->size);
 }
 
-/* -------------------------------------------------------------------------- the life of a node */
+/* ------------------------------------------------------------------------------ node lifecycle */
 
 static const char *life_word(uint64_t what)
 {
@@ -246,7 +246,7 @@ static void add_fault(struct text *out, const struct sq_fault_event *fault)
     text_add(out, fault->end == INT64_MAX ? " begins" : " ends");
 }
 
-/* What nodes say of themselves, with the first word that belongs to it. */
+/* Writes a node's report about itself, with its first data word. */
 static void add_seen(struct text *out, const struct trace_record *record, const char *name)
 {
     static const char *const forms[] = {
@@ -291,7 +291,7 @@ static void add_item(struct text *out, const struct world *world, const struct i
     UNREACHABLE();
 }
 
-/* Of a record whose subject is known; false: its numbers say it all. */
+/* Describes a record whose subject is known. Returns false if the record has only numbers. */
 static bool add_subject(struct text *out, const struct world *world,
                         const struct trace_record *record, const void *subject)
 {
@@ -351,7 +351,7 @@ void trace_add_words(struct text *out, const struct world *world, const struct t
         text_printf(out, "timer %" PRIu64, record->word);
         return;
     case TRACE_WAKE:
-    case TRACE_DISK: /* it has waited for the disk */
+    case TRACE_DISK: /* the node has waited for the disk */
         text_printf(out, "fiber %" PRIu64 " resumes", record->word);
         return;
     case TRACE_STUB:

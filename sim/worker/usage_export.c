@@ -21,7 +21,7 @@ static void add_metric(struct run_result *result, const char *prefix, const char
     result_add_metric(result, name, value);
 }
 
-/* False: the result keeps no series, has no room, or has this one already. */
+/* Returns false if the result keeps no series, has no room, or already has this gauge. */
 static bool add_gauge(const struct usage *usage, const char *name, const char *subject,
                       struct run_result *result)
 {

@@ -7,7 +7,8 @@
 #include "analysis/result.h"
 #include "sim/core/world.h"
 
-/* After world_finish and judge_finish. Time series are added only if the result keeps its own. */
+/* Call after world_finish and judge_finish. Time series are added only if the result keeps its
+ * own. */
 void usage_export(const struct world *world, struct run_result *result);
 
 #endif

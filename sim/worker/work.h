@@ -10,7 +10,7 @@
 
 enum answer_kind {
     ANSWER_RESULT,    /* an encoded result follows */
-    ANSWER_VIOLATION, /* the same with one violation in it; the run continues */
+    ANSWER_VIOLATION, /* the same with one violation; the run continues */
     /* the host refuses a resource that the run needs; a text of REFUSAL_SIZE follows */
     ANSWER_REFUSAL,
 };

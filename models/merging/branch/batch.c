@@ -11,13 +11,13 @@
 struct answer {
     struct sq_reply_to to;
     enum sq_status status;
-    struct object words; /* as they are sent */
+    struct object words; /* in wire format */
     struct answer *next;
 };
 
-/* Where the value of a key lies: "7", "xx/4/2", "xxxx/1/0/2/4". One level a digit keeps each tree
- * small, so a commit of a store with thousands of keys writes some hundred bytes a level; the same
- * keys always make the same tree; and people find their key. */
+/* Computes the path of a key's value: "7", "xx/4/2" or "xxxx/1/0/2/4". One level per digit keeps
+ * each tree small, so a commit writes a few hundred bytes per level even with thousands of keys.
+ * The same keys always give the same tree, and users can find a key. */
 static void locate(const struct sq_env *env, uint64_t key, struct cell_path *path)
 {
     char digits[CELL_NAME_SIZE];
@@ -47,7 +47,7 @@ static enum sq_status write(struct branch *branch, const struct cells *cells, co
 {
     struct object_name tree;
     enum sq_status status = cells_write(cells, &tree);
-    /* What changes nothing, as a request that comes again, is no commit. */
+    /* A request that changes nothing, such as a retry, makes no commit. */
     if (status == SQ_OK && !object_name_equal(&tree, &cells->tree)) {
         status = branch_commit(branch, &tree, message);
     }
@@ -93,14 +93,14 @@ void batch_read(struct branch *branch, const struct sq_request *request)
 {
     struct sq_env *env = branch->env;
     const struct sq_reply_to to = request->reply_to;
-    struct object data = {0}; /* the request's own is gone once a disk was waited for */
+    struct object data = {0}; /* a disk wait invalidates the request's data */
     struct object reply = {0};
     struct sq_kv_request kv;
     enum sq_status status;
     object_append(env, &data, request->data, request->size);
     memcpy(&kv, data.data, sizeof(kv));
     struct cells cells = cells_of(branch);
-    do { /* again when the objects were collected meanwhile */
+    do { /* retry after a garbage collection */
         cells_release(&cells);
         cells = cells_of(branch);
         reply.size = 0;

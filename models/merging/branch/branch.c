@@ -31,7 +31,7 @@
 
 #include <stdio.h>
 
-#define JOBS_MAX 256 /* messages that wait; more are dropped, as they come again */
+#define JOBS_MAX 256 /* queued messages; more are dropped and later resent */
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_TEXT, "register", NULL,
@@ -208,7 +208,7 @@ static void work_off(struct branch *branch, const struct job *job)
     }
 }
 
-/* The updates of the next commit, which leave the queue. */
+/* Removes the updates of the next commit from the queue. */
 static struct branch_update *take_updates(struct node *node)
 {
     struct branch_update *taken = node->first_update;
@@ -265,7 +265,7 @@ static void add_job(struct node *node, const struct job *job, const void *data)
     env->fiber->unpark(env, node->worker);
 }
 
-/* ------------------------------------------------------------------------- calls from the world */
+/* ------------------------------------------------------------------------------ model callbacks */
 
 void branch_request(struct sq_env *env, const struct sq_request *request)
 {
@@ -297,7 +297,7 @@ void branch_request(struct sq_env *env, const struct sq_request *request)
     env->fiber->unpark(env, node->worker);
 }
 
-/* Does an answer to the same node wait already? It will say what there is then. */
+/* Is a response to the same node already queued? It will carry the latest state. */
 static bool is_repeated(const struct node *node, uint32_t peer, const void *data, size_t size)
 {
     const struct job *job = exchange_is_pull(data, size) ? node->first_job : NULL;

@@ -13,25 +13,25 @@
 
 #include <stdio.h>
 
-#define HEADS_MAX 64 /* that came from others, in a pull */
+#define HEADS_MAX 64 /* other nodes' heads in a pull */
 
 enum kind {
     PULL = 1,
-    PULL_BACK = 2,  /* by somebody who was pulled from, and is not to do the same */
-    PULL_AGAIN = 3, /* by somebody who does not have what was taken for granted */
+    PULL_BACK = 2,  /* reply to a pull, which must not cause another pull */
+    PULL_AGAIN = 3, /* the sender lacks a push's prerequisites */
     PUSH = 4,
-    PULL_ALL = 5, /* by somebody who has squashed what was taken for granted */
+    PULL_ALL = 5, /* the sender has squashed a push's prerequisites */
 };
 
-#define CUT 16 /* beside the kind of a commit whose parents its sender does not have */
+#define CUT 16 /* flag in the kind of a commit whose parents the sender lacks */
 
 /* Followed by `commit_count` names, and `object_count` times kind, size and bytes of an object. */
 struct header {
     uint32_t kind;
-    uint32_t commit_count; /* PULL: that the sender has; PUSH: that the receiver is to have */
+    uint32_t commit_count; /* PULL: commits that the sender has; PUSH: prerequisites */
     uint32_t object_count;
-    uint32_t is_complete;    /* PULL: the commits go back to the first one */
-    struct object_name head; /* of the sender */
+    uint32_t is_complete;    /* PULL: the commits reach back to the first commit */
+    struct object_name head; /* the sender's head */
 };
 
 static void send(struct branch *branch, uint32_t peer, const struct object *message)
@@ -42,7 +42,7 @@ static void send(struct branch *branch, uint32_t peer, const struct object *mess
     branch_count(branch, "branch.sent-bytes", message->size);
 }
 
-/* Adds a commit that this node has; one that was dropped since is none. */
+/* Adds a commit that this node has, unless it has been dropped since. */
 static void add_have(const struct branch *branch, struct object_set *haves,
                      const struct object_name *commit)
 {
@@ -51,7 +51,8 @@ static void add_have(const struct branch *branch, struct object_set *haves,
     }
 }
 
-/* The heads that came from others say best what is common. Who is asked back wants to know all. */
+/* The heads received from other nodes best describe the common history. A node that pulls back
+ * wants every commit. */
 static void pull(struct branch *branch, uint32_t peer, enum kind kind)
 {
     struct sq_env *env = branch->env;
@@ -83,7 +84,7 @@ static void pull(struct branch *branch, uint32_t peer, enum kind kind)
     object_release(env, &message);
 }
 
-/* At most once in an interval. */
+/* Pulls at most once per interval. */
 static void pull_seldom(struct branch *branch, uint32_t peer, enum kind kind, sq_time *last)
 {
     sq_time now = branch->env->clock->monotonic(branch->env);
@@ -98,7 +99,7 @@ void exchange_pull(struct branch *branch, uint32_t peer)
     pull(branch, peer, PULL);
 }
 
-/* Sends the head with what `common` does not reach, which may be nothing. */
+/* Sends the head and the objects that are unreachable from `common`. There may be none. */
 static void push(struct branch *branch, uint32_t peer, const struct object_set *common)
 {
     struct sq_env *env = branch->env;
@@ -141,7 +142,7 @@ void exchange_push(struct branch *branch, uint32_t peer)
     add_have(branch, &common, &branch->peers[peer].received);
     add_have(branch, &common, &branch->peers[peer].sent);
     if (common.count == 0) {
-        pull(branch, peer, PULL); /* what comes back says what it has */
+        pull(branch, peer, PULL); /* the response lists the peer's commits */
     } else if (!object_set_has(&common, &branch->head)) {
         push(branch, peer, &common);
     }
@@ -151,7 +152,7 @@ void exchange_push(struct branch *branch, uint32_t peer)
 /* ------------------------------------------------------------------------------------- receiving
  */
 
-/* Somebody says what it has. */
+/* Handles a pull, which lists the peer's commits. */
 static void on_pull(struct branch *branch, uint32_t peer, const struct header *header,
                     const struct object_name *commits)
 {
@@ -178,8 +179,8 @@ static void on_pull(struct branch *branch, uint32_t peer, const struct header *h
     object_set_release(branch->env, &common);
 }
 
-/* Who has squashed a history may lack what a new commit stands on. Where the sender lacks it as
- * well, the history ends there for both; else false: all of it is needed. */
+/* After a squash, this node may lack a new commit's parents. If the sender lacks them too, the
+ * history ends there for both. Otherwise this returns false, and the whole history is needed. */
 static bool has_ground(struct branch *branch, const struct object *object, bool is_cut)
 {
     struct sq_env *env = branch->env;
@@ -207,7 +208,7 @@ static bool has_ground(struct branch *branch, const struct object *object, bool 
     return status == SQ_OK;
 }
 
-/* Writes the objects of a push. Otherwise says what to ask for instead. */
+/* Writes the objects of a push. On failure it reports which pull to send instead. */
 static bool unpack(struct branch *branch, uint32_t count, const uint8_t *at, size_t left,
                    enum kind *otherwise)
 {
@@ -244,7 +245,7 @@ static bool merge(struct branch *branch, const struct object_name *commit)
 {
     struct sq_env *env = branch->env;
     struct join_result result;
-    /* Who has nothing yet takes what there is. */
+    /* A node without its own commits adopts the received commit. */
     if (branch->generation == 1 || PLANTED(env, PUSH_OVERWRITES)) {
         return branch_advance(branch, commit) == SQ_OK;
     }

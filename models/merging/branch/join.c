@@ -11,11 +11,11 @@
 
 #define DEPTH_MAX 16
 
-/* A merge that is under way. */
+/* A merge in progress. */
 struct frame {
-    struct object_name sides[2]; /* in order of name */
+    struct object_name sides[2]; /* sorted by name */
     struct object_set ancestors;
-    uint32_t next;          /* of the ancestors to be merged into `old` */
+    uint32_t next;          /* the next ancestor to merge into `old` */
     struct object_name old; /* commit; none: there is no ancestor */
 };
 
@@ -62,7 +62,7 @@ static void sort(struct object_name sides[2], const struct object_name *left,
 
 enum side { OLD, LEFT, RIGHT, SIDES };
 
-/* Two subtrees that differ from each other and from what they were, at a node of the draft. */
+/* Two subtrees that differ from each other and from their ancestor, at a node of the draft. */
 struct pair {
     uint32_t node;
     struct object_name trees[SIDES];
@@ -70,7 +70,7 @@ struct pair {
 
 struct trees {
     struct join *join;
-    struct draft draft; /* of the result; begins with the left side */
+    struct draft draft; /* the result; starts as the left side */
     struct pair *pairs;
     uint32_t count;
     uint32_t capacity;
@@ -94,7 +94,7 @@ static enum sq_status read_side(struct repository *repository, const struct obje
     return object_name_is_none(name) ? SQ_OK : repository_get(repository, name, object);
 }
 
-/* Three versions of one value. */
+/* Merges three versions of one value. */
 static enum sq_status merge_values(struct trees *trees, uint32_t node,
                                    const struct tree_entry entries[SIDES])
 {
@@ -113,7 +113,7 @@ static enum sq_status merge_values(struct trees *trees, uint32_t node,
         enum merge_outcome outcome = merge_lawfully(trees->join->joiner->type, &merged, bytes[OLD],
                                                     bytes[LEFT], bytes[RIGHT]);
         trees->conflicts += merged.conflicts + (outcome == MERGE_MALFORMED);
-        if (outcome == MERGE_MALFORMED) { /* the left one stays: any choice, but the same for all */
+        if (outcome == MERGE_MALFORMED) { /* all nodes keep the left side */
             merge_buffer_append(&merged, bytes[LEFT].data, bytes[LEFT].size);
         }
         const struct object value = {
@@ -130,7 +130,7 @@ static enum sq_status merge_values(struct trees *trees, uint32_t node,
     return status;
 }
 
-/* What becomes of one name in a pair of trees. */
+/* Merges one name of a pair of trees. */
 static enum sq_status merge_entry(struct trees *trees, uint32_t node, const char *name,
                                   const struct object objects[SIDES])
 {
@@ -179,7 +179,7 @@ static enum sq_status merge_pair(struct trees *trees, struct pair pair)
     for (size_t at = 0; status == SQ_OK && tree_next(&objects[RIGHT], &at, &entry);) {
         status = merge_entry(trees, pair.node, entry.name, objects);
     }
-    /* What the right side has removed. */
+    /* Applies the right side's removals. */
     for (size_t at = 0; status == SQ_OK && tree_next(&objects[OLD], &at, &entry);) {
         if (!tree_find(&objects[RIGHT], entry.name, &found)) {
             status = merge_entry(trees, pair.node, entry.name, objects);
@@ -208,14 +208,14 @@ static enum sq_status merge_trees(struct join *join, const struct object_name na
     }
     draft_release(&trees.draft);
     env->mem->free(env, trees.pairs);
-    join->result->conflicts = trees.conflicts; /* the last merge is the one that was asked for */
+    join->result->conflicts = trees.conflicts; /* the last merge is the requested one */
     return status;
 }
 
 /* ---------------------------------------------------------------------------------------- commits
  */
 
-/* Puts a merge on the stack, with what its sides began with. */
+/* Pushes a merge on the stack, with the common ancestors of its sides. */
 static enum sq_status begin(struct join *join, const struct object_name *left,
                             const struct object_name *right)
 {
@@ -264,8 +264,8 @@ static enum sq_status merge_frame(struct join *join, const struct frame *frame,
     return status == SQ_OK ? commit_put(repository, &commit, merged) : status;
 }
 
-/* One step of the topmost merge: an ancestor that is merged already, one that has to be, or the end
- * of it, in `merged`. */
+/* Advances the topmost merge by one step. It takes an already merged ancestor, starts the merge of
+ * an ancestor, or finishes and sets `merged`. */
 static enum sq_status step(struct join *join, struct object_name *merged)
 {
     struct joiner *joiner = join->joiner;
@@ -300,7 +300,7 @@ static enum sq_status step(struct join *join, struct object_name *merged)
     return status;
 }
 
-/* Has the commit anything in its history that the other lacks, but for merges? */
+/* Does the commit's history have a non-merge commit that the other history lacks? */
 static enum sq_status ask_news(const struct join *join, const struct object_name *commit,
                                const struct object_name *other, bool *has_news)
 {
@@ -314,8 +314,8 @@ static enum sq_status ask_news(const struct join *join, const struct object_name
     return status;
 }
 
-/* Takes one of the two if that is enough: the one with news; if neither has any, that of the later
- * generation. */
+/* Picks one of the two commits if no merge is needed. It prefers the commit with new work, then the
+ * later generation. */
 static enum sq_status choose(struct join *join)
 {
     const struct object_name *sides = join->frames[0].sides;

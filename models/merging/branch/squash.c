@@ -18,8 +18,8 @@ void squash_hear(struct branch *branch, uint32_t peer, const struct object_name 
     }
 }
 
-/* The generation that every node is known to have; 0 until all have been heard since the start.
- * Around a hub nobody but the hub is asked. */
+/* Returns the generation that every node is known to have. It is 0 until all nodes have responded
+ * since the start. With a hub, the other nodes consider only the hub. */
 static uint64_t known_to_all(const struct branch *branch)
 {
     const struct sq_env *env = branch->env;
@@ -40,7 +40,7 @@ void squash_note_round(struct branch *branch)
     branch->known[branch->rounds++ % SQUASH_ROUNDS] = known_to_all(branch);
 }
 
-/* The least of the last rounds. */
+/* Returns the lowest known generation of the last rounds. */
 static uint64_t known_for_long(const struct branch *branch)
 {
     uint64_t least = branch->generation;

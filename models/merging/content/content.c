@@ -30,13 +30,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define POINTER       "newest" /* of those who do not publish: no ref, as they lack things */
+#define POINTER       "newest" /* file on non-publishers; not a ref, since they lack objects */
 #define CACHED        256      /* objects */
 #define READS_MAX     10000
 #define JOBS_MAX      10000
 #define REMEMBERED    1000 /* commits that are searched for sessions */
 
-/* Of the commit of an update. */
+/* Fields in the commit message of an update. */
 #define MESSAGE_SESSION   "session "
 #define MESSAGE_OPERATION " operation "
 
@@ -81,7 +81,7 @@ enum job_kind { JOB_UPDATE, JOB_KEEP, JOB_POINT };
 struct job {
     struct job *next;
     enum job_kind kind;
-    struct object object; /* UPDATE: the bytes of the value; else what is to be kept */
+    struct object object; /* UPDATE: the value's bytes; otherwise the object to store */
     struct sq_kv_request request;
     struct sq_reply_to reply_to;
 };
@@ -101,7 +101,7 @@ void content_count(const struct content *content, const char *name)
     content->env->trace->see(content->env, SQ_SEE_COUNTER, 1, 0, 0, name);
 }
 
-/* The first node: it alone makes editions, and it has everything. */
+/* The first node is the publisher. It alone creates editions, and it has every object. */
 static bool is_publisher(const struct content *content)
 {
     return content->env->self == content->env->group_first;
@@ -129,7 +129,7 @@ static void answer(struct content *content, const struct sq_reply_to *to, enum s
 /* ---------------------------------------------------------------------------------------- writing
  */
 
-/* The node's own pointer from now on. */
+/* Sets the node's own pointer. */
 static void follow(struct content *content, const struct object_name *name,
                    const struct commit *commit)
 {
@@ -159,7 +159,7 @@ static struct job *add_job(struct content *content, enum job_kind kind, const vo
 
 void content_keep(struct content *content, const struct object *object)
 {
-    if (content->job_count < JOBS_MAX) { /* else somebody else has it */
+    if (content->job_count < JOBS_MAX) { /* otherwise another node has it */
         add_job(content, JOB_KEEP, object->data, object->size)->object.kind = object->kind;
     }
 }
@@ -194,7 +194,7 @@ static void update(struct content *content, const struct job *job)
     struct object_set made = {0};
     struct object_name root = content->root;
     if (last->id == request->session && last->sequence >= request->sequence) {
-        answer(content, &job->reply_to, SQ_OK, 0); /* it was done when it was first sent */
+        answer(content, &job->reply_to, SQ_OK, 0); /* the first attempt applied it */
         return;
     }
     edition_write(env, request->key, request->value, &bytes, &blob);
@@ -251,7 +251,7 @@ static void write_all(struct sq_env *env, void *argument)
 /* ---------------------------------------------------------------------------------------- reading
  */
 
-/* From this node's disk, or else from others. */
+/* Reads an object from this node's disk, or else from other nodes. */
 static enum sq_status get(struct content *content, const struct object_name *name, bool may_ask,
                           struct object *object)
 {
@@ -294,7 +294,7 @@ enum sq_status content_find(struct content *content, uint64_t key, bool may_ask,
     return get(content, &name, may_ask, blob);
 }
 
-/* False: nobody says which edition is the newest, and an old one will not do. */
+/* Returns false if no node reports the newest edition, and an old edition is not acceptable. */
 static bool learn_newest(struct content *content)
 {
     struct sq_env *env = content->env;
@@ -398,7 +398,7 @@ static void on_signal(struct sq_env *env, const char *name, int64_t value)
 /* ------------------------------------------------------------------------------------------- start
  */
 
-/* What a power loss has torn is nobody's: it can be had from others. */
+/* Removes the objects that a power loss has torn. Other nodes can supply them. */
 static void remove_torn(struct content *content)
 {
     struct object_set all = {0};
@@ -413,7 +413,8 @@ static void remove_torn(struct content *content)
     object_set_release(content->env, &all);
 }
 
-/* Removes what this node is not to hold, and what was only on the way to the first edition. */
+/* Removes the objects that this node should not hold, and the intermediate objects of the first
+ * edition. */
 static void tidy(struct content *content, const struct object_name *newest)
 {
     struct sq_env *env = content->env;
@@ -431,7 +432,7 @@ static void tidy(struct content *content, const struct object_name *newest)
     object_set_release(env, &all);
 }
 
-/* The first edition, which is the same wherever it is made, so it has the same name. */
+/* Creates the first edition. It is identical on every node, so it has the same name. */
 static enum sq_status stock(struct content *content, const char *ref)
 {
     struct sq_env *env = content->env;
@@ -465,7 +466,7 @@ static enum sq_status stock(struct content *content, const char *ref)
     return status == SQ_OK ? env->disk->sync_dir(env) : status;
 }
 
-/* The last operation of each session, newest first. */
+/* Restores the last operation of each session, newest first. */
 static void recall_sessions(struct content *content)
 {
     struct object_name name = content->newest;

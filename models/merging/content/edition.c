@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #define VALUE_DIGITS 20
-#define TAIL_SIZE    (VALUE_DIGITS + 1) /* and the end of the line */
+#define TAIL_SIZE    (VALUE_DIGITS + 1) /* with the line feed */
 
 struct edition_path edition_path_of(uint64_t key, uint32_t levels)
 {
@@ -47,7 +47,7 @@ bool edition_read(const struct object *blob, uint64_t *value)
     return end == text + VALUE_DIGITS;
 }
 
-/* The trees on the way, those that are not there yet empty. */
+/* Reads the trees along the path. Missing trees are empty. */
 static enum sq_status read_trees(struct repository *repository, const struct edition_path *path,
                                  const struct object_name *root, struct object *trees)
 {

@@ -12,19 +12,19 @@
 #include <stdio.h>
 
 enum message_kind {
-    MESSAGE_WANT = 1, /* the thing of that name */
+    MESSAGE_WANT = 1, /* requests an object by name */
     MESSAGE_NEWEST,   /* the commit of the newest edition */
-    MESSAGE_LOOK,     /* what the path of a key leads to */
-    MESSAGE_HAVE,     /* the answer to all of them */
-    MESSAGE_LACK,     /* the other one */
-    MESSAGE_THINGS,   /* to be kept: parcels */
+    MESSAGE_LOOK,     /* requests the object at a key's path */
+    MESSAGE_HAVE,     /* the response to any request */
+    MESSAGE_LACK,     /* the negative response */
+    MESSAGE_THINGS,   /* objects to store */
 };
 
 struct message {
     uint32_t kind;
     uint32_t object_kind; /* HAVE */
     uint64_t question;
-    sq_time sent_at; /* of the question, by the clock of who asked */
+    sq_time sent_at; /* the request's send time, by its sender's clock */
     uint64_t key;
     struct object_name name;
     uint32_t reserved;
@@ -32,7 +32,7 @@ struct message {
 
 struct parcel {
     uint32_t kind;
-    uint32_t size; /* that follows */
+    uint32_t size; /* size of the following data */
 };
 
 struct question {
@@ -40,7 +40,7 @@ struct question {
     struct message message;
     sq_fiber fiber;
     uint64_t asked;   /* members, as bits */
-    uint64_t refused; /* those of them whose answers were of no use */
+    uint64_t refused; /* queried nodes with useless responses */
     uint64_t alarm;
     bool is_late;
     bool is_answered;
@@ -68,7 +68,8 @@ static void send(const struct content *content, uint32_t member, const struct me
 /* -------------------------------------------------------------------------------------- questions
  */
 
-/* The next one to be asked for a thing: its holders first, then anybody. False: all were. */
+/* Chooses the next node to query: the object's holders first, then any node. Returns false if all
+ * were queried. */
 static bool choose(struct content *content, const struct question *question, uint32_t *chosen)
 {
     struct sq_env *env = content->env;
@@ -94,7 +95,7 @@ static bool choose(struct content *content, const struct question *question, uin
     return seen > 0;
 }
 
-/* Until there is an answer, good or bad, or askNext is over. */
+/* Waits for a valid or invalid response, at most for askNext. */
 static void wait(struct content *content, struct question *question)
 {
     struct sq_env *env = content->env;
@@ -128,7 +129,7 @@ static enum sq_status inquire(struct content *content, struct question *question
     question->next = content->questions;
     content->questions = question;
     while (goes_on && !question->is_answered) {
-        uint32_t member = 0; /* the publisher, for all that has no name */
+        uint32_t member = 0; /* the publisher serves requests without a name */
         const bool has_name = question->message.kind == MESSAGE_WANT;
         const bool has_more = has_name ? choose(content, question, &member) : question->asked == 0;
         if (has_more) {
@@ -180,10 +181,10 @@ void providers_alarm(struct content *content, uint64_t number)
     }
 }
 
-/* ---------------------------------------------------------------------------------------- answers
+/* --------------------------------------------------------------------------------------- responses
  */
 
-/* Is it what was asked for? Only a name can tell. */
+/* Is this the requested object? Only a request by name can be verified. */
 static bool is_believed(const struct content *content, const struct question *question,
                         const struct object *object)
 {
@@ -223,7 +224,7 @@ static void on_answer(struct content *content, uint32_t member, const struct mes
     env->fiber->unpark(env, question->fiber);
 }
 
-/* One bit is another one: a digit of a value, or where the last link of a tree leads. */
+/* Flips one bit, in a digit of a value or in the target of a tree's last link. */
 static void falsify(struct object *object)
 {
     if (object->size >= 2) {
@@ -246,12 +247,12 @@ static void on_question(struct content *content, uint32_t member, const struct m
                      ? SQ_E_KEY_NOT_FOUND
                      : repository_get(content->repository, &content->newest, &object);
     }
-    if (status == SQ_E_KEY_NOT_FOUND) { /* which is an answer */
+    if (status == SQ_E_KEY_NOT_FOUND) { /* a valid response */
         object.kind = OBJECT_NONE;
         object.size = 0;
         status = SQ_OK;
     }
-    /* A pointer is signed by who may move it, so only its publisher could lie there. */
+    /* A pointer is signed by its publisher, so no other node can falsify it. */
     if (content->is_lying && message->kind != MESSAGE_NEWEST) {
         falsify(&object);
     }
@@ -262,8 +263,7 @@ static void on_question(struct content *content, uint32_t member, const struct m
     object_release(env, &object);
 }
 
-/* ---------------------------------------------------------------------------------- new things
- */
+/* ---------------------------------------------------------------------------------- new objects */
 
 void providers_spread(struct content *content, const struct object_set *made)
 {

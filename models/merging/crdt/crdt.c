@@ -71,7 +71,7 @@ static int64_t option(const struct sq_env *env, uint32_t index)
     return env->options[index].number;
 }
 
-/* ------------------------------------------------------------------------- calls from the world */
+/* ------------------------------------------------------------------------------ model callbacks */
 
 static void on_request(struct sq_env *env, const struct sq_request *request)
 {
@@ -95,7 +95,7 @@ static void on_request(struct sq_env *env, const struct sq_request *request)
         }
         cells_release(&cells);
     }
-    env->cpu->charge(env, 1, 0); /* the request is gone from here on */
+    env->cpu->charge(env, 1, 0); /* invalidates the request */
     if (is_update && node->journal.writer != 0) {
         gossip_journal_answer(&node->journal, to, reply.data, reply.size);
     } else {
@@ -111,9 +111,9 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
     (void)gossip_receive(node->gossip, from, data, size);
 }
 
-/* Exponential, by comparisons alone: a falling row of draws that is odd in length begins with the
- * fraction, and an even one adds a whole (von Neumann, "Various techniques used in connection with
- * random digits", 1951). */
+/* Samples an exponential distribution with comparisons alone. A descending sequence of odd length
+ * yields its first number as the fraction, and one of even length adds 1 (von Neumann, "Various
+ * techniques used in connection with random digits", 1951). */
 static sq_time draw_pause(struct sq_env *env, uint64_t mean)
 {
     for (sq_time whole = 0;; whole += (sq_time)mean) {
@@ -141,7 +141,7 @@ static void on_timer(struct sq_env *env, uint64_t tag)
     env->clock->start(env, is_random ? draw_pause(env, (uint64_t)interval) : interval, tag);
 }
 
-/* Whoever wrote a register without having seen what is there already. */
+/* Counts a conflict if a register was written without knowledge of its current value. */
 static void on_change(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry,
                       bool is_added)
 {

@@ -9,7 +9,7 @@
 #include "../../shared/checksum.h"
 #include "../../shared/request.h"
 
-#define LEVELS 32 /* of a merge of up to 2^32 entries */
+#define LEVELS 32 /* levels of a merge of up to 2^32 entries */
 
 static const struct merge_type *type_of(enum values_kind kind)
 {
@@ -37,7 +37,7 @@ bool values_allow(enum values_kind kind, const struct sq_kv_request *request, co
 
 /* -------------------------------------------------------------------------------------- reading */
 
-/* What was read last, until an entry comes or goes. */
+/* Caches the last value read, until an entry is added or removed. */
 struct note {
     struct merge_buffer value;
     bool is_stale;
@@ -144,8 +144,8 @@ static void add_entry(struct values *values, uint64_t key, struct merge_bytes li
     gossip_add(values->gossip, key, line.data, (uint32_t)line.size);
 }
 
-/* What this process has added becomes more by what the value has. Its first state is a sum of
- * nothing that no other process has, so no two are taken for the same. */
+/* Adds the value's increment to this process's sum. The sum starts as a zero that is unique to the
+ * process, so the sums of two processes are never confused. */
 static void write_counter(struct values *values, const struct cell *cell)
 {
     struct sq_env *env = values->env;
@@ -174,7 +174,7 @@ static void write_counter(struct values *values, const struct cell *cell)
     merge_buffer_release(&sum);
 }
 
-/* The next line, which leaves `rest`. */
+/* Removes the next line from `rest`, and returns it. */
 static struct merge_bytes next_line(struct merge_bytes *rest)
 {
     const char *begin = rest->data;
@@ -184,7 +184,7 @@ static struct merge_bytes next_line(struct merge_bytes *rest)
     return line;
 }
 
-/* "3.17" of "12 3.17 5" and of "3.17 5". */
+/* Returns "3.17" for "12 3.17 5" and for "3.17 5". */
 static struct merge_bytes name_of(struct merge_bytes line)
 {
     const char *begin = line.data;
@@ -206,7 +206,7 @@ static bool has_name(struct merge_bytes lines, struct merge_bytes name)
     return has;
 }
 
-/* Takes the lines away that both begin or end with. */
+/* Removes the common first and last lines. */
 static void strip(struct merge_bytes *left, struct merge_bytes *right)
 {
     const char *one = left->data;
@@ -256,7 +256,7 @@ static void write_lines(struct values *values, const struct cell *cell)
         strip(&before, &after);
     }
     if (values->kind == VALUES_GROW_ONLY_SET && before.size > 0) {
-        return; /* a member that is there stays as it is */
+        return; /* an existing member is unchanged */
     }
     while (entry != NULL) {
         struct gossip_entry *next = entry->next;

@@ -8,7 +8,7 @@
  * its first bound term. */
 #include "answer.h"
 
-#define PLACES (PROGRAM_TERMS_MAX + 1) /* the last one: all of the relation */
+#define PLACES (PROGRAM_TERMS_MAX + 1) /* the last chain has the whole relation */
 
 struct tuple {
     uint32_t relation;
@@ -17,7 +17,7 @@ struct tuple {
     uint32_t next[PLACES];
 };
 
-/* An atom whose words are the ledger's. */
+/* An atom whose terms are ledger terms. */
 struct condition {
     uint32_t relation;
     uint32_t term_count;
@@ -39,12 +39,12 @@ struct search {
     struct tuple *tuples;
     uint32_t count;
     uint32_t capacity;
-    struct object_set names;  /* of the tuples */
+    struct object_set names;  /* names of the tuples */
     struct object_set chains; /* word: the latest tuple + 1 */
-    uint32_t begin;           /* of what the last round has found */
+    uint32_t begin;           /* first tuple of the last round */
     uint32_t end;
     uint64_t steps;
-    uint32_t values[PROGRAM_VARIABLES_MAX]; /* of variables; LEDGER_NONE: not known */
+    uint32_t values[PROGRAM_VARIABLES_MAX]; /* values of the variables; LEDGER_NONE: unbound */
 };
 
 /* ----------------------------------------------------------------------------------------- tuples
@@ -109,11 +109,11 @@ static void add_rule(struct search *search, const struct program_clause *clause)
     }
 }
 
-/* A condition that is being met, by one tuple after the other. */
+/* A condition that is being matched against successive tuples. */
 struct frame {
     uint32_t next;  /* tuple + 1; 0: no more */
-    uint32_t place; /* whose chain it is */
-    uint32_t bound; /* variables that the tuple before has given a value, as bits */
+    uint32_t place; /* the position whose chain is scanned */
+    uint32_t bound; /* variables that the previous tuple has bound, as bits */
 };
 
 static uint32_t value_of(const struct search *search, const struct condition *condition,
@@ -147,7 +147,7 @@ static void unbind(struct search *search, struct frame *frame)
     }
 }
 
-/* Gives variables the values that the tuple has for them; false: it has others. */
+/* Binds the variables to the tuple's values. Returns false if the tuple does not match. */
 static bool bind(struct search *search, const struct condition *condition, struct frame *frame,
                  const struct tuple *tuple)
 {
@@ -193,8 +193,8 @@ static void conclude(struct search *search, const struct condition *head)
     add_tuple(search, tuple);
 }
 
-/* All combinations in which the condition `fresh` is the first that is met by the last round. It is
- * tried first, as that round has found least. */
+/* Applies the rule to all combinations in which `fresh` is the first condition that matches a tuple
+ * of the last round. That condition is tried first, because it has the fewest matches. */
 static void apply(struct search *search, const struct rule *rule, uint32_t fresh)
 {
     struct frame frames[PROGRAM_ATOMS_MAX];
@@ -218,10 +218,10 @@ static void apply(struct search *search, const struct rule *rule, uint32_t fresh
     }
 }
 
-/* ---------------------------------------------------------------------------------------- answers
+/* ----------------------------------------------------------------------------------- query results
  */
 
-/* Does any condition ask for it? */
+/* Does any condition use the relation? */
 static bool is_needed(const struct search *search, uint32_t relation)
 {
     for (uint32_t i = 0; i < search->rule_count; i++) {

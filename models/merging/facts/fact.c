@@ -51,7 +51,7 @@ void fact_write(struct sq_env *env, const struct fact *fact, struct object *blob
     }
 }
 
-/* Takes one line into the fact. The number at the end of a line ends at the line's end. */
+/* Parses one line into the fact. A final number extends to the end of the line. */
 static bool read_line(struct fact *fact, struct word name, struct word rest)
 {
     char *end;

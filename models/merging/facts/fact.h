@@ -52,7 +52,7 @@ struct fact {
     uint64_t height; /* greater than that of each cause */
     struct object_name causes[FACT_CAUSES_MAX];
     uint32_t cause_count;
-    struct word readers[FACT_READERS_MAX]; /* who may read the fact; none: everyone */
+    struct word readers[FACT_READERS_MAX]; /* permitted readers; none: everyone */
     uint32_t reader_count;
 };
 

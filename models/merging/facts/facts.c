@@ -26,10 +26,10 @@
 #include <stdlib.h>
 
 #define LEARNED             "learned" /* a file with a line for each fact: its name, a time */
-#define RECORD_SIZE         (OBJECT_HEX_SIZE + 20) /* of a line */
+#define RECORD_SIZE         (OBJECT_HEX_SIZE + 20) /* size of a line */
 #define NS_PER_MS           INT64_C(1000000)
-#define FOLDERS             2   /* above a fact, by the first digits of its name */
-#define STEPS_PER_OPERATION 100 /* of the processor */
+#define FOLDERS             2   /* directory levels, named by a fact's first digits */
+#define STEPS_PER_OPERATION 100 /* steps per CPU operation */
 
 enum facts_option {
     FACTS_ORDER = OPTION_TYPE,
@@ -67,7 +67,7 @@ struct facts {
     struct ledger ledger;
     struct program statements;
     struct program questions;
-    uint64_t learned_size; /* of the file */
+    uint64_t learned_size; /* size of the file */
 };
 
 static struct facts *facts_of(const struct branch *branch)
@@ -81,7 +81,7 @@ static struct facts *facts_of(const struct branch *branch)
 /* A fact that was read. */
 struct news {
     struct object_name name;
-    struct object blob; /* that the words are in */
+    struct object blob; /* holds the words */
     struct fact fact;
 };
 
@@ -119,7 +119,7 @@ static bool is_later(const struct news *one, const struct news *other)
                : object_name_compare(&one->name, &other->name) > 0;
 }
 
-/* Lets news[at] sink in a heap whose latest is at 0. */
+/* Sifts news[at] down in a heap whose latest item is at index 0. */
 static void sink(struct news **news, uint32_t count, uint32_t at)
 {
     struct news *sinking = news[at];
@@ -147,7 +147,7 @@ static void sort(struct news **news, uint32_t count)
     }
 }
 
-/* The facts that the commit has and the ledger has not. */
+/* Reads the commit's facts that the ledger lacks. */
 static enum sq_status read_news(struct branch *branch, const struct object_name *head,
                                 struct reading *reading)
 {
@@ -172,7 +172,7 @@ static enum sq_status read_news(struct branch *branch, const struct object_name 
     return status;
 }
 
-/* What the file says: when each fact was learned. Whatever a power loss has torn is passed over. */
+/* Reads from the file when each fact was learned. Skips records that a power loss has torn. */
 static void recall(struct branch *branch, struct object_set *times)
 {
     struct sq_env *env = branch->env;
@@ -200,7 +200,7 @@ static void recall(struct branch *branch, struct object_set *times)
     object_release(env, &content);
 }
 
-/* 0: nobody has noted it. */
+/* Returns 0 if no time was recorded. */
 static sq_time recalled(const struct object_set *times, const struct object_name *name)
 {
     const uint32_t at = object_set_find(times, name);
@@ -224,7 +224,7 @@ static void note(struct branch *branch, const struct object *records)
     env->disk->close(env, file);
 }
 
-/* Says which update is lost, and to which one, for whoever reads a trace. */
+/* Logs which update was lost, and which update replaced it. */
 static void tell_loss(struct branch *branch)
 {
     struct sq_env *env = branch->env;
@@ -238,8 +238,8 @@ static void tell_loss(struct branch *branch)
                     times[0], ledger_word(ledger, kept->value).data, times[1]);
 }
 
-/* The head moves, and what is new there is known from now on. After a start that is what was known
- * before, and what nobody has noted counts as new. */
+/* Moves the head, and records the new facts as learned now. After a restart, facts keep their
+ * recorded times, and facts without one count as new. */
 static enum sq_status follow(struct branch *branch, const struct object_name *head)
 {
     struct sq_env *env = branch->env;
@@ -285,7 +285,7 @@ static enum sq_status follow(struct branch *branch, const struct object_name *he
 /* ----------------------------------------------------------------------------------------- saying
  */
 
-/* A fact that is on its way into a commit; words are numbers of terms. */
+/* A fact for the next commit. Its words are term numbers. */
 struct said {
     uint32_t subject;
     uint32_t attribute;
@@ -310,7 +310,7 @@ static enum sq_status begin(struct speech *speech, struct branch *branch, uint32
     return draft_begin(&speech->draft, branch->repository, &branch->tree);
 }
 
-/* What the node knows about the same. */
+/* Finds the facts on the same topic that the node knows. */
 static void find_causes(const struct speech *speech, const struct said *said, struct fact *fact)
 {
     struct ledger *ledger = &facts_of(speech->branch)->ledger;
@@ -320,7 +320,7 @@ static void find_causes(const struct speech *speech, const struct said *said, st
         const struct said *other = &speech->said[i - 1];
         if (other->subject == said->subject && other->attribute == said->attribute &&
             (other->value == said->value || word_is(fact->attribute, "value"))) {
-            fact->causes[fact->cause_count++] = other->name; /* whose causes are the others */
+            fact->causes[fact->cause_count++] = other->name; /* it covers the others */
             fact->height = other->height + 1;
             return;
         }
@@ -334,7 +334,7 @@ static void find_causes(const struct speech *speech, const struct said *said, st
     ledger->env->mem->free(ledger->env, heads.items);
 }
 
-/* Puts a fact into the next commit; its causes, its author and when it was said are found here. */
+/* Adds a fact to the next commit, and sets its causes, author and time. */
 static enum sq_status say(struct speech *speech, struct fact *fact)
 {
     struct branch *branch = speech->branch;
@@ -366,7 +366,7 @@ static enum sq_status say(struct speech *speech, struct fact *fact)
     return status;
 }
 
-/* Commits what was said, unless something of it could not be written. */
+/* Commits the added facts, unless a write has failed. */
 static enum sq_status end(struct speech *speech, enum sq_status status, const char *message)
 {
     struct branch *branch = speech->branch;
@@ -386,7 +386,7 @@ static sq_time time_of(sq_time since_start)
                                                                 : SQ_EPOCH + since_start;
 }
 
-/* Says the facts of a statement. */
+/* Adds the facts of a statement. */
 static void state(struct branch *branch, int64_t number)
 {
     const struct program_clause *clause =
@@ -507,7 +507,7 @@ static const char *const gauges[] = {
     QUESTION_GAUGE(5), QUESTION_GAUGE(6), QUESTION_GAUGE(7), QUESTION_GAUGE(8),
 };
 
-/* Shows the answers to whoever reads a trace. */
+/* Logs the query's results to the trace. */
 static void show(struct branch *branch, const struct program_clause *question,
                  const struct answer *answer)
 {
@@ -611,7 +611,7 @@ static enum sq_status boot(struct sq_env *env)
         !read_program(env, FACTS_QUESTIONS, &facts->questions)) {
         return SQ_E_INVALID;
     }
-    /* Two facts of one name are the same, so no type is ever asked what becomes of them. */
+    /* Two facts with the same name are identical, so the merge type is never used. */
     return branch_boot(env, &content, facts, merge_type_find("register"));
 }
 

@@ -88,7 +88,7 @@ uint32_t ledger_topic(struct ledger *ledger, uint32_t subject, uint32_t attribut
     return object_set_find(&ledger->topic_names, &name);
 }
 
-/* The topic of a fact, which is new when there is none. */
+/* Returns the topic of a fact, and creates it if necessary. */
 static uint32_t open_topic(struct ledger *ledger, const struct known *fact)
 {
     struct sq_env *env = ledger->env;
@@ -106,7 +106,7 @@ static uint32_t open_topic(struct ledger *ledger, const struct known *fact)
     return topic;
 }
 
-/* Does the clock say that the fact is the newer one? The same wherever it is asked. */
+/* Is the fact newer by its timestamp? Every node gets the same result. */
 static bool is_later(const struct ledger *ledger, uint32_t fact, uint32_t other)
 {
     if (other == LEDGER_NONE || ledger->facts[fact].said != ledger->facts[other].said) {
@@ -129,7 +129,7 @@ void ledger_heads(const struct ledger *ledger, uint32_t topic, struct numbers *h
     }
 }
 
-/* Does who asks for what was said last get this one? */
+/* Is the fact visible to a reader of the topic's latest state? */
 static bool is_shown(const struct ledger *ledger, uint32_t fact)
 {
     return ledger->order == LEDGER_BY_CAUSES
@@ -167,7 +167,7 @@ uint32_t ledger_last(const struct ledger *ledger, uint32_t topic)
 /* --------------------------------------------------------------------------------------- learning
  */
 
-/* What has become of the followed author's facts in this topic. */
+/* Updates the outcomes of the followed author's facts in this topic. */
 static void follow(struct ledger *ledger, uint32_t topic)
 {
     const uint32_t latest = ledger->topics[topic].latest;
@@ -261,7 +261,7 @@ void ledger_learn(struct ledger *ledger, const struct object_name *name, const s
     follow(ledger, known.topic);
 }
 
-/* ------------------------------------------------------------------------------------ what holds
+/* -------------------------------------------------------------------------------- facts that hold
  */
 
 static bool may_know(const struct ledger *ledger, const struct known *fact, uint32_t reader)
@@ -274,7 +274,7 @@ static bool may_know(const struct ledger *ledger, const struct known *fact, uint
     return fact->reader_count == 0;
 }
 
-/* Marks what others replace, from the newest fact to the oldest, and adds the rest. */
+/* Marks the superseded facts, from the newest to the oldest, and adds the others. */
 static void hold_by_causes(struct ledger *ledger, const struct ledger_view *view, uint32_t last,
                            struct numbers *held)
 {

@@ -18,10 +18,10 @@ enum token {
 
 struct reader {
     const char *text;
-    const char *at; /* behind the token */
+    const char *at; /* after the token */
     enum token token;
-    struct word word;  /* of the token, without quotes */
-    const char *place; /* where it begins */
+    struct word word;  /* the token's text, without quotes */
+    const char *place; /* the token's start */
     struct program_clause *clause;
     struct word variables[PROGRAM_VARIABLES_MAX];
     struct program_error *error;
@@ -265,7 +265,7 @@ static bool read_names(struct reader *reader, uint32_t most)
     return true;
 }
 
-/* What stands behind the last atom, up to the end of the clause. */
+/* Reads the rest of the clause after the last atom. */
 static bool read_rest(struct reader *reader)
 {
     struct program_clause *clause = reader->clause;
@@ -302,7 +302,7 @@ static bool read_rest(struct reader *reader)
     return true;
 }
 
-/* The variables of a question are what it is answered with, but for those that are `_`. */
+/* The result of a query consists of its variables, except for `_`. */
 static bool make_head(struct reader *reader)
 {
     struct program_clause *clause = reader->clause;
@@ -344,7 +344,7 @@ static bool check_facts(struct reader *reader)
     return true;
 }
 
-/* What the head says follows from the conditions. */
+/* Checks that the conditions bind the head's variables. */
 static bool check_head(struct reader *reader)
 {
     const struct program_clause *clause = reader->clause;
@@ -365,7 +365,7 @@ static bool check_head(struct reader *reader)
     return true;
 }
 
-/* From the first atom on it is what the mark behind it says. */
+/* Reads a clause. The token after the first atom determines its kind. */
 static bool read_clause(struct reader *reader, bool has_statements)
 {
     struct program_clause *clause = reader->clause;
@@ -404,7 +404,7 @@ static bool is_same(struct word left, struct word right)
     return left.size == right.size && memcmp(left.data, right.data, left.size) == 0;
 }
 
-/* How many terms a relation has: those in the head of its first rule, or two, as facts have. */
+/* Returns the arity of a relation: that of its first rule's head, or 2 for facts. */
 static uint32_t terms_of(const struct program *program, struct word relation)
 {
     for (uint32_t i = 0; i < program->count; i++) {

@@ -21,7 +21,7 @@ enum kind { KIND_ENTRY, KIND_OWN_REMOVAL, KIND_REMOVAL, KIND_COUNT };
 
 #define NUMBER_BYTES_MAX 10
 
-/* Where the next one goes. */
+/* Writes a number, and returns the position after it. */
 static uint8_t *put_number(uint8_t *at, uint64_t number)
 {
     for (; number > 0x7f; number >>= 7) {
@@ -51,7 +51,7 @@ static void write_heard(const struct gossip *gossip, uint64_t but, struct merge_
 
 void gossip_write_context(const struct gossip *gossip, struct merge_buffer *out)
 {
-    write_heard(gossip, 0, out); /* nobody has that name */
+    write_heard(gossip, 0, out); /* no actor has the id 0 */
 }
 
 void gossip_write_others(const struct gossip *gossip, struct merge_buffer *out)
@@ -81,7 +81,7 @@ static void write_deed(struct merge_buffer *out, const struct gossip_actor *acto
     }
 }
 
-/* All that is left of the actor's deeds from behind `from` on. */
+/* Writes the actor's remaining events after `from`. */
 static void write_range(struct merge_buffer *out, const struct gossip_actor *actor, uint64_t from,
                         bool is_state)
 {
@@ -155,7 +155,7 @@ static uint64_t read_number(struct reader *reader)
     return 0;
 }
 
-/* A context, as somebody asks for one actor after the other, in order. */
+/* Reads a version vector, whose actors are queried in order. */
 struct context {
     struct reader reader;
     uint64_t actor;
@@ -171,7 +171,8 @@ static uint64_t heard_there(struct context *context, uint64_t actor)
     return context->actor == actor ? context->heard : 0;
 }
 
-/* Of an actor that nothing is taken of nobody can have heard more. */
+/* Returns the actor's last event seen here. For an ignored actor it returns the maximum, so that no
+ * peer is ahead. */
 static uint64_t heard_here(const struct gossip *gossip, uint64_t id)
 {
     const struct gossip_actor *actor = store_actor(gossip, id);
@@ -236,8 +237,8 @@ void gossip_write_delta(const struct gossip *gossip, struct merge_bytes context,
 
 /* -------------------------------------------------------------------------------------- joining */
 
-/* The bytes are read three times: nothing is done unless all of it can be, and what was removed
- * goes before what replaces it comes. */
+/* The bytes are read three times. Nothing is applied unless all of it is valid, and removals
+ * precede the additions that replace them. */
 enum pass { PASS_CHECK, PASS_REMOVE, PASS_ADD, PASS_COUNT };
 
 struct join {
@@ -249,8 +250,8 @@ struct join {
     bool has_gap;
     /* The actor that is being read. */
     uint64_t id;
-    struct gossip_actor *actor; /* NULL: it was never heard of */
-    uint32_t next;              /* of a state: its next deed here, by index */
+    struct gossip_actor *actor; /* NULL: the actor is unknown here */
+    uint32_t next;              /* for a full state: index of the actor's next local event */
     uint64_t heard;             /* here, before */
     uint64_t to;
     uint64_t last; /* deed */
@@ -287,8 +288,8 @@ static struct deed read_deed(struct join *join)
     return read;
 }
 
-/* What is here of the actor's deeds before this one and behind the last that was written had been
- * removed. */
+/* Drops the actor's local events between the last received event and this one, because the sender
+ * has removed them. */
 static void drop_until(struct join *join, uint64_t deed)
 {
     const struct gossip_actor *actor = join->actor;

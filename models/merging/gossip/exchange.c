@@ -13,7 +13,7 @@
 
 enum message { GREETING = 1, QUESTION, QUESTION_BACK, ANSWER };
 
-/* An answer is for the process that asked, and not for one that began anew since. */
+/* A response is for the process that sent the request, not for its restarted successor. */
 struct header {
     uint8_t kind;
     uint8_t asker[4];
@@ -63,7 +63,7 @@ static void answer(struct gossip *gossip, sq_node node, struct header header,
     struct sq_env *env = gossip->env;
     struct merge_buffer delta = {.env = env};
     gossip_write_delta(gossip, context, &delta);
-    if (gossip->options.sends_states && delta.size > 1) { /* unless there is nothing to tell */
+    if (gossip->options.sends_states && delta.size > 1) { /* unless the delta is empty */
         delta.size = 0;
         gossip_write_state(gossip, &delta);
     }
@@ -91,7 +91,7 @@ bool gossip_receive(struct gossip *gossip, sq_node from, const void *data, size_
     memcpy(&header, data, sizeof(header));
     const struct merge_bytes body = {(const uint8_t *)data + sizeof(header), size - sizeof(header)};
     if (header.kind == QUESTION || header.kind == QUESTION_BACK) {
-        answer(gossip, from, header, body); /* even with nothing: the other one waits for it */
+        answer(gossip, from, header, body); /* the peer awaits even an empty response */
         if (header.kind == QUESTION && gossip_is_behind(gossip, body)) {
             ask(gossip, from, QUESTION_BACK);
         }

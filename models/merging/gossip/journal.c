@@ -6,15 +6,16 @@
 
 #define FILE_NAME "gossip"
 #define NEW_NAME  "gossip.new"
-#define SIZE_MIN  65536 /* smaller files are not worth a new one */
+#define SIZE_MIN  65536 /* smaller files are not compacted */
 
 struct record {
     uint64_t size;
-    uint64_t checksum; /* of the body, chained to that of the record before: nothing that an earlier
-                          process had left behind the end is taken for the next one */
+    /* Checksum of the body, chained to the previous record, so that leftovers of an earlier process
+     * are never read as the next record. */
+    uint64_t checksum;
 };
 
-/* Joins the records that are whole. */
+/* Applies the complete records. */
 static void replay(struct gossip_journal *journal, const char *data, uint64_t size)
 {
     struct record record;
@@ -87,7 +88,7 @@ static enum sq_status append(struct gossip_journal *journal, struct merge_bytes 
     return status;
 }
 
-/* The old file stays until the new one is whole. */
+/* The old file remains until the new one is complete. */
 static enum sq_status begin_anew(struct gossip_journal *journal, struct merge_bytes body)
 {
     struct sq_env *env = journal->gossip->env;
@@ -129,7 +130,7 @@ enum sq_status gossip_journal_write(struct gossip_journal *journal)
     return status;
 }
 
-/* -------------------------------------------------------------------------------------- answers */
+/* ------------------------------------------------------------------------------------ responses */
 
 struct gossip_answer {
     struct gossip_answer *next;

@@ -12,7 +12,7 @@
 
 /* --------------------------------------------------------------------------------------- actors */
 
-/* Where an actor stands, or would stand. */
+/* Returns the actor's index, or the index at which to insert it. */
 static uint32_t place_of(const struct gossip *gossip, uint64_t id)
 {
     uint32_t low = 0;
@@ -140,7 +140,7 @@ static struct gossip_deed *put(struct gossip *gossip, struct gossip_actor *actor
 {
     struct sq_env *env = gossip->env;
     if (actor->count == actor->room) {
-        actor->room = actor->room == 0 ? 1 : 2 * actor->room; /* most of many did one thing */
+        actor->room = actor->room == 0 ? 1 : 2 * actor->room; /* most actors have one event */
         actor->deeds =
             env->mem->realloc(env, actor->deeds, actor->room * sizeof(struct gossip_deed));
     }
@@ -221,7 +221,7 @@ void store_drop_dot(struct gossip *gossip, struct gossip_dot dot)
 
 /* --------------------------------------------------------------------------------- housekeeping */
 
-/* The older half of an actor's removals, or nearly so. */
+/* Forgets about the older half of an actor's removals. */
 static void forget(struct gossip *gossip, struct gossip_actor *actor)
 {
     for (uint32_t i = 0; i < (actor->count + 1) / 2; i++) {
@@ -295,7 +295,7 @@ void gossip_forget(struct gossip *gossip, uint64_t actor)
     gossip->env->mem->free(gossip->env, gone);
 }
 
-/* --------------------------------------------------------------------------- deeds of one's own */
+/* --------------------------------------------------------------------------------- local events */
 
 struct gossip *gossip_new(struct sq_env *env, const struct gossip_options *options)
 {

@@ -87,24 +87,24 @@ static const struct sq_option options[OPTION_COUNT] = {
          "acknowledge in time. The node resends the latest version"},
 };
 
-enum { TIMER_HEARTBEAT, TIMER_REMINDER }; /* from TIMER_REMINDER on: a result */
+enum { TIMER_HEARTBEAT, TIMER_REMINDER }; /* tags from TIMER_REMINDER on name a result */
 
 #define PERCENT_WHOLE (UINT64_C(1) << 32)
 
-/* Behind the messages of models/merging/gossip. */
+/* These numbers follow those of models/merging/gossip. */
 enum message { CHANGES = 16, HEARTBEAT };
 
-/* Then what is new at the sender; what he had heard of besides, which has to be here before it; in
- * a heartbeat, until when he covers each node of the group. */
+/* The header is followed by the sender's new events and their prerequisites. A heartbeat also has
+ * the time up to which the sender covers each node of the group. */
 struct header {
     uint32_t kind;
     uint32_t news;  /* bytes */
     uint32_t needs; /* the same */
     uint32_t reserved;
-    uint64_t time; /* of day at the sender: all its changes until then are in its log */
+    uint64_t time; /* sender's wall-clock time; its log has all its earlier changes */
 };
 
-/* A message that waits for what has to be here before it. */
+/* A message that waits for its prerequisites. */
 struct held {
     struct held *next;
     sq_node from;
@@ -119,8 +119,8 @@ struct node {
     struct gossip_journal journal;
     struct views views;
     struct results results;
-    uint64_t told;              /* the last deed of its own that the others were told of */
-    struct merge_buffer passed; /* what had been heard of when they were told of all that was new */
+    uint64_t told;              /* its last own event that it has published */
+    struct merge_buffer passed; /* version vector at the last publication */
     uint64_t
         *covered; /* by place in the group: all changes that the node took until then are here */
     struct held *held; /* the latest first */
@@ -138,12 +138,12 @@ static uint64_t now_of(struct sq_env *env)
     return (uint64_t)env->clock->realtime(env);
 }
 
-/* How much of the data an answer covers that is made now, in permille. */
+/* Returns the fraction of the data that a response covers now, in permille. */
 static uint64_t harvest_of(const struct node *node)
 {
     struct sq_env *env = node->env;
     const uint64_t since = now_of(env) - (uint64_t)option(env, OPTION_STALE_AFTER);
-    uint64_t covered = 1; /* this one */
+    uint64_t covered = 1; /* this node */
     uint64_t all = 1;
     for (uint32_t i = 0; i < env->group_size; i++) {
         if (env->group_first + i != env->self) {
@@ -154,7 +154,7 @@ static uint64_t harvest_of(const struct node *node)
     return covered * 1000 / all;
 }
 
-/* How old the oldest part of the views may be, us. */
+/* Returns the maximum age of the oldest part of the views, in microseconds. */
 static uint64_t age_of(const struct node *node)
 {
     struct sq_env *env = node->env;
@@ -174,8 +174,8 @@ static void cover(struct node *node, uint32_t place, uint64_t time)
 
 /* ------------------------------------------------------------------------------------- channels */
 
-/* Whom all can hear tells of itself; else of what it was told as well, since the last time. False:
- * there is nothing new. */
+/* In a full mesh, a node publishes only its own events. Otherwise it also forwards the events that
+ * it received since its last publication. Returns false if there is nothing new. */
 static bool write_news(struct node *node, struct merge_buffer *news, struct merge_buffer *needs)
 {
     if (option(node->env, OPTION_TOPOLOGY) == GOSSIP_ALL) {
@@ -231,8 +231,8 @@ static void on_written(struct sq_env *env)
     publish(env->state, CHANGES);
 }
 
-/* Takes a publication in. From then on this node covers what its sender did. False: something else
- * has to come first, or effects would come before their causes. */
+/* Applies a publication. This node then covers the same changes as its sender. Returns false if a
+ * prerequisite is missing, because effects must not precede their causes. */
 static bool take(struct node *node, sq_node from, const void *data, size_t size)
 {
     const char *news = (const char *)data + sizeof(struct header);
@@ -266,7 +266,7 @@ static void hold(struct node *node, sq_node from, const void *data, size_t size)
     node->held = held;
 }
 
-/* What can be taken now, which may let others be taken. */
+/* Applies the held messages that are ready, which may make others ready. */
 static void take_held(struct node *node)
 {
     struct held **link = &node->held;
@@ -282,7 +282,8 @@ static void take_held(struct node *node)
     }
 }
 
-/* What was on its way when somebody needed it has come by the next heartbeat, or never will. */
+/* Requests missing prerequisites. One that was in transit arrives by the next heartbeat, or
+ * never. */
 static void ask_for_the_missing(struct node *node)
 {
     for (struct held *held = node->held; held != NULL; held = held->next) {
@@ -293,7 +294,7 @@ static void ask_for_the_missing(struct node *node)
     }
 }
 
-/* Is it whole? */
+/* Is the message a complete publication? */
 static bool is_publication(const struct sq_env *env, const void *data, size_t size)
 {
     struct header header;
@@ -325,7 +326,7 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
 
 /* ------------------------------------------------------------------------------------- requests */
 
-/* Answers it, but for a change, which has to be written first. */
+/* Responds to the request, unless it is an update, which must be written first. */
 static enum sq_status apply(struct node *node, const struct sq_request *request,
                             struct object *reply, bool *is_change)
 {
@@ -348,7 +349,7 @@ static enum sq_status apply(struct node *node, const struct sq_request *request,
     return status;
 }
 
-/* An answer that nothing was written for says how much it covers. */
+/* Reports the harvest of a read-only response. */
 static enum sq_status show_harvest(const struct node *node)
 {
     struct sq_env *env = node->env;
@@ -368,7 +369,7 @@ static void on_request(struct sq_env *env, const struct sq_request *request)
     struct object reply = {0};
     bool is_change = false;
     enum sq_status status = apply(node, request, &reply, &is_change);
-    env->cpu->charge(env, 1, 0); /* the request is gone from here on */
+    env->cpu->charge(env, 1, 0); /* invalidates the request */
     if (is_change) {
         gossip_journal_answer(&node->journal, to, reply.data, reply.size);
     } else {
@@ -379,7 +380,7 @@ static void on_request(struct sq_env *env, const struct sq_request *request)
     object_release(env, &reply);
 }
 
-/* ------------------------------------------------------------------------- calls from the world */
+/* ------------------------------------------------------------------------------ model callbacks */
 
 static void on_timer(struct sq_env *env, uint64_t tag)
 {
@@ -390,7 +391,7 @@ static void on_timer(struct sq_env *env, uint64_t tag)
     }
     publish(node, HEARTBEAT);
     ask_for_the_missing(node);
-    gossip_journal_wake(&node->journal); /* what others have told is kept as well */
+    gossip_journal_wake(&node->journal); /* received changes are persisted too */
     results_tick(&node->results);
     env->clock->start(env, option(env, OPTION_INTERVAL), TIMER_HEARTBEAT);
 }
@@ -427,7 +428,7 @@ static const struct merge_type *type_of(const struct sq_env *env)
 static void start_results(struct node *node)
 {
     struct sq_env *env = node->env;
-    const int64_t rate = option(env, OPTION_RESULT_RATE); /* in 1000 s */
+    const int64_t rate = option(env, OPTION_RESULT_RATE); /* per 1000 s */
     const int64_t remind_after = option(env, OPTION_REMIND_AFTER);
     node->results = (struct results){
         .env = env,
@@ -457,7 +458,7 @@ static enum sq_status boot(struct sq_env *env)
     node->views.gossip = node->gossip;
     views_init(&node->views);
     for (uint32_t i = 0; i < env->group_size; i++) {
-        node->covered[i] = SQ_EPOCH; /* nobody changed anything before */
+        node->covered[i] = SQ_EPOCH; /* there are no earlier changes */
     }
     env->state = node;
     const enum sq_status status =

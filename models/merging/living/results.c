@@ -7,33 +7,33 @@
 
 #include "../../plant.h"
 
-/* What a view has given to the result of its group. */
+/* A view's contribution to the result of its group. */
 struct part {
-    struct part *next; /* of the same result */
+    struct part *next; /* next part of the same result */
     const struct view *view;
     struct result *result;
-    uint64_t value;   /* that the key read as */
+    uint64_t value;   /* the key's last value */
     uint32_t changes; /* behind that */
 };
 
-/* Of a group of keys. */
+/* The result of a group of keys. */
 struct result {
-    struct result *next;        /* of those that are to be told */
-    struct result *next_missed; /* of those that were missed */
+    struct result *next;        /* next result to send */
+    struct result *next_missed; /* next missed result */
     struct results *results;
     struct part *parts;
     uint64_t key; /* the number of the group */
     uint64_t value;
     uint64_t changes;   /* behind it */
-    uint64_t audited;   /* of them, when the value was last held against the views */
-    uint64_t taken;     /* of them, those that the consumer has */
-    uint64_t told;      /* of them, those in the result that is under way; 0: none is */
-    sq_time changed_at; /* the first change that no result has been told of; 0: there is none */
-    sq_time told_of;    /* the first one of the result that is under way */
-    uint32_t missed_at; /* tick; of a failure that it was not reminded of yet */
-    bool is_waiting;    /* among those that are to be told */
+    uint64_t audited;   /* `changes` when the value was last compared with the views */
+    uint64_t taken;     /* changes that the consumer has */
+    uint64_t told;      /* changes in the result in flight; 0: none is in flight */
+    sq_time changed_at; /* time of the first unsent change; 0: none */
+    sq_time told_of;    /* time of the first change in the result in flight */
+    uint32_t missed_at; /* tick of a missed result without a reminder yet */
+    bool is_waiting;    /* in the list of results to send */
     bool is_missed;
-    bool is_listed; /* among those that were missed, some of which are settled */
+    bool is_listed; /* in the list of missed results, some of which are settled */
     bool was_reminded;
 };
 
@@ -59,7 +59,7 @@ static void enqueue(struct results *results, struct result *result)
 
 /* -------------------------------------------------------------------------------------- queries */
 
-/* Where the result of a group stands, or would stand. */
+/* Returns the index of a group's result, or the index at which to insert it. */
 static uint32_t place_of(const struct results *results, uint64_t key)
 {
     uint32_t low = 0;
@@ -109,7 +109,7 @@ static struct part *part_of(struct results *results, struct view *view)
     return view->note;
 }
 
-/* What the key reads as; 0: nothing. */
+/* Returns the key's value, or 0 if it has none. */
 static uint64_t read_view(const struct results *results, const struct view *view)
 {
     const struct merge_update update = {.step = {.kind = SQ_STEP_READ, .key = view->key}};
@@ -142,7 +142,7 @@ void results_on_update(struct results *results, struct view *view)
     enqueue(results, result);
 }
 
-/* Adds up the views, each time that there are half as many changes more. */
+/* Recomputes the sum of the views whenever the number of changes has grown by half. */
 static void audit(const struct results *results, struct result *result)
 {
     uint64_t sum = 0;

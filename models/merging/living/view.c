@@ -55,8 +55,8 @@ static bool is_same_update(const struct change *one, const struct change *other)
            one->place == other->place;
 }
 
-/* What a client sent again counts once, wherever it was sent: the first time, or else the earliest.
- * Of elements that were taken each is gone. */
+/* A retried update counts once, whichever nodes received it. The original counts, or else the
+ * earliest retry. Every take counts, because each removes an element. */
 static bool is_repetition(const struct view *view, uint32_t index)
 {
     const struct change change = change_of(view->changes[index]);
@@ -68,7 +68,7 @@ static bool is_repetition(const struct view *view, uint32_t index)
     return is_found;
 }
 
-/* Does the first time come when the view has another one already? */
+/* Does the original update arrive after the view has applied a retry of it? */
 static bool comes_after_repetition(const struct view *view, const struct gossip_entry *entry)
 {
     const struct change change = change_of(entry);
@@ -105,7 +105,7 @@ static void fold(struct views *views, struct view *view, uint32_t index)
     view->rivals += change.before != (index == 0 ? 0 : name_of(view->changes[index - 1]));
 }
 
-/* Returns how many of the changes that it had came too early to be folded in. */
+/* Folds in the new changes. Returns how many of them precede changes that were already folded. */
 static uint32_t fold_new(struct views *views, struct view *view)
 {
     uint32_t first = view->folded;
@@ -232,7 +232,8 @@ struct cells views_cells(struct views *views)
         .type = views->type, .env = views->env, .read = read_view, .store = views};
 }
 
-/* The change that this step of the request has made already; false: none is in the log. */
+/* Finds the change that this step of the request has already made. Returns false if the log has
+ * none. */
 static bool find_change(const struct views *views, const struct views_request *request,
                         uint32_t place, struct change *found)
 {
@@ -272,7 +273,7 @@ static void add_step(struct views *views, const struct views_request *request,
     gossip_add(views->gossip, step->key, &change, sizeof(change));
 }
 
-/* A step that was done before is not done again. Returns what was taken. */
+/* Logs a step, unless an earlier attempt has logged it. Returns the taken element. */
 static uint64_t log_step(struct views *views, const struct views_request *request, uint32_t place,
                          uint64_t taken)
 {
@@ -281,7 +282,7 @@ static uint64_t log_step(struct views *views, const struct views_request *reques
     if (request->is_again && find_change(views, request, place, &change)) {
         return change.value;
     }
-    if (step.kind == SQ_STEP_TAKE) { /* that one, wherever it stands by then */
+    if (step.kind == SQ_STEP_TAKE) { /* names the element, whose position may change */
         step.value = taken;
     }
     if (!request_step_only_looks(&step) && (step.kind != SQ_STEP_TAKE || taken != 0)) {
@@ -301,7 +302,7 @@ static void log_steps(struct views *views, const struct views_request *request,
     object_append(env, &answer, reply->data, sizeof(head));
     for (uint32_t i = 0; i < steps; i++) {
         const char *words = (const char *)reply->data + at;
-        uint64_t results[2] = {0}; /* how many, and the first */
+        uint64_t results[2] = {0}; /* the count, and the first result */
         memcpy(results, words, sizeof(uint64_t));
         const size_t size = (1 + results[0]) * sizeof(uint64_t);
         const bool is_taken = request_step(request->steps, i).kind == SQ_STEP_TAKE;

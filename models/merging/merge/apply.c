@@ -28,7 +28,7 @@ static void copy(const struct change *change, uint32_t index)
     merge_buffer_append(change->out, line.data, line.size);
 }
 
-/* Of the first element with that text, or the number of all. */
+/* Returns the index of the first element with that text, or the element count. */
 static uint32_t find_text(const struct change *change, struct merge_bytes text)
 {
     uint32_t index = 0;
@@ -39,7 +39,7 @@ static uint32_t find_text(const struct change *change, struct merge_bytes text)
     return index;
 }
 
-/* Of the element that this very update has made, or the number of all. */
+/* Returns the index of the element that this update created, or the element count. */
 static uint32_t find_name(const struct change *change)
 {
     uint32_t index = 0;
@@ -50,7 +50,7 @@ static uint32_t find_name(const struct change *change)
     return index;
 }
 
-/* Is it another line for a member of a set? */
+/* Is the line a duplicate of a set member? */
 static bool is_repeated(const struct change *change, uint32_t index)
 {
     const struct element *element = &change->elements.items[index];
@@ -113,7 +113,8 @@ static void append(const struct change *change, uint32_t *place)
     }
 }
 
-/* The new name replaces all that the member had, so that only who sees it can remove it. */
+/* The new name replaces all names of the member, so only a replica that has seen it can remove the
+ * member. */
 static void include(const struct change *change)
 {
     bool is_written = false;

@@ -14,7 +14,7 @@ struct counter {
     uint64_t additions;
 };
 
-/* False when the state is no counter. No bytes are 0 without additions. */
+/* Returns false if the state is not a counter. An empty state is 0 without additions. */
 static bool read_counter(struct merge_bytes state, struct counter *counter)
 {
     const char *text = state.data;

@@ -20,7 +20,7 @@ int element_compare_names(const struct element *left, const struct element *righ
     return order != 0 ? order : compare_numbers(left->place, right->place);
 }
 
-/* The shorter text first: so numbers are in order. */
+/* Shorter texts come first, so that numbers sort correctly. */
 static int compare_texts(struct merge_bytes left, struct merge_bytes right)
 {
     const int order = compare_numbers(left.size, right.size);
@@ -175,9 +175,9 @@ bool merge_next_text(struct merge_bytes *rest, struct merge_bytes *text)
     return true;
 }
 
-/* ------------------------------------------------------------------------------- three of them */
+/* ----------------------------------------------------------------------------- three-way merge */
 
-/* How many whole lines all three begin with, in bytes. */
+/* Returns the size in bytes of the complete lines that all three states begin with. */
 static size_t common_size(const struct merge_bytes *states)
 {
     const char *old = states[SIDE_OLD].data;
@@ -204,8 +204,8 @@ uint64_t element_hash(const struct element *element)
     return hash_name(element->session, element->sequence, element->place);
 }
 
-/* Where to look for a name first. Operations that follow each other are neighbours, as they are in
- * the lists: so most of them are in the processor's cache. */
+/* Returns the first slot to probe for a name. Consecutive operations are neighbours, as in the
+ * lists, so most of them are in the CPU cache. */
 static uint32_t first_slot(const struct trio *trio, const struct element *element)
 {
     const uint64_t block =

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#define THIRD_BYTES_MAX 4096 /* of states that a third side is made for */
+#define THIRD_BYTES_MAX 4096 /* largest state that gets a third side */
 
 struct law {
     const char *text;
@@ -23,8 +23,8 @@ static bool holds(const struct merge_type *type, struct merge_buffer *scratch,
            merge_bytes_equal(merge_buffer_bytes(scratch), law->result);
 }
 
-/* A third side: what began with `old` as well, and has one more update that nobody else knows; in a
- * tree, a value that is nowhere else. */
+/* Creates a third side from `old`, with one more update that neither side has. In a tree, it adds a
+ * new value. */
 static bool add_third(const struct merge_type *type, struct merge_buffer *third,
                       struct merge_bytes old)
 {
@@ -42,7 +42,7 @@ static bool add_third(const struct merge_type *type, struct merge_buffer *third,
     return is_done;
 }
 
-/* Does it matter which two of three sides merge first? */
+/* Is the result independent of which two of three sides merge first? */
 static bool is_associative(const struct merge_type *type, struct sq_env *env,
                            const struct merge_bytes sides[SIDE_COUNT], struct merge_bytes merged)
 {

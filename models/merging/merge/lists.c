@@ -12,7 +12,7 @@
 #include "../../plant.h"
 #include "types.h"
 
-/* Of the two lines that a name may have when an update was sent to both sides, the lesser. */
+/* An update that was sent to both sides can give a name two lines. The lesser line is chosen. */
 static bool is_chosen(const struct trio *trio, enum element_order order, enum side side,
                       const struct element *element)
 {
@@ -27,7 +27,7 @@ static bool is_chosen(const struct trio *trio, enum element_order order, enum si
     return result < 0 || (result == 0 && side == SIDE_LEFT);
 }
 
-/* The next one at or behind *index that belongs to the result, or NULL. */
+/* Returns the next element from *index on that belongs to the result, or NULL. */
 static const struct element *next_kept(const struct trio *trio, enum element_order order,
                                        enum side side, uint32_t *index)
 {
@@ -98,7 +98,7 @@ static enum merge_outcome merge_entries(struct merge_buffer *out, struct merge_b
     return merge_list(out, states, ELEMENTS_BY_HEIGHT);
 }
 
-/* Each write has replaced all that it saw, so several are left when none of them saw another. */
+/* Each write replaces the writes that it saw, so only concurrent writes remain. */
 static enum merge_outcome merge_writes(struct merge_buffer *out, struct merge_bytes old,
                                        struct merge_bytes left, struct merge_bytes right)
 {

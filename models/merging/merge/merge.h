@@ -53,8 +53,8 @@ struct merge_type;
 /* One step of a request, and its name, which stays the same when the request is retried. */
 struct merge_update {
     struct sq_step step;     /* SQ_KV_UPDATE: a SQ_STEP_WRITE */
-    uint64_t session;        /* of the request */
-    uint64_t sequence;       /* of the request */
+    uint64_t session;        /* the request's session */
+    uint64_t sequence;       /* the request's sequence number */
     uint32_t place;          /* index of the step in the request, from 0 */
     struct merge_bytes text; /* to be written instead of step.value; no line feeds */
     /* For a tree: the value's path, without spaces, which replaces step.key; and the type for a new

@@ -12,8 +12,8 @@
 #include "../../plant.h"
 #include "types.h"
 
-/* Do both sides have what they share in one order? If not, *frame is the side whose order is
- * taken. */
+/* Do both sides have their shared lines in the same order? If not, *frame is the side whose order
+ * is used. */
 static bool is_agreed(const struct trio *trio, enum side *frame)
 {
     const struct elements *left = &trio->sides[SIDE_LEFT];
@@ -37,8 +37,8 @@ static bool is_agreed(const struct trio *trio, enum side *frame)
     return true;
 }
 
-/* The next line at or behind *index that this side alone has and that belongs to the result; NULL:
- * the frame goes on. */
+/* Returns the next line from *index on that only this side has and that belongs to the result.
+ * Returns NULL at the next shared line. */
 static const struct element *next_own(const struct trio *trio, enum side side, uint32_t *index)
 {
     const struct elements *elements = &trio->sides[side];
@@ -54,7 +54,7 @@ static const struct element *next_own(const struct trio *trio, enum side side, u
     return NULL;
 }
 
-/* What stands on either side behind a line of the frame. */
+/* Merges the lines that either side has after a shared line. */
 static void join_gap(struct merge_buffer *out, const struct trio *trio, uint32_t left_index,
                      uint32_t right_index)
 {

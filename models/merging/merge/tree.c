@@ -17,7 +17,7 @@ struct entry {
     struct merge_bytes path; /* data NULL: there is none */
     struct merge_bytes type;
     struct merge_bytes state; /* behind its tabs */
-    struct merge_bytes lines; /* all of it */
+    struct merge_bytes lines; /* all of its lines */
 };
 
 struct merger {
@@ -25,7 +25,7 @@ struct merger {
     struct merge_buffer states[SIDE_COUNT]; /* without tabs */
     struct merge_buffer merged;
     uint64_t conflicts;
-    struct merge_bytes last_path; /* that was written, and which sides had it, as bits */
+    struct merge_bytes last_path; /* the last path written, and a bit for each side that had it */
     uint32_t last_sides;
 };
 
@@ -42,7 +42,7 @@ static int compare_entries(const struct entry *left, const struct entry *right)
     return order != 0 ? order : compare(left->type, right->type);
 }
 
-/* Moves *entry to the next one of `rest`, which it takes away from there. False: malformed. */
+/* Moves the next entry from `rest` to *entry. Returns false if it is malformed. */
 static bool next_entry(struct merge_bytes *rest, struct entry *entry)
 {
     const struct entry last = *entry;
@@ -72,7 +72,7 @@ static bool next_entry(struct merge_bytes *rest, struct entry *entry)
     return last.path.data == NULL || compare_entries(&last, entry) < 0;
 }
 
-/* NULL: none, or one that cannot be within a tree. */
+/* Returns NULL if the type is unknown or cannot be inside a tree. */
 static const struct merge_type *find_type(struct merge_bytes name)
 {
     const struct merge_type *type;
@@ -110,7 +110,7 @@ static void write_entry(struct merge_buffer *out, struct merge_bytes path, const
     }
 }
 
-/* The three have one path and one type, or are not there. */
+/* The three entries have the same path and type, or are absent. */
 static bool merge_entries(struct merger *merger, const struct entry *entries,
                           const struct entry *any)
 {

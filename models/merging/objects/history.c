@@ -17,7 +17,7 @@ enum {
 /* ------------------------------------------------------------------------------------------ queue
  */
 
-/* Commits that were seen, and a heap of those that wait; the latest generation first, then by
+/* The visited commits, and a heap of the pending ones, ordered by latest generation and then by
  * name. */
 struct queue {
     struct sq_env *env;
@@ -25,7 +25,7 @@ struct queue {
     uint32_t *heap;         /* indices in `seen` */
     uint32_t count;
     uint32_t capacity;
-    uint32_t open; /* that wait, are on the left and not stale */
+    uint32_t open; /* pending commits that are on the left and not stale */
 };
 
 static bool is_before(const struct queue *queue, uint32_t left, uint32_t right)
@@ -168,7 +168,7 @@ enum sq_status history_haves(struct repository *repository, const struct object_
 /* ---------------------------------------------------------------------------------------- content
  */
 
-/* Something that a tree names, and what its counterparts in the parents of the commit are. */
+/* An object that a tree names, with its counterparts in the commit's parents. */
 struct content {
     struct object_name name;
     bool is_tree;
@@ -196,7 +196,7 @@ static void add_content(struct sq_env *env, struct contents *contents, const str
     contents->items[contents->count++] = *item;
 }
 
-/* Adds what the tree names and its counterparts do not. */
+/* Adds the objects that the tree names and its counterparts do not. */
 static enum sq_status open_tree(struct repository *repository, struct contents *contents,
                                 struct content tree)
 {
@@ -228,7 +228,7 @@ static enum sq_status open_tree(struct repository *repository, struct contents *
     return status;
 }
 
-/* Adds a commit behind the content that its parents do not have. */
+/* Adds a commit, after the content that its parents lack. */
 static enum sq_status add_commit(struct repository *repository, const struct object_name *name,
                                  struct object_set *lacking)
 {
@@ -287,7 +287,8 @@ static void add_flagged(struct sq_env *env, struct object_set *set, const struct
     }
 }
 
-/* Adds what an object refers to, `known` apart; the parents of a commit only when asked. */
+/* Adds the objects that an object refers to, except for `known`. A commit's parents are added only
+ * on request. */
 static bool add_references(struct sq_env *env, const struct object *object, bool has_parents,
                            const struct object_set *known, struct object_set *set)
 {
@@ -315,12 +316,12 @@ static bool add_references(struct sq_env *env, const struct object *object, bool
 }
 
 struct walk {
-    bool has_parents;               /* of commits */
-    bool reads_blobs;               /* else they are taken to be there */
-    const struct object_set *known; /* whole, and not added */
+    bool has_parents;               /* follow the parents of commits */
+    bool reads_blobs;               /* otherwise blobs are assumed to exist */
+    const struct object_set *known; /* intact objects, which are not added */
 };
 
-/* Adds all that the members of the set reach; *broken is what could not be read. */
+/* Adds all objects that are reachable from the set. *broken names an unreadable object. */
 static enum sq_status reach(struct repository *repository, const struct walk *walk,
                             struct object_set *set, struct object_name *broken)
 {
@@ -344,7 +345,7 @@ static enum sq_status reach(struct repository *repository, const struct walk *wa
     return status;
 }
 
-/* Removes what has a file and is not in the set. */
+/* Removes the stored objects that are not in the set. */
 static enum sq_status remove_others(struct repository *repository, const struct object_set *kept,
                                     uint32_t *removed)
 {
@@ -415,14 +416,14 @@ enum sq_status history_squash(struct repository *repository, const struct object
 /* --------------------------------------------------------------------------------------- recovery
  */
 
-/* The object is not whole. Anything else is an error of the disk, which may pass, and says nothing
- * of the object. */
+/* True if the object is damaged. Any other status is a disk error, which may be transient and is no
+ * evidence about the object. */
 static bool is_damage(enum sq_status status)
 {
     return status == SQ_E_NOENT || status == SQ_E_INVALID;
 }
 
-/* Puts all commits that are whole into the queue, the oldest first. */
+/* Queues all intact commits, the oldest first. */
 static enum sq_status queue_commits(struct repository *repository, struct queue *queue)
 {
     struct object object = {0};
@@ -444,7 +445,7 @@ static enum sq_status queue_commits(struct repository *repository, struct queue 
     return is_damage(status) ? SQ_OK : status;
 }
 
-/* Adds a commit and its content to what is whole, if its parents are and it is. */
+/* Adds a commit and its content to the intact set, if it and its parents are intact. */
 static enum sq_status add_whole(struct repository *repository, const struct object_name *name,
                                 struct object_set *whole)
 {
@@ -468,7 +469,8 @@ static enum sq_status add_whole(struct repository *repository, const struct obje
     return status;
 }
 
-/* The commit of the latest generation that is whole; none when there is none. */
+/* Finds the intact commit of the latest generation. The result is none if there is no such
+ * commit. */
 static enum sq_status find_whole(struct repository *repository, struct object_name *newest)
 {
     struct queue queue = {.env = repository_env(repository)};
@@ -508,7 +510,7 @@ static void tell(struct sq_env *env, const struct history_recovery *recovery)
                     recovery->removed);
 }
 
-/* Is all there that the ref reaches? What it reaches is then in `kept`. */
+/* Checks that all objects reachable from the ref exist, and adds them to `kept`. */
 static enum sq_status examine(struct repository *repository, const char *ref,
                               struct history_recovery *recovery, struct object_set *kept)
 {
@@ -526,7 +528,7 @@ static enum sq_status examine(struct repository *repository, const char *ref,
     return status;
 }
 
-/* Moves the ref to the newest commit that is whole, if there is one. */
+/* Moves the ref to the newest intact commit, if there is one. */
 static enum sq_status replace(struct repository *repository, const char *ref,
                               struct history_recovery *recovery)
 {

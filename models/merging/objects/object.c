@@ -43,7 +43,7 @@ void object_name_print(const struct object_name *name, char hex[OBJECT_HEX_SIZE]
     hex[OBJECT_HEX_SIZE - 1] = '\0';
 }
 
-/* One more than the digit's value; 0: it is none. Histories are read by names. */
+/* The digit's value plus 1, or 0 for other characters. Reading a history parses many names. */
 static const int8_t digits_above[256] = {
     ['0'] = 1, ['1'] = 2,  ['2'] = 3,  ['3'] = 4,  ['4'] = 5,  ['5'] = 6,  ['6'] = 7,  ['7'] = 8,
     ['8'] = 9, ['9'] = 10, ['a'] = 11, ['b'] = 12, ['c'] = 13, ['d'] = 14, ['e'] = 15, ['f'] = 16,

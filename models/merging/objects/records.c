@@ -56,11 +56,11 @@ static int compare(const struct tree_entry *left, const struct tree_entry *right
     return (int)one - (int)other;
 }
 
-/* Puts `size` bytes in the place of `gone` bytes. */
+/* Replaces `gone` bytes with `size` bytes. */
 static void splice(struct sq_env *env, struct object *object, size_t at, size_t gone, size_t size)
 {
     object_reserve(env, object, object->size - gone + size);
-    if (object->size > at + gone) { /* an empty one has no data */
+    if (object->size > at + gone) { /* an empty object has no data */
         memmove(object->data + at + size, object->data + at + gone, object->size - at - gone);
     }
     object->size = object->size - gone + size;
@@ -154,7 +154,8 @@ enum sq_status commit_put_first(struct repository *repository, struct commit *co
     return status == SQ_OK ? commit_put(repository, commit, name) : status;
 }
 
-/* The rest of the line that starts with `word`, and moves behind it; NULL: another line. */
+/* Returns the rest of a line that starts with `word`, and advances past it. Returns NULL for any
+ * other line. */
 static const char *take_line(const char **text, const char *end, const char *word)
 {
     size_t length = strlen(word);

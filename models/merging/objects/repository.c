@@ -41,7 +41,7 @@ static const char *const kind_names[] = {"", "commit", "tree", "blob"};
 /* ------------------------------------------------------------------------------------------- files
  */
 
-/* A new file with that content, synced if asked for. */
+/* Creates a file with that content, and syncs it on request. */
 static enum sq_status write_file(struct sq_env *env, const char *path, const struct object *content,
                                  bool is_synced)
 {
@@ -159,7 +159,7 @@ static void deflate_all(struct repository *repository, const struct object *plai
     packed->size = packed->capacity - stream->avail_out;
 }
 
-/* False when it is no whole stream with nothing behind it. */
+/* Returns false unless the input is exactly one complete stream. */
 static bool inflate_all(struct repository *repository, const struct object *packed,
                         struct object *plain)
 {
@@ -225,7 +225,7 @@ enum sq_status repository_put(struct repository *repository, const struct object
     return status;
 }
 
-/* Takes the header "KIND SIZE\0" off. */
+/* Removes the header "KIND SIZE\0". */
 static bool take_header(struct object *object)
 {
     const uint8_t *end = memchr(object->data, '\0', object->size);
@@ -468,8 +468,7 @@ static bool ends_with(const char *text, const char *end)
     return length >= strlen(end) && strcmp(text + length - strlen(end), end) == 0;
 }
 
-/* What a process that is gone has left: locks, which stop git until somebody removes them, and
- * temporary files. */
+/* Removes the leftovers of an earlier process: temporary files, and locks that would block git. */
 static void unlock(struct repository *repository)
 {
     struct sq_env *env = repository->env;
@@ -505,7 +504,8 @@ static void release(void *context, void *memory)
     env->mem->free(env, memory);
 }
 
-/* The streams of zlib are the node's, and small: nothing is searched for in stored blocks. */
+/* The zlib streams use the node's heap. They are small, because stored blocks need no match
+ * search. */
 static bool open_streams(struct repository *repository)
 {
     z_stream stream = {.zalloc = allocate, .zfree = release, .opaque = repository->env};

@@ -64,12 +64,12 @@ static const struct sq_option options[OPTION_COUNT] = {
                      "and a write to the key connects that user"},
 };
 
-enum { TIMER_HEARTBEAT, TIMER_PEOPLE }; /* from TIMER_PEOPLE on: the key of a person */
+enum { TIMER_HEARTBEAT, TIMER_PEOPLE }; /* tags from TIMER_PEOPLE on name a user's key */
 
-/* Behind the messages of models/merging/gossip. */
+/* These numbers follow those of models/merging/gossip. */
 enum message { HEARTBEAT = 16, FAREWELL };
 
-/* Then what is new at the sender, and its clocks. */
+/* The header is followed by the sender's new events and its clocks. */
 struct header {
     uint32_t kind;
     uint32_t news; /* bytes */
@@ -78,14 +78,14 @@ struct header {
 
 enum status { STATUS_UNKNOWN, STATUS_UP, STATUS_DOWN };
 
-/* Another node, as it was heard of. */
+/* This node's view of another node. */
 struct replica {
     uint64_t process;
     sq_time heard_at;
     enum status status;
 };
 
-/* The clocks of a node that has heard of more than this one. */
+/* The clocks of a node that has seen more events than this one. */
 struct pending {
     sq_node node;
     struct merge_buffer clocks;
@@ -95,7 +95,7 @@ struct person {
     uint32_t shown; /* connections to nodes that are up */
     uint32_t here;  /* connections to this node */
     sq_time until;  /* when these end */
-    bool told_here; /* what the checks were told last */
+    bool told_here; /* the last state reported to the checkers */
     bool told_shown;
 };
 
@@ -105,7 +105,7 @@ struct node {
     struct replica *replicas; /* by their place in the group */
     struct pending *pending;  /* none of them covers another one */
     uint32_t pending_count;
-    uint64_t told; /* the last deed that was broadcast */
+    uint64_t told; /* the last event that was broadcast */
     int64_t silent_periods;
     int64_t sample_periods;
     uint64_t online;
@@ -150,7 +150,7 @@ static struct person *person_of(struct sq_env *env, struct gossip_key *key)
     return key->note;
 }
 
-/* One more connection of his is shown, or one less. */
+/* Counts a user's connection that becomes visible or invisible. */
 static void count_shown(struct sq_env *env, struct gossip_key *key, bool is_more)
 {
     struct node *node = env->state;
@@ -180,7 +180,7 @@ static void on_change(struct sq_env *env, struct gossip_key *key, const struct g
     }
 }
 
-/* His connection to this node; NULL: he has none. */
+/* Returns the user's connection to this node, or NULL. */
 static struct gossip_entry *connection_of(const struct node *node, uint64_t who)
 {
     struct gossip_entry *entry = gossip_find(node->gossip, who)->first;
@@ -190,7 +190,7 @@ static struct gossip_entry *connection_of(const struct node *node, uint64_t who)
     return entry;
 }
 
-/* The new connection comes before the old one goes, so he is online all the time. */
+/* The new connection is added before the old one is removed, so the user stays online. */
 static void connect_person(struct node *node, uint64_t who, uint64_t value)
 {
     struct sq_env *env = node->env;
@@ -205,7 +205,7 @@ static void connect_person(struct node *node, uint64_t who, uint64_t value)
     env->clock->start(env, option(env, OPTION_STAY), TIMER_PEOPLE + who);
 }
 
-/* Unless he was heard of again. */
+/* Disconnects the user, unless the user has been seen again. */
 static void disconnect_person(struct node *node, uint64_t who)
 {
     struct sq_env *env = node->env;
@@ -217,7 +217,7 @@ static void disconnect_person(struct node *node, uint64_t who)
     }
 }
 
-/* The value of his latest connection that is shown; 0: he is not online. */
+/* Returns the value of the user's latest visible connection. 0: the user is offline. */
 static uint64_t look_up(const struct node *node, uint64_t who)
 {
     struct sq_env *env = node->env;
@@ -298,12 +298,12 @@ static void detect_downs(struct node *node)
     }
 }
 
-/* People are told of by their own node alone, so an answer covers those of the nodes that are up.
- */
+/* Only a user's own node reports the user, so a response covers the users of the nodes that are
+ * up. */
 static void show_harvest(const struct node *node)
 {
     struct sq_env *env = node->env;
-    uint64_t up = 1; /* this one */
+    uint64_t up = 1; /* this node */
     uint64_t all = 1;
     for (uint32_t i = 0; i < env->group_size; i++) {
         if (env->group_first + i != env->self) {
@@ -323,7 +323,7 @@ static bool takes(struct sq_env *env, uint64_t process)
            (process == gossip_actor(node->gossip) || node->replicas[place].process == process);
 }
 
-/* --------------------------------------------------------------------------------- who knows more
+/* ---------------------------------------------------------------------------- nodes that are ahead
  */
 
 static void drop_pending(struct node *node, uint32_t index)
@@ -332,7 +332,7 @@ static void drop_pending(struct node *node, uint32_t index)
     node->pending[index] = node->pending[--node->pending_count];
 }
 
-/* Unless somebody else who is to be asked knows all that, too. */
+/* Records that the node is ahead, unless another pending node has all its events. */
 static void note_clocks(struct node *node, sq_node from, struct merge_bytes clocks)
 {
     struct sq_env *env = node->env;
@@ -410,7 +410,7 @@ static void on_heartbeat(struct node *node, sq_node from, const struct header *h
     const struct merge_bytes news = {bytes, header->news};
     const struct merge_bytes clocks = {bytes + header->news, body.size - header->news};
     hear_of(node, header->process);
-    (void)gossip_join(node->gossip, news); /* after a gap its clocks say that there is more */
+    (void)gossip_join(node->gossip, news); /* after a gap, its clocks show the missing events */
     note_clocks(node, from, clocks);
 }
 
@@ -438,7 +438,7 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
     }
 }
 
-/* ------------------------------------------------------------------------- calls from the world */
+/* ------------------------------------------------------------------------------ model callbacks */
 
 static void on_timer(struct sq_env *env, uint64_t tag)
 {

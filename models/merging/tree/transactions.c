@@ -14,7 +14,7 @@ struct transaction {
     struct store *store;
     struct sq_reply_to to;
     struct sq_kv_request request;
-    bool is_single; /* one step, which changes something */
+    bool is_single; /* a single step that is an update */
     struct revision begin;
     struct cells cells;
     struct object reply;
@@ -22,7 +22,8 @@ struct transaction {
     uint8_t steps[]; /* request.padding bytes */
 };
 
-/* "local/domain/2/data/17": domains take the keys in turn, one for each node that watches. */
+/* Computes a path such as "local/domain/2/data/17". Keys are assigned round-robin to the domains,
+ * of which each watching node has one. */
 static void locate(const struct sq_env *env, uint64_t key, struct cell_path *path)
 {
     const uint64_t domains = env->group_size > 1 ? env->group_size - 1 : 1;
@@ -78,7 +79,7 @@ static void answer(struct transaction *transaction)
     store->open--;
 }
 
-/* The next one at or behind *index that was changed, or NULL. */
+/* Returns the next changed cell from *index on, or NULL. */
 static struct cell *next_changed(const struct cells *cells, uint32_t *index)
 {
     while (*index < cells->count && !cells->items[*index].is_changed) {
@@ -141,8 +142,8 @@ static bool is_equal(const struct object *left, const struct object *right)
            (left->size == 0 || memcmp(left->data, right->data, left->size) == 0);
 }
 
-/* Has the value of a transaction take in what others made of it since it began. SQ_E_CONFLICT: they
- * changed it, too, and the two do not go together. */
+/* Merges the changes that others made since the transaction began into its value. SQ_E_CONFLICT:
+ * both changed the value, and the changes cannot be merged. */
 static enum sq_status merge_value(struct transaction *transaction, struct cell *own,
                                   const struct object *now)
 {
@@ -182,15 +183,15 @@ static enum sq_status merge(struct transaction *transaction, struct cells *next)
     return status;
 }
 
-/* What becomes the next revision. */
+/* The next revision, while it is being built. */
 struct next {
     struct cells cells;
     uint64_t transactions; /* as in struct revision */
     uint64_t lost;
-    enum sq_status status; /* else it cannot be written, as something could not be read */
+    enum sq_status status; /* a read error prevents the commit */
 };
 
-/* Adds what a transaction has changed, when that may be. */
+/* Adds a transaction's changes, if they are permitted. */
 static enum sq_status join(struct transaction *transaction, struct next *next)
 {
     struct sq_env *env = transaction->store->env;

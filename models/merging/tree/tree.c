@@ -61,7 +61,7 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                        "the store saves their progress so that notifications resume after a crash"},
 };
 
-/* One of the two. */
+/* A node is either the store or a watcher. */
 struct node {
     struct store *store;
     struct watcher watcher;
@@ -128,7 +128,7 @@ static void on_message(struct sq_env *env, sq_node from, const void *data, size_
     }
 }
 
-/* Who was told nothing yet asks again soon, as nobody else knows that he waits. */
+/* A watcher without any event polls more often, because the store may not know that it waits. */
 static void start_timer(struct sq_env *env)
 {
     const struct node *node = env->state;

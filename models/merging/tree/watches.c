@@ -17,17 +17,17 @@
 #include <stdio.h>
 
 enum message_kind {
-    MESSAGE_WATCH,   /* to the store: tell me from now on */
+    MESSAGE_WATCH,   /* to the store: start watching */
     MESSAGE_HEARD,   /* the event */
-    MESSAGE_ASK,     /* is there anything to tell? */
-    MESSAGE_NOTHING, /* no; the content is this, up to `revision` */
-    MESSAGE_EVENT,   /* changes since the last one, which lead to this content */
+    MESSAGE_ASK,     /* to the store: poll for changes */
+    MESSAGE_NOTHING, /* no changes; has the content up to `revision` */
+    MESSAGE_EVENT,   /* changes since the last event, and the resulting content */
 };
 
 struct message {
     uint32_t kind;
-    uint32_t count;    /* EVENT: of the changes that follow */
-    uint64_t event;    /* rises with each, also over a crash */
+    uint32_t count;    /* EVENT: number of changes that follow */
+    uint64_t event;    /* event number, which increases across crashes */
     uint64_t revision; /* its number */
     struct object_name content;
     uint32_t is_whole; /* EVENT: since the beginning */
@@ -35,7 +35,7 @@ struct message {
 
 struct change {
     char name[CELL_NAME_SIZE];
-    struct object_name value; /* none: there is none any more */
+    struct object_name value; /* none: the value was removed */
 };
 
 static void send(struct sq_env *env, uint32_t member, const struct message *message,
@@ -60,7 +60,7 @@ static struct ref ref_of(uint32_t member)
     return ref;
 }
 
-/* Has the disk say what was told. */
+/* Records the last acknowledged revision on disk. */
 static void note(struct store *store, uint32_t member)
 {
     struct watch *watch = &store->watches[member];
@@ -83,7 +83,8 @@ static void recover(struct store *store, uint32_t member)
     if (status == SQ_E_INVALID) {
         repository_forget(store->repository, ref.name);
     }
-    /* Without syncs the store may have lost what was told: then all is told again. */
+    /* Without syncs, the store may have lost a revision that it sent. It then resends
+     * everything. */
     if (status == SQ_OK && tree_option(store->env, TREE_FSYNC) != 0 &&
         commit_get(store->repository, &watch->noted, &commit) == SQ_OK) {
         watch->told = (struct revision){watch->noted, commit.tree, commit.generation, 0, 0};
@@ -109,7 +110,7 @@ void watches_recover(struct store *store)
 /* ---------------------------------------------------------------------------------------- telling
  */
 
-/* Adds how two trees without subtrees differ. */
+/* Adds the differences between two trees without subtrees. */
 static uint32_t compare(struct sq_env *env, const struct object *before, const struct object *after,
                         struct object *changes)
 {
@@ -135,7 +136,7 @@ static uint32_t compare(struct sq_env *env, const struct object *before, const s
     return count;
 }
 
-/* The tree below the path of a watch, empty where there is none. */
+/* Reads the tree below the path of a watch. A missing tree is empty. */
 static enum sq_status read_content(const struct store *store, const struct revision *revision,
                                    uint32_t member, struct object *content,
                                    struct object_name *name)
@@ -147,7 +148,7 @@ static enum sq_status read_content(const struct store *store, const struct revis
                : status;
 }
 
-/* Sends the event under way. False: there is nothing in it for this watch. */
+/* Sends the event in flight. Returns false if it has no change for this watch. */
 static bool tell(struct store *store, uint32_t member)
 {
     struct sq_env *env = store->env;
@@ -182,7 +183,7 @@ static void end_event(struct watch *watch)
     watch->fires = false;
 }
 
-/* Says that there is nothing to tell, and what the watcher must have by now. */
+/* Responds that there are no changes, with the content that the watcher must have by now. */
 static void answer(struct store *store, uint32_t member)
 {
     struct message message = {.kind = MESSAGE_NOTHING, .revision = store->head.number};
@@ -198,7 +199,7 @@ static void serve(struct store *store, uint32_t member, bool is_late)
     if (watch->is_new) {
         *watch = (struct watch){
             .is_registered = true, .fires = true, .told = store->first, .noted = watch->noted};
-        note(store, member); /* before anything is told: from then on it is not asked for again */
+        note(store, member); /* first, because the watcher will not register again */
     }
     if (watch->is_heard) {
         watch->is_heard = false;
@@ -281,7 +282,7 @@ static void apply(struct sq_env *env, struct watcher *watcher, const struct mess
     env->trace->see(env, SQ_SEE_GAUGE, watcher->seen, 0, 0, "tree.revision");
 }
 
-/* Was everything told that has led to what the store has? */
+/* Checks that the watcher has received all changes that led to the store's content. */
 static void check(struct sq_env *env, const struct watcher *watcher, const struct message *message)
 {
     struct object_name name = {0};
@@ -302,12 +303,12 @@ void watcher_hear(struct sq_env *env, struct watcher *watcher, const void *data,
         return;
     }
     if (message.kind == MESSAGE_NOTHING) {
-        if (watcher->event != 0 && message.revision >= watcher->seen) { /* else it is an old one */
+        if (watcher->event != 0 && message.revision >= watcher->seen) { /* otherwise it is stale */
             check(env, watcher, &message);
         }
         return;
     }
-    /* What goes on from what the process before this one was told says nothing to this one. */
+    /* A restarted watcher ignores events that continue those of its predecessor. */
     if (message.event > watcher->event && (watcher->event != 0 || message.is_whole != 0)) {
         apply(env, watcher, &message, (const char *)data + sizeof(message));
         check(env, watcher, &message);

@@ -9,7 +9,7 @@
 #include <assert.h>
 #include <string.h>
 
-#define ABI_OLDEST 9 /* the first one with checkers */
+#define ABI_OLDEST 9 /* the first version with checkers */
 
 static bool check_table(const struct sq_checker *checker, const char *path, struct err *err)
 {

@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-/* Simulated for nobody. */
+/* These calls are never simulated. */
 static const char *const foreign[] = {
     /* network */
     "socket", "socketpair", "getaddrinfo", "gethostbyname", "gethostbyname_r", "getifaddrs",
@@ -35,11 +35,11 @@ static const char *const foreign[] = {
     "pthread_barrier_wait", "pthread_spin_lock", "pthread_rwlock_timedrdlock",
     "pthread_rwlock_timedwrlock", "pthread_rwlock_clockrdlock", "pthread_rwlock_clockwrlock",
     "thrd_create", "mtx_lock", "cnd_wait", "cnd_timedwait",
-    /* time, chance and the machine */
+    /* time, randomness and the machine */
     "drand48", "erand48", "lrand48", "nrand48", "mrand48", "jrand48", "times", "getrusage",
     "sysinfo", "getloadavg", "sched_getaffinity", "sched_getcpu", "getppid"};
 
-/* Simulated for plug-ins of a newer header only. */
+/* These calls are simulated only for plugins built with a newer header. */
 static const char *const hosted[] = {
     "open", "open64", "openat", "creat", "fopen", "fopen64", "opendir", "mkstemp", "unlink",
     "rename", "poll", "select", "getenv", "getpid", "gethostname", "localtime", "pthread_create",
@@ -80,7 +80,8 @@ static void look_at(void *context, const struct reference *reference)
     search->is_configuring |= strcmp(name, "sqlite3_config") == 0;
 }
 
-/* What libstdc++ may call at all its callers do not call. */
+/* Skips runtime libraries such as libstdc++, which refer to many calls that their users never
+ * make. */
 static void look_into(void *context, const struct object *object)
 {
     if (object->is_new && !object->is_runtime) {

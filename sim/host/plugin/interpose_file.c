@@ -61,7 +61,7 @@ int call_fallocate(int descriptor, int mode, off_t offset, off_t size) AS(falloc
 ssize_t call_copy_file_range(int from, off_t *offset, int to, off_t *to_offset, size_t size,
                              unsigned flags) AS(copy_file_range);
 ssize_t call_sendfile(int to, int from, off_t *offset, size_t size) AS(sendfile);
-/* What GCC makes of the calls above with -D_FORTIFY_SOURCE. */
+/* GCC substitutes these functions for the calls above under -D_FORTIFY_SOURCE. */
 int call_open_2(const char *path, int flags) AS(__open_2);
 int call_openat_2(int directory, const char *path, int flags) AS(__openat_2);
 ssize_t call_read_chk(int descriptor, void *data, size_t size, size_t room) AS(__read_chk);
@@ -491,7 +491,7 @@ int call_msync(void *address, size_t size, int flags)
                        : (int)posix_files_result(result);
 }
 
-/* A simulated file is mapped anew instead, as where the kernel finds no room. */
+/* A simulated file gets a new mapping instead, as if the kernel had found no room. */
 void *call_mremap(void *address, size_t size, size_t new_size, int flags, void *new_address)
 {
     const struct node *node = node_hosted() == NULL ? NULL : node_current();

@@ -60,7 +60,7 @@ static struct stream **first_stream(struct sq_env *env)
     return (struct stream **)env->mem->slot(env, &key);
 }
 
-/* The place that holds the stream; NULL when it is none of the running process. */
+/* Returns the slot of the stream, or NULL if it does not belong to the running process. */
 static struct stream **find_stream(const void *cookie)
 {
     struct sq_env *env = node_hosted();
@@ -130,7 +130,7 @@ static FILE *make_stream(struct sq_env *env, int descriptor, const char *mode)
     return file;
 }
 
-/* Flags of open(2) for a mode of fopen(3); -1: it is none. */
+/* Converts a mode of fopen(3) to flags of open(2). Returns -1 for an invalid mode. */
 static int flags_of(const char *mode)
 {
     const bool is_both = strchr(mode, '+') != NULL;
@@ -197,13 +197,13 @@ int call_fileno(FILE *stream)
 
 /* ---------------------------------------------------------------------------------- directories */
 
-/* What a DIR is to a node. */
+/* A node's DIR. */
 struct directory {
     int descriptor;
     int64_t size; /* bytes in `records` */
     int64_t at;
     struct dirent entry;
-    char records[4096]; /* of getdents64(2) */
+    char records[4096]; /* results of getdents64(2) */
 };
 
 static struct directory *directory_of(DIR *directory)
@@ -293,7 +293,7 @@ int call_closedir(DIR *directory)
     return close(descriptor);
 }
 
-/* There are no libraries on the disk of a node. */
+/* A node's disk has no libraries. */
 void *call_dlopen(const char *path, int flags)
 {
     struct sq_env *env = node_hosted();

@@ -77,7 +77,7 @@ static struct thread *add_thread(struct sq_env *env, sq_fiber fiber)
     return thread;
 }
 
-/* The running one; also of a fiber that nobody has made by pthread_create. */
+/* Returns the running thread, even for a fiber that pthread_create did not create. */
 static struct thread *running(struct sq_env *env)
 {
     const sq_fiber fiber = env->fiber->self(env);
@@ -199,7 +199,7 @@ int call_setname(pthread_t id, const char *name)
     return node_hosted() == NULL ? REAL(pthread_setname_np)(id, name) : 0;
 }
 
-/* `control` is 0 at first, 1 while it runs, and 2 as the C library has it when it is done. */
+/* `control` is 0 at first, 1 during the call, and 2 afterwards, as in the C library. */
 int call_once(pthread_once_t *control, void (*run)(void))
 {
     struct sq_env *env = node_hosted();

@@ -58,7 +58,7 @@ int call_select(int count, fd_set *reads, fd_set *writes, fd_set *others, struct
 
 /* -------------------------------------------------------------------------------------- mutexes */
 
-/* A name for the running thread that no other one has now. */
+/* Returns a number that is unique among the current threads. */
 static int own_number(struct sq_env *env)
 {
     return (int)(uint32_t)env->fiber->self(env);
@@ -138,7 +138,7 @@ int call_mutex_unlock(mutex *lock)
 
 /* ----------------------------------------------------------------------------------- conditions */
 
-/* Nobody comes between the unlocking and the waiting, as neither lets another thread run. */
+/* Unlocking and starting to wait are atomic, because neither lets another thread run. */
 static int wait_for(struct sq_env *env, condition *cond, mutex *lock, sq_time ns)
 {
     const unsigned int count = lock->__data.__count;
@@ -166,7 +166,7 @@ int call_cond_timedwait(condition *cond, mutex *lock, deadline until)
     if (env == NULL) {
         return REAL(pthread_cond_timedwait)(cond, lock, until);
     }
-    /* Where pthread_cond_init has put what pthread_condattr_setclock said. */
+    /* pthread_cond_init stores the clock of pthread_condattr_setclock in this bit. */
     const bool is_monotonic = (cond->__data.__wrefs & 2) != 0;
     return wait_for(env, cond, lock,
                     wait_queue_until(env, is_monotonic ? CLOCK_MONOTONIC : CLOCK_REALTIME, until));
@@ -266,7 +266,7 @@ int call_rwlock_unlock(rwlock *lock)
 
 /* ----------------------------------------------------------------------------------- semaphores */
 
-/* 0, or what errno becomes. */
+/* Returns 0 or an errno value. */
 static int take_semaphore(struct sq_env *env, sem_t *semaphore, sq_time ns)
 {
     unsigned int *value = (unsigned int *)(void *)semaphore;
@@ -324,8 +324,8 @@ int call_sem_post(sem_t *semaphore)
 
 /* -------------------------------------------------------------------------------------- futexes */
 
-/* std::atomic::wait and the guards of static variables in functions ask the kernel. `words`: the
- * arguments of futex(2). */
+/* std::atomic::wait and the guards of local static variables call futex(2) directly. `words` are
+ * its arguments. */
 static long futex(struct sq_env *env, const long *words)
 {
     const int *address = (const int *)words[0];
@@ -349,7 +349,7 @@ static long futex(struct sq_env *env, const long *words)
     return say(wait_queue_wait(env, address, ns) ? 0 : ETIMEDOUT);
 }
 
-/* It takes six words whatever the caller has passed, as the C library's does. */
+/* Reads six arguments however many the caller passed, as the C library does. */
 __attribute__((no_sanitize_address)) long call_syscall(long number, ...)
 {
     long words[6];
@@ -365,7 +365,7 @@ __attribute__((no_sanitize_address)) long call_syscall(long number, ...)
                : REAL(syscall)(number, words[0], words[1], words[2], words[3], words[4], words[5]);
 }
 
-/* Who asks again and again must not stop the time. */
+/* A thread that yields in a loop must not stop virtual time. */
 int call_sched_yield(void)
 {
     struct sq_env *env = node_hosted();
@@ -411,7 +411,7 @@ int call_ppoll(struct pollfd *items, nfds_t count, deadline span, const sigset_t
                                                  : span->tv_sec * NS_PER_S + span->tv_nsec);
 }
 
-/* Simulated descriptors are too high for its sets, so there is only time to wait for. */
+/* Simulated descriptors are too high for an fd_set, so select only waits for its timeout. */
 int call_select(int count, fd_set *reads, fd_set *writes, fd_set *others, struct timeval *span)
 {
     struct sq_env *env = node_hosted();

@@ -23,10 +23,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ALIGNMENT    16 /* of every block */
+#define ALIGNMENT    16 /* alignment of every block */
 #define ALIGNED_MARK UINT64_C(0x414c49474e454421)
 
-/* Before a block with a larger alignment, which lies inside another one. */
+/* The header of a block with a larger alignment, which lies inside another block. */
 struct aligned {
     uint64_t mark;
     uint64_t offset;
@@ -46,7 +46,7 @@ static void *block_of(void *pointer)
     return before->mark == ALIGNED_MARK ? (char *)pointer - before->offset : pointer;
 }
 
-/* As malloc says it. */
+/* Reports a failure as malloc does. */
 static void *or_error(void *block)
 {
     if (block == NULL) {
@@ -153,7 +153,7 @@ static char *node_strdup(const char *text)
     return node_strndup(text, SIZE_MAX);
 }
 
-/* Here because the C library's would give the caller's block to its own realloc. */
+/* The C library's getdelim would pass the caller's block to its own realloc. */
 static ssize_t node_getdelim(char **line, size_t *size, int delimiter, FILE *stream)
 {
     size_t length = 0;
@@ -183,7 +183,7 @@ static ssize_t node_getline(char **line, size_t *size, FILE *stream)
 int register_destructor(void (*end)(void *value), void *value,
                         void *object) __asm__("__cxa_atexit");
 
-/* Processes end without them: what they would do is done to nobody's variables. */
+/* A node's process ends without destructors, because its variables no longer exist then. */
 static int node_register_destructor(void (*end)(void *value), void *value, void *object)
 {
     return node_hosted() == NULL ? register_destructor(end, value, object) : 0;
@@ -225,7 +225,7 @@ static void redirect(void *context, const struct reference *reference)
 {
     const struct object *object = context;
     if (reference->own != NULL) {
-        /* operator new of the plug-in is for libstdc++ too. */
+        /* libstdc++ also uses the plugin's operator new. */
         *reference->place = object->is_runtime ? *reference->place : reference->own;
         return;
     }

@@ -17,7 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* What the plug-in calls stdout and stderr. */
+/* The plugin's stdout and stderr. */
 static FILE *output;
 static FILE *errors;
 
@@ -36,7 +36,7 @@ static ssize_t write_output(void *cookie, const char *data, size_t size)
                            : (ssize_t)fwrite(data, 1, size, cookie == &output ? stdout : stderr);
 }
 
-/* Without a buffer: it would mix what several processes have not finished. */
+/* The stream is unbuffered, because a buffer would mix the partial lines of several processes. */
 static FILE *open_output(FILE **which)
 {
     FILE *file = fopencookie((void *)which, "w", (cookie_io_functions_t){.write = write_output});
@@ -61,7 +61,7 @@ __attribute__((format(printf, 1, 2))) static int own_printf(const char *format, 
     return length;
 }
 
-/* With -D_FORTIFY_SOURCE. */
+/* The variant for -D_FORTIFY_SOURCE. */
 __attribute__((format(printf, 2, 0))) static int own_vprintf_checked(int flag, const char *format,
                                                                      va_list arguments)
 {
@@ -97,7 +97,7 @@ static void own_perror(const char *text)
     fprintf(errors, "%s%s%s\n", has_text ? text : "", has_text ? ": " : "", error);
 }
 
-/* ------------------------------------------------------- functions that are given the real ones */
+/* ------------------------------------------------------ functions that receive the real streams */
 
 static FILE *own_of(FILE *stream)
 {

@@ -25,7 +25,7 @@ enum kind {
     KIND_ASSERTIONS,
 };
 
-/* What open(2) creates and dup(2) shares. */
+/* An open file description, which open(2) creates and dup(2) shares. */
 struct open_file {
     enum kind kind;
     uint32_t descriptors;

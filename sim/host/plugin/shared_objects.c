@@ -10,8 +10,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-static struct vec known;      /* ElfW(Addr): what was there when the last plug-in came */
-static uint32_t squall_count; /* so many of them have not come with plug-ins */
+/* ElfW(Addr): the objects that existed when the last plugin was loaded. */
+static struct vec known;
+static uint32_t squall_count; /* number of them that were loaded before any plugin */
 
 static bool find_known(ElfW(Addr) address, uint32_t *index)
 {
@@ -72,7 +73,7 @@ void shared_objects_each(void (*visit)(void *context, const struct object *objec
 
 static const ElfW(Sxword) tables[][2] = {{DT_JMPREL, DT_PLTRELSZ}, {DT_RELA, DT_RELASZ}};
 
-/* An entry of the table of what the linker was told; the linker has added the address. */
+/* Returns an entry of the dynamic section. The linker has added the base address. */
 static uintptr_t entry_of(const struct dl_phdr_info *info, ElfW(Sxword) tag)
 {
     for (uint32_t i = 0; i < info->dlpi_phnum; i++) {
@@ -103,7 +104,7 @@ void shared_objects_each_reference(const struct object *object,
             const ElfW(Sym) *symbol = &symbols[ELF64_R_SYM(first[j].r_info)];
             const bool is_own = symbol->st_shndx != SHN_UNDEF;
             const int type = ELF64_ST_TYPE(symbol->st_info);
-            /* Weak ones, such as inline functions of C++, are one for all objects. */
+            /* Weak symbols, such as C++ inline functions, are shared by all objects. */
             const bool is_bound = ELF64_ST_BIND(symbol->st_info) == STB_GLOBAL &&
                                   (type == STT_FUNC || type == STT_OBJECT);
             if (symbol->st_name != 0 && (!is_own || is_bound)) {
@@ -128,8 +129,8 @@ void shared_objects_each_reference(const struct object *object,
 #define RELATIVE R_X86_64_RELATIVE
 #endif
 
-/* Addresses depend on where the object lies. Those of other objects are as they are now: nobody
- * changes them but by assignment. */
+/* Applies the relocations, which depend on the object's address. Addresses in other objects keep
+ * their current values, because only an assignment changes them. */
 static void relocate(const struct dl_phdr_info *info, const char *start, char *fresh, size_t size)
 {
     for (uint32_t i = 0; i < ARRAY_COUNT(tables); i++) {

@@ -26,10 +26,10 @@ struct part {
 struct statics {
     struct statics *next;
     struct vec parts; /* struct part */
-    size_t size;      /* of all */
-    char *loaded;     /* when the first process began; NULL: none has */
+    size_t size;      /* total size */
+    char *loaded;     /* contents when the first process began; NULL: none has begun */
     bool is_constructed;
-    struct vec objects; /* struct dl_phdr_info: whose constructors run in each process */
+    struct vec objects; /* struct dl_phdr_info: objects whose constructors run in each process */
 };
 
 struct place {
@@ -37,12 +37,12 @@ struct place {
     size_t offset;
 };
 
-/* Of the dynamic linker: where a thread-local variable is. */
+/* The dynamic linker's function that locates a thread-local variable. */
 void *find_thread_local(struct place *place) __asm__("__tls_get_addr");
 
-static struct arena memory;          /* of what lives as long as the program */
-static struct statics *first;        /* of all plug-ins */
-static struct statics_set *in_place; /* whose variables are where the code looks for them */
+static struct arena memory;          /* lasts as long as the program */
+static struct statics *first;        /* list of all plugins */
+static struct statics_set *in_place; /* the set whose variables are swapped in */
 
 /* ------------------------------------------------------------------------------------- segments */
 
@@ -64,7 +64,7 @@ static void add_segment(struct statics *statics, const struct object *object, ch
     }
 }
 
-/* The linker has their first values in the segment. */
+/* The segment holds the variables' initial values. */
 static void add_thread_local(struct statics *statics, const struct object *object,
                              const ElfW(Phdr) * header)
 {
@@ -122,7 +122,7 @@ static void restore(const struct statics *statics, const char *copy)
     }
 }
 
-/* Destructors that run when the program ends find what constructors have left. */
+/* Restores the state after the constructors, for the destructors that run when the program ends. */
 static void put_back(void)
 {
     for (const struct statics *of = first; of != NULL; of = of->next) {
@@ -154,7 +154,7 @@ void statics_set_init(struct statics_set *set)
     arena_init(&set->memory);
 }
 
-/* What is in place is nobody's any more. */
+/* Marks the swapped-in variables as unowned if they belong to `set`. */
 static void leave(const struct statics_set *set)
 {
     if (in_place == set) {

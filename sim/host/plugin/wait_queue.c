@@ -6,7 +6,7 @@
 
 #include <limits.h>
 
-/* Lives on the stack of who waits; the list is the process's, and forgotten with it. */
+/* A waiter is on the waiting thread's stack. The list belongs to the process and ends with it. */
 struct waiter {
     struct waiter *next;
     const void *address;
