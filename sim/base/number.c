@@ -19,7 +19,8 @@ static bool is_digit(char character)
 
 /* Reads the digits and skips other characters. Digits from `decimals_from` on are decimals.
  * Trailing zeros after the point are dropped. */
-static bool take(const char *text, size_t length, size_t decimals_from, struct number *number)
+static bool read_digits(const char *text, size_t length, size_t decimals_from,
+                        struct number *number)
 {
     uint32_t zeros = 0;
     uint32_t count = 0;
@@ -82,7 +83,7 @@ struct token {
 };
 
 /* Does the space at `at` separate groups of digits, as in "10 000"? */
-static bool parts_thousands(const char *at)
+static bool separates_thousands(const char *at)
 {
     return is_digit(at[1]) && is_digit(at[2]) && is_digit(at[3]) && !is_digit(at[4]);
 }
@@ -94,7 +95,7 @@ static bool copy_token(const char **from, struct token *token)
     for (;; at++) {
         const bool follows = token->length > 0 && is_digit(token->text[token->length - 1]);
         const bool is_separator = (strchr(".,'", *at) != NULL && *at != '\0' && is_digit(at[1])) ||
-                                  (*at == ' ' && follows && parts_thousands(at));
+                                  (*at == ' ' && follows && separates_thousands(at));
         if (*at == '_' && follows && is_digit(at[1])) {
             continue;
         }
@@ -133,8 +134,8 @@ static bool has_thousands(const char *text, size_t length, char separator)
     return !is_first && group == 3 && text[0] != '0';
 }
 
-static enum number_form judge(const struct token *token, struct number *number,
-                              struct number *other)
+static enum number_form classify(const struct token *token, struct number *number,
+                                 struct number *other)
 {
     const char last = (char)(token->separators > 0 ? token->text[token->last] : '\0');
     const char first = token->text[strcspn(token->text, ".,' ")];
@@ -146,12 +147,13 @@ static enum number_form judge(const struct token *token, struct number *number,
     if (token->length == 0 || (token->separators > 0 && !is_grouped && !has_decimals)) {
         return NUMBER_MALFORMED;
     }
-    if (!take(token->text, token->length, point, number)) {
+    if (!read_digits(token->text, token->length, point, number)) {
         return NUMBER_LONG;
     }
     if (is_grouped && last == ',' && has_decimals) {
         *other = *number;
-        return take(token->text, token->length, token->length, number) ? NUMBER_COMMA : NUMBER_LONG;
+        return read_digits(token->text, token->length, token->length, number) ? NUMBER_COMMA
+                                                                              : NUMBER_LONG;
     }
     return NUMBER_RESPELT;
 }
@@ -187,21 +189,22 @@ enum number_form number_read(const char **at, struct number *number, struct numb
     const char next = (*at)[length];
     if (whole > 0 && (next == '\0' || strchr("_., 'eE", next) == NULL)) {
         const char *text = *at;
-        if (!take(text, length, whole, number)) {
+        if (!read_digits(text, length, whole, number)) {
             return NUMBER_LONG;
         }
         *at += length;
         /* Three decimals that end in a zero may be a group of thousands. */
         const bool is_padded = whole <= 3 && length == whole + 4 && text[length - 1] == '0';
-        return is_padded && text[0] != '0' && take(text, length, length, other) ? NUMBER_POINT
-                                                                                : NUMBER_PLAIN;
+        return is_padded && text[0] != '0' && read_digits(text, length, length, other)
+                   ? NUMBER_POINT
+                   : NUMBER_PLAIN;
     }
     struct token token = {0};
     const char *behind = *at;
     if (!copy_token(&behind, &token)) {
         return NUMBER_LONG;
     }
-    enum number_form form = judge(&token, number, other);
+    enum number_form form = classify(&token, number, other);
     const int32_t exponent = form < NUMBER_MALFORMED ? read_exponent(&behind) : 0;
     if (exponent != 0 && (!number_shift(number, exponent) ||
                           (form == NUMBER_COMMA && !number_shift(other, exponent)))) {

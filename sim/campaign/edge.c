@@ -24,7 +24,7 @@ void edge_init(struct edge *edge, struct arena *arena, uint32_t values, uint32_t
     };
 }
 
-static bool are_alike(const struct edge_point *one, const struct edge_point *other)
+static bool are_equal(const struct edge_point *one, const struct edge_point *other)
 {
     return one->class != TALLY_UNDECIDED && one->class == other->class &&
            one->verdict == other->verdict;
@@ -58,7 +58,7 @@ static bool find_next(const struct edge *edge, const struct edge_point *line, ui
     }
     for (uint32_t low = 0; low < last;) {
         const uint32_t high = find_run(edge, line, low + 1);
-        if (high - low > 1 && !are_alike(&line[low], &line[high])) {
+        if (high - low > 1 && !are_equal(&line[low], &line[high])) {
             *size = low + (high - low) / 2;
             return true;
         }
@@ -115,7 +115,7 @@ void edge_alike(const struct edge *edge, uint64_t (*seeds)[METASTABILITY_COUNT])
         uint32_t low = find_run(edge, line, 0);
         while (low < edge->size_count) {
             const uint32_t high = find_run(edge, line, low + 1);
-            const bool is_between = high < edge->size_count && are_alike(&line[low], &line[high]);
+            const bool is_between = high < edge->size_count && are_equal(&line[low], &line[high]);
             for (uint32_t at = low + 1; at < high && is_between; at++) {
                 seeds[first + at][line[low].verdict]++;
             }

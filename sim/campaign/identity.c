@@ -74,7 +74,7 @@ static bool is_key(const char *line, const char *key)
 }
 
 /* Does the line start one of those keys? `mapping` is the line of its parent mapping. */
-static bool is_judging(const char *line, const char *mapping)
+static bool is_evaluation_key(const char *line, const char *mapping)
 {
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {
         const bool is_inside = judging[i].mapping[0] != '\0';
@@ -96,7 +96,7 @@ struct deciding {
     size_t depth;
 };
 
-static bool next_deciding(struct deciding *deciding)
+static bool next_relevant_line(struct deciding *deciding)
 {
     size_t left_out = SIZE_MAX; /* depth of the key that is being left out */
     while (*deciding->next != '\0') {
@@ -109,7 +109,8 @@ static bool next_deciding(struct deciding *deciding)
         }
         const bool is_top = depth == 0;
         ASSERT(is_top || deciding->top != NULL);
-        const bool is_out = depth <= 2 && is_judging(line + depth, is_top ? NULL : deciding->top);
+        const bool is_out =
+            depth <= 2 && is_evaluation_key(line + depth, is_top ? NULL : deciding->top);
         left_out = is_out ? depth : SIZE_MAX;
         deciding->top = is_top ? line : deciding->top;
         if (!is_out) {
@@ -122,11 +123,11 @@ static bool next_deciding(struct deciding *deciding)
     return false;
 }
 
-static uint64_t hash_deciding(const char *canonical)
+static uint64_t hash_relevant_lines(const char *canonical)
 {
     struct deciding deciding = {.next = canonical};
     uint64_t hash = 0;
-    while (next_deciding(&deciding)) {
+    while (next_relevant_line(&deciding)) {
         hash = hash_mix(hash, hash_bytes(deciding.line, deciding.length));
     }
     return hash;
@@ -137,11 +138,11 @@ static uint64_t hash_deciding(const char *canonical)
 #define LEVELS_MAX 16
 
 /* Advances to the next line outside `system` and `client`. */
-static bool next_asking(struct deciding *deciding)
+static bool next_test_line(struct deciding *deciding)
 {
     bool is_there;
     do {
-        is_there = next_deciding(deciding);
+        is_there = next_relevant_line(deciding);
     } while (is_there && (is_key(deciding->top, "system") || is_key(deciding->top, "client")));
     return is_there;
 }
@@ -165,8 +166,8 @@ bool identity_asks_otherwise(const struct run_spec *left, const struct run_spec 
     bool has_one;
     bool has_other;
     do {
-        has_one = next_asking(&one);
-        has_other = next_asking(&other);
+        has_one = next_test_line(&one);
+        has_other = next_test_line(&other);
         const struct deciding *at = has_one ? &one : &other;
         if ((has_one || has_other) && at->depth / 2 < LEVELS_MAX) {
             lines[at->depth / 2] = at->line + at->depth;
@@ -258,10 +259,10 @@ void identity_code(const struct run_spec *spec, char hex[IDENTITY_HASH_SIZE])
 
 bool identity_has_same_runs(const struct run_spec *left, const struct run_spec *right)
 {
-    return hash_deciding(left->canonical) == hash_deciding(right->canonical);
+    return hash_relevant_lines(left->canonical) == hash_relevant_lines(right->canonical);
 }
 
-static int64_t judge_of(const struct run_spec *spec)
+static int64_t analysis_version_of(const struct run_spec *spec)
 {
     uint64_t judge = JUDGE_NUMBER;
     for (uint32_t i = 0; i < spec->check_count; i++) {
@@ -280,13 +281,13 @@ static void identify(const struct run_spec *spec, struct codes *codes, struct ar
     text_init(&asks);
     add_asks(spec, &asks);
     *identity = (struct results_identity){
-        .spec =
-            arena_printf(arena, "%016" PRIx64, hash_mix(hash_deciding(spec->canonical), verdicts)),
+        .spec = arena_printf(arena, "%016" PRIx64,
+                             hash_mix(hash_relevant_lines(spec->canonical), verdicts)),
         .code = arena_printf(arena, "%016" PRIx64, code),
         .engine = asked_is_estimate(spec) ? ENGINE_UNNUMBERED : ENGINE_NUMBER,
         .variant = "",
         .asks = arena_strdup(arena, text_of(&asks)),
-        .judge = asked_is_estimate(spec) ? JUDGE_UNNUMBERED : judge_of(spec),
+        .judge = asked_is_estimate(spec) ? JUDGE_UNNUMBERED : analysis_version_of(spec),
     };
     text_release(&asks);
 }

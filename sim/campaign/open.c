@@ -201,7 +201,7 @@ static bool check_fleets(const struct plan *plan, struct diag *diag)
 }
 
 /* May the model configure SQLite itself? All built-in models use the same configuration. */
-static bool is_own_master(const struct sq_model *model)
+static bool may_configure_sqlite(const struct sq_model *model)
 {
     uint32_t i = 0;
     while (models_builtin[i] != NULL && models_builtin[i] != model) {
@@ -216,7 +216,7 @@ static void check_statement(const struct run_spec *spec, const struct spec_sql *
     struct err err = {0};
     bool is_set_up = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        is_set_up = is_set_up || is_own_master(spec->groups[i].model);
+        is_set_up = is_set_up || may_configure_sqlite(spec->groups[i].model);
     }
     if (!is_set_up) {
         model_sqlite_single.prepare(); /* before SQLite is used: other scenarios may need it */

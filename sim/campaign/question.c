@@ -27,8 +27,8 @@ const char *question_seeds(struct plan *plan)
 }
 
 /* Counts the seeds that each cell does not need. */
-static bool find_spared(struct plan *plan, const struct question_options *options,
-                        struct results *results, struct asked *asked, struct err *err)
+static bool count_unneeded_seeds(struct plan *plan, const struct question_options *options,
+                                 struct results *results, struct asked *asked, struct err *err)
 {
     struct stopping stopping;
     stopping_init(&stopping, plan);
@@ -84,7 +84,7 @@ bool question_of_plan(struct plan *plan, const struct question_options *options,
                                      options->folder),
         };
     }
-    return find_spared(plan, options, results, asked, err);
+    return count_unneeded_seeds(plan, options, results, asked, err);
 }
 
 bool question_keep(struct plan *plan, const int64_t *cell_ids, struct results *results,

@@ -121,7 +121,7 @@ static bool find_place(const struct engine *engines, uint32_t count, struct plac
 }
 
 /* `of` is the shard count that the user gave. If it is 0, the scheduler supplies the count. */
-static bool ask_engines(uint64_t of, struct shard *shard, struct text *said, struct err *err)
+static bool query_schedulers(uint64_t of, struct shard *shard, struct text *said, struct err *err)
 {
     struct place machine = {0, 1};
     struct place process = {0, 1};
@@ -181,7 +181,7 @@ bool shard_parse(const char *text, struct shard *shard, struct text *engine, str
                        SHARDS_MAX, text);
     }
     if (is_auto) {
-        return ask_engines(of, shard, engine, err);
+        return query_schedulers(of, shard, engine, err);
     }
     *shard = (struct shard){(uint32_t)index, (uint32_t)of};
     return true;

@@ -126,8 +126,8 @@ static bool drop_surplus(struct shard_merge *joining, struct results *results,
 }
 
 /* Opens the merged campaign for evaluation. */
-static bool open_whole(struct shard_merge *joining, struct results *results, struct stored *stored,
-                       struct err *err)
+static bool open_merged(struct shard_merge *joining, struct results *results, struct stored *stored,
+                        struct err *err)
 {
     uint64_t dropped = 0;
     if (!stored_open(stored, results, NULL, err)) {
@@ -183,7 +183,7 @@ static bool conclude(struct shard_merge *joining, struct results *results, struc
 {
     struct stored stored;
     struct outcome outcome;
-    if (!open_whole(joining, results, &stored, err)) {
+    if (!open_merged(joining, results, &stored, err)) {
         return false;
     }
     stored.asked.end = ASKED_WHOLE;
@@ -215,7 +215,7 @@ static bool open_first(struct stored *stored, const char *file, struct err *err)
 }
 
 /* Finds the damaged file, because SQLite does not report which of two attached files it is. */
-static void blame_damage(const char *file, struct err *err)
+static void find_damaged_file(const char *file, struct err *err)
 {
     struct err damage = {0};
     struct results *results = results_open(file, RESULTS_READ, &damage);
@@ -229,7 +229,7 @@ static bool add_file(struct shard_merge *joining, struct results *results, struc
                      struct err *err)
 {
     if (!merge_add(results, merge, err)) {
-        blame_damage(merge->path, err);
+        find_damaged_file(merge->path, err);
         return false;
     }
     joining->added += merge->added;

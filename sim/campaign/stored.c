@@ -92,8 +92,8 @@ static bool has_table(struct results *results, const char *sql, bool *has, struc
     return is_fine;
 }
 
-static bool remember(struct memory *memory, struct results *results, struct stored *stored,
-                     struct err *err)
+static bool read_campaign(struct memory *memory, struct results *results, struct stored *stored,
+                          struct err *err)
 {
     static const char newest[] =
         "SELECT s.yaml, c.scenario_id, c.build_id FROM cell c JOIN scenario s USING(scenario_id) "
@@ -212,8 +212,8 @@ static bool check_seeds(struct memory *memory, const char *seeds, struct err *er
 }
 
 /* `is_all` is true if the seeds are all seeds of the campaign. */
-static bool ask(struct stored *stored, const struct memory *memory, bool is_all,
-                struct results *results, struct err *err)
+static bool select_runs(struct stored *stored, const struct memory *memory, bool is_all,
+                        struct results *results, struct err *err)
 {
     struct plan *plan = &stored->plan;
     struct results_choice choice;
@@ -249,11 +249,11 @@ bool stored_open(struct stored *stored, struct results *results, const char *see
     arena_init(&memory.arena);
     bool is_fine = check_seeds(&memory, seeds, err) &&
                    list_seeds(results, &memory.arena, &stored->there, err) &&
-                   remember(&memory, results, stored, err) &&
+                   read_campaign(&memory, results, stored, err) &&
                    open_scenario(stored, &memory, seeds, err);
     if (is_fine) {
         stored->there = arena_strdup(&stored->plan.arena, stored->there);
-        is_fine = ask(stored, &memory, seeds == NULL, results, err);
+        is_fine = select_runs(stored, &memory, seeds == NULL, results, err);
         if (!is_fine) {
             stored_close(stored);
         }

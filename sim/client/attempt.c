@@ -39,7 +39,7 @@ void attempt_tell(const struct stub *stub, const char *probe)
     world_probe(stub->world, caller < stub->world->node_count ? caller : SQ_NODE_NONE, probe);
 }
 
-static void tell_breaker(const struct stub *stub, enum breaker_state before)
+static void notify_breaker(const struct stub *stub, enum breaker_state before)
 {
     static const char *const probes[] = {
         [BREAKER_CLOSED] = "client.breaker-closed",
@@ -168,7 +168,7 @@ struct call_attempt attempt_take(struct call *call, uint32_t index)
 }
 
 /* Records the attempt's latency, for hedges that are sent at a percentile. */
-static void remember(struct stub *stub, const struct call_attempt *attempt)
+static void record_latency(struct stub *stub, const struct call_attempt *attempt)
 {
     if (stub->policy->hedging.is_enabled && stub->policy->hedging.delay_share > 0) {
         recent_add(&stub->recent, world_now(stub->world) - attempt->sent_ns);
@@ -180,7 +180,7 @@ void attempt_give_up(struct call *call, uint32_t index)
     struct stub *stub = call->stub;
     const struct call_attempt attempt = attempt_take(call, index);
     breaker_cancel(&stub->breaker, attempt.permit);
-    remember(stub, &attempt);
+    record_latency(stub, &attempt);
 }
 
 void attempt_end(struct call *call, uint32_t index, enum sq_status status)
@@ -189,7 +189,7 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
     const int64_t now = world_now(stub->world);
     const struct call_attempt attempt = attempt_take(call, index);
     if (status == SQ_OK || status == SQ_E_TIMEOUT) {
-        remember(stub, &attempt);
+        record_latency(stub, &attempt);
     }
     stub->count->ok += status == SQ_OK && is_measured(stub, attempt.sent_ns);
     if (stub->policy->breaker.is_enabled) {
@@ -197,7 +197,7 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
         breaker_record(&stub->breaker, attempt.permit,
                        has_status(stub->policy->breaker.failure_on, status), now - attempt.sent_ns,
                        now);
-        tell_breaker(stub, before);
+        notify_breaker(stub, before);
     }
     const struct spec_outlier *outlier = &stub->policy->outlier;
     if (outlier->is_enabled && balance_judge(&stub->balance, outlier, attempt.node,
@@ -246,7 +246,7 @@ bool attempt_take_budget(struct call *call, enum sq_status status)
 }
 
 /* The breaker did not permit an attempt. */
-static void bear_refusal(struct call *call)
+static void handle_refusal(struct call *call)
 {
     struct stub *stub = call->stub;
     call->refusals++;
@@ -274,7 +274,7 @@ static void bear_refusal(struct call *call)
 }
 
 /* Gets a permit for another attempt. Returns false if the circuit breaker refuses. */
-static bool ask_breaker(struct stub *stub, bool is_retry, uint32_t *permit)
+static bool acquire_permit(struct stub *stub, bool is_retry, uint32_t *permit)
 {
     const struct spec_breaker *policy = &stub->policy->breaker;
     *permit = 0;
@@ -283,7 +283,7 @@ static bool ask_breaker(struct stub *stub, bool is_retry, uint32_t *permit)
     }
     const enum breaker_state before = stub->breaker.state;
     *permit = breaker_ask(&stub->breaker, world_now(stub->world));
-    tell_breaker(stub, before);
+    notify_breaker(stub, before);
     return *permit != 0;
 }
 
@@ -314,7 +314,7 @@ static void schedule_hedge(struct call *call)
 }
 
 /* Sends another attempt, which has passed all limits. */
-static void leave(struct call *call, uint32_t permit, bool is_retry)
+static void send_attempt(struct call *call, uint32_t permit, bool is_retry)
 {
     if (call->is_hedged) {
         call->hedges++;
@@ -335,8 +335,8 @@ static void launch(struct call *call)
         attempt_refuse(call, SQ_E_OVERLOADED);
         return;
     }
-    if (!ask_breaker(stub, call->is_retry, &permit)) {
-        bear_refusal(call);
+    if (!acquire_permit(stub, call->is_retry, &permit)) {
+        handle_refusal(call);
         return;
     }
     const bool is_retry = call->is_retry;
@@ -344,7 +344,7 @@ static void launch(struct call *call)
         call->is_retry = false; /* the attempt now holds the retry */
         stub->budget.retries--;
     }
-    leave(call, permit, is_retry);
+    send_attempt(call, permit, is_retry);
 }
 
 /* The attempt may be made now: it needs a connection. */
@@ -465,12 +465,12 @@ bool attempt_hedge(struct call *call)
     bool may_leave = hedging->is_enabled && call->hedges < hedging->attempts_max &&
                      !attempt_are_retries_off(stub) && has_connection(stub) &&
                      stub->pending.first == NULL && !is_overfull(stub) &&
-                     stub->paced.first == NULL && ask_breaker(stub, true, &permit);
+                     stub->paced.first == NULL && acquire_permit(stub, true, &permit);
     if (may_leave && attempt_take_budget(call, SQ_OK) && /* a hedge follows no failure */
         throttle_ask(&stub->throttle, world_now(stub->world)) &&
         pacer_take(&stub->pacer, world_now(stub->world))) {
         attempt_tell(stub, "client.hedged");
-        leave(call, permit, true);
+        send_attempt(call, permit, true);
         return true;
     }
     breaker_cancel(&stub->breaker, permit);

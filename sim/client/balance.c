@@ -174,8 +174,8 @@ static uint32_t take_turn(struct balance *balance)
 /* Returns the first eligible node from `index` on that has no attempt of the call in flight. If the
  * policy requires it, nodes that were already tried are skipped too. Falls back to the node at
  * `index`. */
-static sq_node elsewhere(const struct balance *balance, const struct spec_client *policy,
-                         const struct call *call, uint32_t index)
+static sq_node next_unused_node(const struct balance *balance, const struct spec_client *policy,
+                                const struct call *call, uint32_t index)
 {
     const uint64_t tried = policy->avoids_tried ? call->tried : 0;
     for (uint32_t i = 0; i < balance->size; i++) {
@@ -219,7 +219,7 @@ sq_node balance_choose(struct balance *balance, const struct spec_client *policy
         index = draw_near(balance, call);
         break;
     }
-    return elsewhere(balance, policy, call, index);
+    return next_unused_node(balance, policy, call, index);
 }
 
 void balance_believe(struct balance *balance, const struct spec_client *policy, sq_node leader)

@@ -70,7 +70,7 @@ static const struct spec_connection *policy_of(const struct connection *connecti
 }
 
 /* Do calls wait for the next try to connect, however late it is? */
-static bool is_patient(const struct stub *stub)
+static bool waits_for_retry(const struct stub *stub)
 {
     const struct spec_client *policy = stub->policy;
     const bool is_at_once = policy->backoff == SPEC_BACKOFF_NONE || policy->backoff_initial_ns == 0;
@@ -106,7 +106,7 @@ static int64_t end_of_try(const struct connection *connection)
 
 /* Sends a handshake message. `round_trips` counts the remaining round trips, including this one. 0
  * notifies the node that the connection is closed. */
-static void ask(const struct connection *connection, uint32_t round_trips)
+static void send_handshake(const struct connection *connection, uint32_t round_trips)
 {
     const struct stub *stub = connection->stub;
     net_ask(stub->world->net,
@@ -121,7 +121,7 @@ static void ask(const struct connection *connection, uint32_t round_trips)
 
 /* ---------------------------------------------------------------------------------- transitions */
 
-static void begin_anew(struct connection *connection)
+static void reset_backoff(struct connection *connection)
 {
     const struct spec_connection *policy = policy_of(connection);
     connection->backoff_ns = policy->backoff_initial_ns < policy->backoff_max_ns
@@ -142,7 +142,7 @@ static void start(struct connection *connection)
     connection->backoff_ns = backoff_grown(connection->backoff_ns, policy->backoff_multiplier_milli,
                                            policy->backoff_max_ns);
     push(connection, end_of_try(connection), &connection->timer, on_timer);
-    ask(connection, policy->round_trips);
+    send_handshake(connection, policy->round_trips);
 }
 
 static void fail(struct connection *connection)
@@ -154,13 +154,13 @@ static void fail(struct connection *connection)
     connection->state = FAILED;
     push(connection, next_ns, &connection->timer, on_timer);
     attempt_tell(stub, "client.connection-failed");
-    if (!is_patient(stub)) {
+    if (!waits_for_retry(stub)) {
         stub_on_refusal(stub, connection->node);
     }
 }
 
 /* Sends the waiting attempts. `channel` has the same meaning as in struct packet. */
-static void let_go(struct stub *stub, sq_node node, uint32_t channel)
+static void send_waiting(struct stub *stub, sq_node node, uint32_t channel)
 {
     const uint32_t size = call_slab_size(&stub->calls);
     for (uint32_t slot = 0; slot < size; slot++) {
@@ -178,8 +178,8 @@ static void succeed(struct connection *connection)
     struct stub *stub = connection->stub;
     cancel(connection, &connection->timer);
     connection->state = READY;
-    begin_anew(connection);
-    let_go(stub, connection->node, connection->number);
+    reset_backoff(connection);
+    send_waiting(stub, connection->node, connection->number);
 }
 
 static void close(struct connection *connection)
@@ -197,7 +197,7 @@ static void advance(struct connection *connection)
 {
     const int64_t now = world_now(connection->stub->world);
     if (connection->state == CONNECTING && now >= end_of_try(connection)) {
-        ask(connection, 0);
+        send_handshake(connection, 0);
         fail(connection);
     } else if (connection->state == CONNECTING && connection->timer == 0) {
         push(connection, end_of_try(connection), &connection->timer, on_timer); /* a new policy */
@@ -207,7 +207,7 @@ static void advance(struct connection *connection)
     }
 }
 
-static void turn_away(struct connection *connection)
+static void reject(struct connection *connection)
 {
     if (connection->state == FAILED) {
         stub_on_refusal(connection->stub, connection->node);
@@ -220,10 +220,10 @@ static void advance_late(struct sq_env *env, void *argument)
     advance(argument);
 }
 
-static void turn_away_late(struct sq_env *env, void *argument)
+static void reject_late(struct sq_env *env, void *argument)
 {
     (void)env;
-    turn_away(argument);
+    reject(argument);
 }
 
 static void trace(const struct connection *connection)
@@ -255,9 +255,9 @@ static void on_refusal(void *context, struct sched_event *event)
     connection->refusal = 0;
     trace(connection);
     if (is_stopped(connection->stub)) {
-        caller->put_off(caller->process, turn_away_late, connection);
+        caller->put_off(caller->process, reject_late, connection);
     } else {
-        turn_away(connection);
+        reject(connection);
     }
 }
 
@@ -287,13 +287,13 @@ void connection_adopt(struct stub *stub)
         for (uint32_t i = 0; i < size; i++) {
             struct connection *connection = &stub->connections[i];
             *connection = (struct connection){.stub = stub, .node = stub->balance.first + i};
-            begin_anew(connection);
+            reset_backoff(connection);
         }
     }
     for (uint32_t i = 0; i < size && stub->connections != NULL && !policy->is_enabled; i++) {
         stop(&stub->connections[i]);
-        begin_anew(&stub->connections[i]);
-        let_go(stub, stub->connections[i].node, 0);
+        reset_backoff(&stub->connections[i]);
+        send_waiting(stub, stub->connections[i].node, 0);
     }
 }
 
@@ -312,7 +312,7 @@ void connection_end(const struct stub *stub)
     for (uint32_t i = 0; i < stub->balance.size && is_told; i++) {
         const struct connection *connection = &stub->connections[i];
         if (connection->state == READY || connection->state == CONNECTING) {
-            ask(connection, 0);
+            send_handshake(connection, 0);
         }
     }
 }
@@ -329,7 +329,7 @@ uint32_t connection_use(struct stub *stub, sq_node node)
     case READY:
         return connection->number;
     case FAILED:
-        if (!is_patient(stub) && connection->refusal == 0) {
+        if (!waits_for_retry(stub) && connection->refusal == 0) {
             push(connection, world_now(stub->world), &connection->refusal, on_refusal);
         }
         return 0;
@@ -366,7 +366,7 @@ void connection_on_reply(struct stub *stub, const struct packet *packet)
         close(connection);
         stub_on_hang_up(stub, packet->from, world_now(stub->world));
     } else if (connection->state == CONNECTING && round_trips > 1) {
-        ask(connection, round_trips - 1);
+        send_handshake(connection, round_trips - 1);
     } else if (connection->state == CONNECTING) {
         succeed(connection);
     }
@@ -396,7 +396,7 @@ void connection_reset(struct stub *stub, sq_node node)
 {
     struct connection *connection = connection_to(stub, node);
     ASSERT(connection_is_open(stub, node));
-    ask(connection, 0); /* notifies the node */
+    send_handshake(connection, 0); /* notifies the node */
     if (connection->state == READY) {
         close(connection);
     } else {

@@ -70,7 +70,7 @@ static void forget(struct disk_filter *filter, struct disk_call *call, uint32_t 
     }
 }
 
-static void rot(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
+static void corrupt(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
 {
     if (is_hit(((struct fault_disk *)filter)->process, call, method_bit, !call->is_cached)) {
         call->is_rotten = true;
@@ -129,7 +129,7 @@ void strike_lost_fsync(struct fault_process *process, struct node *node)
 
 void strike_bit_rot(struct fault_process *process, struct node *node)
 {
-    add_filter(process, node, rot);
+    add_filter(process, node, corrupt);
 }
 
 /* A disk fault ends on all its nodes together, so the first node removes all filters. */

@@ -21,7 +21,7 @@ struct listener {
     const struct node *node;
 };
 
-static bool is_meant(const struct spec_event *when, struct fault_event event)
+static bool is_selected(const struct spec_event *when, struct fault_event event)
 {
     switch (event.kind) {
     case SPEC_EVENT_NONE:
@@ -53,7 +53,7 @@ void fault_hear(struct fault_set *set, const struct node *node, struct fault_eve
     for (uint32_t i = 0; i < set->count; i++) {
         struct fault_process *process = &set->processes[i];
         const struct spec_event *when = &process->fault->when;
-        if (when->kind != event.kind || !is_meant(when, event) || !is_waiting(process, node) ||
+        if (when->kind != event.kind || !is_selected(when, event) || !is_waiting(process, node) ||
             ++process->heard < when->count) {
             continue;
         }
@@ -83,7 +83,7 @@ bool fault_is_its_turn(struct fault_process *process)
     return false;
 }
 
-static void hear_call(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
+static void on_disk_call(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
 {
     const struct node *node = ((const struct listener *)filter)->node;
     struct world *world = node->world;
@@ -110,7 +110,7 @@ void fault_listen(struct fault_set *set)
     }
     for (sq_node i = 0; i < world->node_count; i++) {
         struct listener *listener = arena_alloc(&world->arena, sizeof(*listener));
-        listener->filter.apply = hear_call;
+        listener->filter.apply = on_disk_call;
         listener->node = &world->nodes[i];
         disk_filter_add(world->nodes[i].disk, &listener->filter);
     }

@@ -39,7 +39,7 @@ void revert_clock(struct fault_process *process, struct node *node)
 
 /* ------------------------------------------------------------------------------- clock strobes */
 
-static void swing(struct fault_process *process)
+static void toggle_clocks(struct fault_process *process)
 {
     struct world *world = process->set->world;
     const int64_t offset_ns = process->fault->clock_offset_ns;
@@ -51,23 +51,23 @@ static void swing(struct fault_process *process)
     }
 }
 
-static void push_swing(struct fault_process *process);
+static void schedule_toggle(struct fault_process *process);
 
-static void fire_swing(void *context, struct sched_event *event)
+static void on_toggle(void *context, struct sched_event *event)
 {
     struct fault_process *process = context;
     if (process->is_active && process->told.id == event->words[1]) {
-        swing(process);
-        push_swing(process);
+        toggle_clocks(process);
+        schedule_toggle(process);
     }
 }
 
-static void push_swing(struct fault_process *process)
+static void schedule_toggle(struct fault_process *process)
 {
     struct world *world = process->set->world;
     struct sched_event *event =
         sched_push(&world->sched, time_add(world_now(world), process->fault->strobe_ns), NULL);
-    event->fire = fire_swing;
+    event->fire = on_toggle;
     event->context = process;
     event->kind = TRACE_FAULT;
     event->words[0] = process->index;
@@ -79,8 +79,8 @@ void strike_strobe(struct fault_process *process, struct node *node)
 {
     if (node->index == node_set_first(&process->struck)) {
         process->is_ahead = false;
-        swing(process);
-        push_swing(process);
+        toggle_clocks(process);
+        schedule_toggle(process);
     }
 }
 
@@ -94,20 +94,20 @@ void revert_strobe(struct fault_process *process, struct node *node)
 /* ------------------------------------------------------------------------------- standing still */
 
 /* Does an active fault stop the node's clocks? */
-static bool is_standing(const struct fault_set *set, const struct node *node)
+static bool are_clocks_stopped(const struct fault_set *set, const struct node *node)
 {
-    bool is_standing = fault_is_suspended(set, node);
-    for (uint32_t i = 0; i < set->count && !is_standing; i++) {
+    bool are_clocks_stopped = fault_is_suspended(set, node);
+    for (uint32_t i = 0; i < set->count && !are_clocks_stopped; i++) {
         const struct fault_process *process = &set->processes[i];
-        is_standing = process->is_active && process->fault->action == SPEC_ACTION_STOP &&
-                      node_set_has(&process->struck, node->index);
+        are_clocks_stopped = process->is_active && process->fault->action == SPEC_ACTION_STOP &&
+                             node_set_has(&process->struck, node->index);
     }
-    return is_standing;
+    return are_clocks_stopped;
 }
 
 void fault_set_clocks(struct fault_process *process, struct node *node)
 {
-    const bool is_stopped = is_standing(process->set, node);
+    const bool is_stopped = are_clocks_stopped(process->set, node);
     if (is_stopped && !node->clock.is_stopped) {
         node_stop_clocks(node);
     } else if (!is_stopped && node->clock.is_stopped) {
@@ -188,7 +188,7 @@ void revert_connections(struct fault_process *process, struct node *node)
 /* -------------------------------------------------------------------------------------- memory */
 
 /* Applies the largest fraction among the node's active faults. */
-static void set_scarcity(const struct fault_set *set, struct node *node)
+static void set_allocation_failures(const struct fault_set *set, struct node *node)
 {
     uint64_t probability = 0;
     for (uint32_t i = 0; i < set->count; i++) {
@@ -206,12 +206,12 @@ void strike_malloc(struct fault_process *process, struct node *node)
 {
     const uint64_t key = rng_u64(&process->what);
     node->scarcity.rng = rng_keyed(key, node->index, 0, 0);
-    set_scarcity(process->set, node);
+    set_allocation_failures(process->set, node);
 }
 
 void revert_malloc(struct fault_process *process, struct node *node)
 {
-    set_scarcity(process->set, node);
+    set_allocation_failures(process->set, node);
 }
 
 /* ------------------------------------------------------------------------------- thread stalls */

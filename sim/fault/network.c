@@ -61,7 +61,7 @@ static const struct spec_fault *fault_of(const struct net_filter *filter)
     return ((const struct fault_link *)filter)->process->fault;
 }
 
-static struct rng *chance_of(const struct net_filter *filter)
+static struct rng *rng_of(const struct net_filter *filter)
 {
     return &((const struct fault_link *)filter)->process->what;
 }
@@ -70,7 +70,7 @@ static bool is_hit(struct net_filter *filter)
 {
     struct fault_link *link = (struct fault_link *)filter;
     const struct spec_fault *fault = fault_of(filter);
-    return draw(chance_of(filter), &link->effects, fault->correlation) < fault->probability;
+    return draw(rng_of(filter), &link->effects, fault->correlation) < fault->probability;
 }
 
 /* The link's current state applies to this message, and the newly drawn state to the next (netem:
@@ -80,9 +80,9 @@ static bool is_hit_in_burst(struct net_filter *filter)
     struct fault_link *link = (struct fault_link *)filter;
     const struct spec_bursts *bursts = &fault_of(filter)->bursts;
     const bool was_bad = link->is_bad;
-    const bool is_over = rng_chance(chance_of(filter), was_bad ? bursts->to_good : bursts->to_bad);
+    const bool is_over = rng_chance(rng_of(filter), was_bad ? bursts->to_good : bursts->to_bad);
     link->is_bad = is_over ? !was_bad : was_bad;
-    return rng_chance(chance_of(filter), was_bad ? bursts->loss_bad : bursts->loss_good);
+    return rng_chance(rng_of(filter), was_bad ? bursts->loss_bad : bursts->loss_good);
 }
 
 /* Does the message overtake the delayed messages? */
@@ -91,8 +91,8 @@ static bool is_ahead(struct net_filter *filter)
     struct fault_link *link = (struct fault_link *)filter;
     const struct spec_reorder *reorder = &fault_of(filter)->reorder;
     const bool is_turn = reorder->probability > 0 && link->delayed + 1 >= reorder->gap;
-    const bool is_ahead = is_turn && draw(chance_of(filter), &link->overtaking,
-                                          reorder->correlation) < reorder->probability;
+    const bool is_ahead = is_turn && draw(rng_of(filter), &link->overtaking, reorder->correlation) <
+                                         reorder->probability;
     link->delayed = is_ahead ? 0 : link->delayed + 1;
     return is_ahead;
 }
@@ -101,11 +101,10 @@ static int64_t delay_of(struct net_filter *filter)
 {
     struct fault_link *link = (struct fault_link *)filter;
     const struct spec_fault *fault = fault_of(filter);
-    const int64_t delay_ns =
-        fault->correlation == 0
-            ? dist_sample(&fault->delay, chance_of(filter))
-            : dist_quantile(&fault->delay,
-                            draw(chance_of(filter), &link->effects, fault->correlation));
+    const int64_t delay_ns = fault->correlation == 0
+                                 ? dist_sample(&fault->delay, rng_of(filter))
+                                 : dist_quantile(&fault->delay, draw(rng_of(filter), &link->effects,
+                                                                     fault->correlation));
     if (fault->delay_growth == 0) {
         return delay_ns;
     }
@@ -128,7 +127,7 @@ static void cut(struct net_filter *filter, struct net_verdict *verdict, uint32_t
 }
 
 /* Holds the message until the link reopens. */
-static void keep_back(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void hold_until_open(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
 {
     (void)size;
     const struct fault_process *process = ((const struct fault_link *)filter)->process;
@@ -137,7 +136,7 @@ static void keep_back(struct net_filter *filter, struct net_verdict *verdict, ui
     verdict->extra_ns = wait_ns > verdict->extra_ns ? wait_ns : verdict->extra_ns;
 }
 
-static void hold_up(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void add_delay(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
 {
     (void)size;
     const int64_t delay_ns = is_ahead(filter) ? 0 : delay_of(filter);
@@ -162,7 +161,7 @@ static void copy(struct net_filter *filter, struct net_verdict *verdict, uint32_
     verdict->copies += is_copied ? 1 : 0;
 }
 
-static void narrow(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void limit_bandwidth(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
 {
     (void)size;
     const int64_t bandwidth = fault_of(filter)->bandwidth;
@@ -239,7 +238,7 @@ static bool are_neighbours(const struct fault_process *process, sq_node one, sq_
 }
 
 /* Returns the regions that the fault names and whose nodes are all targets. */
-static uint64_t regions_struck(const struct fault_process *process)
+static uint64_t affected_regions(const struct fault_process *process)
 {
     const struct run_spec *spec = process->set->world->spec;
     uint64_t regions = process->fault->selector.regions;
@@ -260,7 +259,7 @@ static bool is_in(const struct fault_process *process, uint32_t load, uint64_t r
  * unaffected regions. */
 static bool is_other_side(const struct fault_process *process, uint32_t load)
 {
-    const uint64_t struck = regions_struck(process);
+    const uint64_t struck = affected_regions(process);
     const uint64_t others = process->fault->has_target ? process->fault->target.regions
                             : struck != 0              ? UINT64_MAX
                                                        : 0;
@@ -272,7 +271,7 @@ bool fault_meets_clients(const struct fault_process *process)
     const bool has_others = !node_set_is_within(&process->other, &process->struck);
     for (uint32_t load = 0; load < process->set->world->spec->load_count; load++) {
         if (is_other_side(process, load) ||
-            (has_others && is_in(process, load, regions_struck(process)))) {
+            (has_others && is_in(process, load, affected_regions(process)))) {
             return true;
         }
     }
@@ -289,7 +288,7 @@ static bool has_link(const struct fault_process *process, endpoint struck, endpo
     if (struck >= node_count) {
         return other < node_count && node_set_has(&process->other, other) &&
                !node_set_has(&process->struck, other) &&
-               is_in(process, struck - node_count, regions_struck(process));
+               is_in(process, struck - node_count, affected_regions(process));
     }
     if (!node_set_has(&process->struck, struck)) {
         return false;
@@ -306,10 +305,10 @@ static const struct net_filter effects[] = {
     [SPEC_ACTION_PARTITION] = {.apply = cut, .rank = 0},
     [SPEC_ACTION_LOSS] = {.apply = lose, .rank = 1},
     [SPEC_ACTION_CORRUPT] = {.apply = lose, .rank = 1},
-    [SPEC_ACTION_CLOG] = {.apply = keep_back, .rank = 2},
-    [SPEC_ACTION_DELAY] = {.apply = hold_up, .rank = 2},
+    [SPEC_ACTION_CLOG] = {.apply = hold_until_open, .rank = 2},
+    [SPEC_ACTION_DELAY] = {.apply = add_delay, .rank = 2},
     [SPEC_ACTION_DUPLICATE] = {.apply = copy, .rank = 2},
-    [SPEC_ACTION_BANDWIDTH] = {.apply = narrow, .rank = 2},
+    [SPEC_ACTION_BANDWIDTH] = {.apply = limit_bandwidth, .rank = 2},
 };
 
 static bool is_covered(const struct fault_process *process, struct net_way way)

@@ -107,15 +107,15 @@ void fault_take_away(struct fault_set *set, const struct node_set *nodes)
 }
 
 /* Does an active fault keep the node's host without power? */
-static bool is_dark(const struct fault_set *set, sq_node node)
+static bool is_powered_off(const struct fault_set *set, sq_node node)
 {
-    bool is_dark = node_set_has(&set->away, node);
-    for (uint32_t i = 0; i < set->count && !is_dark; i++) {
+    bool is_powered_off = node_set_has(&set->away, node);
+    for (uint32_t i = 0; i < set->count && !is_powered_off; i++) {
         const struct fault_process *process = &set->processes[i];
-        is_dark = process->is_active && fault_is_power(process->fault) &&
-                  node_set_has(&process->struck, node);
+        is_powered_off = process->is_active && fault_is_power(process->fault) &&
+                         node_set_has(&process->struck, node);
     }
-    return is_dark;
+    return is_powered_off;
 }
 
 void fault_give_back(struct fault_set *set, const struct node_set *nodes)
@@ -127,7 +127,7 @@ void fault_give_back(struct fault_set *set, const struct node_set *nodes)
     node_set_take(&set->away, &all);
     for (sq_node i = 0; i < set->world->node_count; i++) {
         struct node *node = &set->world->nodes[i];
-        if (node_set_has(&all, i) && node->host->is_off && !is_dark(set, i)) {
+        if (node_set_has(&all, i) && node->host->is_off && !is_powered_off(set, i)) {
             node->host->is_off = false;
             clock_restart(&node->clock, world_now(set->world));
         }
@@ -285,7 +285,7 @@ void revert_power(struct fault_process *process, struct node *node)
     fault_start_again(process->set, node);
 }
 
-static void tell_signal(struct fault_process *process, struct node *node, int64_t value)
+static void send_signal(struct fault_process *process, struct node *node, int64_t value)
 {
     const char *name = process->fault->signal;
     if (node->state == NODE_UP && spec_has_command(node->group, name)) {
@@ -311,7 +311,7 @@ const char *fault_refuse(struct fault_set *set, const char *signal)
 
 void strike_signal(struct fault_process *process, struct node *node)
 {
-    tell_signal(process, node, process->fault->signal_value);
+    send_signal(process, node, process->fault->signal_value);
 }
 
 /* A signal that is repeated at the end reaches only the nodes that are up then. A node that exited
@@ -323,6 +323,6 @@ void revert_signal(struct fault_process *process, struct node *node)
         return;
     }
     if (process->fault->has_end_value) {
-        tell_signal(process, node, process->fault->signal_end_value);
+        send_signal(process, node, process->fault->signal_end_value);
     }
 }

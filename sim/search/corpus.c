@@ -124,7 +124,7 @@ static bool read_seed(const char *text, struct arena *arena, struct corpus_seed 
 }
 
 /* Does the line begin like a seed line? */
-static bool is_meant(const char *text)
+static bool is_seed_line(const char *text)
 {
     const size_t length = strcspn(text, " \t");
     return length > 5 && memcmp(text + length - 5, ".yaml", 5) == 0;
@@ -151,7 +151,7 @@ bool corpus_parse(struct corpus *corpus, const char *path, const char *text, str
         const char *words = arena_strndup(&corpus->arena, line.text, length);
         line.is_seed = words[0] != '#' && read_seed(words, &corpus->arena, &line.seed);
         vec_append(&corpus->lines, &line);
-        if (!line.is_seed && is_meant(words)) {
+        if (!line.is_seed && is_seed_line(words)) {
             err_set(err, ERR_INPUT,
                     "%s:%u: '%.200s' is not a valid regression entry. Write file, cell, check, "
                     "seed and reason, as in 'first.yaml - linearizable 0x2a a read was stale'",

@@ -120,7 +120,7 @@ static bool add_point(struct pinpoint *pinpoint, uint32_t instant)
     return true;
 }
 
-static int64_t rise_behind(const struct vec *points, uint32_t index)
+static int64_t rise_after(const struct vec *points, uint32_t index)
 {
     const struct pinpoint_point *earlier = vec_at(points, index);
     const struct pinpoint_point *later = vec_at(points, index + 1);
@@ -132,13 +132,13 @@ static uint32_t find_step(const struct vec *points, uint32_t from, uint32_t unti
 {
     uint32_t step = from;
     for (uint32_t i = from; i < until; i++) {
-        step = rise_behind(points, i) >= rise_behind(points, step) ? i : step;
+        step = rise_after(points, i) >= rise_after(points, step) ? i : step;
     }
     return step;
 }
 
 /* Could the rise after this point be random noise? */
-static bool is_doubtful(const struct vec *points, uint32_t index, uint32_t continuations)
+static bool is_insignificant(const struct vec *points, uint32_t index, uint32_t continuations)
 {
     const struct pinpoint_point *earlier = vec_at(points, index);
     const struct pinpoint_point *later = vec_at(points, index + 1);
@@ -147,8 +147,8 @@ static bool is_doubtful(const struct vec *points, uint32_t index, uint32_t conti
 }
 
 /* The last point among [from, until) from which not all continuations fail, or `from`. */
-static uint32_t find_last_hope(const struct vec *points, uint32_t from, uint32_t until,
-                               uint32_t continuations)
+static uint32_t find_last_passing(const struct vec *points, uint32_t from, uint32_t until,
+                                  uint32_t continuations)
 {
     uint32_t step = from;
     for (uint32_t i = from; i < until; i++) {
@@ -183,9 +183,9 @@ static void search(struct pinpoint *pinpoint)
     }
     const uint32_t continuations = pinpoint->options->continuations;
     found->step = find_step(&found->points, 0, found->points.count - 1);
-    const bool is_by_hope = is_doubtful(&found->points, found->step, continuations);
+    const bool is_by_hope = is_insignificant(&found->points, found->step, continuations);
     if (is_by_hope) {
-        found->step = find_last_hope(&found->points, 0, found->points.count - 1, continuations);
+        found->step = find_last_passing(&found->points, 0, found->points.count - 1, continuations);
     }
     while (is_going) {
         const struct pinpoint_point *earlier = vec_at(&found->points, found->step);
@@ -197,12 +197,12 @@ static void search(struct pinpoint *pinpoint)
         }
         is_going = add_point(pinpoint, low + (high - low) / 2);
         if (is_going) {
-            found->step = is_by_hope ? find_last_hope(&found->points, found->step, found->step + 2,
-                                                      continuations)
+            found->step = is_by_hope ? find_last_passing(&found->points, found->step,
+                                                         found->step + 2, continuations)
                                      : find_step(&found->points, found->step, found->step + 2);
         }
     }
-    found->is_doubtful = is_doubtful(&found->points, found->step, continuations);
+    found->is_doubtful = is_insignificant(&found->points, found->step, continuations);
 }
 
 bool pinpoint_run(const struct pinpoint_options *options, struct pinpoint_found *found,

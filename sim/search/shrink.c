@@ -115,8 +115,8 @@ static bool prepares_program(const char *path)
 
 /* Removes each key below the paths for which `is_out` is true. A mapping is tried before its
  * contents. */
-static void take_out(struct shrink *shrink, struct vec *paths,
-                     bool (*is_out)(struct shrink *shrink, const struct yaml_node *tree))
+static void remove_keys(struct shrink *shrink, struct vec *paths,
+                        bool (*is_out)(struct shrink *shrink, const struct yaml_node *tree))
 {
     for (uint32_t i = 0; i < paths->count && !shrink->trials.is_over; i++) {
         const char *path = *(const char **)vec_at(paths, i);
@@ -147,7 +147,7 @@ static void leave_defaults_out(struct shrink *shrink)
     vec_append(&paths, &root);
     shrink->trials.is_over = false;
     shrink->canonical = canonical_of(shrink, shrink->tree);
-    take_out(shrink, &paths, is_default);
+    remove_keys(shrink, &paths, is_default);
     shrink->trials.is_over = was_over;
     vec_release(&paths);
 }
@@ -189,7 +189,7 @@ static void leave_settings_out(struct shrink *shrink)
     for (uint32_t i = 0; i < fault_count(shrink); i++) {
         add_paths(shrink, &paths, arena_printf(&shrink->arena, "faults[%u]", i), of_faults);
     }
-    take_out(shrink, &paths, is_needless);
+    remove_keys(shrink, &paths, is_needless);
     vec_release(&paths);
 }
 
@@ -229,7 +229,7 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
 
 /* Removes the other checks and the keys that evaluate campaigns, as far as the failure allows. A
  * recovery test's verdict needs its 'metastability'. */
-static void judge_less(struct shrink *shrink)
+static void drop_other_checks(struct shrink *shrink)
 {
     static const char *const judging[] = {"formerName",   "summary",      "description", "labels",
                                           "expect",       "thresholds",   "baseline",    "known",
@@ -344,8 +344,8 @@ static struct shrink_size size_of(const struct shrink *shrink)
                                 .length_ns = shrink->run.limit_ns};
 }
 
-static void tell(const struct shrink *shrink, const struct shrink_options *options,
-                 struct shrink_size *last)
+static void report_progress(const struct shrink *shrink, const struct shrink_options *options,
+                            struct shrink_size *last)
 {
     const struct shrink_size size = size_of(shrink);
     if (options->on_step != NULL && memcmp(&size, last, sizeof(size)) != 0) {
@@ -365,17 +365,17 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     pin_all(shrink);
     drop_faults(shrink, 1);
     shrink_end(shrink); /* shorter runs speed up the remaining steps */
-    tell(shrink, options, &last);
+    report_progress(shrink, options, &last);
     for (uint32_t round = 0; round < ROUNDS && !shrink->trials.is_over; round++) {
         const struct shrink_size before = last;
         shrink_nodes(shrink);
-        tell(shrink, options, &last);
+        report_progress(shrink, options, &last);
         shrink_times(shrink);
-        tell(shrink, options, &last);
+        report_progress(shrink, options, &last);
         shrink_loads(shrink);
-        tell(shrink, options, &last);
+        report_progress(shrink, options, &last);
         drop_faults(shrink, shrink->seeds);
-        tell(shrink, options, &last);
+        report_progress(shrink, options, &last);
         const bool is_same = memcmp(&before, &last, sizeof(before)) == 0;
         if (is_same && shrink->seeds == SHRINK_SEEDS_MAX) {
             break;
@@ -462,7 +462,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
                                    &(struct shrink_effort){.seeds = 1})) {
         shrink.keeps_end = needs_time(shrink.trials.check);
         unmix(&shrink);
-        judge_less(&shrink);
+        drop_other_checks(&shrink);
         found->before = size_of(&shrink);
         found->before.faults = shrink.run.faults.count;
         shrink_all(&shrink, options);
