@@ -57,6 +57,8 @@ COMMENT_TERMS = {term: advice for term, advice in TERMS.items() if not term.star
 }
 STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"(?:\s*\\?\s*"(?:[^"\\\n]|\\.)*")*')
 C_TOKEN = re.compile(r"/\*.*?\*/|'(?:[^'\\]|\\.)'|" + STRING.pattern, re.S)
+# In comments: code spans, quotations, constants, members and calls.
+CODE = re.compile(r'`[^`]*`|"[^"]*"|\b[A-Z]{2,}\b|->\w+|\w\([^()]*\)')
 SQL = re.compile(r'\b(?:SELECT|INSERT|CREATE|UPDATE|DELETE FROM|WHERE)\b')
 SOURCES = [f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
 READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*', *SOURCES]
@@ -88,10 +90,10 @@ def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
 
 
 def comments(text: str) -> Iterator[tuple[int, str]]:
-    """The comments of a C file, each on one line and with its offset. Code spans and quotations are removed."""
+    """The comments of a C file, each on one line and with its offset. Code and quotations are removed."""
     for token in C_TOKEN.finditer(text):
         if token.group().startswith('/*'):
-            yield token.start(), re.sub(r'`[^`]*`|"[^"]*"', '``', re.sub(r'\s*\n\s*\*?\s*', ' ', token.group()))
+            yield token.start(), CODE.sub('``', re.sub(r'\s*\n\s*\*?\s*', ' ', token.group()))
 
 
 def tracked(patterns: list[str]) -> Iterator[tuple[str, str]]:
