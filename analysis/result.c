@@ -25,48 +25,20 @@ void result_init(struct run_result *result)
 {
     ASSERT(result != NULL);
     memset(result, 0, sizeof(*result));
-    vec_init(&result->violations, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
-    vec_init(&result->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
-    vec_init(&result->effects, sizeof(struct result_effect), RESULT_EFFECTS_MAX);
-    vec_init(&result->probes, sizeof(struct result_probe), RESULT_PROBES_MAX);
-    vec_init(&result->checks, sizeof(struct result_check), RESULT_CHECKS_MAX);
-    vec_init(&result->windows, sizeof(struct result_window), RESULT_WINDOWS_MAX);
-    vec_init(&result->arms, sizeof(struct result_arm), ARM_COUNT);
-    vec_init(&result->arm_windows, sizeof(struct result_arm_window), RESULT_ARM_WINDOWS_MAX);
-    vec_init(&result->estimates, sizeof(struct estimate_sums), RESULT_ESTIMATES_MAX);
-    vec_init(&result->episodes, sizeof(struct result_episode), RESULT_EPISODES_MAX);
-    vec_init(&result->calls, sizeof(struct result_call), RESULT_CALLS_MAX);
-    vec_init(&result->moments, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
-    vec_init(&result->regions, sizeof(struct result_region), RESULT_REGIONS_MAX);
-    vec_init(&result->notes, sizeof(struct result_note), RESULT_NOTES_MAX);
+#define VECTOR(member, type, limit) vec_init(&result->member, sizeof(type), limit);
+#include "analysis/result.def"
+#undef VECTOR
     vec_init(&result->inputs, 1, RESULT_INPUT_BYTES_MAX);
-    vec_init(&result->metrics, sizeof(struct result_metric), RESULT_METRICS_MAX);
-    vec_init(&result->gauges, sizeof(struct result_gauge), RESULT_GAUGES_MAX);
-    vec_init(&result->gauge_windows, sizeof(struct result_gauge_window), RESULT_GAUGE_WINDOWS_MAX);
     result_clear(result);
 }
 
 void result_release(struct run_result *result)
 {
     ASSERT(result != NULL);
-    vec_release(&result->violations);
-    vec_release(&result->faults);
-    vec_release(&result->effects);
-    vec_release(&result->probes);
-    vec_release(&result->checks);
-    vec_release(&result->windows);
-    vec_release(&result->arms);
-    vec_release(&result->arm_windows);
-    vec_release(&result->metrics);
-    vec_release(&result->estimates);
-    vec_release(&result->episodes);
-    vec_release(&result->calls);
-    vec_release(&result->moments);
-    vec_release(&result->regions);
-    vec_release(&result->notes);
+#define VECTOR(member, type, limit) vec_release(&result->member);
+#include "analysis/result.def"
+#undef VECTOR
     vec_release(&result->inputs);
-    vec_release(&result->gauges);
-    vec_release(&result->gauge_windows);
 }
 
 void result_clear(struct run_result *result)
@@ -75,24 +47,10 @@ void result_clear(struct run_result *result)
     memset(result, 0, offsetof(struct run_result, violations)); /* all before the vectors */
     result->recovery_ns = RESULT_RECOVERY_NO_FAULT;
     result->baseline_per_1000s = -1;
-    vec_clear(&result->violations);
-    vec_clear(&result->faults);
-    vec_clear(&result->effects);
-    vec_clear(&result->probes);
-    vec_clear(&result->checks);
-    vec_clear(&result->windows);
-    vec_clear(&result->arms);
-    vec_clear(&result->arm_windows);
-    vec_clear(&result->metrics);
-    vec_clear(&result->estimates);
-    vec_clear(&result->episodes);
-    vec_clear(&result->calls);
-    vec_clear(&result->moments);
-    vec_clear(&result->regions);
-    vec_clear(&result->notes);
+#define VECTOR(member, type, limit) vec_clear(&result->member);
+#include "analysis/result.def"
+#undef VECTOR
     vec_clear(&result->inputs);
-    vec_clear(&result->gauges);
-    vec_clear(&result->gauge_windows);
     histogram_clear(&result->latency);
     histogram_clear(&result->visibility);
 }

@@ -40,7 +40,7 @@ LAYERS = {
     'models/': ['squall.h', './'],
     'models/example/': ['squall'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
-    'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],
+    'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.', 'squall'],
     'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
     'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/result.h', 'analysis/statistics.h',
                           'squall'],
