@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Parses canonical text, the normalised scenario stored in a results file. It is a small subset of
- * YAML (sim/input/yaml.c, yaml_write): blocks indented by two spaces, flow style for values that
- * fit on one line, and plain or double-quoted strings. No other YAML is supported. */
+ * Reads canonical text, the normalized scenario that a results file stores as YAML. */
 #ifndef SQUALL_REPORTS_CANONICAL_H
 #define SQUALL_REPORTS_CANONICAL_H
 
@@ -17,7 +15,7 @@ struct canonical {
     const struct canonical *next;
 };
 
-/* Parses `text` into a tree in the arena. Non-canonical parts are omitted. */
+/* Parses `text` into a tree in the arena. A damaged text gives the part before the damage. */
 const struct canonical *canonical_read(struct arena *arena, const char *text);
 /* The node at "client.retry", or NULL. `node` may be NULL. */
 const struct canonical *canonical_at(const struct canonical *node, const char *path);

@@ -57,7 +57,7 @@ LAYERS = {
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
-    'yaml.h': ['sim/input/'],
+    'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
     'sqlite3.h': ['analysis/', 'models/sqlite/', 'models/raft/', 'models/primary-backup/'],
     'gsl/': ['analysis/'],
     'raft.h': ['models/raft/'],

@@ -75,6 +75,18 @@ TEST(canonical, reads_back_what_the_normaliser_writes)
     arena_release(&arena);
 }
 
+TEST(canonical, decodes_every_escape_and_survives_malformed_utf8)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const struct canonical *root =
+        canonical_read(&arena, "control: \"\\x9b\\uffff\"\nfile: \"a\xff\"\nlast: end\n");
+    CHECK_TEXT(canonical_text(root, "control"), "\xc2\x9b\xef\xbf\xbf");
+    CHECK_TEXT(canonical_text(root, "file"), "a\xef\xbf\xbd");
+    CHECK_TEXT(canonical_text(root, "last"), "end");
+    arena_release(&arena);
+}
+
 /* Whatever is in a damaged file: the reader ends, and reads nothing behind it. */
 TEST(canonical, ends_with_any_text)
 {
