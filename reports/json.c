@@ -29,6 +29,17 @@ static void add_string(struct text *out, const char *name, const char *value)
     text_add_json(out, value);
 }
 
+/* null if there is no identifier. */
+static void add_identifier(struct text *out, const char *name, const char *value)
+{
+    if (value == NULL) {
+        begin(out, name);
+        text_add(out, "null");
+    } else {
+        add_string(out, name, value);
+    }
+}
+
 static void add_integer(struct text *out, const char *name, int64_t value)
 {
     begin(out, name);
@@ -101,6 +112,7 @@ static void add_arms(struct text *out, const struct outcome_arms *arms)
     add_number(out, "probe_s", (double)arms->probe_ns / 1e9);
     add_number(out, "probes_extended", (double)arms->extended);
     add_string(out, "gate", arms->gate == NULL ? "" : arms->gate);
+    add_integer(out, "gate_needed", (int64_t)arms->gate_needed);
     text_add(out, "}");
 }
 
@@ -169,6 +181,21 @@ static void add_claim(struct text *out, const struct outcome_claim *claim)
     add_optional(out, "line", claim->line, 0);
     add_string(out, "message", claim->message);
     add_string(out, "replay", claim->replay);
+    add_identifier(out, "gap", claim->gap);
+    text_add(out, "}");
+}
+
+static void add_check(struct text *out, const struct outcome_check *check)
+{
+    begin(out, NULL);
+    text_add(out, "\n{");
+    add_string(out, "name", check->name);
+    add_string(out, "topic", check->topic);
+    add_integer(out, "runs", check->runs);
+    add_integer(out, "fail", check->violated);
+    add_integer(out, "known", check->known);
+    add_integer(out, "unknown", check->unknown);
+    add_integer(out, "observations", check->comparisons);
     text_add(out, "}");
 }
 
@@ -186,6 +213,9 @@ static void add_fault(struct text *out, const struct outcome_fault *fault)
     add_number(out, "asked", fault->asked);
     add_number(out, "asked_most", fault->asked_most);
     add_string(out, "effect", fault->effect);
+    const bool is_counted = fault->power.counted > 0;
+    add_number(out, "unsynced", is_counted ? (double)fault->power.unsynced : NAN);
+    add_number(out, "discarded", is_counted ? (double)fault->power.discarded : NAN);
     text_add(out, "}");
 }
 
@@ -319,6 +349,7 @@ static void add_reach(struct text *out, const struct outcome_reach *reach)
     add_integer(out, "functions", reach->function_count);
     add_number(out, "novelty", reach->novelty);
     add_string(out, "warning", reach->warning);
+    add_identifier(out, "weakness", reach->weakness);
     text_add(out, "}");
 }
 
@@ -362,14 +393,19 @@ static void add_software(struct text *out, const struct outcome_software *softwa
     text_add(out, "]");
 }
 
-static void add_answer(struct text *out, const struct outcome_answer *answer)
+static void add_answer(struct text *out, const struct outcome *outcome)
 {
+    const struct outcome_answer *answer = &outcome->answer;
+    const uint32_t claim =
+        answer->claim == NULL ? UINT32_MAX : (uint32_t)(answer->claim - outcome->claims);
+    ASSERT(answer->claim == NULL || claim < outcome->claim_count);
     begin(out, "answer");
     text_add(out, "{");
     add_string(out, "text", answer->text);
     add_string(out, "question", outcome_question_name(answer->question));
     add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
     add_string(out, "remark", answer->remark);
+    add_optional(out, "claim", claim, UINT32_MAX);
     text_add(out, "}");
 }
 
@@ -432,8 +468,9 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_integer(out, "spared", (int64_t)outcome->spared);
     add_integer(out, "runs", outcome->runs);
     add_integer(out, "failing", outcome->failing);
+    add_integer(out, "nondeterministic", outcome->nondeterministic);
     add_bool(out, "estimate", outcome->is_estimate);
-    add_answer(out, &outcome->answer);
+    add_answer(out, outcome);
     add_findings(out, outcome->findings);
     add_reach(out, outcome->reach);
     add_software(out, &outcome->software);
@@ -454,6 +491,10 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     text_add(out, "],\n\"claims\":[");
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         add_claim(out, &outcome->claims[i]);
+    }
+    text_add(out, "],\n\"checks\":[");
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        add_check(out, &outcome->checks[i]);
     }
     text_add(out, "],\n\"faults\":[");
     for (uint32_t i = 0; i < outcome->fault_count; i++) {

@@ -108,6 +108,7 @@ static void judge_gate(struct judging *judging, uint32_t index)
     judging->is_fine = gate_judge(judging->results, cell->spec, cell->id, &judging->asked->seeds,
                                   gate, judging->err);
     arms->gate = describe(judging, gate);
+    arms->gate_needed = gate->more;
 }
 
 void judge_arms(struct judging *judging)

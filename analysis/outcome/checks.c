@@ -91,7 +91,7 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
 /* Marks the checks of a cell that need `kind` as not evaluated, unless they report something else.
  */
 static void doubt_checks(struct judging *judging, uint32_t cell, const char *message,
-                         enum evidence_kind kind)
+                         enum evidence_kind kind, const char *gap)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         struct check_row *check = vec_at(&judging->rows, i);
@@ -102,6 +102,7 @@ static void doubt_checks(struct judging *judging, uint32_t cell, const char *mes
             !check->is_idle && (needs & kind) != 0) {
             check->unknown = check->runs;
             check->message = message;
+            check->gap = gap;
         }
     }
 }
@@ -113,7 +114,7 @@ static void take_unread_update(struct judging *judging, uint32_t cell,
     static const char message[] = EVIDENCE_PREFIX
         "no run read a key that had been updated; use fewer keys (recordCount), or add updates";
     (void)row;
-    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE);
+    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE, "no-read-after-update");
 }
 
 /* A cell in which no run read data from before a crash: cell, whether any run had such data. */
@@ -126,8 +127,9 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
     static const char too_early[] = EVIDENCE_PREFIX
         "no run had an acknowledged update on a node before it crashed; inject the fault later, "
         "select a node that holds data, start the load earlier, or run more seeds";
-    doubt_checks(judging, cell, row->values[1].integer != 0 ? overwritten : too_early,
-                 EVIDENCE_READ_AFTER_CRASH);
+    const bool has_update = row->values[1].integer != 0;
+    doubt_checks(judging, cell, has_update ? overwritten : too_early, EVIDENCE_READ_AFTER_CRASH,
+                 has_update ? "no-read-after-crash" : "no-update-before-crash");
 }
 
 /* A fault after which no run of a cell read older data: cell, name of its metric. */
@@ -139,7 +141,7 @@ static void take_unread_fault(struct judging *judging, uint32_t cell, const stru
                      "or each key was overwritten first; "
                      "use more keys (recordCount) or add reads",
                      EVIDENCE_PREFIX, row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
-    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_CRASH);
+    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_CRASH, "no-read-after-fault");
 }
 
 /* Results of earlier releases count all invariants of models in one row, `model.always`. Returns
@@ -229,6 +231,17 @@ static const char *describe(struct judging *judging, const struct check_row *row
                         row->known > 0 ? ", except for a known bug" : "");
 }
 
+static const char *gap_of(const struct check_row *row)
+{
+    if (row->is_idle) {
+        return "not-exercised";
+    }
+    if (missing_evidence(row) == NULL) {
+        return NULL;
+    }
+    return row->gap != NULL ? row->gap : "missing-evidence";
+}
+
 static void claim_check(struct judging *judging, const struct check_row *row,
                         const struct spec_check *check)
 {
@@ -256,6 +269,7 @@ static void claim_check(struct judging *judging, const struct check_row *row,
                                           : missing != NULL ? missing
                                                             : row->message,
                                .replay = judging_replay(judging, row->cell, row->seed),
+                               .gap = gap_of(row),
                            });
 }
 

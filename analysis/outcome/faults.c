@@ -23,13 +23,6 @@
 #define CHANCE_LEAST 0.01 /* of missing everything by chance; below it something is wrong */
 #define FACTOR_ONE   1000000
 
-/* Injections of a power loss. Results of earlier builds do not have these counts. */
-struct power_total {
-    int64_t counted;
-    int64_t unsynced;
-    int64_t discarded;
-};
-
 /* A fault in all runs of a cell. */
 struct effect {
     const struct spec_fault *fault;
@@ -301,6 +294,28 @@ static const char *reason(struct judging *judging, const struct effect *effect)
     UNREACHABLE();
 }
 
+/* The stable identifier of that reason. */
+static const char *gap_of(const struct effect *effect)
+{
+    switch (effect->reach) {
+    case FAULT_WAITED:
+    case FAULT_REACH_COUNT:
+        return "not-injected";
+    case FAULT_DREW_NOBODY:
+    case FAULT_NO_NODE:
+    case FAULT_NO_TARGET:
+        return "no-node";
+    case FAULT_NO_LINK:
+        return "no-link";
+    case FAULT_UNUSED_NODES:
+        return "unused-nodes";
+    case FAULT_BEGAN:
+    case FAULT_FOUND_FILE:
+        return effect->passed == 0 ? "nothing-exposed" : "nothing-changed";
+    }
+    UNREACHABLE();
+}
+
 /* ------------------------------------------------------------------------------ what they did */
 
 /* The share of what passes by that is asked for, where the scenario asks for one; else NaN. */
@@ -376,7 +391,7 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
                                      100 * (double)row->changed / (double)row->passed,
                                      count_things(judging, fault, row->passed),
                                      wording_of(fault).changed, asked_text(arena, row));
-    struct power_total *power = &judging->powers[row - judging->outcome->faults];
+    struct power_total *power = &row->power;
     power->counted += effect->power.counted;
     power->unsynced += effect->power.unsynced;
     power->discarded += effect->power.discarded;
@@ -426,6 +441,7 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
             (long long)effect->power.unsynced,
             effect->power.unsynced == 1 ? "power loss" : "power losses",
             effect->fault->when.kind == SPEC_EVENT_IO ? "" : ", or use 'crashAt: every-io'");
+        claim.gap = "unsynced-data-survived";
         claim.is_open = true;
     } else if (effect->changed > 0) {
         judging_take_effect(judging, claim.topic, claim.name);
@@ -436,6 +452,7 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         claim.observed = arena_printf(
             arena, "was measured in only %lld of %lld runs, and changed nothing in them",
             (long long)effect->counted, (long long)runs);
+        claim.gap = "not-measured";
         claim.is_open = true;
     } else if (effect->fault->mixed != NULL) {
         if (effect->reach == FAULT_WAITED || effect->fault->mixed->set[0] == '\0') {
@@ -443,9 +460,11 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         }
         claim.observed = excuse(judging, effect);
         claim.observed = claim.observed != NULL ? claim.observed : reason(judging, effect);
+        claim.gap = gap_of(effect);
         claim.is_open = true;
     } else {
         claim.observed = excuse(judging, effect);
+        claim.gap = gap_of(effect);
         claim.is_open = claim.observed == NULL || asks_for_change(effect->fault);
         if (claim.observed == NULL) {
             claim.observed = reason(judging, effect);
@@ -492,13 +511,15 @@ static void take_mix(struct judging *judging, uint32_t cell, const struct result
                            "seeds may inject them",
                            (long long)row->values[1].integer, (long long)row->values[0].integer)
             : "none of its faults had an effect in any run; run more seeds";
-    judging_claim(judging, (struct outcome_claim){.kind = OUTCOME_FAULT,
-                                                  .cell = cell,
-                                                  .topic = "fault",
-                                                  .name = "mix",
-                                                  .observed = observed,
-                                                  .status = has_effect ? EXIT_HELD : EXIT_UNKNOWN,
-                                                  .is_open = true});
+    judging_claim(judging,
+                  (struct outcome_claim){.kind = OUTCOME_FAULT,
+                                         .cell = cell,
+                                         .topic = "fault",
+                                         .name = "mix",
+                                         .observed = observed,
+                                         .status = has_effect ? EXIT_HELD : EXIT_UNKNOWN,
+                                         .is_open = true,
+                                         .gap = has_effect ? "not-injected" : "nothing-changed"});
 }
 
 /* Repairs do not count. A change of load is an effect only if the mix has no other faults. */
@@ -543,8 +564,6 @@ void judge_faults(struct judging *judging)
 {
     judging->outcome->faults = arena_alloc_array(
         &judging->outcome->arena, count_faults(judging->asked), sizeof(*judging->outcome->faults));
-    judging->powers = arena_alloc_array(&judging->outcome->arena, count_faults(judging->asked),
-                                        sizeof(*judging->powers));
     judging_ask(judging,
                 "SELECT r.cell_id, e.ord, count(*), sum(e.changed>0), sum(e.passed), "
                 "sum(e.changed), max(e.reach), sum(e.began), "

@@ -25,6 +25,7 @@ struct check_row {
     const char *seed; /* of the shortest run that violates it, or else could not decide; NULL: none
                        */
     const char *message;
+    const char *gap;   /* identifier of the evidence that the whole cell lacks; NULL: none */
     int64_t lost_most; /* acknowledged writes that one run lost; 0: not counted */
 };
 
@@ -72,7 +73,6 @@ struct judging {
     struct expectation *expectations; /* of each cell */
     struct cell_sums *sums;           /* of each cell */
     struct gate_outcome *gates;       /* of each cell with four arms */
-    struct power_total *powers;       /* of each row of outcome->faults */
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *endings;    /* of each cell: message and command of the shortest run that
                                          has no verdict */

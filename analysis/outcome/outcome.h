@@ -71,6 +71,7 @@ struct outcome_claim {
     uint32_t line;            /* the scenario line that specifies it; 0: none */
     const char *message;      /* of the shortest run that violates it; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */
+    const char *gap;          /* stable identifier of what a check or fault lacked; NULL: nothing */
 };
 
 enum {
@@ -96,6 +97,7 @@ struct outcome_arms {
     int64_t probe_ns;  /* length of the longest probe; 0: none was run, or it is a restart */
     int64_t extended;  /* runs whose probe was longer than the scenario specifies */
     const char *gate;  /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
+    uint64_t gate_needed; /* the fewest further seeds with which an open gate accepts */
 };
 
 struct outcome_cell {
@@ -145,6 +147,13 @@ struct outcome_check {
     const char *missing; /* the evidence that one of the unknown runs lacked; NULL: none did */
 };
 
+/* Injections of a power loss. Results of earlier builds do not have these counts. */
+struct power_total {
+    int64_t counted;
+    int64_t unsynced;
+    int64_t discarded;
+};
+
 /* What a fault of the scenario did, over all cells. */
 struct outcome_fault {
     const char *name;
@@ -158,6 +167,7 @@ struct outcome_fault {
     /* ... up to this in a sweep; NaN: all of them, or no fraction is configured */
     double asked_most;
     const char *effect; /* "9.98% of 10341 messages lost, 10% asked for" */
+    struct power_total power;
 };
 
 /* A cell whose downtime was worked out from episodes. */

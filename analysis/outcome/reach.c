@@ -294,6 +294,7 @@ static const char *find_cell_weakness(struct judging *judging, uint32_t index)
     const char *where =
         outcome->cell_count == 1 ? "" : arena_printf(&outcome->arena, "with %s, ", cell->label);
     if (cell->ok * RARE_SUCCESSES < cell->offered) {
+        judging->reach->weakness = "few-successes";
         return arena_printf(&outcome->arena,
                             "%sonly %lld of %lld requests succeeded, so the checks saw little. "
                             "Lower the load, or weaken the faults.",
@@ -301,6 +302,7 @@ static const char *find_cell_weakness(struct judging *judging, uint32_t index)
     }
     const long long faulty = chooses_faults(spec) ? count_faulty_runs(judging, index) : cell->runs;
     if (faulty * RARE_RUNS < cell->runs) {
+        judging->reach->weakness = "few-faults";
         return arena_printf(&outcome->arena, "%sonly %lld of %lld runs had a fault. %s", where,
                             faulty, (long long)cell->runs,
                             spec->mix != NULL
@@ -321,6 +323,7 @@ static const char *find_accepted(struct judging *judging)
         for (uint32_t k = 0; is_frequent && k < spec->known_count; k++) {
             const char *pattern = spec->known[k].signature;
             if (pattern != NULL && signature_matches(pattern, finding->signature)) {
+                judging->reach->weakness = "frequent-known-bug";
                 return arena_printf(&outcome->arena,
                                     "%lld of %lld runs had the accepted failure '%s', which can "
                                     "hide other bugs. Fix it, or avoid its trigger.",
@@ -346,6 +349,7 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
     }
     const long long split = runs_of(reach, "leader.several-at-end");
     if (split > 0) {
+        judging->reach->weakness = "several-leaders";
         return arena_printf(&outcome->arena,
                             "%lld of %lld runs ended with several leaders. An old leader may "
                             "discard acknowledged writes when it steps down. Raise time.limit, so "
@@ -353,6 +357,7 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
                             split, runs);
     }
     if (chooses_faults(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
+        judging->reach->weakness = "few-leader-changes";
         return arena_printf(&outcome->arena,
                             "the leader changed in %lld of %lld runs, so failover was hardly "
                             "tested. %s",

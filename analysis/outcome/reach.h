@@ -27,7 +27,8 @@ struct outcome_reach {
     const char *events;    /* leader changes, restarts, ... */
     const char *functions; /* how many were entered */
     const char *novelty_text;
-    const char *warning; /* the campaign passed, but little happened in it */
+    const char *warning;  /* the campaign passed, but little happened in it */
+    const char *weakness; /* stable identifier of that warning; NULL: there is none */
     bool is_search; /* seeds choose the faults, or the code is instrumented: worth the terminal */
 };
 
