@@ -35,20 +35,17 @@
 
 /* ----------------------------------------------------------------------------------- violations */
 
-bool judge_is_accepted(const struct judge *judge, const char *check, const char *alias,
-                       sq_node node, const char *message)
+bool judge_is_accepted(const struct judge *judge, const struct judge_finding *finding,
+                       const char *alias)
 {
-    char stored[RESULT_MESSAGE_SIZE];
-    char signature[SIGNATURE_SIZE];
-    result_copy_text(stored, sizeof(stored), message);
-    signature_of(check, stored, signature);
-    return known_covers(&judge->run, &(struct known_violation){check, alias, signature, node,
-                                                               &judge->violations, &judge->probes});
+    return known_covers(&judge->run, &(struct known_violation){
+                                         finding->check, alias, finding->signature.text,
+                                         finding->place->node, &judge->violations, &judge->probes});
 }
 
-void judge_add_violation(struct judge *judge, const char *check, bool is_known,
-                         const struct check_place *place, const char *message)
+void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known)
 {
+    const struct check_place *place = finding->place;
     if (!signature_has_room(&judge->violations, is_known)) {
         return;
     }
@@ -64,8 +61,9 @@ void judge_add_violation(struct judge *judge, const char *check, bool is_known,
     for (uint32_t i = 0; i < violation->operation_count; i++) {
         violation->operations[i] = place->operations[i];
     }
-    result_copy_text(violation->check, sizeof(violation->check), check);
-    result_copy_text(violation->message, sizeof(violation->message), message);
+    result_copy_text(violation->check, sizeof(violation->check), finding->check);
+    result_copy_text(violation->message, sizeof(violation->message), finding->message);
+    violation->signature = finding->signature;
     if (place->node < judge->run.node_count) {
         result_copy_text(violation->node_name, sizeof(violation->node_name),
                          judge->run.nodes[place->node].name);
@@ -78,8 +76,9 @@ void judge_add_violation(struct judge *judge, const char *check, bool is_known,
 static void on_check_violation(void *context, const struct check *check,
                                const struct check_place *place, const char *message)
 {
-    const bool is_known = judge_is_accepted(context, check->name, NULL, place->node, message);
-    judge_add_violation(context, check->name, is_known, place, message);
+    const struct judge_finding finding = {check->name, place, message,
+                                          signature_of_check(check->name, message)};
+    judge_add_violation(context, &finding, judge_is_accepted(context, &finding, NULL));
 }
 
 /* ------------------------------------------------------------------------------ life of a judge */
@@ -154,6 +153,11 @@ void judge_keep_windows(struct judge *judge, enum judge_windows windows)
 {
     ASSERT(judge != NULL);
     judge->keep = windows;
+}
+
+void judge_read_signatures(struct judge *judge, const struct signature *const *source)
+{
+    judge->signature_source = source;
 }
 
 void judge_on_violation(struct judge *judge,
@@ -356,9 +360,9 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
         const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
                                           .event = RESULT_EVENT_NONE,
                                           .node = SQ_NODE_NONE};
-        const bool is_known =
-            judge_is_accepted(judge, asked->name, NULL, place.node, text_of(&why));
-        judge_add_violation(judge, asked->name, is_known, &place, text_of(&why));
+        const struct judge_finding finding = {asked->name, &place, text_of(&why),
+                                              signature_of_check(asked->name, "")};
+        judge_add_violation(judge, &finding, judge_is_accepted(judge, &finding, NULL));
     }
     text_release(&why);
 }

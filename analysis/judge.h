@@ -39,6 +39,8 @@ void judge_free(struct judge *judge);
 /* Which runs' time series are put into the result; JUDGE_WINDOWS_FAILING at the start. Stays for
  * later runs. */
 void judge_keep_windows(struct judge *judge, enum judge_windows windows);
+/* During sq_observer.on_always, `*source` is the engine's signature of the violation, or NULL. */
+void judge_read_signatures(struct judge *judge, const struct signature *const *source);
 /* Called at each violation as it is found, known defects included, from inside the event that shows
  * it (history checks: from judge_finish). Stays for later runs; NULL removes it. For whoever must
  * know of it even if the run kills the process. */

@@ -230,9 +230,13 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     result_copy_text(cut, sizeof(cut), name);
     text = text != NULL && text[0] != '\0' ? text : "the model's invariant was violated";
     const char *alias = is_death ? NULL : check_table[CHECK_model_always].name;
-    const bool is_known = judge_is_accepted(judge, cut, alias, node, text);
-    if (!signature_is_among(&judge->violations, cut, text, is_known)) {
-        judge_add_violation(judge, cut, is_known, &place, text);
+    const struct signature *given =
+        judge->signature_source != NULL ? *judge->signature_source : NULL;
+    const struct judge_finding finding = {cut, &place, text,
+                                          given != NULL ? *given : signature_of_stored(cut, text)};
+    const bool is_known = judge_is_accepted(judge, &finding, alias);
+    if (!signature_is_among(&judge->violations, &finding.signature, is_known)) {
+        judge_add_violation(judge, &finding, is_known);
     }
 }
 

@@ -26,6 +26,7 @@ struct judge {
     enum judge_windows keep;
     void (*on_violation)(void *context, const struct result_violation *violation);
     void *on_violation_context;
+    const struct signature *const *signature_source;
     struct check checks[CHECK_COUNT]; /* instances, in the order of check_table */
     struct check own[OWN_MAX];        /* of scenarios and models, in the order of a spec */
     struct evidence evidence;
@@ -53,13 +54,20 @@ struct judge {
     struct group_leader leaders[NODE_SET_MAX];
 };
 
+/* A violation before it is recorded. */
+struct judge_finding {
+    const char *check;
+    const struct check_place *place;
+    const char *message;
+    struct signature signature;
+};
+
 /* Whether the scenario lists the violation as a known defect. `alias`: a second name under which
  * the violation may be known, or NULL. */
-bool judge_is_accepted(const struct judge *judge, const char *check, const char *alias,
-                       sq_node node, const char *message);
+bool judge_is_accepted(const struct judge *judge, const struct judge_finding *finding,
+                       const char *alias);
 /* Records a violation, unless the list is full. */
-void judge_add_violation(struct judge *judge, const char *check, bool is_known,
-                         const struct check_place *place, const char *message);
+void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
 /* The observer that passes every event to the checkers and measures. */
 struct sq_observer judge_observer_of_all(struct judge *judge);
 

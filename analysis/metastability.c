@@ -731,6 +731,7 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
         char expected[64];
         name_expected(spec->verdicts_expected, expected, sizeof(expected));
         result_copy_text(violation->check, sizeof(violation->check), name);
+        violation->signature = signature_of_name(violation->check, "", 0);
         violation->time_ns = arm->since_ns;
         violation->event = RESULT_EVENT_NONE;
         violation->node = SQ_NODE_NONE;

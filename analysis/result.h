@@ -8,6 +8,7 @@
 
 #include "sim/base/err.h"
 #include "sim/base/histogram.h"
+#include "sim/base/signature.h"
 #include "sim/base/vec.h"
 #include "sim/spec/fault.h"
 #include "squall.h"
@@ -41,6 +42,7 @@ struct result_violation {
     uint32_t node;                    /* SQ_NODE_NONE when no single node did it */
     char node_name[RESULT_NAME_SIZE]; /* "" with SQ_NODE_NONE */
     char message[RESULT_MESSAGE_SIZE];
+    struct signature signature;
     bool is_known; /* a known defect of the code under test (spec->known): does not fail the run */
     uint32_t operation_count;                   /* 0: it is not about operations of clients */
     uint32_t operations[RESULT_OPERATIONS_MAX]; /* ids of those that show it */

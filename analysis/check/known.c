@@ -42,9 +42,8 @@ static bool has_occurred(const struct check_run *run, const struct spec_known *k
 {
     for (uint32_t i = 0; i < earlier->count; i++) {
         const struct result_violation *before = vec_at(earlier, i);
-        char signature[SIGNATURE_SIZE];
-        signature_of(before->check, before->message, signature);
-        const struct known_violation violation = {.check = before->check, .signature = signature};
+        const struct known_violation violation = {.check = before->check,
+                                                  .signature = before->signature.text};
         if (before->is_known && (known == NULL || (is_listed(known, &violation) &&
                                                    applies(run, known, before->node)))) {
             return true;

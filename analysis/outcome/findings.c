@@ -22,16 +22,29 @@ struct grouping {
     struct map index; /* hash of the signature and the two flags -> index in `items` */
 };
 
-enum { AT_CELL, AT_SEED, AT_EVENTS, AT_CHECK, AT_MESSAGE, AT_TIME, AT_KNOWN, AT_FIRST, AT_VERDICT };
+enum {
+    AT_CELL,
+    AT_SEED,
+    AT_EVENTS,
+    AT_CHECK,
+    AT_MESSAGE,
+    AT_TIME,
+    AT_KNOWN,
+    AT_FIRST,
+    AT_VERDICT,
+    AT_SIGNATURE
+};
 
 /* The stored order has the new violations of a run before the known ones, each in order of
  * discovery. Between the two, the time decides. A run whose process died has no row for that. */
 static const char violations_sql[] =
     "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
     "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
-    "w.ord<v.ord, w.sim_ns<v.sim_ns+w.known)), r.verdict FROM violation v CROSS JOIN run r "
+    "w.ord<v.ord, w.sim_ns<v.sim_ns+w.known)), r.verdict, json_extract(v.detail, '$.signature') "
+    "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
-    "1 FROM violation w WHERE w.run_id=r.run_id), verdict FROM run r WHERE verdict<>'pass' AND "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL FROM run r WHERE verdict<>'pass' "
+    "AND "
     "verdict='error'";
 
 static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
@@ -74,8 +87,9 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
     const bool is_accepted = values[AT_KNOWN].integer != 0;
     const bool is_first = values[AT_FIRST].integer != 0;
     const bool is_death = values[AT_TIME].type == RESULTS_NULL;
-    char signature[SIGNATURE_SIZE];
-    signature_of(check, values[AT_MESSAGE].text, signature);
+    const struct signature recovered = signature_of_stored(check, values[AT_MESSAGE].text);
+    const char *signature =
+        values[AT_SIGNATURE].type == RESULTS_NULL ? recovered.text : values[AT_SIGNATURE].text;
     struct outcome_finding *finding =
         finding_for(judging, signature, is_accepted,
                     !is_accepted && is_expected(judging, cell, check, is_death));

@@ -112,9 +112,8 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
         }
         sqlite3_stmt *statement = store_write(
             results,
-            "INSERT INTO violation(run_id,ord,invariant,sim_ns,event_no,node,message,known) "
-            "VALUES(?1,"
-            "?2,?3,?4,?5,?6,?7,?8)",
+            "INSERT INTO violation(run_id,ord,invariant,sim_ns,event_no,node,message,known,detail) "
+            "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,json_object('signature',?9))",
             err);
         if (statement == NULL) {
             return false;
@@ -128,6 +127,8 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
         bind_text(statement, 6, violation->node_name[0] == '\0' ? NULL : violation->node_name);
         bind_text(statement, 7, violation->message);
         bind_integer(statement, 8, violation->is_known);
+        bind_text(statement, 9,
+                  violation->signature.text[0] == '\0' ? NULL : violation->signature.text);
         if (!store_finish(results, statement, err)) {
             return false;
         }

@@ -35,6 +35,7 @@ void assert_failed(const char *expression, const char *file, int line)
         context->print(context->user, stderr);
     }
     fflush(stderr);
+    current_context = context; /* the handler of SIGABRT reports through it */
     abort();
 }
 

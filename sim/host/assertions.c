@@ -44,11 +44,14 @@ void assertions_declare_probe(struct sq_env *env, const char *name)
     }
 }
 
-static void violate(struct sq_env *env, const char *text)
+/* `name` identifies the cause. */
+static void violate(struct sq_env *env, const char *name, const char *text)
 {
     char escaped[PROGRAM_ESCAPED_SIZE(TEXT_SIZE)];
+    program_escape(name, strnlen(name, TEXT_SIZE), escaped);
+    const struct signature signature = signature_of_name(SPEC_ANTITHESIS, escaped, strlen(escaped));
     program_escape(text, strnlen(text, TEXT_SIZE), escaped);
-    env->trace->always(env, false, SPEC_ANTITHESIS, escaped);
+    node_violate(node_of(env), (struct node_death){SPEC_ANTITHESIS, escaped, &signature});
 }
 
 static void display(const char *value, char *text, size_t room)
@@ -73,7 +76,7 @@ static void report_failure(struct sq_env *env, const char *assertion, const char
     (void)snprintf(text, sizeof(text), "the assertion '%s' failed%s%s%s%s%s%s", message,
                    has_file ? " at " : "", file, has_file && line[0] != '\0' ? ":" : "",
                    has_file ? line : "", details[0] != '\0' ? ": " : "", details);
-    violate(env, text);
+    violate(env, message, text);
 }
 
 static bool is_boolean(const char *value)
@@ -90,15 +93,15 @@ static const char *evaluate(struct sq_env *env, const char *assertion)
     const char *type = json_find(assertion, "assert_type");
     const char *name = json_find(assertion, "message");
     if (!is_boolean(hit) || !is_boolean(must_hit) || !is_boolean(condition)) {
-        return "'hit', 'must_hit' and 'condition' must be true or false";
+        return PHRASE_NOT_BOOLEAN;
     }
     if (name == NULL || *name != '"') {
-        return "'message' must be a string";
+        return PHRASE_NOT_STRING;
     }
     const bool is_always = type != NULL && json_is(type, "always");
     const bool is_sometimes = type != NULL && json_is(type, "sometimes");
     if (!is_always && !is_sometimes && (type == NULL || !json_is(type, "reachability"))) {
-        return "'assert_type' must be always, sometimes or reachability";
+        return PHRASE_BAD_TYPE;
     }
     char message[MESSAGE_SIZE];
     char escaped[PROGRAM_ESCAPED_SIZE(MESSAGE_SIZE)];
@@ -132,13 +135,14 @@ void assertions_read_line(struct sq_env *env, const char *line)
     }
     const bool is_object = *line == '{' && json_is_valid(line);
     const char *assertion = is_object ? json_find(line, "antithesis_assert") : NULL;
-    const char *error = !is_object          ? "it is not a JSON object"
+    const char *error = !is_object          ? PHRASE_NOT_OBJECT
                         : assertion != NULL ? evaluate(env, assertion)
                                             : NULL;
     if (error != NULL) {
         char text[TEXT_SIZE];
-        (void)snprintf(text, sizeof(text), "malformed assertion line: %s (the line: %.300s)", error,
-                       line);
-        violate(env, text);
+        char name[DETAILS_SIZE];
+        (void)snprintf(name, sizeof(name), PHRASE_BAD_ASSERTION, error);
+        (void)snprintf(text, sizeof(text), "%s (the line: %.300s)", name, line);
+        violate(env, name, text);
     }
 }

@@ -460,10 +460,12 @@ static void bury(struct node *node)
     const struct node_death death = node->death;
     node->is_doomed = false;
     node->death = (struct node_death){0};
-    node->last_words = NULL;
+    node->last_words = (struct node_last_words){0};
     if (death.how != NULL && world->observer->on_always != NULL) {
+        world->signature = death.signature;
         world->observer->on_always(world->observer->context, node->index, world_now(world),
                                    world_event(world), death.how, death.text);
+        world->signature = NULL;
     }
     node_crash(node, death.how != NULL ? SQ_LIFE_CRASH : SQ_LIFE_EXIT);
     if (node->has_left) {
@@ -497,11 +499,23 @@ void node_run(struct node *node)
     }
 }
 
-void node_die(struct node *node, const char *how, const char *text)
+void node_violate(struct node *node, struct node_death violation)
+{
+    node->world->signature = violation.signature;
+    node->env.trace->always(&node->env, false, violation.how, violation.text);
+    node->world->signature = NULL;
+}
+
+void node_die(struct node *node, struct node_death death)
 {
     ASSERT(node == current_node);
     struct arena *arena = &node->world->arena;
-    node->death = (struct node_death){arena_strdup(arena, how), arena_strdup(arena, text)};
+    node->death =
+        (struct node_death){arena_strdup(arena, death.how), arena_strdup(arena, death.text), NULL};
+    if (death.signature != NULL) {
+        node->death.signature = memcpy(arena_alloc(arena, sizeof(*death.signature)),
+                                       death.signature, sizeof(*death.signature));
+    }
     node->is_doomed = true;
     fiber_forsake(node->running->fiber);
 }

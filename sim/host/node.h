@@ -7,6 +7,7 @@
 #ifndef SQUALL_SIM_NODE_H
 #define SQUALL_SIM_NODE_H
 
+#include "sim/base/signature.h"
 #include "sim/base/text.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
@@ -95,6 +96,13 @@ struct node_scarcity {
 struct node_death {
     const char *how; /* name of the finding, "crash:SIGSEGV"; NULL: it is none */
     const char *text;
+    const struct signature *signature; /* or NULL */
+};
+
+/* Why the code of a node is about to abort. */
+struct node_last_words {
+    const char *phrase;    /* from signature_phrases.h; NULL: see `assertion` */
+    const char *assertion; /* "EXPRESSION (FILE:LINE)"; NULL: see `phrase` */
 };
 
 /* What nearly every event needs comes first, side by side: among thousands of nodes that is what an
@@ -141,8 +149,7 @@ struct node {
     bool has_heap;
     bool has_left; /* its last process has ended itself (sq_fiber_ops.exit) */
     struct node_death death;
-    const char
-        *last_words; /* what its code did just before it aborts, "freed a block twice"; or NULL */
+    struct node_last_words last_words;
     struct supervisor supervisor;
     struct node_slot *slots;
     struct fs *fs;       /* its open files, locks and mappings (fs/fs.h); NULL: not mounted */
@@ -184,9 +191,11 @@ void node_boot(struct node *node);
  * EXIT. Power loss of the disk is the caller's affair. */
 void node_crash(struct node *node, enum sq_life how);
 void node_renew_chance(struct node *node, uint64_t chance); /* rng_renew, also of its disk */
-/* The code that runs now has ended its process: a finding with this name and text. Called on its
+/* The code that runs now has ended its process: a finding, whose texts are copied. Called on its
  * fiber, or from a signal handler on a stack of its own that has interrupted it. */
-_Noreturn void node_die(struct node *node, const char *how, const char *text);
+_Noreturn void node_die(struct node *node, struct node_death death);
+/* Reports a violation as sq_trace_ops.always does. The node continues. */
+void node_violate(struct node *node, struct node_death violation);
 void node_pause(struct node *node);
 void node_resume(struct node *node);
 /* Its clocks change now, and its timers and pauses with them: they are over when the monotonic

@@ -108,3 +108,13 @@ void program_print(struct sq_env *env, const char *line)
                    &(struct trace_record){world_now(world), TRACE_LOG, env->self, TRACE_OUTPUT, 0});
     }
 }
+
+void program_violate(struct sq_env *env, const char *text, struct signature signature)
+{
+    node_violate(node_of(env), (struct node_death){"process.runs", text, &signature});
+}
+
+void program_fail(struct sq_env *env, const char *text, struct signature signature)
+{
+    node_die(node_of(env), (struct node_death){"process.runs", text, &signature});
+}

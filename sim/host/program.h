@@ -4,6 +4,7 @@
 #ifndef SQUALL_SIM_PROGRAM_H
 #define SQUALL_SIM_PROGRAM_H
 
+#include "sim/base/signature.h"
 #include "squall.h"
 
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
@@ -28,5 +29,9 @@ const char *program_other_model(const struct sq_env *env, sq_node node);
 void program_escape(const char *data, size_t size, char *out);
 /* Adds an escaped line to the node's log. */
 void program_print(struct sq_env *env, const char *line);
+
+/* Report a violation of process.runs. program_fail also crashes the node. */
+void program_violate(struct sq_env *env, const char *text, struct signature signature);
+_Noreturn void program_fail(struct sq_env *env, const char *text, struct signature signature);
 
 #endif

@@ -386,7 +386,7 @@ static void adopt_violations(const struct run_result *from, const struct result_
 {
     for (uint32_t i = 0; i < from->violations.count; i++) {
         const struct result_violation *own = vec_at(&from->violations, i);
-        if (signature_is_among(&result->violations, own->check, own->message, own->is_known) ||
+        if (signature_is_among(&result->violations, &own->signature, own->is_known) ||
             !signature_has_room(&result->violations, own->is_known)) {
             continue;
         }
@@ -395,7 +395,7 @@ static void adopt_violations(const struct run_result *from, const struct result_
         violation->event = RESULT_EVENT_NONE;
         violation->operation_count = 0;
         snprintf(violation->message, sizeof(violation->message),
-                 "%.400s" SIGNATURE_EPISODE_HINT "%s#%u", own->message, row->class_,
+                 "%.400s; replay it with --episode %s#%u", own->message, row->class_,
                  (unsigned)row->number);
         result_mark_violated(result);
         if (!own->is_known &&

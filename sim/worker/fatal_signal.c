@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Fatal signal handling. A handler on an alternate stack walks the fiber's stack to find whose code
- * was interrupted: the innermost frame outside the C library decides. For code under test, it
- * abandons the fiber (node_die) and thereby the handler. The kernel sees from the stack pointer
- * that the alternate stack is free again. C library locks held by the dead code belong to this
- * thread, which may take them again.
+ * was interrupted: the innermost frame outside the libraries that squall links decides. A crash in
+ * squall ends it with bug_report. For code under test, the handler abandons the fiber (node_die)
+ * and thereby the handler. The kernel sees from the stack pointer that the alternate stack is free
+ * again. C library locks held by the dead code belong to this thread, which may take them again.
  *
  * The walk may itself fault if the code has corrupted its stack. No location is reported then. */
 #include "sim/worker/fatal_signal.h"
 
 #include "sim/base/base.h"
+#include "sim/base/bug.h"
 #include "sim/host/node.h"
 #include "sim/worker/checker_guard.h"
 #include "sim/worker/symbol.h"
@@ -21,9 +22,10 @@
 #include <ucontext.h>
 #include <unistd.h>
 
-#define STACK_BYTES 65536
-#define FRAMES_MAX  64
-#define NAMES_MAX   4 /* functions that a finding names */
+#define STACK_BYTES     65536
+#define FRAMES_MAX      64
+#define ASSERTION_BYTES 138
+#define NAMES_MAX       4 /* functions that a finding names */
 
 static char handler_stack[STACK_BYTES];
 static void (*on_other)(int number);
@@ -32,45 +34,47 @@ static bool is_watching;
 static bool is_looking;
 static uint32_t deaths;
 
-/* The location of a node's code. */
+/* The innermost functions of the interrupted code. */
 struct scene {
-    bool is_own; /* the node was in the code under test */
-    uint32_t names;
-    char text[320]; /* ": f in libx.so, called by g, h"; "" when not known */
+    bool is_squall; /* the innermost frame that is not a library's is squall's own */
+    uint32_t count;
+    struct symbol frames[NAMES_MAX]; /* of the code under test */
+    struct symbol own;               /* squall's innermost function, if `is_squall` */
 };
 
-static void add_name(struct scene *scene, const struct symbol *symbol)
+/* Writes ": f in libx.so, called by g, h" with at most `count` functions. */
+static void describe(const struct scene *scene, uint32_t count, char *text, size_t size)
 {
-    const size_t length = strlen(scene->text);
-    char *end = scene->text + length;
-    const size_t room = sizeof(scene->text) - length;
-    if (scene->names == 0) {
-        snprintf(end, room, ": %s in %s", symbol->function,
-                 symbol->is_program ? "the model" : symbol->file);
-    } else {
-        snprintf(end, room, "%s%s", scene->names == 1 ? ", called by " : ", ", symbol->function);
+    text[0] = '\0';
+    for (uint32_t i = 0; i < scene->count && i < count; i++) {
+        const struct symbol *symbol = &scene->frames[i];
+        const size_t length = strlen(text);
+        if (i == 0) {
+            snprintf(text, size, ": %s in %s", symbol->function,
+                     symbol->is_program ? "the model" : symbol->file);
+        } else {
+            snprintf(text + length, size - length, "%s%s", i == 1 ? ", called by " : ", ",
+                     symbol->function);
+        }
     }
-    scene->names++;
 }
 
-/* `has_said` is true if the code under test called squall to end. squall's frames on top of the
- * stack are then ignored. */
+/* `has_said`: the code has asked squall to end it, so squall's frames on top of it do not count. */
 static void look_at(struct scene *scene, void *const *frames, int count, bool has_said)
 {
     bool is_decided = has_said;
-    scene->is_own = true;
-    for (int i = 0; i < count && scene->names < NAMES_MAX; i++) {
+    for (int i = 0; i < count && scene->count < NAMES_MAX; i++) {
         struct symbol symbol;
-        /* All frames but the first are return addresses. */
+        /* All but the first are return addresses. */
         symbol_find((uintptr_t)frames[i] - (i > 0 ? 1 : 0), &symbol);
         if (symbol.owner == SYMBOL_SQUALL && !is_decided) {
-            scene->is_own = false;
-            return;
+            *scene = (struct scene){.is_squall = true, .own = symbol};
         }
-        is_decided = is_decided || symbol.owner == SYMBOL_CODE;
-        const bool is_between = has_said && scene->names == 0 && symbol.is_program;
-        if (symbol.owner == SYMBOL_CODE && symbol.file[0] != '\0' && !is_between) {
-            add_name(scene, &symbol);
+        const bool is_code = symbol.owner == SYMBOL_CODE && symbol.file[0] != '\0';
+        is_decided = is_decided || scene->is_squall || (is_code && !symbol.is_dependency);
+        const bool is_between = has_said && scene->count == 0 && symbol.is_program;
+        if (is_code && !is_between) {
+            scene->frames[scene->count++] = symbol;
         }
     }
 }
@@ -103,79 +107,130 @@ static void look(struct scene *scene, const ucontext_t *context, bool has_said)
     }
 }
 
-static _Noreturn void end_node(struct node *node, const char *how, const char *what,
+/* `crash` lacks only the frames. */
+static _Noreturn void end_node(struct node *node, struct signature_crash crash, const char *what,
                                const struct scene *scene)
 {
+    char frames[320];
     char text[480];
-    snprintf(text, sizeof(text), "%s%s", what, scene->text);
+    describe(scene, NAMES_MAX, frames, sizeof(frames));
+    snprintf(text, sizeof(text), "%s%s", what, frames);
+    if (scene->count > 0) {
+        crash.function = scene->frames[0].function;
+        crash.file = scene->frames[0].is_program ? NULL : scene->frames[0].file;
+        crash.caller = scene->count > 1 ? scene->frames[1].function : NULL;
+    }
+    const struct signature signature = signature_of_crash(&crash);
     deaths++;
     is_looking = false;
     sigprocmask(SIG_SETMASK, &usual_mask, NULL);
-    node_die(node, how, text);
+    node_die(node, (struct node_death){crash.check, text, &signature});
 }
 
-static void tell_signal(const struct node *node, int number, const void *address, char *text,
-                        size_t size)
+/* Copies the expression of "EXPRESSION (FILE:LINE)". Released signatures hold only what fits in
+ * ASSERTION_BYTES beside the node's name, and keep a place that was cut. */
+static void copy_expression(const struct node *node, char expression[ASSERTION_BYTES])
 {
-    const bool is_access = number == SIGSEGV || number == SIGBUS;
-    if (is_access && fiber_has_overflowed(node->running->fiber, address)) {
-        snprintf(text, size, "stack overflow in %s (limit %zu MiB)", node->env.name,
-                 node->world->fibers.stack_bytes >> 20);
-    } else if (node->last_words != NULL) {
-        snprintf(text, size, "%s %s", node->env.name, node->last_words);
-    } else {
-        snprintf(text, size, number == SIGABRT ? "%s aborted" : "%s died of SIG%s", node->env.name,
-                 sigabbrev_np(number));
+    const size_t name = strnlen(node->env.name, ASSERTION_BYTES - 1);
+    snprintf(expression, ASSERTION_BYTES - name, "%s", node->last_words.assertion);
+    char *place = strrchr(expression, '(');
+    if (place != NULL && expression[strlen(expression) - 1] == ')') {
+        *place = '\0';
     }
 }
 
-/* Leaves the handler and its callers, and never returns. */
+static _Noreturn void crash_node(struct node *node, int number, bool has_overflowed,
+                                 const struct scene *scene)
+{
+    char check[32];
+    char what[160];
+    char expression[ASSERTION_BYTES];
+    const char *name = node->env.name;
+    struct signature_crash crash = {check, has_overflowed, .phrase = node->last_words.phrase};
+    snprintf(check, sizeof(check), "crash:SIG%s", sigabbrev_np(number));
+    if (has_overflowed) {
+        snprintf(what, sizeof(what), "stack overflow in %s (limit %zu MiB)", name,
+                 node->world->fibers.stack_bytes >> 20);
+    } else if (node->last_words.assertion != NULL) {
+        copy_expression(node, expression);
+        crash.assertion = expression;
+        snprintf(what, sizeof(what), "%s failed an assertion, %s", name,
+                 node->last_words.assertion);
+    } else if (crash.phrase != NULL) {
+        snprintf(what, sizeof(what), "%s %s", name, crash.phrase);
+    } else {
+        snprintf(what, sizeof(what), number == SIGABRT ? "%s aborted" : "%s died of SIG%s", name,
+                 sigabbrev_np(number));
+    }
+    end_node(node, crash, what, scene);
+}
+
+/* Leaves the handler and the checker permanently. Its callers are omitted, because some may belong
+ * to a node that waits for it. */
 static _Noreturn void end_guest(const char *what, const struct scene *scene)
 {
+    char frame[320];
     char how[480];
-    snprintf(how, sizeof(how), "%s%s", what, scene->text);
-    char *callers = strstr(how, ", called by "); /* some frames may belong to a waiting node */
-    how[callers != NULL ? (size_t)(callers - how) : strlen(how)] = '\0';
+    describe(scene, 1, frame, sizeof(frame));
+    snprintf(how, sizeof(how), "%s%s", what, frame);
     deaths++;
     is_looking = false;
     sigprocmask(SIG_SETMASK, &usual_mask, NULL);
     checker_guard_end(how);
 }
 
-static void on_guest_signal(int number, const ucontext_t *context)
+/* A plugin can crash squall with an invalid argument, so a plugin that has called is named. */
+static _Noreturn void report_bug(int number, const struct scene *scene)
 {
-    char what[32];
-    struct scene scene = {.is_own = true};
+    const char *function = scene->is_squall ? scene->own.function : "an unknown function";
+    (void)node_step_aside(); /* file calls must reach the host, not the node's disk */
+    for (uint32_t i = 0; i < scene->count; i++) {
+        if (!scene->frames[i].is_program && !scene->frames[i].is_dependency) {
+            bug_report("SIG%s in %.40s, perhaps from an invalid argument of %.40s in %.30s",
+                       sigabbrev_np(number), function, scene->frames[i].function,
+                       scene->frames[i].file);
+        }
+    }
+    bug_report("SIG%s in %s", sigabbrev_np(number), function);
+}
+
+static void on_crash(int number, const siginfo_t *info, const ucontext_t *context)
+{
+    static struct scene scene;
+    static int first_number;
+    static bool has_overflowed;
+    struct node *node = node_current();
+    const bool is_guest = checker_guard_is_running();
+    const bool is_node = !is_guest && node != NULL && node->running != NULL;
     if (!is_looking) {
         is_looking = true;
-        look(&scene, context, false);
+        first_number = number;
+        has_overflowed = is_node && (number == SIGSEGV || number == SIGBUS) &&
+                         fiber_has_overflowed(node->running->fiber, info->si_addr);
+        scene = (struct scene){.count = 0};
+        look(&scene, context,
+             is_node && (node->last_words.phrase != NULL || node->last_words.assertion != NULL));
     }
-    snprintf(what, sizeof(what), "died of SIG%s", sigabbrev_np(number));
-    end_guest(what, &scene);
+    is_looking = false;
+    if (is_guest) {
+        char what[32];
+        snprintf(what, sizeof(what), "died of SIG%s", sigabbrev_np(first_number));
+        end_guest(what, &scene);
+    }
+    /* A recursion of the code under test may overflow the stack in one of squall's functions. */
+    if (is_node && (!scene.is_squall || (has_overflowed && scene.count > 0))) {
+        crash_node(node, first_number, has_overflowed, &scene);
+    }
+    if (scene.is_squall || scene.count == 0) {
+        report_bug(first_number, &scene);
+    }
 }
 
 static void on_signal(int number, siginfo_t *info, void *context)
 {
-    static int first_number;
-    if (checker_guard_is_running() && info->si_code != SI_USER) {
-        on_guest_signal(number, context);
-    }
-    struct node *node = node_current();
-    if (node != NULL && node->running != NULL && info->si_code != SI_USER) {
-        struct scene scene = {.is_own = true};
-        if (!is_looking) {
-            is_looking = true;
-            first_number = number;
-            look(&scene, context, node->last_words != NULL);
-        }
-        is_looking = false;
-        if (scene.is_own) {
-            char how[32];
-            char what[160];
-            snprintf(how, sizeof(how), "crash:SIG%s", sigabbrev_np(first_number));
-            tell_signal(node, first_number, info->si_addr, what, sizeof(what));
-            end_node(node, how, what, &scene);
-        }
+    const bool is_sent = info->si_code == SI_USER;
+    if (!is_sent) {
+        on_crash(number, info, context);
     }
     if (on_other != NULL) {
         on_other(number);
@@ -192,7 +247,7 @@ static void on_exit_called(int number, void *user)
         char how[32];
         on_exit(on_exit_called, NULL);
         snprintf(how, sizeof(how), "called exit(%d)", number);
-        end_guest(how, &(struct scene){.is_own = true});
+        end_guest(how, &(struct scene){.count = 0});
     }
     struct node *node = node_current();
     if (node == NULL || node->running == NULL) {
@@ -202,11 +257,11 @@ static void on_exit_called(int number, void *user)
     char how[32];
     char what[160];
     void *frames[FRAMES_MAX];
-    struct scene scene = {.is_own = true};
+    struct scene scene = {.count = 0};
     look_at(&scene, frames, backtrace(frames, FRAMES_MAX), true);
     snprintf(how, sizeof(how), "exit:%d", number);
     snprintf(what, sizeof(what), "%s called exit(%d)", node->env.name, number);
-    end_node(node, how, what, &scene);
+    end_node(node, (struct signature_crash){.check = how}, what, &scene);
 }
 
 bool fatal_signal_watch(void (*otherwise)(int number))
@@ -245,8 +300,8 @@ void assertion_failed(const char *expression, const char *file, unsigned int lin
 {
     struct node *node = node_current();
     if (is_watching && node != NULL) {
-        node->last_words = arena_printf(&node->world->arena, "failed an assertion, %s (%s:%u)",
-                                        expression, file, line);
+        node->last_words.assertion =
+            arena_printf(&node->world->arena, "%s (%s:%u)", expression, file, line);
     } else {
         fprintf(stderr, "%s:%u: %s: Assertion `%s' failed.\n", file, line, function, expression);
     }

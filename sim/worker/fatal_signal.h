@@ -9,8 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Installs the handlers permanently. Returns false with a sanitizer. `otherwise` is called for
- * fatal signals outside the code under test, and must not return; NULL: the default action. */
+/* Installs the handlers permanently. Returns false with a sanitizer. A crash in squall's own code
+ * ends in bug_report. `otherwise` is called for signals that were sent, and for crashes of a plugin
+ * while no node runs, and must not return; NULL: the default action. */
 bool fatal_signal_watch(void (*otherwise)(int number));
 /* The number of processes that died this way. They leave residue: leaked or corrupted C library
  * memory, and half-updated variables. */

@@ -326,7 +326,8 @@ static void remember(struct worker *worker, const struct run_result *early)
 static size_t answer_size(const struct worker *worker, const struct answer *answer,
                           const char *bytes)
 {
-    if (answer->kind == ANSWER_REFUSAL) { /* perhaps before the worker has read an order */
+    if (answer->kind == ANSWER_REFUSAL ||
+        answer->kind == ANSWER_BUG) { /* perhaps before the worker has read an order */
         return sizeof(*answer) + REFUSAL_SIZE;
     }
     if (worker->order_count == 0 || answer->number != worker->orders[0].number) {
@@ -336,16 +337,28 @@ static size_t answer_size(const struct worker *worker, const struct answer *answ
     return size == 0 ? 0 : sizeof(*answer) + size;
 }
 
+/* Another attempt would fail in the same way. */
+static bool fail_with_bug(const struct pool *pool, const struct worker *worker, struct err *err)
+{
+    if (worker->order_count == 0) {
+        return err_set(err, ERR_SYSTEM, "%s", worker->refusal);
+    }
+    const struct cell *cell = &pool->options->plan->cells[worker->orders[0].cell];
+    return err_set(err, ERR_SYSTEM, "seed 0x%016llx of '%s'%s%s: %s",
+                   (unsigned long long)worker->orders[0].seed, cell->spec.name,
+                   cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
+}
+
 /* `bytes` hold the whole answer. */
 static bool take_answer(struct pool *pool, struct worker *worker, const struct answer *answer,
                         const char *bytes, size_t size, struct err *err)
 {
     bytes += sizeof(*answer);
     size -= sizeof(*answer);
-    if (answer->kind == ANSWER_REFUSAL) {
+    if (answer->kind == ANSWER_REFUSAL || answer->kind == ANSWER_BUG) {
         memcpy(worker->refusal, bytes, size);
         worker->refusal[size - 1] = '\0';
-        return true;
+        return answer->kind == ANSWER_REFUSAL || fail_with_bug(pool, worker, err);
     }
     if (!result_decode(&pool->result, bytes, size, err)) {
         return false;

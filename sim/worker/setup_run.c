@@ -4,8 +4,8 @@
  * only in these share its result. A child process runs it, so that a run sees the same worker, and
  * is charged the same CPU time, with and without a cached result.
  *
- * An encoded result consists of the disk image, the notes, the inputs, their states, the failure
- * text, and a trailer. */
+ * An encoded result consists of the disk image, the notes, the inputs, their states, the failure's
+ * signature and text, and a trailer. */
 #include "sim/worker/setup_run.h"
 
 #include "sim/base/base.h"
@@ -130,13 +130,23 @@ static struct run_spec *derive(const struct run_spec *whole, uint32_t group, str
     return spec;
 }
 
+/* The first violation of the command. */
+struct failure {
+    const struct world *world;
+    struct text text;
+    struct signature signature;
+};
+
 static void keep_failure(void *context, sq_node node, sq_time time, uint64_t event,
                          const char *name, const char *text)
 {
-    struct text *failure = context;
+    struct failure *failure = context;
     (void)node, (void)time, (void)event;
-    if (failure->length == 0) {
-        text_add(failure, text != NULL ? text : name);
+    if (failure->text.length == 0) {
+        const struct signature *given = failure->world->signature;
+        text_add(&failure->text, text != NULL ? text : name);
+        failure->signature =
+            given != NULL ? *given : signature_of_name("process.runs", name, strlen(name));
     }
 }
 
@@ -184,12 +194,14 @@ static void write_inputs(const struct notes *notes, const struct timespec *began
     map_release(&hashes);
 }
 
-static void write_result(struct node *node, const struct text *failure,
+static void write_result(struct node *node, const struct failure *failed,
                          const struct timespec *began, int file)
 {
     const struct notes *notes = &node->world->notes;
-    struct trailer trailer = {.note_count = notes->items.count,
-                              .failure_size = failure->length > 0 ? failure->length + 1 : 0};
+    const struct text *failure = &failed->text;
+    struct trailer trailer = {
+        .note_count = notes->items.count,
+        .failure_size = failure->length > 0 ? sizeof(failed->signature) + failure->length + 1 : 0};
     char *data = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&data, &size);
@@ -202,7 +214,10 @@ static void write_result(struct node *node, const struct text *failure,
         (void)fwrite(vec_at(&notes->items, i), sizeof(struct notes_item), 1, out);
     }
     write_inputs(notes, began, &trailer, out);
-    (void)fwrite(text_of(failure), 1, trailer.failure_size, out);
+    if (failure->length > 0) {
+        (void)fwrite(&failed->signature, sizeof(failed->signature), 1, out);
+        (void)fwrite(text_of(failure), 1, failure->length + 1, out);
+    }
     (void)fwrite(&trailer, offsetof(struct trailer, checksum), 1, out);
     const bool has_failed = ferror(out) != 0;
     if (fclose(out) != 0 || has_failed) {
@@ -217,12 +232,12 @@ static void write_result(struct node *node, const struct text *failure,
 static _Noreturn void run_child(struct world *world, uint32_t group, int file)
 {
     struct assert_context context = {print_context, &file, pass_host_error};
-    struct text failure;
+    struct failure failure = {.world = world};
     const struct sq_observer observer = {.context = &failure, .on_always = keep_failure};
     struct timespec began;
     struct arena arena;
     assert_context_set(&context);
-    text_init(&failure);
+    text_init(&failure.text);
     arena_init(&arena);
     clock_gettime(CLOCK_REALTIME, &began);
     const struct run_spec *spec = derive(world->spec, group, &arena);
@@ -236,7 +251,7 @@ static _Noreturn void run_child(struct world *world, uint32_t group, int file)
     if (end == WORLD_CPU_LIMIT) {
         machine_refused("the command exceeded time.cpuLimit; raise that limit");
     }
-    ASSERT(end == WORLD_TIME_LIMIT || failure.length > 0);
+    ASSERT(end == WORLD_TIME_LIMIT || failure.text.length > 0);
     write_result(node, &failure, &began, file);
     _exit(0);
 }
@@ -299,14 +314,17 @@ bool setup_result_open(struct setup_result *result, int file)
     *result = (struct setup_result){
         .mapping = data,
         .size = size,
-        .image = {trailer.failure_size > 0 ? (const char *)failure : NULL, data,
-                  trailer.image_size},
+        .image = {.data = data, .size = trailer.image_size},
         .notes = notes,
         .note_count = trailer.note_count,
         .inputs = (const char *)inputs,
         .states = states,
         .input_count = trailer.input_count,
     };
+    if (trailer.failure_size > 0) {
+        memcpy(&result->image.signature, failure, sizeof(result->image.signature));
+        result->image.failure = (const char *)failure + sizeof(result->image.signature);
+    }
     return true;
 }
 

@@ -18,16 +18,20 @@
 extern const char text_start[] __asm__("__start_squall_text") __attribute__((visibility("hidden")));
 extern const char text_stop[] __asm__("__stop_squall_text") __attribute__((visibility("hidden")));
 
-static bool is_system(const char *file)
+static bool is_among(const char *file, const char *const *prefixes)
 {
-    static const char *const names[] = {"libc.so", "ld-linux", "libpthread.so", "libgcc_s.so",
-                                        "linux-vdso"};
-    bool is_system = false;
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        is_system = is_system || strncmp(file, names[i], strlen(names[i])) == 0;
+    while (*prefixes != NULL && strncmp(file, *prefixes, strlen(*prefixes)) != 0) {
+        prefixes++;
     }
-    return is_system;
+    return *prefixes != NULL;
 }
+
+static const char *const system_files[] = {"libc.so",     "ld-linux",   "libpthread.so",
+                                           "libgcc_s.so", "linux-vdso", NULL};
+/* The Makefile's LIBS, without the Raft libraries, which only models call. */
+static const char *const dependencies[] = {"libyaml", "libgsl",     "libsqlite3.",     "libmd.",
+                                           "libz.",   "libxxhash.", "libhttp_parser.", "libresolv.",
+                                           "libm.",   NULL};
 
 /* Finds the function that contains the address in a symbol table. The address is relative to the
  * file's base. */
@@ -100,15 +104,16 @@ void symbol_find(uintptr_t address, struct symbol *symbol)
     const uint64_t place = address - object->l_addr;
     snprintf(symbol->file, sizeof(symbol->file), "%s", slash == NULL ? info.dli_fname : slash + 1);
     symbol->is_program = object->l_name[0] == '\0';
+    symbol->is_dependency = is_among(symbol->file, dependencies);
     if (address >= (uintptr_t)text_start && address < (uintptr_t)text_stop) {
         symbol->owner = SYMBOL_SQUALL;
-    } else if (is_system(symbol->file)) {
+    } else if (is_among(symbol->file, system_files)) {
         symbol->owner = SYMBOL_SYSTEM;
     }
     snprintf(symbol->function, sizeof(symbol->function), "+0x%llx", (unsigned long long)place);
     if (info.dli_sname != NULL) {
         snprintf(symbol->function, sizeof(symbol->function), "%s", info.dli_sname);
-    } else if (symbol->owner == SYMBOL_CODE) {
+    } else if (symbol->owner != SYMBOL_SYSTEM) {
         find_in_file(symbol->is_program ? "/proc/self/exe" : info.dli_fname, place, symbol);
     }
 }

@@ -16,9 +16,10 @@ enum symbol_owner {
 
 struct symbol {
     enum symbol_owner owner;
-    bool is_program;   /* in the file of the program itself */
-    char file[64];     /* "libraft.so.2"; "": no file has the address */
-    char function[80]; /* "raft_apply"; else its offset in the file, "+0x1f30" */
+    bool is_program;    /* in the file of the program itself */
+    bool is_dependency; /* in a library that both squall and the code under test may call */
+    char file[64];      /* "libraft.so.2"; "": no file has the address */
+    char function[80];  /* "raft_apply"; else its offset in the file, "+0x1f30" */
 };
 
 void symbol_find(uintptr_t address, struct symbol *symbol);

@@ -13,6 +13,7 @@ enum answer_kind {
     ANSWER_VIOLATION, /* the same with one violation; the run continues */
     /* the host refuses a resource that the run needs; a text of REFUSAL_SIZE follows */
     ANSWER_REFUSAL,
+    ANSWER_BUG, /* the same text follows, and says where squall's own code has failed */
 };
 #define REFUSAL_SIZE 256
 

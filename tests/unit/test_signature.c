@@ -9,13 +9,14 @@
 
 #include <string.h>
 
+/* The messages in this file are those that squall 0.3.0 stored. */
 static const char *of(const char *check, const char *message)
 {
-    static char signatures[2][SIGNATURE_SIZE];
+    static struct signature signatures[2];
     static uint32_t turn;
-    char *signature = signatures[turn++ % 2];
-    signature_of(check, message, signature);
-    return signature;
+    struct signature *signature = &signatures[turn++ % 2];
+    *signature = signature_of_stored(check, message);
+    return signature->text;
 }
 
 TEST(signature, a_check_is_its_own_signature)
@@ -72,6 +73,24 @@ TEST(signature, a_program_has_its_exit_status_and_its_error)
                "process.runs exited with status 3");
 }
 
+TEST(signature, fields_give_the_released_form)
+{
+    const struct signature_crash crash = {.check = "crash:SIGABRT",
+                                          .assertion = "i > 0",
+                                          .function = "termOf",
+                                          .file = "libraft.so.2",
+                                          .caller = "update"};
+    const struct signature_program program = {.has_exited = true,
+                                              .exit_status = 2,
+                                              .phrase = PHRASE_STOPPING,
+                                              .last_line = "12:00:01.5 index 41 is late"};
+    struct signature signature = signature_of_crash(&crash);
+    CHECK_TEXT(signature.text, "crash:SIGABRT assertion i > N in termOf (libraft.so) from update");
+    signature = signature_of_program(&program);
+    CHECK_TEXT(signature.text,
+               "process.runs exited with status 2 during an orderly stop: index N is late");
+}
+
 TEST(signature, an_assertion_keeps_its_message)
 {
     CHECK_TEXT(of("antithesis", "the assertion 'at most 2 leaders' failed at a.go:7: {\"n\":3}"),
@@ -80,7 +99,7 @@ TEST(signature, an_assertion_keeps_its_message)
 
 TEST(signature, the_episode_is_no_part_of_it)
 {
-    CHECK_TEXT(of("exit:3", "n1 called exit(3): quit in kv.so" SIGNATURE_EPISODE_HINT "lost#1"),
+    CHECK_TEXT(of("exit:3", "n1 called exit(3): quit in kv.so; replay it with --episode lost#1"),
                "exit:3 in quit (kv.so)");
 }
 
@@ -88,15 +107,16 @@ TEST(signature, accepted_violations_hide_no_new_one)
 {
     struct vec violations;
     vec_init(&violations, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
-    const struct result_violation accepted = {.check = "own", .is_known = true};
+    const struct result_violation accepted = {.signature = {"own"}, .is_known = true};
+    const struct signature own = {"own"};
     while (signature_has_room(&violations, true)) {
         vec_append(&violations, &accepted);
     }
-    CHECK(signature_is_among(&violations, "own", "", true));
-    CHECK(!signature_is_among(&violations, "own", "", false));
+    CHECK(signature_is_among(&violations, &own, true));
+    CHECK(!signature_is_among(&violations, &own, false));
     CHECK(signature_has_room(&violations, false));
-    vec_append(&violations, &(struct result_violation){.check = "own"});
-    CHECK(signature_is_among(&violations, "own", "", false));
+    vec_append(&violations, &(struct result_violation){.signature = own});
+    CHECK(signature_is_among(&violations, &own, false));
     CHECK(!signature_has_room(&violations, false));
     vec_release(&violations);
 }

@@ -198,7 +198,8 @@ void log_end(struct process *process)
 const char *log_last_line(const struct process *process)
 {
     const struct log *log = process->log;
-    return log == NULL || log->kept == 0 ? "none" : log->last[(log->kept - 1) % KEPT_LINES];
+    return log == NULL || log->kept == 0 ? PHRASE_NO_OUTPUT
+                                         : log->last[(log->kept - 1) % KEPT_LINES];
 }
 
 const char *log_fatal_line(const struct process *process)

@@ -190,6 +190,20 @@ static bool is_expected(const struct process *process, int status)
            (process->has_announced_exit || next_value(map, "log", NULL) == NULL);
 }
 
+static struct signature sign_exit(const struct process *process)
+{
+    char phrase[sizeof(process->end) + sizeof(PHRASE_STOPPING)];
+    struct signature_program program = process->has_status
+                                           ? spawn_sign_status(process->end_status, process->end)
+                                           : (struct signature_program){.phrase = process->end};
+    (void)snprintf(phrase, sizeof(phrase), "%s%s", program.phrase,
+                   process->stop_signal != 0 ? PHRASE_STOPPING : "");
+    program.phrase = phrase;
+    program.error = log_fatal_line(process);
+    program.last_line = log_last_line(process);
+    return signature_of_program(&program);
+}
+
 void operate_exit(struct process *process)
 {
     struct sq_env *env = process->env;
@@ -205,17 +219,20 @@ void operate_exit(struct process *process)
     print_event(process, "squall", text);
     const char *fatal = log_fatal_line(process);
     (void)snprintf(text, sizeof(text), "%s %s%s%s%s; its last output: %s", env->name, process->end,
-                   signal != 0 ? " during an orderly stop" : "",
-                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
-                   log_last_line(process));
+                   signal != 0 ? PHRASE_STOPPING : "", fatal != NULL ? "; its error: " : "",
+                   fatal != NULL ? fatal : "", log_last_line(process));
     if (signal != 0) { /* the fault restarts the node, however the program has ended */
-        env->trace->always(env, is_correct, "process.runs", text);
+        if (is_correct) {
+            env->trace->always(env, true, "process.runs", text);
+        } else {
+            program_violate(env, text, sign_exit(process));
+        }
         env->fiber->exit(env);
     } else if (is_correct) {
         env->trace->sometimes(env, "process.expected-exit");
         operator_expected_exit(env);
     } else {
-        env->fiber->fail(env, "process.runs", text);
+        program_fail(env, text, sign_exit(process));
     }
     abort();
 }

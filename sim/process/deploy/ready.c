@@ -103,15 +103,20 @@ const char *ready_refuse(const struct sq_value *conditions)
     return NULL;
 }
 
-void ready_fail(struct process *process, const char *what)
+void ready_fail(struct process *process, const char *what, struct signature_program cause)
 {
     char lines[VIOLATION_BYTES];
     char text[2 * VIOLATION_BYTES];
-    size_t length = (size_t)snprintf(text, sizeof(text), "%.400s; its last output:", what);
+    size_t length = (size_t)snprintf(text, sizeof(text), "%.400s" PHRASE_OUTPUT, what);
+    char phrase[VIOLATION_BYTES];
     log_flush(process, 0);
     log_last_lines(process, lines, VIOLATION_BYTES - length - MARKS_BYTES);
     if (lines[0] == '\0') {
         (void)snprintf(text + length, sizeof(text) - length, " %s", log_last_line(process));
+        cause.last_line = log_last_line(process);
+    } else {
+        (void)snprintf(phrase, sizeof(phrase), "%.400s" PHRASE_OUTPUT, cause.phrase);
+        cause.phrase = phrase;
     }
     /* The marks set the program's lines apart from squall's own in the summary. */
     for (const char *line = lines; *line != '\0'; line += strcspn(line, "\n")) {
@@ -119,25 +124,27 @@ void ready_fail(struct process *process, const char *what)
         length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
                                    (int)strcspn(line, "\n"), line);
     }
-    startup_fail(process->env, text);
+    startup_fail(process->env, text, signature_of_program(&cause));
 }
 
 static void report_timeout(struct process *process, struct condition condition)
 {
     const struct ready *ready = ready_of(process);
     char reason[320];
+    char phrase[400];
     char text[VIOLATION_BYTES];
     if (is_kind(condition, "port")) {
-        (void)snprintf(reason, sizeof(reason), "nothing listens on port %.20s", condition.value);
+        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LISTENER, condition.value);
     } else if (is_kind(condition, "log")) {
-        (void)snprintf(reason, sizeof(reason), "no log line matches '%.100s'", condition.value);
+        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LOG_LINE, condition.value);
     } else {
-        (void)snprintf(reason, sizeof(reason), "its command %s",
-                       ready->failure[0] != '\0' ? ready->failure : "did not finish");
+        (void)snprintf(reason, sizeof(reason), PHRASE_COMMAND,
+                       ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
     }
-    (void)snprintf(text, sizeof(text), "%.63s was not ready after %.32s (readyTimeout): %s",
-                   process->env->name, process->env->options[OPTION_READY_TIMEOUT].text, reason);
-    ready_fail(process, text);
+    (void)snprintf(phrase, sizeof(phrase), PHRASE_NOT_READY,
+                   process->env->options[OPTION_READY_TIMEOUT].text, reason);
+    (void)snprintf(text, sizeof(text), "%.63s %s", process->env->name, phrase);
+    ready_fail(process, text, (struct signature_program){.phrase = phrase});
 }
 
 static void end_command(struct process *process, void *context, const struct shell_result *result)

@@ -14,6 +14,6 @@ void ready_begin(struct process *process);
 /* The program has logged a line. */
 void ready_see_line(struct process *process, const char *line);
 /* Ends the run with a violation that consists of `what` and the node's last lines of output. */
-void ready_fail(struct process *process, const char *what);
+void ready_fail(struct process *process, const char *what, struct signature_program cause);
 
 #endif

@@ -39,17 +39,19 @@ static void on_exit_of_command(struct process *process, void *context, int statu
     }
     spawn_describe_status(status, how, sizeof(how));
     (void)snprintf(text, sizeof(text), "setup %s", how);
-    ready_fail(process, text);
+    ready_fail(process, text, spawn_sign_status(status, how));
 }
 
 static void await_limit(struct sq_env *env, void *unused)
 {
+    char phrase[80];
     char text[96];
     (void)unused;
     env->clock->sleep(env, startup_limit_ns(env));
-    (void)snprintf(text, sizeof(text), "setup did not exit within %d minutes of virtual time",
+    (void)snprintf(phrase, sizeof(phrase), PHRASE_SETUP_LATE,
                    (int)(startup_limit_ns(env) / NS_PER_MINUTE));
-    ready_fail(process_of(env), text);
+    (void)snprintf(text, sizeof(text), "setup %s", phrase);
+    ready_fail(process_of(env), text, (struct signature_program){.phrase = phrase});
 }
 
 void setup_start(struct process *process)
@@ -79,9 +81,13 @@ bool setup_install(struct process *process)
     if (image->failure == NULL && disk_image_install(env, image->data, image->size)) {
         return true;
     }
-    startup_fail(env, image->failure != NULL ? image->failure
-                                             : "the files of setup do not fit on the disk; raise "
-                                               "disk.default.capacity");
+    if (image->failure != NULL) {
+        startup_fail(env, image->failure, image->signature);
+    } else {
+        startup_fail(
+            env, "the " PHRASE_SETUP_TOO_BIG,
+            signature_of_program(&(struct signature_program){.phrase = PHRASE_SETUP_TOO_BIG}));
+    }
     for (;;) {
         env->fiber->park(env);
     }

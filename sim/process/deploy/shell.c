@@ -82,10 +82,10 @@ static void on_exit_status(struct process *process, void *context, int status)
     log_split_end(process, &shell->out);
     log_split_end(process, &shell->errors);
     if (shell->has_timed_out) {
-        (void)snprintf(how, sizeof(how), "did not finish within %.32s (commandTimeout)",
+        (void)snprintf(how, sizeof(how), PHRASE_TIMED_OUT,
                        env->options[OPTION_COMMAND_TIMEOUT].text);
     } else if (shell->has_overflowed) {
-        (void)snprintf(how, sizeof(how), "printed more than %u MiB", SHELL_OUTPUT_MAX >> 20);
+        (void)snprintf(how, sizeof(how), PHRASE_TOO_MUCH, SHELL_OUTPUT_MAX >> 20);
     } else {
         spawn_describe_status(status, how, sizeof(how));
     }
@@ -115,10 +115,8 @@ void shell_start(struct process *process, const struct shell_options *options)
                                                                .on_exit = on_exit_status,
                                                                .context = shell});
     if (shell->pid < 0) {
-        const struct shell_result result = {
-            .failure = shell->pid == -EAGAIN ? "did not start, because the node has too many "
-                                               "processes"
-                                             : "did not start, because /bin/sh cannot run"};
+        const struct shell_result result = {.failure = shell->pid == -EAGAIN ? PHRASE_NO_PROCESS
+                                                                             : PHRASE_NO_SHELL};
         env->mem->free(env, shell);
         options->on_done(process, options->context, &result);
         return;

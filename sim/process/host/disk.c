@@ -2,6 +2,7 @@
  *
  * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
  * runs on its own fiber, so one thread can block while the others run. */
+#include "sim/host/program.h"
 #include "sim/host/fs/fs.h"
 #include "sim/process/host/process.h"
 #include "sim/process/deploy/setup.h"
@@ -21,10 +22,12 @@ bool disk_begin_node(struct process *process)
         const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
         const int error = setup_prepare_file(process, i, name) ? fs_install(env, &file) : 0;
         if (error != 0) {
-            char text[2 * SHM_NAME];
-            (void)snprintf(text, sizeof(text), "files: cannot create '%.255s' on the disk: %s",
-                           name, strerror(-error));
-            env->trace->always(env, false, "process.runs", text);
+            char phrase[2 * SHM_NAME];
+            char text[sizeof(phrase) + 16];
+            (void)snprintf(phrase, sizeof(phrase), PHRASE_NO_FILE, name, strerror(-error));
+            (void)snprintf(text, sizeof(text), "files: %s", phrase);
+            program_violate(env, text,
+                            signature_of_program(&(struct signature_program){.phrase = phrase}));
             return false;
         }
         name = content + strlen(content) + 1;

@@ -6,6 +6,7 @@
 #ifndef SQUALL_MODELS_PROCESS_PROCESS_H
 #define SQUALL_MODELS_PROCESS_PROCESS_H
 
+#include "sim/base/signature.h"
 #include "sim/process/shm/shm_socket.h"
 #include "squall.h"
 
@@ -53,7 +54,8 @@ struct process {
     char probe_result[256];  /* the latest log line about `roleCommand` */
     bool has_announced_exit; /* a log line has matched the option `expectedExit` */
     int stop_signal;         /* that an orderly stop has sent; 0: none */
-    int end_status;          /* as from wait(2), once `end` is set */
+    int end_status;          /* as from wait(2) */
+    bool has_status;         /* false: a protocol has ended the program, or it is running */
     bool is_running;
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */

@@ -2,6 +2,7 @@
  *
  * Reports what the library saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
+#include "sim/base/bug.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program.h"
 
@@ -147,10 +148,9 @@ void note_host_error(struct process *process, const char *what, const char *why)
 
 void note_assertion(struct process *process, const struct shm_assertion *failed)
 {
-    char text[256];
-    (void)snprintf(text, sizeof(text), "%.63s:%u: assertion `%.127s` failed", failed->file,
-                   failed->line, failed->condition);
-    note_host_error(process, "bug in squall, not in the program", text);
+    launch_stop(process);
+    bug_report("%.63s:%u: assertion `%.100s` failed", failed->file, failed->line,
+               failed->condition);
 }
 
 void shm_assert_failed(const char *condition, const char *file, uint32_t line)

@@ -43,6 +43,13 @@ static void check_host(struct process *process)
 
 /* ------------------------------------------------------------------------ the real processes */
 
+static void set_status(struct process *process, int status)
+{
+    process->end_status = status;
+    process->has_status = true;
+    spawn_describe_status(status, process->end, sizeof(process->end));
+}
+
 /* The library reports every end of a process, so only the host can cause another one. */
 static void check_alive(struct process *process, const struct shm_process *holder)
 {
@@ -58,9 +65,7 @@ static void check_alive(struct process *process, const struct shm_process *holde
     }
     /* The kernel sends these if the program has broken the library's stack or signal frame. */
     if (info.si_status == SIGSEGV || info.si_status == SIGBUS || info.si_status == SIGSYS) {
-        process->end_status = W_EXITCODE(0, info.si_status);
-        snprintf(process->end, sizeof(process->end), "was killed by signal %d (SIG%s)",
-                 info.si_status, sigabbrev_np(info.si_status));
+        set_status(process, W_EXITCODE(0, info.si_status));
         return;
     }
     const char *name = sigabbrev_np(info.si_status);
@@ -229,8 +234,7 @@ static void read_record(struct process *process, const struct shm_record *record
         spawn_record_exit(process, record);
         return;
     case RECORD_EXIT:
-        process->end_status = record->ended.status;
-        spawn_describe_status(process->end_status, process->end, sizeof(process->end));
+        set_status(process, record->ended.status);
         return;
     }
 }

@@ -125,12 +125,20 @@ bool launch_signal(struct process *process, int32_t pid, int signal)
 void spawn_describe_status(int status, char *text, size_t size)
 {
     if (WIFEXITED(status)) {
-        (void)snprintf(text, size, "exited with status %d", WEXITSTATUS(status));
+        (void)snprintf(text, size, PHRASE_EXITED, WEXITSTATUS(status));
         return;
     }
     const char *name = sigabbrev_np(WTERMSIG(status));
-    (void)snprintf(text, size, "was killed by signal %d (SIG%s)", WTERMSIG(status),
-                   name != NULL ? name : "RT");
+    (void)snprintf(text, size, PHRASE_KILLED, WTERMSIG(status), name != NULL ? name : "RT");
+}
+
+struct signature_program spawn_sign_status(int status, const char *description)
+{
+    return (struct signature_program){.has_exited = WIFEXITED(status),
+                                      .exit_status = WEXITSTATUS(status),
+                                      .has_aborted =
+                                          WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT,
+                                      .phrase = WIFEXITED(status) ? "" : description};
 }
 
 bool spawn_record_output(struct process *process, const struct shm_record *record, const char *data)

@@ -43,6 +43,8 @@ bool launch_signal(struct process *process, int32_t pid, int signal);
 
 /* Writes "exited with status 3" or "was killed by signal 9 (SIGKILL)". */
 void spawn_describe_status(int status, char *text, size_t size);
+/* The same for a signature. `description` is the text of spawn_describe_status. */
+struct signature_program spawn_sign_status(int status, const char *description);
 
 /* Handle a RECORD_OUTPUT and a RECORD_ENDED. False: no callback takes the output. */
 bool spawn_record_output(struct process *process, const struct shm_record *record,

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Names the cause and the remedy when a process exits before it has joined its node. */
+#include "sim/base/bug.h"
 #include "sim/process/host/process.h"
 
 #include <stdio.h>
 #include <sys/resource.h>
 
+/* NULL: the host is not the cause. */
 static const char *describe(enum start_failure cause)
 {
     switch (cause) {
@@ -38,7 +40,7 @@ static const char *describe(enum start_failure cause)
     case START_BUG:
         break;
     }
-    return "its loader has failed. This is a bug in squall, not in the program";
+    return NULL;
 }
 
 void start_failure_report(struct process *process, const struct shm_process *failed, int status)
@@ -48,6 +50,10 @@ void start_failure_report(struct process *process, const struct shm_process *fai
     const bool has_message = status == START_NO_LINKER || status == START_NO_LIBRARY;
     const int length = has_message ? (int)strnlen(message, START_MESSAGE_SIZE) : 0;
     char text[START_MESSAGE_SIZE + 256];
+    if (describe((enum start_failure)status) == NULL) {
+        launch_stop(process);
+        bug_report("the loader or the preloaded library has failed on %s", process->env->name);
+    }
     if (status == START_NO_MEMORY && data_limit != 0 && data_limit != RLIM_INFINITY) {
         (void)snprintf(text, sizeof(text),
                        "its own data limit of %llu KiB is too low, because squall's library counts "

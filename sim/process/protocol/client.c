@@ -9,6 +9,7 @@
  *
  * A request waits for a free copy during the first half of its caller's timeout. After that it is
  * rejected, early enough for the caller to learn that it had no effect. */
+#include "sim/host/program.h"
 #include "sim/process/protocol/client_operations.h"
 #include "sim/base/json.h"
 #include "sim/process/protocol/protocol.h"
@@ -152,9 +153,8 @@ static void describe_stderr(const struct copy *copy, char *text, size_t room)
         size--;
     }
     const int head = size < STDERR_HEAD ? size : STDERR_HEAD;
-    (void)snprintf(text, room, "%s%.*s%s%.*s",
-                   size == 0 ? "its stderr is empty" : "its stderr: ", head, copy->errors,
-                   is_cut ? " ... " : "", size - head, copy->errors + head);
+    (void)snprintf(text, room, "%s%.*s%s%.*s", size == 0 ? PHRASE_NO_STDERR : PHRASE_STDERR, head,
+                   copy->errors, is_cut ? " ... " : "", size - head, copy->errors + head);
     make_printable(text);
 }
 
@@ -423,6 +423,15 @@ static bool is_proven(struct process *process)
     return is_found;
 }
 
+/* Crashes the node. The message is `subject` and `phrase`. */
+static _Noreturn void fail_client(struct process *process, const char *subject, const char *phrase)
+{
+    char text[704];
+    (void)snprintf(text, sizeof(text), "%s %s", subject, phrase);
+    program_fail(process->env, text,
+                 signature_of_program(&(struct signature_program){.phrase = phrase}));
+}
+
 static void report_exit(struct process *process, const struct copy *copy, int status)
 {
     char how[64];
@@ -431,11 +440,9 @@ static void report_exit(struct process *process, const struct copy *copy, int st
     spawn_describe_status(status, how, sizeof(how));
     describe_stderr(copy, errors, sizeof(errors));
     if (copy->exits >= START_ATTEMPTS && !is_proven(process)) {
-        (void)snprintf(text, sizeof(text),
-                       "the client on %s %s before its first response, %u times (if it starts "
-                       "before its server, give the server the option 'ready'); %s",
-                       process->env->name, how, copy->exits, errors);
-        process->env->fiber->fail(process->env, "process.runs", text);
+        (void)snprintf(text, sizeof(text), PHRASE_CLIENT_ENDED, process->env->name, how,
+                       copy->exits, errors);
+        fail_client(process, "the", text);
     }
     (void)snprintf(text, sizeof(text), "the client %s and was restarted; %s", how, errors);
     process->env->trace->log(process->env, "copy %u %s", copy->number, how);
@@ -482,9 +489,9 @@ static void start_copy(struct process *process, struct copy *copy)
                                       });
     if (copy->pid < 0) {
         char text[256];
-        (void)snprintf(text, sizeof(text), "copy %u of the client on %s cannot start: %s",
-                       copy->number, process->env->name, strerror(-copy->pid));
-        process->env->fiber->fail(process->env, "process.runs", text);
+        (void)snprintf(text, sizeof(text), PHRASE_NO_CLIENT, copy->number, process->env->name,
+                       strerror(-copy->pid));
+        fail_client(process, "copy", text);
     }
     copy->state = COPY_FREE;
     copy->has_input = true;

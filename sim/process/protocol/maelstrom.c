@@ -546,8 +546,7 @@ static void hear_beginning(struct process *process, uint64_t id, const char *bod
     const char *request = id == INIT_ID ? "init" : "topology";
     const char *type = json_find(body, "type");
     if (json_is(type, "error")) {
-        snprintf(process->end, sizeof(process->end), "replied to '%s' with an error: %.*s", request,
-                 shown(why), why);
+        snprintf(process->end, sizeof(process->end), PHRASE_ERROR_REPLY, request, shown(why), why);
     } else if (!json_is(type, id == INIT_ID ? "init_ok" : "topology_ok")) {
         char text[256];
         snprintf(text, sizeof(text),
