@@ -10,8 +10,8 @@
 
 #include "sim/base/base.h"
 
-/* For attributes and content alike. Readers make a space of a line break in an attribute, and a
- * command with one in it would be another command. */
+/* Escapes for both attributes and content. XML parsers turn a line break in an attribute into a
+ * space, which would change a command. */
 static const struct text_escape escapes[] = {
     {'&', "&amp;"},  {'<', "&lt;"},  {'>', "&gt;"},   {'"', "&quot;"},
     {'\n', "&#10;"}, {'\t', "&#9;"}, {'\r', "&#13;"}, {0, NULL},

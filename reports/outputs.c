@@ -113,8 +113,9 @@ static void add_summary(const char *path, const struct text *text)
     }
 }
 
-/* On GitHub Actions: annotations, which a runner reads from standard error as well, and the
- * summary. Nobody asked for them, so trouble with them is said and changes no exit status. */
+/* Writes annotations and the job summary on GitHub Actions. A runner also reads annotations from
+ * standard error. The user did not request them, so a failure is reported but does not change the
+ * exit status. */
 static void tell_github(const struct outputs *outputs, const struct outcome *outcomes,
                         uint32_t count)
 {

@@ -99,7 +99,7 @@ static bool is_cut(const struct islands *state, sq_node one, sq_node other)
 /* --------------------------------------------------------------------------------------- islands
  */
 
-/* Whoever can be reached from a node, itself included. */
+/* Returns the nodes that are reachable from a node, including itself. */
 static struct node_set reach(const struct check *check, sq_node from)
 {
     const struct islands *state = check->state;

@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* Whoever looks for what is gone must have looked to the end. */
+/* A lost element counts only if the run has reached its end. */
 static bool is_early(const struct check *check, const struct finding *finding)
 {
     return finding->verdict == FINDING_VIOLATED && check->run->end < 0 &&

@@ -17,11 +17,11 @@
 
 struct progress {
     uint64_t committed; /* highest index that is known to be */
-    uint64_t applied;   /* highest position that somebody has */
+    uint64_t applied;   /* highest position that any node has applied */
     uint64_t asked;     /* `committed` when the last fault ended */
-    uint64_t wanted;    /* highest position up to that which somebody has applied */
-    uint64_t voters; /* bits by node of the first 64 of the group; 0: nobody has said, and all are
-                        asked */
+    uint64_t wanted;    /* highest applied position up to `asked` */
+    /* One bit for each of the group's first 64 nodes; 0: unreported, so all count. */
+    uint64_t voters;
 };
 
 struct caught_up {

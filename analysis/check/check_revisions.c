@@ -9,7 +9,7 @@
 
 #include <inttypes.h>
 
-#define PAST_READS_MIN 20 /* fewer can all be compacted by chance */
+#define PAST_READS_MIN 20 /* fewer reads may all be compacted by accident */
 
 /* A response that raised the highest revision that any client had seen. */
 struct peak {

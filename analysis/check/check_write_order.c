@@ -71,7 +71,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     (void)freshness_on_complete(&state->freshness, &check->run->history, operation->id);
 }
 
-/* The update that whoever has `write` must know; NOBODY: there is none. */
+/* Returns the update that a replica with `write` must also have, or NOBODY. */
 static uint64_t find_known(const struct check *check, uint64_t write)
 {
     const struct write_order *state = check->state;

@@ -64,7 +64,7 @@ static uint64_t read_file(const struct database *database, const struct database
     return got;
 }
 
-/* Makes it a copy with room for so many bytes, zeros behind its own. */
+/* Makes the file a private copy of the given size, padded with zeros. */
 static bool own_file(const struct database *database, struct database_file *file, uint64_t size)
 {
     const uint64_t bytes = file->size > size ? file->size : size;

@@ -119,7 +119,7 @@ void evidence_on_complete(struct evidence *evidence, const struct sq_operation *
 void evidence_on_leader(struct evidence *evidence);
 void evidence_on_fault(struct evidence *evidence, const struct sq_fault_event *fault);
 void evidence_on_life(struct evidence *evidence, const struct sq_life_event *life);
-/* Stores the evidence that is judged over all runs of a cell. */
+/* Stores the evidence that is evaluated over all runs of a cell. */
 void evidence_add_metrics(const struct evidence *evidence, struct run_result *result);
 /* Does the run lack any of `needs`? If so, `why` receives a message that starts with
  * EVIDENCE_PREFIX. Otherwise `why` is unchanged. */

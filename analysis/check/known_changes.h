@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The known part of a revisioned store's history: the changes that were acknowledged, that a read
- * returned, or that a watch delivered. A change whose response was lost and that nobody saw is not
- * here, so a check may demand every change in the table but must allow for others. */
+ * returned, or that a watch delivered. A change whose response was lost and that no client saw is
+ * not here, so a check may demand every change in the table but must allow for others. */
 #ifndef SQUALL_ANALYSIS_CHECK_KNOWN_CHANGES_H
 #define SQUALL_ANALYSIS_CHECK_KNOWN_CHANGES_H
 

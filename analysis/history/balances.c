@@ -154,7 +154,7 @@ void balances_judge_counter(const struct op_history *op_history, struct finding 
 /* ----------------------------------------------------------------------------------------- bank */
 
 struct bank {
-    uint32_t accounts; /* that somebody adds to, or that held something at first */
+    uint32_t accounts; /* accounts with an addition or an initial balance */
     int64_t total;     /* what they held then */
     bool is_none;      /* what is added does not add up to 0 */
 };
@@ -163,7 +163,7 @@ struct account {
     uint32_t bank;
     uint32_t reader; /* 1 + the last operation that read it */
     bool is_open;    /* it counts */
-    bool may_owe;    /* somebody may take more than there is */
+    bool may_owe;    /* a withdrawal may exceed the balance */
 };
 
 struct teller {

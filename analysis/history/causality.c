@@ -196,7 +196,8 @@ void causality_unlink(struct causality *causality)
     vec_clear(&causality->edges);
 }
 
-/* What comes directly after a node: the next of its client, who saw it, and by edges. */
+/* Iterates over a node's direct successors: its client's next operation, its readers, and its
+ * edges. */
 struct follower {
     uint32_t node;
     uint32_t reader; /* the next one to be told */

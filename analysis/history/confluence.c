@@ -90,8 +90,9 @@ static bool has_key(const struct op_history *op_history, uint64_t operation, uin
     return has;
 }
 
-/* ", having got #31 #33": the last updates of the key that had come to whoever answered, as they
- * came. One that came while the question was under way may have been too late for it. */
+/* Appends ", having got #31 #33": the last updates of the key that the responding node had
+ * received, in order of arrival. An update that arrived during the query may have been too late for
+ * it. */
 static void add_arrivals(struct text *text, const struct judging *judging,
                          const struct answer *answer)
 {
@@ -464,7 +465,7 @@ static bool was_restarted(const struct ordering *order, sq_node node, sq_time fr
     return was;
 }
 
-/* Each answer of a node is held against the one before it about the same key. */
+/* Compares each response of a node with its previous response for the same key. */
 static void compare_in_turn(struct judging *judging, uint32_t k)
 {
     const struct ordering *order = order_at(judging, k);

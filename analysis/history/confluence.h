@@ -7,7 +7,7 @@
  *   two-answers   its final result is the same
  *   taken-back    intermediate results stay true: the final result contains them
  *   shrunk        no replica returns less than it returned before
- *   first-come    an update's response (who got the element, whether the condition was met) does
+ *   first-come    an update's response (the element taken, or whether the condition was met) does
  *                 not depend on arrival order
  * A violation has the name of the condition, and is shown with two orders that disagree.
  *

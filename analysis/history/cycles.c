@@ -317,7 +317,8 @@ static struct pattern pattern_of(uint32_t shape, uint32_t ground)
     return pattern;
 }
 
-/* Kinds that are worse than this one and of its sort, as bits: beside them it says nothing new. */
+/* Returns the more severe anomalies of the same family, as bits. Each of them makes this one
+ * redundant. */
 static uint32_t worse_than(uint32_t shape, uint32_t ground)
 {
     static const uint32_t worse[SHAPE_COUNT] = {

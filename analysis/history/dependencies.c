@@ -22,7 +22,7 @@ struct builder {
     const struct dependencies_options *options;
     bool is_filling;
     uint32_t *writer; /* for each key: 1 + the last operation that was looked at and wrote it */
-    uint32_t (*updaters)[2]; /* for each key: who read its end and wrote it, or NONE */
+    uint32_t (*updaters)[2]; /* for each key: operations that read its end and wrote it, or NONE */
     struct ending *endings;  /* in order of time */
     uint32_t ending_count;
 };

@@ -19,7 +19,7 @@
 struct level {
     uint32_t value;    /* of the collection in `values` */
     uint32_t count;    /* items so far */
-    uint32_t discards; /* so many more are passed over: #_ */
+    uint32_t discards; /* values still to skip: #_ */
     char end;          /* what ends it */
     bool has_tag;      /* a tag waits for its value */
     bool has_colon;    /* JSON: one was read, the value follows */
@@ -143,7 +143,8 @@ static void finish(struct edn_reader *reader, uint32_t value)
 
 /* ------------------------------------------------------------------------------------- scalars */
 
-/* The whole number that begins a text, as far as it fits, and how long it is. 0: there is none. */
+/* Parses the integer that begins a text, as far as it fits. Returns its length, or 0 if there is
+ * none. */
 static size_t read_integer(const char *text, size_t size, int64_t *number)
 {
     const bool is_negative = text[0] == '-';
@@ -317,8 +318,8 @@ static uint32_t read_unit(const char *text, const char *end)
     return code;
 }
 
-/* Writes what the escape at *at, behind its backslash, stands for, and moves behind it. 0: nobody
- * knows it. */
+/* Decodes the escape at *at, which follows its backslash, and advances past it. Returns 0 for an
+ * unknown escape. */
 static size_t read_escape(const char **at, const char *end, char *out)
 {
     static const char escapes[] = "t\tr\rn\nb\bf\f\\\\\"\"//";

@@ -83,8 +83,8 @@ bool edn_is(const struct edn *value, const char *word);
 /* The map's value for this key, or NULL. */
 const struct edn *edn_member(const struct edn *map, const char *key);
 
-/* The value in EDN. Equal values have the same text: the members of sets and maps are sorted, and
- * decimal numbers have one spelling. Lists, vectors and sets print alike. */
+/* Prints the value as EDN. Equal values have the same text: the members of sets and maps are
+ * sorted, and decimal numbers have one spelling. Lists, vectors and sets use the same notation. */
 void edn_print(struct text *out, const struct edn *value);
 /* True if edn_print gives both the same text. */
 bool edn_equal(const struct edn *left, const struct edn *right);

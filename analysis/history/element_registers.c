@@ -17,11 +17,11 @@ struct item {
     int64_t value;
     int64_t offset;  /* that its append was told; -1: not known */
     uint32_t key;    /* of the list */
-    uint32_t adder;  /* the first operation; NONE: nobody */
+    uint32_t adder;  /* the first operation that added it, or NONE */
     uint32_t next;   /* of its list */
     uint32_t sight;  /* 1 + the last step that found it */
-    bool is_certain; /* it was added: that was answered, or somebody found it */
-    bool is_shared;  /* more than one may have added it, so nobody knows who did */
+    bool is_certain; /* its addition was acknowledged or observed */
+    bool is_shared;  /* several operations may have added it */
 };
 
 struct whole {
@@ -102,7 +102,8 @@ static uint32_t find_item(struct taking *taking, uint32_t key, int64_t value)
     return index;
 }
 
-/* Calls for each step on a list, first to learn who added what, then to learn what was found. */
+/* Visits each step on a list. The first pass records the additions, and the second the
+ * observations. */
 static void find_items(struct taking *taking, bool has_adders)
 {
     const struct op_history *from = taking->from;

@@ -30,11 +30,11 @@ struct element {
     uint32_t adders; /* that may have */
     uint32_t taken;  /* how often */
     uint32_t proof;  /* whose end proves that it was there; NOBODY */
-    uint32_t taker;  /* the last who took it */
+    uint32_t taker;  /* the last operation that took it */
     uint32_t turn;   /* of the last read that has it among those of the key, from 1 */
     uint32_t sight;  /* 1 + the last step that showed it */
-    uint64_t offset; /* in a log; NOWHERE: nobody has said */
-    uint32_t teller; /* who has */
+    uint64_t offset; /* offset in a log; NOWHERE: unreported */
+    uint32_t teller; /* the operation that reported the offset */
 };
 
 /* A step that was answered. */
@@ -284,7 +284,7 @@ struct reading {
 };
 
 struct lateness {
-    uint64_t count;   /* of elements that were missing, and came back */
+    uint64_t count;   /* elements that were missing and reappeared */
     sq_time longest;  /* from the proof until the last read that missed it; -1: not known */
     uint32_t element; /* that one */
 };
@@ -434,7 +434,7 @@ static uint32_t mark_from(const struct vec *marks, uint32_t key, uint64_t place)
 
 struct log {
     struct book book;
-    struct map holders; /* (key, offset) -> element that somebody said is there */
+    struct map holders; /* (key, offset) -> the element reported there */
     struct vec records; /* struct mark: elements at their offsets */
     uint32_t *next;     /* by record: the next one whose last poll is not known yet */
 };
@@ -445,7 +445,7 @@ static uint64_t original_offset(const struct book *book, const struct element *e
     return (uint64_t)op_history_offset(book->op_history, element->key, (int64_t)position);
 }
 
-/* Somebody says that the element is at this offset. */
+/* Records that an operation reports the element at this offset. */
 static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t teller)
 {
     struct book *book = &log->book;
@@ -564,8 +564,8 @@ static void hold_poll(struct log *log, const struct sight *sight)
     }
 }
 
-/* A record whose offset nobody has said, though its sender knows that it was added, is in no poll:
- * the last one of everything decides. */
+/* Finds acknowledged records that have no reported offset, and so are in no poll. The last complete
+ * poll decides whether they are lost. */
 static void find_unplaced(struct log *log)
 {
     struct book *book = &log->book;
@@ -629,8 +629,8 @@ static void judge_log(const struct op_history *op_history, struct finding *findi
 
 struct queue {
     struct book book;
-    struct vec left;    /* struct mark: elements that nobody is known to have taken, by their end */
-    struct vec unknown; /* struct mark: takes whose element nobody knows, by their start */
+    struct vec left;    /* struct mark: elements without a known take, by their end */
+    struct vec unknown; /* struct mark: takes of unknown elements, by their start */
 };
 
 static bool is_empty(const struct book *book, const struct op_history_step *take)

@@ -14,13 +14,13 @@
 #define ITEMS_MAX (UINT32_C(1) << 30)
 #define NOBODY    UINT32_MAX
 
-/* A value that somebody added to a list, or wrote. */
+/* A value that was added to a list, or written. */
 struct item {
     int64_t value;
     uint32_t key;
     uint32_t adder;  /* the first that may have done it */
     uint32_t adders; /* that may have */
-    uint32_t taker;  /* the first who certainly took it before the end, or NOBODY */
+    uint32_t taker;  /* the first certain take before the end, or NOBODY */
     uint32_t sight;  /* 1 + the last step that showed it in the end; 0: none */
     uint32_t sights; /* how many did */
     bool is_certain;
@@ -30,11 +30,11 @@ struct item {
 struct place {
     uint32_t kinds; /* bits 1 << enum sq_step_kind */
     uint32_t adder; /* the first that certainly added or wrote something, or NOBODY */
-    uint32_t taken; /* by operations that nobody knows the outcome of, at most */
-    uint32_t last;  /* who saw all there was in the end, or NOBODY */
+    uint32_t taken; /* most takes by operations with unknown outcomes */
+    uint32_t last;  /* the final read of the whole value, or NOBODY */
     uint32_t looks; /* how many have read the whole list in the end, each perhaps of another node */
     __int128 sum;   /* of what was certainly added */
-    __int128 less;  /* at most so much may have been taken away besides */
+    __int128 less;  /* the most that may also have been subtracted */
     __int128 more;
 };
 
@@ -83,7 +83,7 @@ static void add_name(struct text *text, const struct settled *settled, int64_t v
                            *(const int64_t *)vec_at(&settled->op_history->keys, key));
 }
 
-/* NULL: nobody has added it. */
+/* Returns NULL if no operation has added it. */
 static struct item *find(const struct settled *settled, uint32_t key, int64_t value, uint64_t *hash)
 {
     const uint64_t *index;
@@ -283,7 +283,7 @@ static bool has_value(const struct op_history *op_history, const struct op_histo
     return at < step->count;
 }
 
-/* Who read the list in the end, and the element was not there. */
+/* Returns a final read of the list that lacks the element. */
 static uint32_t who_missed(const struct settled *settled, const struct item *item)
 {
     const struct op_history *op_history = settled->op_history;
@@ -300,7 +300,7 @@ static uint32_t who_missed(const struct settled *settled, const struct item *ite
     return settled->places[item->key].last;
 }
 
-/* Every element that was certainly added must have been seen by all, or taken by somebody. */
+/* Every element that was certainly added must have been taken, or seen by all final reads. */
 static void find_lost(struct settled *settled)
 {
     for (uint32_t i = 0; i < settled->items.count; i++) {
@@ -342,7 +342,7 @@ static bool is_judged(uint32_t kinds)
     return (kinds & ~list) == 0 || (kinds & ~counter) == 0 || (kinds & ~value) == 0;
 }
 
-/* What was added comes first: who takes it may have begun to before that. */
+/* Additions are processed first, because a take may start before the addition. */
 static void go_through(struct settled *settled, uint32_t end, bool is_adding)
 {
     const struct op_history *op_history = settled->op_history;

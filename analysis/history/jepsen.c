@@ -112,7 +112,7 @@ static bool set_results(struct jepsen_reading *reading, struct op_history_step *
     return true;
 }
 
-/* What a step was asked with, and answered with: NULL where nobody knows. */
+/* A step's arguments and results. NULL: unknown. */
 struct words {
     int64_t key;
     const struct edn *value;
@@ -364,7 +364,7 @@ static bool add_polls(struct jepsen_reading *reading, const struct edn *item,
 {
     const struct edn *found = item->count < 2 ? NULL : edn_after(item + 1);
     if (found == NULL || found->kind != EDN_MAP) {
-        return true; /* what it would have read, nobody knows */
+        return true; /* its result is unknown */
     }
     const struct edn *key = found + 1;
     for (uint32_t i = 0; i < found->count; i += 2) {
@@ -436,7 +436,7 @@ static bool add_steps(struct jepsen_reading *reading, const struct edn *record,
         return jepsen_refuse(reading, record, "the record has no 'f'");
     }
     if (is_transaction && (value == NULL || value->kind != EDN_MAP)) {
-        return edn_is(name, "read") || /* what it would have read, nobody knows */
+        return edn_is(name, "read") || /* its result is unknown */
                jepsen_refuse(reading, record, "the transaction has no list of steps");
     }
     const struct jepsen_request *request = find_request(reading, name);

@@ -24,7 +24,7 @@
 #define OPERATIONS_MAX (UINT32_C(1) << 28)
 #define EXPLAIN_SHARE  32 /* each question about a violation may cost this part of the budget */
 
-/* What is judged together. */
+/* The operations that are checked together. */
 struct object {
     const uint32_t *operations; /* indices in the op_history, in order of start */
     uint32_t count;
@@ -419,7 +419,7 @@ static bool is_alike(const struct op_history *op_history, uint32_t left, uint32_
     return is_alike;
 }
 
-/* Of those that are alike only the last is shown. */
+/* Of several identical operations, only the last is shown. */
 static void describe_needed(struct judgement *judgement, const struct object *object,
                             const bool *is_needed)
 {
@@ -447,8 +447,8 @@ static void describe_needed(struct judgement *judgement, const struct object *ob
     }
 }
 
-/* Searches once more, as a person would. False: that takes too long, and what is stuck is only what
- * the search cannot go on with. */
+/* Repeats the search in the order that is easiest to explain. Returns false if that takes too long.
+ * The stuck operations are then only those at which the first search stopped. */
 static bool find_stuck(struct judgement *judgement, const struct object *object,
                        struct search_answer *answer)
 {
@@ -523,7 +523,7 @@ static void explain(struct judgement *judgement)
     }
 }
 
-/* --------------------------------------------------------------------------------------- judging
+/* --------------------------------------------------------------------------------------- checking
  */
 
 /* When all operations of a finding had finished, or begun where they never finished. */
@@ -540,7 +540,8 @@ static uint64_t time_of(const struct op_history *op_history, const struct findin
     return time;
 }
 
-/* When it was evident that the object is not linearizable; PENDING: it is, or nobody knows. */
+/* Returns when it became evident that the object is not linearizable. PENDING: it is linearizable,
+ * or the result is unknown. */
 static uint64_t search_object(struct judgement *judgement, const struct object *object)
 {
     struct search_answer answer;
@@ -578,7 +579,8 @@ static void judge_object(struct judgement *judgement, const struct object *objec
     }
 }
 
-/* Has anybody got a number that another one had got? Sooner than anything else that is violated. */
+/* Checks that no two operations got the same id. A duplicate takes precedence over other
+ * violations. */
 static bool judge_ids(const struct judgement *judgement)
 {
     struct finding *finding = judgement->finding;

@@ -27,7 +27,7 @@ struct span {
 
 struct element {
     struct span append;
-    struct span take;  /* in the far future where nobody took it */
+    struct span take;  /* in the far future if it was never taken */
     uint64_t deadline; /* it must be taken before; PENDING: it need not */
     uint32_t witness;  /* the operation whose answer says so */
     uint32_t after;    /* the append that came after it and whose element was taken, or NOBODY */

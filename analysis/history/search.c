@@ -162,7 +162,8 @@ static void learn(struct search *search)
     vec_release(&places);
 }
 
-/* Does it write values alone, none of which anybody needs, and elements that nobody finds? */
+/* Does the operation write only values that no operation needs, and elements that no operation
+ * finds? */
 static bool is_unseen(const struct search *search, const struct search_op *play)
 {
     const struct op_history_operation *operation = search_op_operation(&search->plays, play);
@@ -514,8 +515,8 @@ static bool is_its_turn(const struct search *search, const struct search_op *pla
     return play->twin == NOBODY || search_op_at(&search->plays, play->twin)->is_placed;
 }
 
-/* How many guesses in a row would have paid nothing if this one came next? DETOURS_MAX and more: it
- * leads away from what somebody must find. */
+/* Returns the number of consecutive useless guesses if this one came next. DETOURS_MAX or more: it
+ * leads away from a result that must be observed. */
 static uint32_t detours_of(struct search *search, const struct search_op *option)
 {
     const uint32_t placed = search->placements.count;

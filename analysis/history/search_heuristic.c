@@ -28,7 +28,7 @@ bool search_heuristic_are_known(const struct search_ops *plays, const struct sea
     return is_known;
 }
 
-/* For one who has seen the accounts, or some of them. */
+/* Scores the step for an operation that read some or all accounts. */
 static int64_t paid_to_reader(const struct search_ops *plays, const struct op_history_step *added,
                               const struct op_history_operation *reader)
 {
@@ -46,7 +46,7 @@ static int64_t paid_to_reader(const struct search_ops *plays, const struct op_hi
     return 0;
 }
 
-/* For one who may only take what is there, and finds too little. */
+/* Scores the step for a withdrawal that the balance does not cover. */
 static int64_t paid_to_taker(const struct search_ops *plays, const struct op_history_step *added,
                              const struct op_history_operation *taker)
 {

@@ -42,7 +42,7 @@ static bool is_plain(const struct search_prune *needs, uint32_t key)
     return (needs->plays->machine->habits[key] & ~plain) == 0;
 }
 
-/* NULL: nobody needs it. */
+/* Returns NULL if no operation needs it. */
 static struct need *need_of(const struct search_prune *needs, uint32_t key, int64_t value)
 {
     const uint64_t *known =
@@ -145,7 +145,7 @@ static int compare_writers(const void *left, const void *right)
     return a->finish < b->finish ? -1 : a->finish > b->finish;
 }
 
-/* Who writes what, in order. After needs are known and counted. */
+/* Collects the writers of each value, in order. Call it after the needs are counted. */
 static void collect_writers(struct search_prune *needs)
 {
     const struct sequential_spec *machine = needs->plays->machine;

@@ -214,7 +214,7 @@ static bool is_telling(const struct versions *versions, const struct op_history_
             (step->other <= 0 || step->count < (uint64_t)step->other));
 }
 
-/* Notes that a step shows this value. Returns its version, or NONE if nobody wrote it. */
+/* Records that a step shows this value. Returns its version, or NONE if it was never written. */
 static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, int64_t value)
 {
     const struct op_history_step *step = step_of(versions, at);
@@ -463,7 +463,7 @@ static void add_internal(struct versions *versions, uint32_t operation,
     }
 }
 
-/* What the step shows as the newest version; NONE: nobody wrote it. */
+/* Returns the newest version that the step shows, or NONE if it was never written. */
 static uint32_t version_shown(struct versions *versions, uint32_t operation, uint32_t at)
 {
     const struct op_history_step *step = step_of(versions, at);
@@ -508,7 +508,7 @@ static bool was_read_early(const struct versions *versions, const struct touch *
            op_history_results(versions->op_history, read)[version->position - 1] == version->value;
 }
 
-/* Does the version say on whom its reader depends? What is wrong with it is noted. */
+/* Does the version give its reader a dependency on another transaction? Records its anomalies. */
 static bool is_foreign(const struct follower *follower, const struct touch *touch, uint32_t shown)
 {
     struct versions *versions = follower->versions;

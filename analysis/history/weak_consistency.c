@@ -296,7 +296,7 @@ static void judge_memory(struct judgement *judgement)
     }
 }
 
-/* What was read and never written, or not for good, needs no order to be wrong. */
+/* A read of a value that was never written, or was rolled back, is wrong in any order. */
 static bool has_phantoms(struct judgement *judgement)
 {
     static const enum anomaly phantoms[] = {ANOMALY_THIN_AIR, ANOMALY_G1A, ANOMALY_FUTURE};

@@ -9,7 +9,7 @@
  *   (b) no two forward zones overlap,
  *   (c) no backward zone lies inside a forward zone.
  * The initial value is a write that finished before everything. A pending write has its finish at
- * infinity: if nobody read it, its zone is a backward one without end, which lies inside of none.
+ * infinity: if it was not read, its zone is a backward one without end, which lies inside of none.
  */
 #include "analysis/history/zones.h"
 

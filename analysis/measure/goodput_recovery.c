@@ -240,7 +240,7 @@ static uint32_t answered_of(const struct metrics_sum *sum, uint64_t asked)
     return (uint32_t)least(per_mille(sum->ok, asked), per_mille(sum->good, sum->judged));
 }
 
-/* From where on goodput is back for good; -1: it is not. */
+/* Returns from when goodput has recovered permanently, or -1. */
 static int64_t find_return(struct search *search, int64_t first, struct goodput_recovery *comeback)
 {
     const int64_t window_ns = search->metrics->window_ns;

@@ -16,8 +16,8 @@
 #define PEOPLE_MAX (UINT32_C(1) << 22)
 
 struct person {
-    struct node_set at;    /* nodes that say he is there */
-    struct node_set shown; /* nodes that take him for present */
+    struct node_set at;    /* nodes that report the user as connected */
+    struct node_set shown; /* nodes that show the user as present */
 };
 
 struct roll {
@@ -27,7 +27,7 @@ struct roll {
 };
 
 struct presence {
-    struct map places; /* who, of which group -> in people */
+    struct map places; /* (user, group) -> index in people */
     struct vec people; /* struct person */
     struct roll rolls[NODE_SET_MAX];
 };
@@ -73,7 +73,7 @@ static bool begin(struct measure *measure)
     return is_asked;
 }
 
-/* A node shows him from now on, or no longer. */
+/* Records that a node starts or stops showing the user. */
 static void show(struct presence *presence, struct person *person, sq_node node, bool is_shown)
 {
     struct roll *roll = &presence->rolls[node];
@@ -87,7 +87,7 @@ static void show(struct presence *presence, struct person *person, sq_node node,
     }
 }
 
-/* He is at this node from now on, or no longer. */
+/* Records that the user connects to or leaves this node. */
 static void place(struct presence *presence, struct person *person, const struct sq_node_info *info,
                   sq_node node, bool is_there)
 {
@@ -143,7 +143,7 @@ static void on_seen(struct measure *measure, const struct sq_seen *seen)
     }
 }
 
-/* Who was at a node that dies is gone, and nobody asks it whom it shows. */
+/* The users of a crashed node are gone, and its view no longer counts. */
 static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
     struct presence *presence = measure->state;

@@ -4,8 +4,8 @@
  * user is present while any running node of the group reports them. Whenever a node reports the
  * gauge PRESENCE_SHOWN, two more are added for it:
  *
- *   PRESENCE_GHOSTS   users that it shows but who are gone
- *   PRESENCE_MISSING  users who are present but whom it does not show
+ *   PRESENCE_GHOSTS   absent users that it shows
+ *   PRESENCE_MISSING  present users that it does not show
  * They are computed for models that declare the first gauge, and where a threshold uses them. */
 #ifndef SQUALL_ANALYSIS_PRESENCE_H
 #define SQUALL_ANALYSIS_PRESENCE_H

@@ -90,7 +90,7 @@ static double share_of(const struct shard *shard)
     return (double)shard->ok / shard->offered;
 }
 
-/* Who was asked nothing comes last, and of the same share the first. */
+/* Sorts by success rate, then by group. Shards without requests come last. */
 static int by_share(const void *left, const void *right)
 {
     const struct shard *one = left;

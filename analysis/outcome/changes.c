@@ -24,10 +24,10 @@
 
 #define RISK_CHECKS     (1.0 / 32)
 #define RISK_MEASURED   (BASELINE_RISK - RISK_CHECKS)
-#define SEEDS_MIN       7    /* of so many a measured difference can be rare enough: 2 / 2^7 */
+#define SEEDS_MIN       7    /* fewest seeds for a significant difference: 2 / 2^7 */
 #define HINT            .05  /* a difference that is so rare by itself is worth more seeds, ... */
 #define HINT_CHECKS     .25  /* ... as are two seeds that violate a check where none did */
-#define DEFECTS_SEEN    9.15 /* of so many on average 5 are there 19 of 20 times */
+#define DEFECTS_SEEN    9.15 /* mean count that gives at least 5 in 19 of 20 cases */
 #define SCORE_LOST      1.65 /* a score is lower by no more than that 19 of 20 times */
 #define SCORE_RARE      3.0  /* where so few seeds differ that none is rare */
 #define OBSTACLES_NAMED 3
@@ -41,7 +41,7 @@ static const char *const words[] = {"same", "worse", "better", "unclear"};
 /* What there is to say of something that is compared. */
 struct change {
     enum word word;
-    double chance; /* that the builds are alike all the same */
+    double chance; /* p-value for equivalent builds */
     double value;  /* by how much: of a share the difference, else relative to what it was */
     struct interval interval;
     uint64_t needed; /* seeds that would tell; 0: it is told */
@@ -52,7 +52,7 @@ struct changes {
     struct pairs pairs;
     uint64_t more; /* seeds that violate more checks than before, and those that violate fewer */
     uint64_t fewer;
-    double chance_more; /* of so many or more of them, if the builds are alike */
+    double chance_more; /* probability of at least this many for equivalent builds */
     struct permutation_test_answer *answers; /* of all that is compared */
     struct permutation_test_answer *named;   /* of the checks: are they violated more often? */
     double critical;                         /* score that is rare enough */
@@ -61,8 +61,8 @@ struct changes {
 
 /* ---------------------------------------------------------------------------------------- tests */
 
-/* The first `count` differences of all seeds as whole numbers, each to nine digits of its largest
- * one. */
+/* Converts the first `count` differences of all seeds to integers, each with nine digits of its
+ * largest value. */
 static int64_t *whole_differences(const struct pairs *pairs, uint32_t count)
 {
     const size_t width = pairs->compared.count;
@@ -122,7 +122,7 @@ static void test(struct changes *changes)
 
 struct sums {
     double *differences;
-    double *wholes; /* what they are held against */
+    double *wholes; /* the totals that the differences are relative to */
     uint64_t count;
 };
 

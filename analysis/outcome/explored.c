@@ -13,7 +13,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-/* Runs that seeds drew by chance, over all cells. */
+/* The runs that the seeds sampled, over all cells. */
 struct seen {
     int64_t runs;
     int64_t least; /* of the cell with the fewest */

@@ -20,7 +20,7 @@
 
 #include <math.h>
 
-#define CHANCE_LEAST 0.01 /* of missing everything by chance; below it something is wrong */
+#define CHANCE_LEAST 0.01 /* least plausible probability of missing everything */
 #define FACTOR_ONE   1000000
 
 /* A fault in all runs of a cell. */
@@ -91,7 +91,7 @@ static const char *const actions[] = {
 #include "sim/spec/fault.def"
 };
 
-/* ---------------------------------------------------------------------------------- by chance */
+/* ------------------------------------------------------------------------------ random misses */
 
 static double share_of_factor(const struct spec_fault *fault)
 {
@@ -139,7 +139,7 @@ static double share_meant(const struct spec_fault *fault)
     UNREACHABLE();
 }
 
-/* What a fault does to processes and connections it does at once, all others need time. */
+/* Faults on processes and connections act instantly. All other faults need a duration. */
 static bool has_no_length(const struct spec_fault *fault)
 {
     const bool is_instant = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_APP_CHAOS ||
@@ -197,7 +197,7 @@ static const char *excuse(struct judging *judging, const struct effect *effect)
 
 /* ------------------------------------------------------------------------------------- reasons */
 
-/* Nobody whom the selector means was there. */
+/* Explains why the selector matched no node. */
 static const char *missing(struct judging *judging, const struct spec_selector *selector)
 {
     static const char *const roles[] = {"", "a follower", "a candidate", "a leader"};
@@ -404,7 +404,7 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     }
 }
 
-/* cell, name, time of all strikes, action */
+/* cell, name, total duration of the injections, action */
 static void take_time(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     struct outcome *outcome = judging->outcome;

@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#define MIX_RUNS_MIN 3 /* a command that only failed, in so many runs, is taken to be broken */
+#define MIX_RUNS_MIN 3 /* a command that failed this often and never succeeded is broken */
 
 /* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected */
 static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)

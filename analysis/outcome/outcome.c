@@ -160,7 +160,8 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
 
 /* ---------------------------------------------------------------------------------------- cells */
 
-/* cell, verdict, digest, offered, attempts, ok, up_ns, measured_ns, recovery_ns, struck, unclear */
+/* cell, verdict, digest, offered, attempts, ok, up_ns, measured_ns, recovery_ns, faults>0,
+ * unclear */
 static void take_run(struct judging *judging, uint32_t index, const struct results_row *row)
 {
     struct outcome_cell *cell = &judging->outcome->cells[index];
@@ -400,8 +401,8 @@ static void count_seeds(struct judging *judging)
     }
 }
 
-/* Whoever asks to stop at a failure wants to know what failed: the seeds left out decide nothing.
- */
+/* A user that stops at a failure wants to see that failure, so the omitted seeds do not affect the
+ * verdict. */
 static void claim_seeds(struct judging *judging)
 {
     static const char *const reasons[] = {[ASKED_WHOLE] = "",

@@ -22,8 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RARE_RUNS      10 /* an event in under 1 of so many runs was hardly tested */
-#define RARE_SUCCESSES 20 /* likewise for a success among so many requests */
+#define RARE_RUNS      10 /* an event in under 1 of this many runs was hardly tested */
+#define RARE_SUCCESSES 20 /* likewise for a success among this many requests */
 
 struct entry {
     struct reach_probe probe;

@@ -8,7 +8,7 @@
 #include "analysis/fleet/decompose_store.h"
 #include "sim/base/base.h"
 
-/* What the comparison was, for whoever reads the file. */
+/* Stores the comparison for readers of the file. */
 static bool store_validation(struct results *results, int64_t cell_id,
                              const struct decompose_validation *validation, struct err *err)
 {

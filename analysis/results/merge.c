@@ -142,7 +142,7 @@ static const char names_sql[] =
     "INSERT OR IGNORE INTO main.call_count SELECT cell_id, is_load, caller, callee, 0, 0, 0, 0 "
     "FROM other.call_count WHERE cell_id IN " ASKED_CELLS ";";
 
-/* Who has made them. A shard is known by who called it, how, and when. */
+/* Matches the origin of runs. A shard is identified by its host, command and start time. */
 #define SAME_SHARD                                                                                 \
     "m.idx=o.idx AND m.of=o.of AND m.host=o.host AND m.argv=o.argv AND m.started_at=o.started_at"
 static const char shards_sql[] =
@@ -171,7 +171,7 @@ static const char shards_sql[] =
     "AND o.trace_hash<>m.trace_hash;";
 #undef SAME_SHARD
 
-/* The seeds of the other file that nobody asks for now. */
+/* Finds the seeds of the other file that the current campaign does not request. */
 static bool find_strange(struct results *results, const struct merge *merge, struct err *err)
 {
     struct vec seeds; /* uint64_t */
@@ -338,8 +338,8 @@ bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err)
     return store_begin(results, err) && store_execute(results, sql, "write", err);
 }
 
-/* ---------------------------------------------------------------------------------- what nobody
- * needs */
+/* ------------------------------------------------------------------------------------------
+ * surplus runs */
 
 struct dropping {
     bool (*is_needed)(const void *context, uint64_t seed);

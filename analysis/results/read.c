@@ -212,8 +212,8 @@ bool results_query_integer(struct results *results, const char *sql, int64_t oth
 
 /* ---------------------------------------------------------------------------------------- seeds */
 
-/* Most cells have the same seeds, and the index has those of each cell in their order: so who is
- * new is found by going along those that are known. */
+/* Most cells have the same seeds, and the index sorts each cell's seeds. One pass over the known
+ * seeds therefore finds the new ones. */
 struct seed_list {
     struct vec *seeds;
     uint32_t known; /* of them, in ascending order */

@@ -271,7 +271,7 @@ static bool flush_probes(struct results *results, const struct pending_cell *cel
     return true;
 }
 
-/* The requests of the runs: who called whom. */
+/* Stores the runs' request counts by caller and callee. */
 static bool flush_calls(struct results *results, const struct pending_cell *cell, struct err *err)
 {
     for (uint32_t i = 0; i < cell->calls.count; i++) {

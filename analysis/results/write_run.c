@@ -312,7 +312,7 @@ static bool add_regions(struct results *results, int64_t run_id, const struct ru
     return is_fine;
 }
 
-/* What of a window is judged by when an operation was meant to start. */
+/* Stores a window's counts that are attributed to an operation's scheduled start. */
 static bool add_window_good(struct results *results, int64_t run_id,
                             const struct result_window *window, struct err *err)
 {

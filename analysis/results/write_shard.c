@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Stores a campaign's provenance: who ran it, when, and with which command. */
+ * Stores a campaign's provenance: its host, time and command. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 

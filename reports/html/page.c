@@ -62,7 +62,7 @@ bool page_asks_recovery(const struct page *page)
            (question == OUTCOME_ASKS_OTHER && page->data->has_arms);
 }
 
-/* The address of a picture, or the picture itself. */
+/* Adds the address of a chart, or the chart itself. */
 static void add_source(struct page *page, const struct plot_figure *figure)
 {
     const char *ending = gnuplot_ending(page->context->format);

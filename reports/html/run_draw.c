@@ -89,7 +89,7 @@ static void add_mark(const struct report_series *series, struct text *out)
               mark->text);
 }
 
-/* A line of text and, under it, a bar for each time that the fault struck. */
+/* Adds a line of text and, under it, a bar for each injection of the fault. */
 static void add_lane(const struct report_series *series, uint32_t lane, uint32_t top,
                      struct text *out)
 {

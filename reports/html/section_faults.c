@@ -8,15 +8,15 @@
 
 #include <string.h>
 
-#define TARGET_BYTES 127 /* of the names of a strike; the file has no more */
+#define TARGET_BYTES 127 /* bytes of an injection's stored target names */
 
 /* The victims of a fault. */
 struct victims {
     struct arena *arena;
-    struct map strikes;    /* hash of a name -> how often it was struck */
-    const char *most_name; /* the first of those that were struck most often */
+    struct map strikes;    /* hash of a name -> its number of injections */
+    const char *most_name; /* the first of the most frequent targets */
     uint64_t most;
-    bool is_tied; /* others were struck as often */
+    bool is_tied; /* other targets were as frequent */
     bool is_cut;  /* there were more than the file has names of */
 };
 
@@ -77,7 +77,7 @@ static const char *victims_text(struct page *page, const struct results_value *f
                : arena_printf(page->arena, "%u, most often %s", count, victims.most_name);
 }
 
-/* What it did; a load that strikes has no such row. */
+/* Describes the fault's effect. A load that acts as a fault has no such row. */
 static const char *effect_text(const struct page *page, const char *name, const char *action)
 {
     const struct outcome *outcome = page->outcome;
@@ -90,7 +90,7 @@ static const char *effect_text(const struct page *page, const char *name, const 
     return DASH;
 }
 
-/* name, kind, action, runs, strikes, mean duration, still there at the end */
+/* name, kind, action, runs, injections, mean duration, still active at the end */
 static bool on_fault(void *context, const struct results_row *row)
 {
     struct page *page = context;

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define LOADS_SHOWN  6  /* more than these are one box for each group that they call */
-#define GROUPS_SHOWN 12 /* of more, those that are alike but for a number are one box */
+#define GROUPS_SHOWN 12 /* above this, groups that differ only in a number share a box */
 #define DIGITS       "0123456789"
 
 static struct system_actor *actor_at(const struct system *system, uint32_t index)
@@ -265,7 +265,7 @@ static void aim_loads(struct system *system, const struct canonical *scenario)
 
 /* --------------------------------------------------------------------------------- faults */
 
-/* Does the selector's list `key` name it? A list that is not there names everybody. */
+/* Does the selector's list `key` name it? A missing list matches everything. */
 static bool is_named(const struct canonical *fault, const char *key,
                      const struct system_actor *actor)
 {

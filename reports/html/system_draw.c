@@ -54,7 +54,7 @@ static uint32_t fault_lines(const struct system_actor *actor)
     return actor->fault_count > SYSTEM_FAULTS_MAX ? SYSTEM_FAULTS_MAX + 1 : actor->fault_count;
 }
 
-/* Places the boxes; the height of the picture. */
+/* Places the boxes, and returns the height of the diagram. */
 static uint32_t place(const struct system *system, struct box *boxes)
 {
     uint32_t top = 1;

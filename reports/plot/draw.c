@@ -23,7 +23,7 @@
 
 #define WORDS_SIZE   600 /* bytes of gnuplot's complaint that go into an error */
 #define CHILDREN_MAX 64
-#define TRAILER_SIZE 32 /* bytes at the end of a picture that are looked at */
+#define TRAILER_SIZE 32 /* bytes checked at the end of a chart */
 #define PICTURE_SIZE 300
 
 struct child {
@@ -33,7 +33,7 @@ struct child {
     int reason; /* an errno when exec has failed, else nothing */
 };
 
-/* What to execute; a relative path is made absolute, since the child changes its folder. */
+/* Finds the program. A relative path is made absolute, because the child changes its directory. */
 static void find_program(char path[PATH_MAX])
 {
     const char *named = getenv("GNUPLOT");
@@ -95,7 +95,7 @@ static bool start(struct child *child, const char *folder, char *const *argument
     return child->pid > 0;
 }
 
-/* Keeps the first words and reads to the end, so that the child can always go on. */
+/* Keeps the first words and reads to the end, so that the child never blocks. */
 static void read_words(int from, char words[WORDS_SIZE])
 {
     size_t used = 0;
@@ -157,7 +157,7 @@ bool gnuplot_version(char *version, size_t size, struct err *err)
     return true;
 }
 
-/* ------------------------------------------------------------ pictures */
+/* -------------------------------------------------------------- charts */
 
 struct drawing {
     const char *folder;
@@ -205,7 +205,7 @@ static bool is_whole(int folder, const char *path, enum report_format format)
     return got > 0 && memmem(last, (size_t)got, trailers[format], strlen(trailers[format])) != NULL;
 }
 
-/* Gives the picture its name, or takes away what there is of it. */
+/* Renames the chart to its final name, or removes its partial file. */
 static bool keep_picture(const struct drawing *drawing, const char *name, bool is_wanted,
                          struct err *err)
 {

@@ -200,7 +200,7 @@ static bool write_measured(struct curves *curves, uint32_t index, const struct f
     return is_fine;
 }
 
-/* data/fleet-N.csv and data/fleet-N-theory.csv, which all four pictures show. */
+/* Writes data/fleet-N.csv and data/fleet-N-theory.csv, which all four charts show. */
 static bool write_line(struct curves *curves, uint32_t index, const struct figure *files,
                        struct err *err)
 {
@@ -228,7 +228,7 @@ static bool write_line(struct curves *curves, uint32_t index, const struct figur
     return is_fine;
 }
 
-/* data/fleet-N-price-METHOD.csv: a line of the last picture. */
+/* Writes data/fleet-N-price-METHOD.csv, a line of the last chart. */
 static bool write_prices(const struct curves *curves, uint32_t index, const struct figure *files,
                          struct err *err)
 {

@@ -384,7 +384,7 @@ static void add_closely(const struct curves *curves, struct figure *figure,
     text_add(script, "\nunset multiplot\n");
 }
 
-/* --------------------------------------------- pictures */
+/* ----------------------------------------------- charts */
 
 static const char *left_out_text(const struct curves *curves)
 {
@@ -395,7 +395,7 @@ static const char *left_out_text(const struct curves *curves)
                               curves->line_count, curves->line_count + curves->left_out);
 }
 
-/* What a reader has to know to read the picture, in a line. */
+/* Returns a one-line explanation of the chart. */
 static const char *below_text(const struct curves *curves)
 {
     struct report_data *data = curves->context->data;

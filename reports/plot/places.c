@@ -35,7 +35,7 @@ static bool on_place(void *context, const struct results_row *row)
     return true;
 }
 
-/* One that goes on as the last one did makes that longer. */
+/* A bin that continues the last one extends it. */
 static void add_bin(struct places *places, const struct places_bin *bin)
 {
     const uint32_t count = places->bins.count;
@@ -93,7 +93,7 @@ static bool load_costs(struct places_row *row, struct report_data *data, struct 
     return results_query(data->results, sql, parameters, 1, on_costs, row->costs, err);
 }
 
-/* Each until the next one begins, unless nobody was told anything for long. */
+/* Each bin lasts until the next one begins, unless no response arrived for a long time. */
 static bool load_bins(struct loading *loading, struct err *err)
 {
     static const char sql[] =

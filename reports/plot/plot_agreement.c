@@ -28,7 +28,7 @@ struct point {
     double low_s; /* the quickest seed, and the slowest one */
     double high_s;
     double predicted_s; /* NaN: theory says nothing */
-    double bytes;       /* NaN: nobody asked */
+    double bytes;       /* NaN: not requested */
 };
 
 struct curves {
@@ -125,7 +125,7 @@ static bool write_series(const struct figure *figure, const struct curves *curve
     return is_fine;
 }
 
-/* One item of a `plot` command for each series; they stand a little beside each other. */
+/* Adds one item of a `plot` command for each series, slightly offset from the others. */
 static void add_items(struct figure *figure, const struct curves *curves, const char *columns,
                       const char *style, bool is_named)
 {

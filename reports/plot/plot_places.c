@@ -16,7 +16,7 @@
 #define STRIP 15u
 #define GAP   12u /* between rows */
 
-/* Filled as high as this; the rest of a strip is what nobody answered. */
+/* The filled height is the success rate. The rest of a strip is the failed requests. */
 #define ANSWERED   "#0072B2"
 #define UNANSWERED "#F0B58E"
 #define SHADE      "#EBC9A4" /* darker than the shade itself, as it is small */

@@ -28,7 +28,7 @@ static void add_time(struct writer *writer, const char *name, int64_t ns)
     text_printf(writer->out, ",\"%s\":%" PRId64 ".%03" PRId64, name, ns / 1000, ns % 1000);
 }
 
-/* Who has the process with the next number; nobody has the one behind the last. */
+/* Each lane has the next process number. Events without a lane get the number after the last. */
 static uint32_t process_of(const struct writer *writer, uint32_t lane)
 {
     return 1 + (lane == STORY_NOBODY ? writer->story->lanes.count : lane);

@@ -9,7 +9,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#define WHO_WIDTH_MIN 13 /* of the column that says who */
+#define WHO_WIDTH_MIN 13 /* width of the actor column */
 #define WHO_WIDTH_MAX 40
 
 void story_add_left_out(const struct story *story, struct text *out)

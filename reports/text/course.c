@@ -40,7 +40,7 @@ struct sums {
     double ok;
     double attempts;
     double waiting;
-    double latency_ms; /* the 99th percentile of its worst window; below 0: nobody was answered */
+    double latency_ms; /* p99 of its worst window; below 0: no request succeeded */
 };
 
 static void add_window(struct sums *sums, const struct result_window *window)

@@ -429,7 +429,7 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     fputc('\n', page->out);
 }
 
-/* Those that no cell was judged by come last. */
+/* Thresholds that apply to no single cell come last. */
 static void print_thresholds(const struct page *page)
 {
     const struct outcome *outcome = page->outcome;

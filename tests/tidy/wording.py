@@ -43,7 +43,7 @@ COMMENT_TERMS = {term: advice for term, advice in TERMS.items() if not term.star
     r'(?:he|his|him|himself)': 'it, they',
     r'(?:anybody|whom)': 'the name of the actor',
     r'who': 'that, or the name of the actor',
-    r'so (?:long|often)(?! as)': 'this long, this often',
+    r'so (?:long|often)(?! as| that)': 'this long, this often',
     r'(?:goes|go|going|went) on': 'continue',
     r'at once': 'immediately, simultaneously',
     r'alike': 'identical, both',

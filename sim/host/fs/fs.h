@@ -36,8 +36,8 @@ struct fs_content {
     size_t size;
 };
 
-/* Creates a file that is durable at once. It takes no virtual time and meets no fault. Returns 0 or
- * -errno. */
+/* Creates a file that is durable immediately. It takes no virtual time and meets no fault. Returns
+ * 0 or -errno. */
 int fs_install(struct sq_env *env, const struct fs_content *content);
 
 /* Mappings in this process, for plugins. fs_view_map takes a call for FS_MAP, and returns 0 or

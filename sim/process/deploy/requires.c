@@ -126,7 +126,8 @@ void requires_search_path(const struct sq_value *options, char list[PATH_SIZE])
     for (int64_t i = 0; i < options[OPTION_REQUIRES].number; i += 2) {
         if (strchr(name, '/') == NULL && requires_find_program(options, name, path)) {
             add_directory(list, path);
-            if (realpath(path, target) != NULL) { /* a link to a server: its tools are beside it */
+            /* A link to a server: its tools are in the same directory. */
+            if (realpath(path, target) != NULL) {
                 add_directory(list, target);
             }
         }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs a shell command beside a node's program, within the option `commandTimeout`. */
+ * Runs a shell command next to a node's program, within the option `commandTimeout`. */
 #ifndef SQUALL_MODELS_PROCESS_SHELL_H
 #define SQUALL_MODELS_PROCESS_SHELL_H
 

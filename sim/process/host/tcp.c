@@ -609,7 +609,7 @@ static void keep_port(const struct process *process, const struct shm_socket *so
     }
 }
 
-/* A connection that nobody has accepted is reset, like one with unread data. */
+/* An unaccepted connection is reset, like one with unread data. */
 static void on_process_exit(struct sq_env *env)
 {
     struct process *process = process_of(env);

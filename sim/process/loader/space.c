@@ -123,7 +123,7 @@ static uint64_t used_bytes(const struct space *space, struct space_range within)
     return bytes;
 }
 
-/* True if the program's limit allows so many more bytes. */
+/* True if the program's limit allows this many more bytes. */
 static bool allows(const struct space *space, uint64_t bytes)
 {
     return space->limit_bytes >= USER_END ||

@@ -256,7 +256,7 @@ static void etcd_request(struct process *process, const struct sq_request *reque
 
 /* -------------------------------------------------------------------------------------- leader */
 
-/* The log shows a change at once and costs nothing. */
+/* The log shows a change immediately and costs nothing. */
 static void etcd_read_log(struct process *process, const char *line)
 {
     static const char *const changes[] = {" became leader at term ", " became follower at term ",

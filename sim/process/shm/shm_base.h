@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#define SHM_PROCESSES 128   /* processes of a node, including those that nobody has waited for */
-#define SHM_USER      65534 /* the uid and gid of every program: nobody */
+#define SHM_PROCESSES 128   /* processes of a node, including zombies */
+#define SHM_USER      65534 /* the uid and gid of every program: `nobody` */
 #define SHM_THREADS   256
 #define SHM_NAME      256
 #define SHM_NEVER     INT64_MAX

@@ -206,7 +206,8 @@ bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 void task_begin(void);
 /* Lets /proc/PID/cmdline show a title that the process has written over its arguments. */
 void task_publish_title(void);
-/* Frees the slot of a thread whose process goes on, with the signals that were sent to it alone. */
+/* Frees the slot of a thread whose process continues, with the signals that were sent to it
+ * alone. */
 void task_free_thread(uint32_t slot);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
 _Noreturn void task_end(int event, int status);

@@ -175,8 +175,9 @@ void scheduler_idle(void)
     }
 }
 
-/* Linux often runs a woken thread at once. Without this, a thread that releases and retakes a lock
- * in a loop starves the waiters, as with Ruby's global lock. Only busy nodes pay for the switch. */
+/* Linux often runs a woken thread immediately. Without this, a thread that releases and retakes a
+ * lock in a loop starves the waiters, as with Ruby's global lock. Only busy nodes pay for the
+ * switch. */
 void scheduler_preempt(void)
 {
     if (shm->busy_calls > CALLS_IN_A_ROW) {

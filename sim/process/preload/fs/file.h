@@ -92,8 +92,8 @@ struct path {
     char buffer[FS_PATH_SIZE];
 };
 
-/* Finds out who serves a path. An empty `text` stands for `directory` itself if `flags` has
- * AT_EMPTY_PATH. Both return 0 or -errno. */
+/* Finds the file system that serves a path. An empty `text` stands for `directory` itself if
+ * `flags` has AT_EMPTY_PATH. Both return 0 or -errno. */
 long path_at(struct path *path, long directory, const char *text, long flags);
 long path_of_descriptor(struct path *path, long descriptor);
 /* Makes the call with the path as its target. FS_OUTSIDE: the path is not in the node's directory,

@@ -3,7 +3,7 @@
  * Python's caches of compiled modules (PEP 3147). Python uses a cache only if its header has the
  * modification time of the source file, and all files of the host appear to have one date.
  * Installed modules would therefore be compiled at every start, so the header gets that date too.
- * Other caches exist only if somebody ran the program natively, so they are hidden. */
+ * Other caches exist only if a user ran the program natively, so they are hidden. */
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>

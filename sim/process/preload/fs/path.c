@@ -11,7 +11,7 @@
 #define HOME_ALIAS                                                                                 \
     4095            /* /proc/self/fd/4095 is the node's directory too; scenarios may name it       \
                      */
-#define HOPS_MAX 40 /* times that one lookup may leave the node's directory and come back */
+#define HOPS_MAX 40 /* times that one lookup may leave and reenter the node's directory */
 
 static const char *const mount_points[FS_MOUNTS] = {
     [FS_MOUNT_DISK] = HOME, [FS_MOUNT_TMP] = "/tmp", [FS_MOUNT_SHM] = "/dev/shm"};

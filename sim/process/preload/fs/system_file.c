@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #define NAME_SIZE      128 /* a longer path is no system file */
-#define DESCRIPTOR_GAP 64  /* a listing ends after so many closed descriptors */
+#define DESCRIPTOR_GAP 64  /* a listing ends after this many closed descriptors */
 #define NUMBER_MAX     100000000
 #define NUMBER_BITS    32 /* a position in a directory is a row and a number */
 
