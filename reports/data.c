@@ -15,6 +15,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 
 #include <math.h>
 #include <string.h>
@@ -106,8 +107,8 @@ static bool find_newest(struct loading *loading, struct err *err)
     if (!loading->is_found && !results_query(results, by_runs, NULL, 0, on_newest, loading, err)) {
         return false;
     }
-    return loading->is_found ||
-           err_set(err, ERR_INPUT, "the results file is empty; run the scenario first");
+    return loading->is_found || err_input(err, MISTAKE_MISSING_RESULTS,
+                                          "the results file is empty; run the scenario first");
 }
 
 static bool on_head(void *context, const struct results_row *row)
@@ -397,8 +398,8 @@ static bool load_head(struct loading *loading, struct err *err)
     }
     data->others = all - (int64_t)loading->places.count;
     return data->scenario != NULL ||
-           err_set(err, ERR_SYSTEM,
-                   "the results file is damaged: a configuration has no scenario or build");
+           err_system(err, MISTAKE_CORRUPT_RESULTS,
+                      "the results file is damaged: a configuration has no scenario or build");
 }
 
 bool report_data_load(struct report_data *data, struct results *results, struct err *err)

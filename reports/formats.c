@@ -3,6 +3,7 @@
  * The table of output formats, and the helpers that all writers share. */
 #include "reports/formats.h"
 
+#include "sim/base/mistakes.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -37,9 +38,11 @@ const struct format *format_find(const char *name, struct err *err)
     }
     const char *nearest = text_nearest(name, names, ARRAY_COUNT(names));
     if (nearest != NULL) {
-        err_set(err, ERR_INPUT, "unknown format '%s'; did you mean '%s'?", name, nearest);
+        err_input(err, err_suggest(MISTAKE_UNKNOWN_FORMAT, nearest),
+                  "unknown format '%s'; did you mean '%s'?", name, nearest);
     } else {
-        err_set(err, ERR_INPUT, "unknown format '%s'; the formats are %s", name, text_of(&all));
+        err_input(err, MISTAKE_UNKNOWN_FORMAT, "unknown format '%s'; the formats are %s", name,
+                  text_of(&all));
     }
     text_release(&all);
     return NULL;

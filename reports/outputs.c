@@ -4,6 +4,7 @@
 #include "reports/outputs.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -25,24 +26,28 @@ bool outputs_add(struct outputs *outputs, const char *argument, struct err *err)
         return false;
     }
     if (path != NULL && path[0] == '\0') {
-        return err_set(err, ERR_INPUT, "'%s' names no file; write %s=FILE", argument, name);
+        return err_input(err, MISTAKE_INVALID_VALUE, "'%s' names no file; write %s=FILE", argument,
+                         name);
     }
     for (uint32_t i = 0; i < outputs->count; i++) {
         const struct output *other = &outputs->items[i];
         if (path == NULL && other->path == NULL) {
-            return err_set(err, ERR_INPUT, "%s and %s would both be printed; write %s=FILE",
-                           other->format->name, name, name);
+            return err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                             "%s and %s would both be printed; write %s=FILE", other->format->name,
+                             name, name);
         }
         if (format->write == NULL && other->format == format) {
-            return err_set(err, ERR_INPUT, "%s can be written to only one destination", name);
+            return err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                             "%s can be written to only one destination", name);
         }
         if (path != NULL && other->path != NULL && strcmp(path, other->path) == 0) {
-            return err_set(err, ERR_INPUT, "%s and %s would both be written to '%s'",
-                           other->format->name, name, path);
+            return err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                             "%s and %s would both be written to '%s'", other->format->name, name,
+                             path);
         }
     }
     if (outputs->count == OUTPUTS_MAX) {
-        return err_set(err, ERR_INPUT, "more than %d formats", OUTPUTS_MAX);
+        return err_input(err, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d formats", OUTPUTS_MAX);
     }
     outputs->items[outputs->count++] = (struct output){.format = format, .path = path};
     return true;
@@ -93,7 +98,8 @@ static bool finish(struct output *output, const struct text *text, struct err *e
         return outfile_commit(&output->file, err);
     }
     return (fflush(stream) == 0 && ferror(stream) == 0) ||
-           err_set(err, ERR_SYSTEM, "cannot write 'standard output': %s", strerror(errno));
+           err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot write 'standard output': %s",
+                      strerror(errno));
 }
 
 /* The summary belongs to the step: other commands may have written to it. */

@@ -12,6 +12,7 @@
 #include "reports/systems.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 
 #include <errno.h>
 #include <string.h>
@@ -58,8 +59,8 @@ static bool make_folder(const char *path, struct err *err)
         is_fine = false;
     }
     text_release(&partial);
-    return is_fine ||
-           err_set(err, ERR_SYSTEM, "creating the directory '%.700s': %s", path, strerror(error));
+    return is_fine || err_system(err, MISTAKE_UNWRITABLE_FILE,
+                                 "creating the directory '%.700s': %s", path, strerror(error));
 }
 
 static bool make_folders(const char *folder, struct err *err)
@@ -94,7 +95,8 @@ static bool write_plots(struct plot_context *context, const char *only, struct e
         }
     }
     if (only != NULL && context->figures.count == 0) {
-        return err_set(err, ERR_INPUT, "plot '%s' has nothing to show for these results", only);
+        return err_input(err, MISTAKE_UNSUPPORTED_RESULTS,
+                         "plot '%s' has nothing to show for these results", only);
     }
     return true;
 }
@@ -130,15 +132,15 @@ static bool check_options(const struct report_options *options, struct err *err)
 {
     ASSERT(options->folder != NULL);
     return !options->is_single || options->format != REPORT_PDF ||
-           err_set(err, ERR_INPUT,
-                   "--single-file cannot embed PDF charts; use --format svg or pngcairo");
+           err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                     "--single-file cannot embed PDF charts; use --format svg or pngcairo");
 }
 
 static bool lacks_charts(const struct err *missing, const char *folder, struct err *err)
 {
-    return err_set(err, ERR_SYSTEM,
-                   "%s; the page, data and scripts were written to '%.300s' without charts",
-                   missing->text, folder);
+    return err_system(err, MISTAKE_MISSING_TOOL,
+                      "%s; the page, data and scripts were written to '%.300s' without charts",
+                      missing->text, folder);
 }
 
 bool report_write_systems(const struct report_campaign *campaigns, uint32_t count,

@@ -5,6 +5,7 @@
 #include "reports/systems.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 
 #include <math.h>
@@ -259,9 +260,9 @@ static bool add_campaign(struct systems *systems, const struct report_campaign *
             continue;
         }
         if (at == SYSTEMS_CURVES_MAX) {
-            return err_set(err, ERR_INPUT,
-                           "the results have more than %d downtime curves; name fewer results",
-                           SYSTEMS_CURVES_MAX);
+            return err_input(err, MISTAKE_TOO_MANY,
+                             "the results have more than %d downtime curves; name fewer results",
+                             SYSTEMS_CURVES_MAX);
         }
         systems->curve_count += at == systems->curve_count ? 1 : 0;
         systems->curves[at].name = own;
@@ -269,10 +270,11 @@ static bool add_campaign(struct systems *systems, const struct report_campaign *
         add_point(&systems->curves[at], (struct systems_point){.row = row, .spec = spec});
     }
     return systems->curve_count > first ||
-           err_set(err, ERR_INPUT,
-                   "'%.200s' has no downtime estimate, and a report of several results shows only "
-                   "downtime; run a scenario with 'availability.mttf', or name only one result",
-                   campaign->argument);
+           err_input(
+               err, MISTAKE_UNSUPPORTED_RESULTS,
+               "'%.200s' has no downtime estimate, and a report of several results shows only "
+               "downtime; run a scenario with 'availability.mttf', or name only one result",
+               campaign->argument);
 }
 
 bool systems_load(struct systems *systems, const struct report_campaign *campaigns, uint32_t count,

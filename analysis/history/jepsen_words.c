@@ -5,6 +5,7 @@
 #include "analysis/history/jepsen_words.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <string.h>
 
@@ -34,9 +35,9 @@ bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *e
         text_printf(&list, "%s%s", i > 0 ? ", " : "", names[i]);
     }
     const char *nearest = text_nearest(name, names, JEPSEN_MODEL_COUNT);
-    err_set(err, ERR_INPUT, "unknown model '%s'%s%s%s", name,
-            nearest != NULL ? "; did you mean '" : "; available: ",
-            nearest != NULL ? nearest : text_of(&list), nearest != NULL ? "'?" : "");
+    err_input(err, err_suggest(MISTAKE_UNKNOWN_MODEL, nearest), "unknown model '%s'%s%s%s", name,
+              nearest != NULL ? "; did you mean '" : "; available: ",
+              nearest != NULL ? nearest : text_of(&list), nearest != NULL ? "'?" : "");
     text_release(&list);
     return false;
 }

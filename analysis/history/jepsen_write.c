@@ -6,6 +6,7 @@
 
 #include "analysis/history/jepsen_words.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <inttypes.h>
 
@@ -120,8 +121,8 @@ bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model
     struct text text;
     text_init(&text);
     op_history_print_step(&text, op_history, furthest);
-    err_set(err, ERR_INPUT, "no Jepsen model supports all operations of this history: '%.200s'",
-            text_of(&text));
+    err_input(err, MISTAKE_UNSUPPORTED_WORKLOAD,
+              "no Jepsen model supports all operations of this history: '%.200s'", text_of(&text));
     text_release(&text);
     return false;
 }

@@ -15,6 +15,7 @@
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/outcome/compare.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -198,9 +199,10 @@ bool threshold_data_load_failed(struct threshold_data *data, struct results *res
         return false;
     }
     if (has_table == 0) {
-        return err_set(err, ERR_INPUT,
-                       "an older squall wrote these results and did not store why requests failed: "
-                       "rerun the scenario");
+        return err_input(
+            err, MISTAKE_UNSUPPORTED_RESULTS,
+            "an older squall wrote these results and did not store why requests failed: "
+            "rerun the scenario");
     }
     return results_query_runs(
         results,

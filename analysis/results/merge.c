@@ -15,6 +15,7 @@
 #include "analysis/results/summing.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -56,8 +57,8 @@ static bool compare(struct results *results, void *context, sqlite3_stmt *row, s
     }
     const struct merge *merge = comparing->merge;
     skip_same(&here, &there);
-    return err_set(
-        err, ERR_INPUT,
+    return err_input(
+        err, MISTAKE_DIFFERENT_CAMPAIGN,
         "'%s' belongs to a different campaign than '%s' and cannot be merged: %s is '%.*s' there, "
         "but '%.*s' here; %s",
         merge->path, merge->reference != NULL ? merge->reference : results->path, comparing->what,
@@ -300,10 +301,11 @@ static bool check_there(struct results *results, const char *path, struct err *e
         return false;
     }
     return asked > 0 ||
-           err_set(err, ERR_INPUT,
-                   "'%s' cannot be merged: it contains no `squall run` campaign, or was written by "
-                   "squall 0.1.0, which did not record the campaign's settings",
-                   path);
+           err_input(
+               err, MISTAKE_UNSUPPORTED_RESULTS,
+               "'%s' cannot be merged: it contains no `squall run` campaign, or was written by "
+               "squall 0.1.0, which did not record the campaign's settings",
+               path);
 }
 
 bool merge_add(struct results *results, struct merge *merge, struct err *err)

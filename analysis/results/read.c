@@ -9,6 +9,7 @@
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -382,16 +383,17 @@ bool results_verify(struct results *results, struct err *err)
     bool is_fine = results_query(results, "SELECT integrity_check FROM pragma_integrity_check",
                                  NULL, 0, take_complaint, &complaint, err);
     if (is_fine && strcmp(text_of(&complaint), "ok") != 0) {
-        is_fine =
-            err_set(err, ERR_INPUT, "'%s' is corrupt: %s", results->path, text_of(&complaint));
+        is_fine = err_input(err, MISTAKE_CORRUPT_RESULTS, "'%s' is corrupt: %s", results->path,
+                            text_of(&complaint));
     }
     text_clear(&complaint);
     if (is_fine) {
         is_fine = results_query(results, "SELECT \"table\" FROM pragma_foreign_key_check", NULL, 0,
                                 take_complaint, &complaint, err);
         if (is_fine && complaint.length > 0) {
-            is_fine = err_set(err, ERR_INPUT, "'%s' is corrupt: rows of '%s' refer to missing rows",
-                              results->path, text_of(&complaint));
+            is_fine = err_input(err, MISTAKE_CORRUPT_RESULTS,
+                                "'%s' is corrupt: rows of '%s' refer to missing rows",
+                                results->path, text_of(&complaint));
         }
     }
     text_release(&complaint);

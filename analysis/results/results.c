@@ -12,6 +12,7 @@
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -141,22 +142,24 @@ static bool check_file(struct results *results, struct err *err)
         return create_schema(results, err);
     }
     if (is_empty) {
-        return err_set(err, ERR_INPUT, "'%s' is empty: it contains no campaign", results->path);
+        return err_input(err, MISTAKE_MISSING_RESULTS, "'%s' is empty: it contains no campaign",
+                         results->path);
     }
     if (application != RESULTS_APPLICATION_ID) {
-        return err_set(err, ERR_INPUT,
-                       "'%s' is a SQLite database of another program, not a results file",
-                       results->path);
+        return err_input(err, MISTAKE_NOT_RESULTS,
+                         "'%s' is a SQLite database of another program, not a results file",
+                         results->path);
     }
     if (results->version > RESULTS_SCHEMA_VERSION) {
-        return err_set(err, ERR_INPUT,
-                       "'%s' was written by a newer squall (schema %" PRId64
-                       "; this version supports up to %d). Upgrade squall",
-                       results->path, results->version, RESULTS_SCHEMA_VERSION);
+        return err_input(err, MISTAKE_NEWER_RESULTS,
+                         "'%s' was written by a newer squall (schema %" PRId64
+                         "; this version supports up to %d). Upgrade squall",
+                         results->path, results->version, RESULTS_SCHEMA_VERSION);
     }
     if (results->version < 1) {
-        return err_set(err, ERR_INPUT, "'%s' has the unknown schema version %" PRId64 "",
-                       results->path, results->version);
+        return err_input(err, MISTAKE_NOT_RESULTS,
+                         "'%s' has the unknown schema version %" PRId64 "", results->path,
+                         results->version);
     }
     if (results->mode == RESULTS_APPEND && !has_all_tables(results) &&
         !create_schema(results, err)) {

@@ -6,14 +6,28 @@
 #include "analysis/results/store.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 
-static enum err_code code_of(int rc)
+static bool fail_with(int rc, struct err *err, const char *text)
 {
-    return rc == SQLITE_CORRUPT || rc == SQLITE_NOTADB ? ERR_INPUT : ERR_SYSTEM;
+    switch (rc) {
+    case SQLITE_CORRUPT:
+        return err_input(err, MISTAKE_CORRUPT_RESULTS, "%s", text);
+    case SQLITE_NOTADB:
+        return err_input(err, MISTAKE_NOT_RESULTS, "%s", text);
+    case SQLITE_BUSY:
+    case SQLITE_LOCKED:
+        return err_system(err, MISTAKE_RESULTS_IN_USE, "%s", text);
+    case SQLITE_FULL:
+    case SQLITE_READONLY:
+        return err_system(err, MISTAKE_UNWRITABLE_FILE, "%s", text);
+    default:
+        return err_set(err, ERR_SYSTEM, "%s", text);
+    }
 }
 
 static const char *advice_for(int rc)
@@ -53,11 +67,13 @@ bool store_fail(struct results *results, const char *what, struct err *err)
         results->is_broken = true;
         map_clear(&results->known);
     }
+    struct err full;
     if (advice == NULL) {
-        return err_set(err, code_of(rc), "cannot %s '%s': %s", what, results->path, reason);
+        err_set(&full, ERR_SYSTEM, "cannot %s '%s': %s", what, results->path, reason);
+    } else {
+        err_set(&full, ERR_SYSTEM, "cannot %s '%s': %s (%s)", what, results->path, advice, reason);
     }
-    return err_set(err, code_of(rc), "cannot %s '%s': %s (%s)", what, results->path, advice,
-                   reason);
+    return fail_with(rc, err, full.text);
 }
 
 bool store_execute(struct results *results, const char *sql, const char *what, struct err *err)

@@ -5,6 +5,7 @@
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -105,9 +106,9 @@ static bool take_run(struct results *results, void *context, sqlite3_stmt *row, 
                sums_add(results, cell_id, result, err);
     }
     if (!share_decode(share, (size_t)sqlite3_column_bytes(row, 3), &summing->names, result)) {
-        return err_set(err, ERR_INPUT,
-                       "'%s' is corrupt: a run's contribution to the totals cannot be read",
-                       results->path);
+        return err_input(err, MISTAKE_CORRUPT_RESULTS,
+                         "'%s' is corrupt: a run's contribution to the totals cannot be read",
+                         results->path);
     }
     return sums_add(results, cell_id, result, err);
 }

@@ -6,6 +6,7 @@
 
 #include "analysis/theory/predict_laws.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <string.h>
 
@@ -220,7 +221,8 @@ bool predict_from_spec(const struct run_spec *spec, struct predict_request *requ
         load = spec->loads[i].is_trigger ? NULL : &spec->loads[i];
     }
     if (load == NULL) {
-        return err_set(err, ERR_INPUT, "the scenario has only trigger loads; add a steady load");
+        return err_input(err, MISTAKE_MISSING_LOAD,
+                         "the scenario has only trigger loads; add a steady load");
     }
     ASSERT(load->client.target_group < spec->group_count);
     if (load->rate_per_1000s > 0) {

@@ -12,6 +12,7 @@
 #include "reports/plot/draw.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -127,10 +128,10 @@ static bool finish(struct child *child, const char *program, char words[WORDS_SI
     while (waitpid(child->pid, status, 0) < 0 && errno == EINTR) {
     }
     return is_executed ||
-           err_set(err, ERR_SYSTEM,
-                   "starting '%.200s': %s; install gnuplot (Debian: gnuplot-nox), or name the "
-                   "program in GNUPLOT",
-                   program, strerror(error));
+           err_system(err, MISTAKE_MISSING_TOOL,
+                      "starting '%.200s': %s; install gnuplot (Debian: gnuplot-nox), or name the "
+                      "program in GNUPLOT",
+                      program, strerror(error));
 }
 
 bool gnuplot_version(char *version, size_t size, struct err *err)
@@ -150,8 +151,9 @@ bool gnuplot_version(char *version, size_t size, struct err *err)
     }
     words[strcspn(words, "\r\n")] = '\0';
     if (status != 0 || strncmp(words, "gnuplot ", 8) != 0) {
-        return err_set(err, ERR_SYSTEM, "'%.200s --version' printed no gnuplot version: '%.200s'",
-                       program, words);
+        return err_system(err, MISTAKE_MISSING_TOOL,
+                          "'%.200s --version' printed no gnuplot version: '%.200s'", program,
+                          words);
     }
     snprintf(version, size, "%.60s", words);
     return true;
@@ -223,10 +225,11 @@ static bool keep_picture(const struct drawing *drawing, const char *name, bool i
         close(folder);
     }
     return is_kept || !is_wanted ||
-           err_set(err, ERR_SYSTEM,
-                   "gnuplot could not write the whole chart '%.300s/%s': check the free disk space "
-                   "and the file size limit",
-                   drawing->folder, path);
+           err_system(
+               err, MISTAKE_UNWRITABLE_FILE,
+               "gnuplot could not write the whole chart '%.300s/%s': check the free disk space "
+               "and the file size limit",
+               drawing->folder, path);
 }
 
 static bool finish_picture(const struct drawing *drawing, struct child *child, struct err *err)
@@ -241,8 +244,8 @@ static bool finish_picture(const struct drawing *drawing, struct child *child, s
     for (char *at = strchr(words, '\n'); at != NULL; at = strchr(at, '\n')) {
         *at = ' ';
     }
-    return err_set(err, ERR_SYSTEM, "gnuplot -d plot/%s.gp failed in '%.300s': %s", child->name,
-                   drawing->folder, words);
+    return err_system(err, MISTAKE_TOOL_FAILED, "gnuplot -d plot/%s.gp failed in '%.300s': %s",
+                      child->name, drawing->folder, words);
 }
 
 bool gnuplot_draw(const char *folder, enum report_format format, const char *const *names,

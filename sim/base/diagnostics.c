@@ -5,7 +5,13 @@
 
 #include "sim/base/base.h"
 
+#include <errno.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
 static struct text list; /* empty, or a complete array */
+static bool has_error;
 
 static void add_string(const char *name, const char *value)
 {
@@ -30,6 +36,7 @@ void diagnostics_record(const struct diagnostic *diagnostic)
 {
     ASSERT(diagnostic->id != NULL && diagnostic->id[0] != '\0');
     ASSERT(diagnostic->message != NULL);
+    has_error = has_error || !diagnostic->is_warning;
     if (list.length == 0) {
         text_add(&list, "[");
     } else {
@@ -43,6 +50,54 @@ void diagnostics_record(const struct diagnostic *diagnostic)
     add_position("column", diagnostic->line == 0 ? 0 : diagnostic->column);
     add_string("suggestion", diagnostic->suggestion);
     text_add(&list, "}]");
+}
+
+struct style {
+    FILE *out;
+    const char *prefix;
+    bool is_warning;
+};
+
+__attribute__((format(printf, 3, 0))) static void print(struct style style, struct err_kind kind,
+                                                        const char *format, va_list arguments)
+{
+    char *message = NULL;
+    const char *text = vasprintf(&message, format, arguments) >= 0 ? message : strerror(ENOMEM);
+    (void)fprintf(style.out, "%s%s\n", style.prefix, text);
+    diagnostics_record(&(struct diagnostic){.is_warning = style.is_warning,
+                                            .id = kind.id,
+                                            .message = text + strspn(text, " "),
+                                            .suggestion = kind.suggestion});
+    free(text == message ? message : NULL);
+}
+
+void diagnostics_error(struct err_kind kind, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    print((struct style){stderr, "squall: ", false}, kind, format, arguments);
+    va_end(arguments);
+}
+
+void diagnostics_warn(struct err_kind kind, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    print((struct style){stderr, "squall: ", true}, kind, format, arguments);
+    va_end(arguments);
+}
+
+void diagnostics_print(FILE *out, struct err_kind kind, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    print((struct style){out, "", true}, kind, format, arguments);
+    va_end(arguments);
+}
+
+bool diagnostics_have_error(void)
+{
+    return has_error;
 }
 
 const char *diagnostics_json(void)

@@ -4,7 +4,10 @@
 #ifndef SQUALL_BASE_DIAGNOSTICS_H
 #define SQUALL_BASE_DIAGNOSTICS_H
 
+#include "sim/base/err.h"
 #include "sim/base/text.h"
+
+#include <stdio.h>
 
 struct diagnostic {
     bool is_warning;
@@ -18,6 +21,15 @@ struct diagnostic {
 
 /* Appends a copy to the process's list. Only the main thread may call this. */
 void diagnostics_record(const struct diagnostic *diagnostic);
+/* These print "squall: MESSAGE" to stderr, and record the message. */
+void diagnostics_error(struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+void diagnostics_warn(struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Prints a line without the prefix, and records it as a warning. */
+void diagnostics_print(FILE *out, struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+bool diagnostics_have_error(void);
 /* The list as a JSON array of objects with the members severity, id, message, file, line, column
  * and suggestion. An absent value is null. The text is valid until the next call of this module. */
 const char *diagnostics_json(void);

@@ -76,6 +76,16 @@ bool err_input(struct err *err, struct err_kind kind, const char *format, ...)
     return false;
 }
 
+bool err_system(struct err *err, struct err_kind kind, const char *format, ...)
+{
+    ASSERT(kind.id != NULL);
+    va_list arguments;
+    va_start(arguments, format);
+    store(err, ERR_SYSTEM, kind, format, arguments);
+    va_end(arguments);
+    return false;
+}
+
 struct err_kind err_suggest(struct err_kind kind, const char *suggestion)
 {
     return (struct err_kind){kind.id, suggestion};

@@ -24,7 +24,7 @@ struct err_kind {
 
 struct err {
     enum err_code code;
-    const char *id;       /* set by err_input; NULL after err_set */
+    const char *id;       /* set by err_input and err_system; NULL after err_set */
     char suggestion[128]; /* set by err_input; "": none */
     char text[1024];
 };
@@ -36,9 +36,12 @@ bool err_set(struct err *err, enum err_code code, const char *format, ...)
 /* Like err_set with ERR_INPUT, and also stores the kind of mistake. */
 bool err_input(struct err *err, struct err_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Like err_set with ERR_SYSTEM, and also stores the kind of failure. */
+bool err_system(struct err *err, struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 /* `kind` with a suggested name, which may be NULL. */
 struct err_kind err_suggest(struct err_kind kind, const char *suggestion);
-/* The kind that err_input stored in `err`, or `otherwise`. It points into `err`. */
+/* The kind that is stored in `err`, or `otherwise`. It points into `err`. */
 struct err_kind err_kind_or(const struct err *err, struct err_kind otherwise);
 /* Puts "<context>: " in front of the text. */
 bool err_wrap(struct err *err, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -11,6 +11,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/file_type.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/vec.h"
 
 #include <errno.h>
@@ -64,6 +65,8 @@ static const char *base_name(const char *path)
     return slash == NULL ? path : slash + 1;
 }
 
+static const char input_description[] = "an input of this command";
+
 /* Describes the file if it must be kept; NULL: it may be replaced. */
 static const char *protected_as(const char *path, enum outfile_kind kind)
 {
@@ -84,7 +87,7 @@ static const char *protected_as(const char *path, enum outfile_kind kind)
         return "a program or plugin";
     }
     if (kind != OUTFILE_EDIT && is_input(&status)) {
-        return "an input of this command";
+        return input_description;
     }
     return kind == OUTFILE_OUTPUT && type == FILE_TYPE_SCENARIO ? "a scenario" : NULL;
 }
@@ -93,14 +96,16 @@ bool outfile_check(const char *path, enum outfile_kind kind, struct err *err)
 {
     struct stat status;
     if (kind == OUTFILE_NEW && lstat(path, &status) == 0) {
-        return err_set(
-            err, ERR_INPUT,
+        return err_input(
+            err, MISTAKE_PROTECTED_FILE,
             "cannot write '%.700s': File exists and was not changed; choose another name", path);
     }
     const char *description = protected_as(path, kind);
     return description == NULL ||
-           err_set(err, ERR_INPUT, "refusing to overwrite '%.700s': it is %s; choose another name",
-                   path, description);
+           err_input(
+               err,
+               description == input_description ? MISTAKE_PROTECTED_INPUT : MISTAKE_PROTECTED_FILE,
+               "refusing to overwrite '%.700s': it is %s; choose another name", path, description);
 }
 
 /* ------------------------------------------------------------------------------------- opening */
@@ -222,7 +227,8 @@ static int open_descriptor(struct outfile *file)
 
 static bool fail_with_errno(struct outfile *file, struct err *err)
 {
-    err_set(err, ERR_SYSTEM, "cannot write '%.700s': %s", file->path, strerror(errno));
+    err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot write '%.700s': %s", file->path,
+               strerror(errno));
     outfile_discard(file);
     return false;
 }

@@ -9,7 +9,9 @@
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
@@ -38,8 +40,9 @@ bool campaign_waits(uint64_t times)
 {
     if (times == LOCKED_SAID) {
         progress_clear_line();
-        fprintf(stderr, "squall: another process is reading the results file. New results stay in "
-                        "memory until it finishes\n");
+        diagnostics_warn(MISTAKE_RESULTS_IN_USE,
+                         "another process is reading the results file. New results stay in "
+                         "memory until it finishes");
     }
     return !interrupt_seen();
 }
@@ -202,9 +205,9 @@ static bool find_cells(struct campaign *campaign, struct err *err)
 /* The cells that other builds have stored are not gone on with. */
 static bool give_up_cells(struct campaign *campaign, const char *difference, struct err *err)
 {
-    fprintf(stderr,
-            "squall: the results of '%s' are from another build, and %s. Rerunning all runs\n",
-            campaign->plan->name, difference);
+    diagnostics_warn(MISTAKE_CHANGED_BUILD,
+                     "the results of '%s' are from another build, and %s. Rerunning all runs",
+                     campaign->plan->name, difference);
     bool is_fine = true;
     for (uint32_t i = 0; i < campaign->plan->cell_count && is_fine; i++) {
         const struct results_found *found = &campaign->found[i];

@@ -8,6 +8,8 @@
 #include "sim/campaign/folder.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/campaign/campaign.h"
 
 #include <errno.h>
@@ -34,8 +36,8 @@ bool folder_make(const char *path, struct err *err)
         char was = *at;
         *at = '\0';
         if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-            return err_set(err, ERR_SYSTEM, "cannot create directory '%s': %s", folder,
-                           strerror(errno));
+            return err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot create directory '%s': %s",
+                              folder, strerror(errno));
         }
         *at = was;
         if (was == '\0') {
@@ -66,7 +68,8 @@ static bool is_ours(const char *path)
 static bool check_ours(const char *path, struct err *err)
 {
     return is_ours(path) ||
-           err_set(err, ERR_INPUT, "'%s' is not a squall results file. Remove it manually", path);
+           err_input(err, MISTAKE_NOT_RESULTS,
+                     "'%s' is not a squall results file. Remove it manually", path);
 }
 
 /* A journal that a killed process left would be rolled back into the next file of this name. */
@@ -75,7 +78,8 @@ static bool remove_journal(const char *path, struct err *err)
     char journal[4200];
     snprintf(journal, sizeof(journal), "%s-journal", path);
     return unlink(journal) == 0 || errno == ENOENT ||
-           err_set(err, ERR_SYSTEM, "cannot remove '%s': %s", journal, strerror(errno));
+           err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot remove '%s': %s", journal,
+                      strerror(errno));
 }
 
 static bool throw_away(const char *path, struct err *err)
@@ -84,7 +88,8 @@ static bool throw_away(const char *path, struct err *err)
         return false;
     }
     if (unlink(path) != 0 && errno != ENOENT) {
-        return err_set(err, ERR_SYSTEM, "cannot remove '%s': %s", path, strerror(errno));
+        return err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot remove '%s': %s", path,
+                          strerror(errno));
     }
     return remove_journal(path, err);
 }
@@ -109,10 +114,11 @@ static bool take_lock(struct folder *folder, struct err *err)
         return true;
     }
     drop_lock(folder);
-    return err_set(err, ERR_SYSTEM,
-                   "another campaign is using the directory '%s'. Wait for it to finish, or choose "
-                   "another directory with --out",
-                   folder->name);
+    return err_system(
+        err, MISTAKE_RESULTS_IN_USE,
+        "another campaign is using the directory '%s'. Wait for it to finish, or choose "
+        "another directory with --out",
+        folder->name);
 }
 
 static bool keep_complaint(void *context, const struct results_row *row)
@@ -134,9 +140,9 @@ static bool check_structure(const struct folder *folder, struct err *err)
                                                               : "PRAGMA quick_check(1)";
     return results_query(folder->results, sql, NULL, 0, keep_complaint, complaint, err) &&
            (strcmp(complaint, "ok") == 0 ||
-            err_set(err, ERR_INPUT,
-                    "'%s' is corrupt. Keep a copy, then start a new file with --restart (%s)",
-                    folder->path, complaint));
+            err_input(err, MISTAKE_CORRUPT_RESULTS,
+                      "'%s' is corrupt. Keep a copy, then start a new file with --restart (%s)",
+                      folder->path, complaint));
 }
 
 /* The folder out/NAME. A scenario named 'latest' gets a folder of its own, too: the link of that
@@ -210,9 +216,10 @@ static bool copy_results(const char *path, FILE *to, struct err *err)
     }
     bool is_read = from != NULL && ferror(from) == 0;
     is_read = from != NULL && fclose(from) == 0 && is_read;
-    return (is_read || err_set(err, ERR_SYSTEM, "cannot read '%s': %s", path, strerror(errno))) &&
-           (ferror(to) == 0 ||
-            err_set(err, ERR_SYSTEM, "cannot copy '%s': %s", path, strerror(errno)));
+    return (is_read || err_system(err, MISTAKE_UNREADABLE_FILE, "cannot read '%s': %s", path,
+                                  strerror(errno))) &&
+           (ferror(to) == 0 || err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot copy '%s': %s",
+                                          path, strerror(errno)));
 }
 
 bool folder_open_draft(struct folder *folder, const struct folder_options *options, struct err *err)
@@ -257,6 +264,7 @@ void folder_link_latest(const char *name)
         unlink("out/latest");
     }
     if (symlink(name, "out/latest") != 0 && errno != EEXIST) {
-        fprintf(stderr, "squall: cannot point out/latest at '%s': %s\n", name, strerror(errno));
+        diagnostics_warn(MISTAKE_UNWRITABLE_FILE, "cannot point out/latest at '%s': %s", name,
+                         strerror(errno));
     }
 }

@@ -8,8 +8,10 @@
 
 #include "analysis/results/merge.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 
 #include <glob.h>
@@ -102,10 +104,11 @@ static bool read_stamp(struct stamp *stamp, struct results *results, struct err 
     }
     stamp->content = hash_mix(stamp->content, stamp->campaign);
     stamp->invocation = hash_mix(stamp->invocation, stamp->content);
-    return is_unfinished == 0 || err_set(err, ERR_INPUT,
-                                         "'%s' contains a new, unfinished campaign. Wait for that "
-                                         "`squall run` to finish, or rerun it",
-                                         stamp->path);
+    return is_unfinished == 0 ||
+           err_input(err, MISTAKE_UNFINISHED_CAMPAIGN,
+                     "'%s' contains a new, unfinished campaign. Wait for that "
+                     "`squall run` to finish, or rerun it",
+                     stamp->path);
 }
 
 void stamp_read(struct stamp *stamp, const char *path, struct arena *arena)
@@ -116,6 +119,7 @@ void stamp_read(struct stamp *stamp, const char *path, struct arena *arena)
     if (results == NULL || !read_stamp(stamp, results, &err)) {
         stamp->problem = arena_strdup(arena, err.text);
         stamp->code = err.code;
+        stamp->kind = err_suggest(err_kind_or(&err, MISTAKE_UNREADABLE_FILE), NULL);
         stamp->campaign = 0;
         const char *name = strstr(path, "shard-");
         stamp->invocation = hash_mix(stamp->invocation, hash_text(name != NULL ? name : path));
@@ -236,7 +240,7 @@ static const char *check_shard(const struct stamp *shard, struct results *result
                         is_same ? "unmerged runs" : "a different scenario, seed list or build");
 }
 
-const char *freshness_check(const char *path, struct arena *arena)
+static const char *find_staleness(const char *path, struct arena *arena)
 {
     const char *slash = strrchr(path, '/');
     if (strcmp(slash == NULL ? path : slash + 1, "results.sqlite") != 0) {
@@ -263,4 +267,14 @@ const char *freshness_check(const char *path, struct arena *arena)
     map_release(&runs);
     vec_release(&paths);
     return reason;
+}
+
+const char *freshness_check(const char *path, struct arena *arena)
+{
+    const char *why = find_staleness(path, arena);
+    if (why != NULL) {
+        diagnostics_record(&(struct diagnostic){
+            .is_warning = true, .id = MISTAKE_STALE_RESULTS.id, .message = why, .file = path});
+    }
+    return why;
 }

@@ -14,6 +14,7 @@ struct stamp {
     const char *path;
     const char *problem; /* why the file is unusable; NULL: it is usable */
     enum err_code code;  /* the problem's error code */
+    struct err_kind kind;
     uint64_t campaign;   /* hash of the scenario, settings, seeds and build; 0: none is stored */
     uint64_t content;    /* hash of the campaign and all runs */
     uint64_t invocation; /* hash of the content and the last `squall run` on the file */
@@ -39,7 +40,8 @@ bool freshness_record(struct results *results, const struct vec *shards, struct 
 /* The same for all shards in `directory`. */
 bool freshness_record_directory(struct results *results, const char *directory, struct err *err);
 
-/* Returns why the results file at `path` is stale and how to update it. NULL: it is current. */
+/* Returns why the results file at `path` is stale and how to update it. NULL: it is current.
+ * Also records that text as a warning, which the caller prints. */
 const char *freshness_check(const char *path, struct arena *arena);
 
 #endif

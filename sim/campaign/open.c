@@ -7,8 +7,10 @@
 #include "analysis/fleet/estimate.h"
 #include "models/models.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
@@ -24,7 +26,9 @@
 
 int fail(const struct err *err)
 {
-    fprintf(stderr, "squall: %s\n", err->text);
+    const struct err_kind other =
+        err->code == ERR_INPUT ? MISTAKE_INVALID_INPUT : MISTAKE_SYSTEM_ERROR;
+    diagnostics_error(err_kind_or(err, other), "%s", err->text);
     return err->code == ERR_INPUT ? EXIT_USAGE : EXIT_INTERNAL;
 }
 

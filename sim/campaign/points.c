@@ -17,6 +17,7 @@
 #include "reports/report.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
 #include "sim/worker/runner.h"
@@ -68,10 +69,11 @@ int experiment_begin(struct experiment *experiment, const struct experiment_kind
     experiment->spec = &experiment->base.plan.cells[0].spec;
     if (!experiment->spec->metastability.is_asked && !kind->is_series) {
         struct err err = {0};
-        err_set(&err, ERR_INPUT,
-                "'%s' has no 'metastability' block, but this command needs the recovery test. Add "
-                "the block, or use --set metastability.within=30s",
-                options->scenario);
+        err_input(
+            &err, MISTAKE_MISSING_RECOVERY_TEST,
+            "'%s' has no 'metastability' block, but this command needs the recovery test. Add "
+            "the block, or use --set metastability.within=30s",
+            options->scenario);
         close_plan(&experiment->base);
         return fail(&err);
     }
@@ -122,8 +124,8 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
     struct arena *arena = &experiment->arena;
     struct axis axis = {0};
     if (text == NULL && otherwise->to == 0) {
-        return err_set(err, ERR_INPUT,
-                       "--%s: no range is known for this scenario; give FROM..TO[/COUNT]", name);
+        return err_input(err, MISTAKE_INVALID_AXIS,
+                         "--%s: no range is known for this scenario; give FROM..TO[/COUNT]", name);
     }
     bool is_read = text != NULL ? axis_parse(text, otherwise->count, arena, &axis, err)
                                 : axis_range(otherwise->unit, otherwise->from, otherwise->to,
@@ -133,9 +135,9 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
     }
     axis.path = axis.path == NULL ? otherwise->path : axis.path;
     if (axis.path == NULL) {
-        return err_set(err, ERR_INPUT,
-                       "--%s: this scenario has no default key for this axis; give PATH=FROM..TO",
-                       name);
+        return err_input(err, MISTAKE_INVALID_AXIS,
+                         "--%s: this scenario has no default key for this axis; give PATH=FROM..TO",
+                         name);
     }
     axis.path = scenario_raise_path(experiment->base.scenario, axis.path, arena);
     const char **values = arena_alloc_array(arena, axis.count, sizeof(*values));
@@ -148,8 +150,8 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
     }
     for (uint32_t i = 0; i < experiment->axis_count; i++) {
         if (strcmp(experiment->axes[i].path, axis.path) == 0) {
-            return err_set(err, ERR_INPUT, "--%s: '%s' is already the axis --%s", name, axis.path,
-                           experiment->axes[i].name);
+            return err_input(err, MISTAKE_INVALID_AXIS, "--%s: '%s' is already the axis --%s", name,
+                             axis.path, experiment->axes[i].name);
         }
     }
     experiment->axes[experiment->axis_count++] = (struct experiment_axis){
@@ -323,8 +325,9 @@ static bool check_sets(struct experiment *experiment, struct err *err)
         for (uint32_t k = 0; k < experiment->axis_count; k++) {
             const struct experiment_axis *axis = &experiment->axes[k];
             if (is_on(experiment, setting, axis->path)) {
-                return err_set(err, ERR_INPUT, "--set %s: '%s' is the axis --%s; give it one value",
-                               setting, axis->path, axis->name);
+                return err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                                 "--set %s: '%s' is the axis --%s; give it one value", setting,
+                                 axis->path, axis->name);
             }
         }
     }
@@ -345,10 +348,11 @@ static bool check_sweep(struct experiment *experiment, struct err *err)
             is_known |= is_on(experiment, experiment->options->sets[k], axes[i].path);
         }
         if (!is_known) {
-            return err_set(err, ERR_INPUT,
-                           "the scenario sweeps '%s', which is not an axis of this command. Choose "
-                           "one value with --set %s=VALUE",
-                           axes[i].path, axes[i].path);
+            return err_input(
+                err, MISTAKE_UNSUPPORTED_SCENARIO,
+                "the scenario sweeps '%s', which is not an axis of this command. Choose "
+                "one value with --set %s=VALUE",
+                axes[i].path, axes[i].path);
         }
     }
     return true;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/campaign/rounds.h"
 
+#include "sim/base/mistakes.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/stopping.h"
@@ -66,10 +67,11 @@ bool rounds_find(struct plan *plan, const char *out, const uint64_t **ends, stru
     stopping_release(&stopping);
     *ends = made;
     if (!can_stop) {
-        return err_set(err, ERR_INPUT,
-                       "--until-precise: '%s' has no stopping rule. Set availability.precision or "
-                       "metastability.gate",
-                       plan->name);
+        return err_input(
+            err, MISTAKE_UNSUPPORTED_SCENARIO,
+            "--until-precise: '%s' has no stopping rule. Set availability.precision or "
+            "metastability.gate",
+            plan->name);
     }
     const char *folder = out != NULL ? out : arena_printf(&plan->arena, "out/%s", plan->name);
     const char *path = arena_printf(&plan->arena, "%s/results.sqlite", folder);

@@ -14,6 +14,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 
 #include <stdlib.h>
@@ -52,8 +53,8 @@ static bool read_variable(const char *name, uint64_t *value, bool *is_set, struc
     const char *text = name == NULL ? NULL : getenv(name);
     *is_set = text != NULL && text[0] != '\0';
     return !*is_set || units_u64(text, value, NULL) ||
-           err_set(err, ERR_INPUT, "--shard auto: %s is '%.100s', which is not a number", name,
-                   text);
+           err_input(err, MISTAKE_UNKNOWN_SHARD,
+                     "--shard auto: %s is '%.100s', which is not a number", name, text);
 }
 
 /* Tasks of an array are numbered as its user likes, in equal steps or not: "--array=10-40:10". */
@@ -71,9 +72,10 @@ static bool number_task(struct place *place, struct err *err)
     step = step == 0 ? 1 : step;
     if (place->index < first || last < first || (last - first) / step + 1 != place->count ||
         (place->index - first) % step != 0) {
-        return err_set(err, ERR_INPUT,
-                       "--shard auto: the task IDs of this Slurm array are not evenly spaced; use "
-                       "--shard I/N");
+        return err_input(
+            err, MISTAKE_UNKNOWN_SHARD,
+            "--shard auto: the task IDs of this Slurm array are not evenly spaced; use "
+            "--shard I/N");
     }
     place->index = (place->index - first) / step;
     return true;
@@ -86,9 +88,9 @@ static bool take(const struct engine *engine, struct place *place, struct err *e
     }
     if (place->index < engine->first ||
         (place->count > 0 && place->index - engine->first >= place->count)) {
-        return err_set(err, ERR_INPUT, "--shard auto: %s is %llu, and %s is %llu", engine->index,
-                       (unsigned long long)place->index, engine->count,
-                       (unsigned long long)place->count);
+        return err_input(err, MISTAKE_UNKNOWN_SHARD, "--shard auto: %s is %llu, and %s is %llu",
+                         engine->index, (unsigned long long)place->index, engine->count,
+                         (unsigned long long)place->count);
     }
     place->index -= engine->first;
     return true;
@@ -130,32 +132,36 @@ static bool query_schedulers(uint64_t of, struct shard *shard, struct text *said
         return false;
     }
     if (said->length == 0) {
-        return err_set(err, ERR_INPUT,
-                       "--shard auto: no job scheduler has set a shard index for this process; use "
-                       "--shard I/N%s",
-                       getenv("GITHUB_ACTIONS") == NULL
-                           ? ""
-                           : ", on GitHub --shard ${{ matrix.shard }}/${{ strategy.job-total }}");
+        return err_input(
+            err, MISTAKE_UNKNOWN_SHARD,
+            "--shard auto: no job scheduler has set a shard index for this process; use "
+            "--shard I/N%s",
+            getenv("GITHUB_ACTIONS") == NULL
+                ? ""
+                : ", on GitHub --shard ${{ matrix.shard }}/${{ strategy.job-total }}");
     }
     if (machine.count == 0 && of % process.count == 0) {
         machine.count = of / process.count;
     }
     if (machine.count == 0) {
-        return err_set(err, ERR_INPUT,
-                       "--shard auto: %s does not provide the number of shards; use --shard auto/N",
-                       text_of(said));
+        return err_input(
+            err, MISTAKE_UNKNOWN_SHARD,
+            "--shard auto: %s does not provide the number of shards; use --shard auto/N",
+            text_of(said));
     }
     const uint64_t count = machine.count > SHARDS_MAX || process.count > SHARDS_MAX
                                ? UINT64_MAX
                                : machine.count * process.count;
     if (of != 0 && of != count) {
-        return err_set(err, ERR_INPUT, "--shard auto/%llu: there are %llu shards according to %s",
-                       (unsigned long long)of, (unsigned long long)count, text_of(said));
+        return err_input(err, MISTAKE_UNKNOWN_SHARD,
+                         "--shard auto/%llu: there are %llu shards according to %s",
+                         (unsigned long long)of, (unsigned long long)count, text_of(said));
     }
     if (count > SHARDS_MAX || machine.index >= machine.count) {
-        return err_set(
-            err, ERR_INPUT, "--shard auto: shard %llu of %llu is out of range (set by %s)",
-            (unsigned long long)machine.index + 1, (unsigned long long)count, text_of(said));
+        return err_input(err, MISTAKE_UNKNOWN_SHARD,
+                         "--shard auto: shard %llu of %llu is out of range (set by %s)",
+                         (unsigned long long)machine.index + 1, (unsigned long long)count,
+                         text_of(said));
     }
     shard->index = (uint32_t)(machine.index * process.count + process.index) + 1;
     shard->of = (uint32_t)count;
@@ -176,9 +182,10 @@ bool shard_parse(const char *text, struct shard *shard, struct text *engine, str
     if ((!is_auto && (slash == NULL || !units_u64(first, &index, NULL))) ||
         (slash != NULL && (!units_u64(slash + 1, &of, NULL) || of == 0)) || of > SHARDS_MAX ||
         index < 1 || (!is_auto && index > of)) {
-        return err_set(err, ERR_INPUT,
-                       "--shard takes I/N, from 1/N to N/N with N up to %d, or auto, not '%.100s'",
-                       SHARDS_MAX, text);
+        return err_input(
+            err, MISTAKE_INVALID_SHARD,
+            "--shard takes I/N, from 1/N to N/N with N up to %d, or auto, not '%.100s'", SHARDS_MAX,
+            text);
     }
     if (is_auto) {
         return query_schedulers(of, shard, engine, err);

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
@@ -220,7 +221,9 @@ static void find_damaged_file(const char *file, struct err *err)
     struct err damage = {0};
     struct results *results = results_open(file, RESULTS_READ, &damage);
     if (results == NULL || !results_verify(results, &damage)) {
-        err_set(err, damage.code, "%.800s; if it is a shard, rerun it with --restart", damage.text);
+        (damage.code == ERR_INPUT ? err_input : err_system)(
+            err, err_kind_or(&damage, MISTAKE_UNREADABLE_FILE),
+            "%.800s; if it is a shard, rerun it with --restart", damage.text);
     }
     results_close(results, NULL); /* nothing was written */
 }

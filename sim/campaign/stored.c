@@ -8,6 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/vec.h"
 #include "sim/campaign/question.h"
 #include "sim/worker/catalog.h"
@@ -114,12 +115,12 @@ static bool read_campaign(struct memory *memory, struct results *results, struct
         return false;
     }
     if (stored->is_experiment) {
-        return err_set(err, ERR_INPUT,
-                       "these results are from an experiment, which has no expected verdict");
+        return err_input(err, MISTAKE_UNSUPPORTED_RESULTS,
+                         "these results are from an experiment, which has no expected verdict");
     }
     return results_query(results, newest, NULL, 0, take_newest, memory, err) &&
-           (memory->yaml != NULL ||
-            err_set(err, ERR_INPUT, "the results file contains no runs to evaluate"));
+           (memory->yaml != NULL || err_input(err, MISTAKE_MISSING_RESULTS,
+                                              "the results file contains no runs to evaluate"));
 }
 
 /* ---------------------------------------------------------------------------------------- cells */
@@ -193,8 +194,8 @@ static bool open_scenario(struct stored *stored, const struct memory *memory, co
     const bool is_fine =
         stored->scenario != NULL && plan_build(&stored->plan, stored->scenario, &options, &diag);
     if (!is_fine) {
-        err_set(err, ERR_INPUT, "the stored scenario cannot be read: %s",
-                diag.kept > 0 ? diag.entries[0].text : "its text is corrupt");
+        err_input(err, MISTAKE_CORRUPT_RESULTS, "the stored scenario cannot be read: %s",
+                  diag.kept > 0 ? diag.entries[0].text : "its text is corrupt");
         scenario_free(stored->scenario);
     }
     diag_release(&diag);

@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/worker/calibration.h"
 #include "sim/worker/kernel_costs.h"
@@ -68,17 +69,18 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case KEY_ROUNDS:
         arguments->rounds = (uint32_t)parse_count(state, argument, ROUNDS_MAX);
         if (arguments->rounds < ROUNDS_MIN) {
-            argp_error(state, "--rounds: a confidence interval needs at least %d", ROUNDS_MIN);
+            usage_error(state, MISTAKE_TOO_SMALL,
+                        "--rounds: a confidence interval needs at least %d", ROUNDS_MIN);
         }
         return 0;
     case ARGP_KEY_ARG:
         if (arguments->scenario != NULL) {
-            argp_error(state, "more than one scenario given");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than one scenario given");
         }
         arguments->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -140,14 +142,17 @@ static int print_group(const struct calibration *calibration, const struct spec_
     printf("\n  The fitted times differ from the measured times by up to %.1f%%.\n",
            100 * fit.error);
     if (fit.margin > TOLERANCE) {
-        printf("  No costs are printed, because a measured time is uncertain by %.1f%%.\n"
-               "  Raise --rounds, or use an idle machine.\n",
-               100 * fit.margin);
+        diagnostics_print(
+            stdout, MISTAKE_NOISY_MEASUREMENT,
+            "  No costs are printed, because a measured time is uncertain by %.1f%%.\n"
+            "  Raise --rounds, or use an idle machine.",
+            100 * fit.margin);
         return EXIT_UNKNOWN;
     }
     if (fit.error > TOLERANCE) {
-        printf("  No costs are printed, because they would not describe this program.\n"
-               "  Try a single node, or a workload with one kind of request.\n");
+        diagnostics_print(stdout, MISTAKE_POOR_FIT,
+                          "  No costs are printed, because they would not describe this program.\n"
+                          "  Try a single node, or a workload with one kind of request.");
         return EXIT_UNKNOWN;
     }
     print_costs(&fit);
@@ -179,10 +184,11 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
     struct err err = {0};
     int status = EXIT_UNKNOWN;
     if (!catalog_runs_programs(spec) || calibration_load(spec) == NULL) {
-        (void)fprintf(stderr, "squall: %s\n",
-                      catalog_runs_programs(spec)
-                          ? "the scenario has no steady load; add one under 'load'"
-                          : "the scenario runs no programs; only 'model: process' is calibrated");
+        diagnostics_error(
+            catalog_runs_programs(spec) ? MISTAKE_MISSING_LOAD : MISTAKE_UNSUPPORTED_SCENARIO, "%s",
+            catalog_runs_programs(spec)
+                ? "the scenario has no steady load; add one under 'load'"
+                : "the scenario runs no programs; only 'model: process' is calibrated");
         return EXIT_USAGE;
     }
     arena_init(&arena);
@@ -190,7 +196,8 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
         calibration_run(&calibration, spec, &arena, &err)) {
         status = print_results(&calibration, spec);
     } else {
-        (void)fprintf(stderr, "squall: the costs were not measured: %s\n", err.text);
+        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED),
+                          "the costs were not measured: %s", err.text);
     }
     arena_release(&arena);
     return status;

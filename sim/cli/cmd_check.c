@@ -51,18 +51,20 @@ static void check_upgrade(const struct arguments *arguments, struct argp_state *
 {
     const bool is_printed = arguments->is_upgrade && !arguments->is_in_place;
     if (arguments->is_in_place && !arguments->is_upgrade) {
-        argp_error(state, "--in-place requires --upgrade");
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE, "--in-place requires --upgrade");
     }
     if (arguments->is_upgrade && (arguments->is_normalised || arguments->set_count > 0)) {
-        argp_error(state, "--upgrade cannot be combined with --normalise or --set");
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--upgrade cannot be combined with --normalise or --set");
     }
     if (arguments->is_json &&
         (arguments->is_upgrade || arguments->is_normalised || arguments->is_schema)) {
-        argp_error(state,
-                   "--format json cannot be combined with --upgrade, --normalise or --schema");
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--format json cannot be combined with --upgrade, --normalise or --schema");
     }
     if (is_printed && arguments->files != NULL && arguments->files[1] != NULL) {
-        argp_error(state, "--upgrade prints one scenario; add --in-place to change several");
+        usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                    "--upgrade prints one scenario; add --in-place to change several");
     }
 }
 
@@ -84,7 +86,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_FORMAT:
         if (strcmp(argument, "text") != 0 && strcmp(argument, "json") != 0) {
-            argp_error(state, "--format takes 'text' or 'json', not '%s'", argument);
+            usage_error(state, MISTAKE_UNKNOWN_FORMAT, "--format takes 'text' or 'json', not '%s'",
+                        argument);
         }
         arguments->is_json = strcmp(argument, "json") == 0;
         return 0;
@@ -97,7 +100,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_NO_ARGS:
         if (!arguments->is_schema) {
-            argp_error(state, "no scenario given");
+            usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         }
         return 0;
     case ARGP_KEY_SUCCESS:

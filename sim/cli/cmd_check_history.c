@@ -108,9 +108,9 @@ static void parse_promise(struct argp_state *state, const char *text)
     } else if (weak_consistency_find(text, &arguments->weaker)) {
         arguments->road = ROAD_CAUSES;
     } else {
-        argp_error(state,
-                   "unknown consistency model '%s'; --help lists the values of --consistency",
-                   text);
+        usage_error(state, MISTAKE_UNKNOWN_VALUE,
+                    "unknown consistency model '%s'; --help lists the values of --consistency",
+                    text);
     }
 }
 
@@ -132,26 +132,29 @@ static void settle(struct argp_state *state, struct arguments *arguments)
 {
     const enum jepsen_model model = arguments->model;
     if (!arguments->has_model) {
-        argp_error(state, "--model is required, such as --model register");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT,
+                    "--model is required, such as --model register");
     }
     if (arguments->consistency == NULL) {
         const bool has_transactions = model == JEPSEN_LIST_APPEND || model == JEPSEN_RW_REGISTER;
         parse_promise(state, has_transactions ? "strict-serializable" : "linearizable");
     }
     if (arguments->road == ROAD_ELEMENTS && judge_of(model) == NULL) {
-        argp_error(state,
-                   "--consistency elements requires the model append, set, counter, queue, bank, "
-                   "log or unique-ids, not %s",
-                   jepsen_model_name(model));
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--consistency elements requires the model append, set, counter, queue, bank, "
+                    "log or unique-ids, not %s",
+                    jepsen_model_name(model));
     }
     const bool is_searched = arguments->road == ROAD_SEARCH || arguments->road == ROAD_SEQUENCE;
     const bool has_balances = model == JEPSEN_BANK;
     if (!is_searched && ((arguments->initial != NULL && !has_balances) || arguments->budget > 0)) {
-        argp_error(state, "--%s requires --consistency linearizable or sequential",
-                   arguments->initial != NULL ? "initial" : "budget");
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE,
+                    "--%s requires --consistency linearizable or sequential",
+                    arguments->initial != NULL ? "initial" : "budget");
     }
     if (arguments->road != ROAD_SEARCH && arguments->is_strict_fail) {
-        argp_error(state, "--strict-fail requires --consistency linearizable");
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE,
+                    "--strict-fail requires --consistency linearizable");
     }
 }
 
@@ -162,7 +165,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     switch (key) {
     case 'm':
         if (!jepsen_model_find(argument, &arguments->model, &err)) {
-            argp_error(state, "%s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_UNKNOWN_MODEL), "%s", err.text);
         }
         arguments->has_model = true;
         return 0;
@@ -180,18 +183,20 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_FORMAT:
         if (strcmp(argument, "text") != 0 && strcmp(argument, "json") != 0) {
-            argp_error(state, "--format takes 'text' or 'json', not '%s'", argument);
+            usage_error(state, MISTAKE_UNKNOWN_FORMAT, "--format takes 'text' or 'json', not '%s'",
+                        argument);
         }
         arguments->is_json = argument[0] == 'j';
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
-            argp_error(state, "only one history can be checked at a time");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                        "only one history can be checked at a time");
         }
         arguments->file = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no history given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no history given");
         return 0;
     case ARGP_KEY_END:
         settle(state, arguments);

@@ -23,13 +23,14 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
-            argp_error(state, "too many arguments: give two results, OLD and NEW");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                        "too many arguments: give two results, OLD and NEW");
         }
         *(state->arg_num == 0 ? &arguments->baseline : &arguments->results) = argument;
         return 0;
     case ARGP_KEY_END:
         if (state->arg_num < 2) {
-            argp_error(state, "give two results, OLD and NEW");
+            usage_error(state, MISTAKE_MISSING_ARGUMENT, "give two results, OLD and NEW");
         }
         return 0;
     default:

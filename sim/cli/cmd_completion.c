@@ -10,6 +10,7 @@
 #include "analysis/results/results.h"
 #include "reports/formats.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/input/schema.h"
 
 #include <argp.h>
@@ -393,7 +394,8 @@ int cmd_completion(int argc, char **argv)
         asked.is_explained = strcmp(shells[i].shell, "bash") != 0;
         return complete();
     }
-    fprintf(stderr, "squall: no completion for '%s'; the supported shells are bash, zsh and fish\n",
-            arguments.words[0]);
+    diagnostics_error(MISTAKE_UNKNOWN_VALUE,
+                      "no completion for '%s'; the supported shells are bash, zsh and fish",
+                      arguments.words[0]);
     return EXIT_USAGE;
 }

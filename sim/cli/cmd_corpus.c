@@ -6,6 +6,7 @@
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/identity.h"
 #include "sim/search/corpus.h"
@@ -75,7 +76,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         *(state->arg_num == 0 ? &arguments->action : &arguments->name) = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no subcommand given; use add, list or prune");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no subcommand given; use add, list or prune");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -314,10 +315,10 @@ static int open_file(const struct findings *findings, struct opened *opened)
     status = open_stored_plan(&then, findings->file, findings->yaml, &plan_options);
     if (status == EXIT_HELD) {
         if (!are_same(findings, &opened->plan, &then.plan)) {
-            fprintf(stderr,
-                    "squall: the results do not match the current '%s': the file has changed, or "
-                    "it ran with --set. Rerun it, or write the overrides into a scenario\n",
-                    findings->file);
+            diagnostics_error(MISTAKE_DIFFERENT_SETTINGS,
+                              "the results do not match the current '%s': the file has changed, or "
+                              "it ran with --set. Rerun it, or write the overrides into a scenario",
+                              findings->file);
             status = EXIT_USAGE;
         }
         close_plan(&then);
@@ -371,8 +372,9 @@ static int add_findings(struct findings *findings)
         is_open = status == EXIT_HELD;
     }
     if (status == EXIT_HELD && findings->seeds.count == 0) {
-        fprintf(stderr, "squall: none of these runs of '%s' fails, so there is nothing to add\n",
-                arguments->name);
+        diagnostics_error(MISTAKE_NO_FAILURE,
+                          "none of these runs of '%s' fails, so there is nothing to add",
+                          arguments->name);
         status = EXIT_USAGE;
     }
     if (is_open) {
@@ -386,7 +388,8 @@ static int add_findings(struct findings *findings)
 static int add(const struct arguments *arguments)
 {
     if (arguments->name == NULL) {
-        fprintf(stderr, "squall: 'add' needs results, or a scenario with --seed SEEDS\n");
+        diagnostics_error(MISTAKE_MISSING_ARGUMENT,
+                          "'add' needs results, or a scenario with --seed SEEDS");
         return EXIT_USAGE;
     }
     struct findings findings = {.arguments = arguments};
@@ -604,8 +607,8 @@ static int look_after(struct arguments *arguments,
     text_init(&path);
     int status = EXIT_USAGE;
     if (arguments->name != NULL && !find_named(arguments->name, &path)) {
-        fprintf(stderr, "squall: '%s' is not a scenario, a directory or a results file\n",
-                arguments->name);
+        diagnostics_error(MISTAKE_UNREADABLE_FILE,
+                          "'%s' is not a scenario, a directory or a results file", arguments->name);
     } else if (!corpus_open(&corpus, text_of(&path), &err)) {
         status = fail(&err);
     } else {
@@ -635,6 +638,7 @@ int cmd_corpus(int argc, char **argv)
             return look_after(&arguments, actions[i].act);
         }
     }
-    fprintf(stderr, "squall: corpus takes 'add', 'list' or 'prune', not '%s'\n", arguments.action);
+    diagnostics_error(MISTAKE_UNKNOWN_COMMAND, "corpus takes 'add', 'list' or 'prune', not '%s'",
+                      arguments.action);
     return EXIT_USAGE;
 }

@@ -4,6 +4,7 @@
  * run is a recording, or is made now. Recordings contain only numbers. Descriptions come from a
  * rerun, and are printed only if the rerun matches the recording up to that event. */
 #include "sim/cli/cli.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
 #include "sim/debug/trace_text.h"
 
@@ -54,17 +55,18 @@ static void parse_seed(struct argp_state *state, const char *text)
     struct arguments *arguments = state->input;
     struct err err = {0};
     if (arguments->seed_count == 2) {
-        argp_error(state, "--seed can be given at most twice");
+        usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "--seed can be given at most twice");
     }
     if (!units_u64(text, &arguments->seeds[arguments->seed_count++], &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
     }
 }
 
 static void check_names(struct argp_state *state, struct arguments *arguments)
 {
     if (arguments->name_count == 1 && arguments->seed_count < 2) {
-        argp_error(state, "two runs are needed; name both, or give --seed twice");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT,
+                    "two runs are needed; name both, or give --seed twice");
     }
     if (arguments->name_count == 1) {
         arguments->names[1] = arguments->names[0];
@@ -95,7 +97,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->names[arguments->name_count++] = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no runs given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no runs given");
         return 0;
     case ARGP_KEY_END:
         check_names(state, arguments);
@@ -154,10 +156,11 @@ static int open_side(struct side *side, const struct failure_options *asked, str
     side->records = open_recording(side->name, &head, arena);
     side->is_recorded = side->records != NULL;
     if (side->is_recorded && ftell(side->records) == 0) {
-        fprintf(stderr,
-                "squall: '%s' is a recording of an older version, without a header; its events are "
-                "compared as numbers\n",
-                side->name);
+        diagnostics_warn(
+            MISTAKE_OLD_RECORDING,
+            "'%s' is a recording of an older version, without a header; its events are "
+            "compared as numbers",
+            side->name);
     }
     if (side->is_recorded) {
         own = (struct failure_options){.scenario = head.scenario,
@@ -229,7 +232,8 @@ static bool record_side(struct side *side, struct err *err)
     }
     side->records = tmpfile();
     if (side->records == NULL) {
-        return err_set(err, ERR_SYSTEM, "cannot create a file: %s", strerror(errno));
+        return err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot create a file: %s",
+                          strerror(errno));
     }
     trace_text_init(&writer, NULL);
     writer.records = side->records;
@@ -237,7 +241,8 @@ static bool record_side(struct side *side, struct err *err)
     trace_text_release(&writer);
     const bool is_written = fflush(side->records) == 0 && !ferror(side->records);
     rewind(side->records);
-    return is_written || err_set(err, ERR_SYSTEM, "cannot write a recording: %s", strerror(errno));
+    return is_written || err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot write a recording: %s",
+                                    strerror(errno));
 }
 
 /* ------------------------------------------------------------------------------------ the parting

@@ -8,6 +8,7 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/cli/doctor_host.h"
@@ -103,7 +104,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -433,8 +434,8 @@ int cmd_doctor(int argc, char **argv)
     struct arguments arguments = {.seed = "1"};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
-        fprintf(stderr, "squall: '%s' holds results; pass the scenario file instead\n",
-                arguments.scenario);
+        diagnostics_error(MISTAKE_WRONG_FILE_KIND,
+                          "'%s' holds results; pass the scenario file instead", arguments.scenario);
         return EXIT_USAGE;
     }
     if (catalog_allows_programs() && find_programs(&arguments) != EXIT_HELD) {
@@ -446,8 +447,8 @@ int cmd_doctor(int argc, char **argv)
              temporary != NULL ? temporary : "/tmp");
     if (mkdtemp(folder) == NULL) {
         struct err err = {0};
-        err_set(&err, ERR_SYSTEM, "cannot create a directory in '%s': %s",
-                temporary != NULL ? temporary : "/tmp", strerror(errno));
+        err_system(&err, MISTAKE_UNWRITABLE_FILE, "cannot create a directory in '%s': %s",
+                   temporary != NULL ? temporary : "/tmp", strerror(errno));
         return fail(&err);
     }
     printf("%s, seed %s: replaying it in different host environments\n", arguments.scenario,

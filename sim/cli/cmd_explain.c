@@ -200,12 +200,12 @@ static bool explain_words(const char *words, bool is_whole, struct err *err)
         is_found = search_print(&index, words, is_whole) || is_found;
     }
     index_release(&index);
-    if (!is_found && strchr(words, '.') == NULL && strstr(err->text, "did you mean") == NULL) {
+    if (!is_found && strchr(words, '.') == NULL && err->suggestion[0] == '\0') {
         *err = (struct err){0};
-        err_set(err, ERR_INPUT,
-                "nothing matches '%.200s'; `squall explain` lists the keys, and `squall list "
-                "scenarios` the examples",
-                words);
+        err_input(err, MISTAKE_NO_MATCH,
+                  "nothing matches '%.200s'; `squall explain` lists the keys, and `squall list "
+                  "scenarios` the examples",
+                  words);
     }
     return is_found;
 }

@@ -82,12 +82,14 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (arguments->results != NULL) {
-            argp_error(state, "more than one results file given; gate evaluates only one");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                        "more than one results file given; gate evaluates only one");
         }
         arguments->results = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no results file, directory or scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT,
+                    "no results file, directory or scenario given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;

@@ -3,6 +3,7 @@
  * squall history: writes a run's operations as a Jepsen history. A results file stores no
  * operations, so the run is repeated, and must match the stored one. */
 #include "sim/base/outfile.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 
@@ -61,7 +62,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_TO:
         if (strcmp(argument, "edn") != 0 && strcmp(argument, "json") != 0) {
-            argp_error(state, "--to takes 'edn' or 'json', not '%s'", argument);
+            usage_error(state, MISTAKE_UNKNOWN_FORMAT, "--to takes 'edn' or 'json', not '%s'",
+                        argument);
         }
         arguments->is_json = argument[0] == 'j';
         return 0;
@@ -90,8 +92,9 @@ static bool choose_words(const struct arguments *arguments, struct op_history *o
     } else if (!jepsen_model_find(arguments->model, &target->model, err)) {
         return false;
     } else if (!jepsen_tells(op_history, target->model)) {
-        return err_set(err, ERR_INPUT, "the model %s cannot express all operations of this run",
-                       arguments->model);
+        return err_input(err, MISTAKE_UNSUPPORTED_WORKLOAD,
+                         "the model %s cannot express all operations of this run",
+                         arguments->model);
     }
     if (arguments->key == NULL) {
         return true;
@@ -101,7 +104,7 @@ static bool choose_words(const struct arguments *arguments, struct op_history *o
     target->has_key = true;
     target->key = is_number ? (int64_t)number : op_history_text(op_history, arguments->key);
     return map_find(&op_history->key_of, (uint64_t)target->key) != NULL ||
-           err_set(err, ERR_INPUT, "no operation has the key '%s'", arguments->key);
+           err_input(err, MISTAKE_NO_MATCH, "no operation has the key '%s'", arguments->key);
 }
 
 static int write_history(const struct arguments *arguments, const struct runner *runner)
@@ -124,12 +127,13 @@ static int write_history(const struct arguments *arguments, const struct runner 
     const bool wants_steps = has_steps && arguments->model == NULL && arguments->key == NULL;
     struct outfile file = {.stream = stdout};
     const char *path = arguments->failure.output;
-    bool is_fine = wants_steps ||
-                   (has_steps && others == 0
-                        ? err_set(&err, ERR_INPUT,
-                                  "the workloads watch and lock have no Jepsen model: omit --model "
-                                  "and --key")
-                        : choose_words(arguments, &op_history, &target, &err));
+    bool is_fine =
+        wants_steps ||
+        (has_steps && others == 0
+             ? err_input(&err, MISTAKE_UNSUPPORTED_WORKLOAD,
+                         "the workloads watch and lock have no Jepsen model: omit --model "
+                         "and --key")
+             : choose_words(arguments, &op_history, &target, &err));
     is_fine = is_fine && (path == NULL || outfile_open(&file, path, OUTFILE_OUTPUT, &err));
     if (is_fine) {
         target.out = file.stream;
@@ -158,10 +162,11 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
         .cell = failure->cell, .cell_id = failure->cell_id, .seed = failure->seed};
     snprintf(hex, sizeof(hex), "%016" PRIx64, digest);
     struct results *results = results_open(path, RESULTS_READ, &err);
-    const bool is_known =
-        results != NULL && stored_digest_find(results, &question, &stored, &err) &&
-        (stored.hex[0] != '\0' ||
-         err_set(&err, ERR_INPUT, "'%s' has no run with this configuration and seed", path));
+    const bool is_known = results != NULL &&
+                          stored_digest_find(results, &question, &stored, &err) &&
+                          (stored.hex[0] != '\0' ||
+                           err_input(&err, MISTAKE_NO_MATCH,
+                                     "'%s' has no run with this configuration and seed", path));
     results_close(results, NULL); /* nothing was written */
     if (!is_known) {
         return fail(&err);
@@ -170,10 +175,10 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
         return EXIT_HELD;
     }
     if (stored.other_cpu[0] != '\0') {
-        fprintf(stderr,
-                "squall: CPU features differ from those of the stored run (%s); this history is "
-                "from this machine\n",
-                stored.other_cpu);
+        diagnostics_warn(MISTAKE_CHANGED_CPU,
+                         "CPU features differ from those of the stored run (%s); this history is "
+                         "from this machine",
+                         stored.other_cpu);
         return EXIT_HELD;
     }
     if (!stored.is_ours) {
@@ -182,9 +187,9 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
             "squall: the stored run used different code; this history is from the current code\n");
         return EXIT_HELD;
     }
-    fprintf(stderr,
-            "squall: NONDETERMINISM: the run has the digest %s, but the stored digest is %s\n", hex,
-            stored.hex);
+    diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
+                      "NONDETERMINISM: the run has the digest %s, but the stored digest is %s", hex,
+                      stored.hex);
     return EXIT_NONDETERMINISM;
 }
 

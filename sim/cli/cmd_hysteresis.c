@@ -88,18 +88,19 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     switch (key) {
     case KEY_DWELL:
         if (!units_duration_like("20s", argument, &arguments->dwell_ns, &err)) {
-            argp_error(state, "--dwell: %s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "--dwell: %s", err.text);
         }
         if (arguments->dwell_ns < NS_PER_MS) {
-            argp_error(state, "--dwell: '%s' is shorter than 1ms", argument);
+            usage_error(state, MISTAKE_TOO_SMALL, "--dwell: '%s' is shorter than 1ms", argument);
         }
         return 0;
     case KEY_RATIO:
         if (!units_ratio(argument, &arguments->ratio_millionths, &err)) {
-            argp_error(state, "--ratio: %s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "--ratio: %s", err.text);
         }
         if (arguments->ratio_millionths < 1 || arguments->ratio_millionths > (int64_t)MILLION) {
-            argp_error(state, "--ratio: '%s' must be above 0%% and at most 100%%", argument);
+            usage_error(state, MISTAKE_OUT_OF_RANGE,
+                        "--ratio: '%s' must be above 0%% and at most 100%%", argument);
         }
         return 0;
     case KEY_TABLE:
@@ -131,14 +132,16 @@ static bool read_levels(struct staircase *stairs, struct err *err)
     struct arena *arena = &stairs->experiment->arena;
     const struct spec_load *load = staircase_load(stairs->experiment->spec);
     if (load == NULL) {
-        return err_set(err, ERR_INPUT, "the scenario has only trigger loads; add a steady load");
+        return err_input(err, MISTAKE_MISSING_LOAD,
+                         "the scenario has only trigger loads; add a steady load");
     }
     struct experiment_default usual = levels_of_theory(stairs);
     struct axis axis = {0};
     const char *text = stairs->arguments->options.load;
     if (text == NULL && usual.to == 0) {
-        return err_set(err, ERR_INPUT,
-                       "the capacity of this scenario is unknown; specify --load FROM..TO[/COUNT]");
+        return err_input(
+            err, MISTAKE_UNKNOWN_CAPACITY,
+            "the capacity of this scenario is unknown; specify --load FROM..TO[/COUNT]");
     }
     bool is_read =
         text != NULL ? axis_parse(text, LEVELS, arena, &axis, err)
@@ -148,12 +151,13 @@ static bool read_levels(struct staircase *stairs, struct err *err)
     }
     const char *path = arena_printf(arena, "load.%s.rate", load->name);
     if (axis.path != NULL && strcmp(axis.path, path) != 0) {
-        return err_set(err, ERR_INPUT, "--load: the ramp must vary '%s', not '%s'", path,
-                       axis.path);
+        return err_input(err, MISTAKE_INVALID_AXIS, "--load: the ramp must vary '%s', not '%s'",
+                         path, axis.path);
     }
     if (axis.unit != AXIS_RATE || axis.count < 2 || axis.count > HYSTERESIS_LEVELS_MAX) {
-        return err_set(err, ERR_INPUT, "--load: specify 2 to %d rates, such as 50/s..310/s/27",
-                       HYSTERESIS_LEVELS_MAX);
+        return err_input(err, MISTAKE_INVALID_AXIS,
+                         "--load: specify 2 to %d rates, such as 50/s..310/s/27",
+                         HYSTERESIS_LEVELS_MAX);
     }
     stairs->ramp.levels = axis.steps;
     stairs->ramp.level_count = axis.count;
@@ -346,8 +350,8 @@ static int climb(struct staircase *stairs, struct experiment_options *given)
     uint32_t count = staircase_sets(experiment->spec, &stairs->ramp, experiment->base.scenario,
                                     &experiment->arena, sets);
     if (count == UINT32_MAX || given->set_count + count > EXPERIMENT_SETS_MAX) {
-        err_set(&err, ERR_INPUT,
-                "the scenario has too many triggers, or --set was given too often");
+        err_input(&err, MISTAKE_TOO_MANY,
+                  "the scenario has too many triggers, or --set was given too often");
         return fail(&err);
     }
     memcpy(&given->sets[given->set_count], sets, count * sizeof(*sets));

@@ -40,13 +40,14 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
-            argp_error(state, "only one file can be imported at a time");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                        "only one file can be imported at a time");
         }
         arguments->kind = arguments->file;
         arguments->file = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no file given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no file given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;

@@ -5,6 +5,7 @@
 
 #include "reports/formats.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
 #include "sim/cli/reference.h"
 #include "sim/cli/search.h"
@@ -72,8 +73,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case ARGP_KEY_END:
         if ((state->arg_num > 1 || arguments->layout != 0) &&
             strcmp(arguments->what, "scenarios") != 0) {
-            argp_error(state, "WORD, --table and --paths apply only to `squall list scenarios`; "
-                              "`squall explain WORD` searches everything");
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                        "WORD, --table and --paths apply only to `squall list scenarios`; "
+                        "`squall explain WORD` searches everything");
         }
         return 0;
     default:
@@ -130,8 +132,9 @@ static int list_scenarios(const struct arguments *arguments)
     }
     const int status = is_search && examples.count == 0 ? EXIT_USAGE : EXIT_HELD;
     if (status != EXIT_HELD) {
-        fprintf(stderr, "squall: no scenario matches '%s'; `squall list scenarios` lists all\n",
-                text_of(&arguments->query));
+        diagnostics_error(MISTAKE_NO_MATCH,
+                          "no scenario matches '%s'; `squall list scenarios` lists all",
+                          text_of(&arguments->query));
     } else if (is_table) {
         print_examples(&examples);
     }
@@ -220,9 +223,9 @@ static int list_names(const char *what)
         return EXIT_HELD;
     }
     const char *nearest = text_nearest(what, names, ARRAY_COUNT(names));
-    fprintf(stderr, "squall: cannot list '%s'%s%s%s\n", what,
-            nearest != NULL ? "; did you mean '" : "; try ",
-            nearest != NULL ? nearest : "scenarios|" KINDS, nearest != NULL ? "'?" : "");
+    diagnostics_error(err_suggest(MISTAKE_UNKNOWN_VALUE, nearest), "cannot list '%s'%s%s%s", what,
+                      nearest != NULL ? "; did you mean '" : "; try ",
+                      nearest != NULL ? nearest : "scenarios|" KINDS, nearest != NULL ? "'?" : "");
     return EXIT_USAGE;
 }
 

@@ -63,7 +63,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
     arguments->is_edge = strcmp(argument, "edge") == 0;
     if (!arguments->is_edge && strcmp(argument, "all") != 0) {
-        argp_error(state, "--points takes 'all' or 'edge', not '%s'", argument);
+        usage_error(state, MISTAKE_UNKNOWN_VALUE, "--points takes 'all' or 'edge', not '%s'",
+                    argument);
     }
     return 0;
 }

@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/map.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/freshness.h"
@@ -52,7 +53,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->in = state->argv + state->next + 1;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no output directory given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no output directory given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -96,7 +97,7 @@ static bool find_files(const struct arguments *arguments, const char *out, struc
     }
     text_release(&path);
     return is_fine && (files->count > 0 || add_shards(arena, files, out) ||
-                       err_set(err, ERR_INPUT, "no shard results in '%s'", out));
+                       err_input(err, MISTAKE_MISSING_RESULTS, "no shard results in '%s'", out));
 }
 
 /* Returns the output directory: the given one, or that of a scenario. */
@@ -125,14 +126,17 @@ static void print(const struct arguments *arguments, const struct shard_merge *j
         printf("  %llu were not needed and were omitted\n", (unsigned long long)joining->dropped);
     }
     if (joining->of_other_cpus > 0) {
-        printf("  CPU features differ between the machines, and %llu %s different digests; the "
-               "later run was kept\n",
-               (unsigned long long)joining->of_other_cpus,
-               joining->of_other_cpus == 1 ? "run has" : "runs have");
+        diagnostics_print(
+            stdout, MISTAKE_CHANGED_CPU,
+            "  CPU features differ between the machines, and %llu %s different digests; the "
+            "later run was kept",
+            (unsigned long long)joining->of_other_cpus,
+            joining->of_other_cpus == 1 ? "run has" : "runs have");
     }
     if (joining->missing > 0) {
-        printf("  %llu of %llu runs are missing\n%s", (unsigned long long)joining->missing,
-               (unsigned long long)joining->asked, text_of(&joining->absent));
+        diagnostics_print(stdout, MISTAKE_MISSING_RUNS, "  %llu of %llu runs are missing",
+                          (unsigned long long)joining->missing, (unsigned long long)joining->asked);
+        printf("%s", text_of(&joining->absent));
     }
     if (!arguments->is_quiet) {
         printf("  results  %s  digest %s   evaluate: squall gate %s\n", folder->path,
@@ -180,7 +184,9 @@ static void skip_leftovers(struct merging *merging, bool is_quiet)
             input->of == current.of || is_newer(merging, input)) {
             vec_append(&kept, input);
         } else if (!is_quiet) {
-            printf("skipped '%s': it is left over from an earlier campaign\n", input->path);
+            diagnostics_print(stdout, MISTAKE_LEFTOVER_SHARD,
+                              "skipped '%s': it is left over from an earlier campaign",
+                              input->path);
         }
     }
     vec_release(&merging->inputs);
@@ -240,11 +246,12 @@ static bool inspect(struct merging *merging, const struct arguments *arguments,
     for (uint32_t i = 0; i < merging->inputs.count; i++) {
         const struct stamp *input = vec_at(&merging->inputs, i);
         if (input->problem != NULL) {
-            return err_set(err, input->code, "%s", input->problem);
+            return (input->code == ERR_INPUT ? err_input : err_system)(err, input->kind, "%s",
+                                                                       input->problem);
         }
     }
-    return merging->inputs.count > 0 ||
-           err_set(err, ERR_INPUT, "no current shard results in '%s'", merging->out);
+    return merging->inputs.count > 0 || err_input(err, MISTAKE_MISSING_RESULTS,
+                                                  "no current shard results in '%s'", merging->out);
 }
 
 static int write_merged(const struct merging *merging, const struct arguments *arguments,
@@ -268,7 +275,8 @@ static int write_merged(const struct merging *merging, const struct arguments *a
     }
     if (status == EXIT_HELD) {
         if (is_replaced && !arguments->is_quiet) {
-            printf("the shards are from a newer campaign: replaced '%s'\n", folder.path);
+            diagnostics_print(stdout, MISTAKE_REPLACED_RESULTS,
+                              "the shards are from a newer campaign: replaced '%s'", folder.path);
         }
         print(arguments, &joining, merging->inputs.count, &folder);
     }

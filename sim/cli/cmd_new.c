@@ -9,6 +9,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/outfile.h"
 #include "sim/input/schema.h"
 #include "sim/worker/runner.h"
@@ -123,11 +124,12 @@ static const struct template *find_template(const char *asked, const char **name
         }
         meant = words[i] == nearest ? template->name : meant;
     }
-    fprintf(stderr, "squall: unknown template '%s'", asked);
     if (meant != NULL) {
-        fprintf(stderr, "; did you mean '%s'?", meant);
+        diagnostics_error(err_suggest(MISTAKE_UNKNOWN_VALUE, meant),
+                          "unknown template '%s'; did you mean '%s'?", asked, meant);
+    } else {
+        diagnostics_error(MISTAKE_UNKNOWN_VALUE, "unknown template '%s'", asked);
     }
-    fprintf(stderr, "\n");
     print_templates(stderr, arena);
     return NULL;
 }

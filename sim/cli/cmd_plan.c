@@ -5,6 +5,7 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/campaign/job_export.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
@@ -63,9 +64,10 @@ static const struct job_export_format *parse_engine(struct argp_state *state, co
         names[count++] = one->name;
     }
     const char *nearest = text_nearest(name, names, count);
-    argp_error(state, "--export takes sbatch, parallel, make, k8s or github, not '%s'%s%s%s", name,
-               nearest == NULL ? "" : "; did you mean '", nearest == NULL ? "" : nearest,
-               nearest == NULL ? "" : "'?");
+    usage_error(state, err_suggest(MISTAKE_UNKNOWN_FORMAT, nearest),
+                "--export takes sbatch, parallel, make, k8s or github, not '%s'%s%s%s", name,
+                nearest == NULL ? "" : "; did you mean '", nearest == NULL ? "" : nearest,
+                nearest == NULL ? "" : "'?");
     return NULL;
 }
 
@@ -99,12 +101,12 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->files = state->argv + state->next;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     case ARGP_KEY_SUCCESS:
         if (arguments->format != NULL && arguments->shards > arguments->format->shards_max) {
-            argp_error(state, "%s allows at most %u jobs", arguments->format->summary,
-                       arguments->format->shards_max);
+            usage_error(state, MISTAKE_TOO_MANY, "%s allows at most %u jobs",
+                        arguments->format->summary, arguments->format->shards_max);
         }
         return 0;
     default:
@@ -203,8 +205,9 @@ static int export_plan(const struct arguments *arguments, const struct vec *name
     add_command(&words, arguments);
     for (uint32_t i = 0; i < words.count && status == EXIT_HELD; i++) {
         if (strchr(*(const char **)vec_at(&words, i), '\n') != NULL) {
-            fprintf(stderr, "squall: a job's command cannot contain a line break; put the value in "
-                            "the scenario instead\n");
+            diagnostics_error(MISTAKE_INVALID_VALUE,
+                              "a job's command cannot contain a line break; put the value in "
+                              "the scenario instead");
             status = EXIT_USAGE;
         }
     }
@@ -232,7 +235,7 @@ static void add_regressions(struct plan *plan, const struct arguments *arguments
     uint32_t count = 0;
     if (arguments->seeds == NULL && !arguments->has_no_regressions &&
         !corpus_apply(plan, arguments->set_count > 0, &count, &err)) {
-        fprintf(stderr, "squall: warning: %s\n", err.text);
+        diagnostics_warn(err_kind_or(&err, MISTAKE_INVALID_INPUT), "warning: %s", err.text);
     }
 }
 
@@ -249,10 +252,12 @@ static int check_directory(const struct vec *names, const struct vec *files, con
             continue;
         }
         if (arguments->out != NULL) {
-            fprintf(stderr, "squall: --out keeps the outcome of one scenario only; export each "
-                            "scenario separately, or omit --out\n");
+            diagnostics_error(MISTAKE_SHARED_RESULTS,
+                              "--out keeps the outcome of one scenario only; export each "
+                              "scenario separately, or omit --out");
         } else {
-            fprintf(stderr, "squall: " SAME_NAME_MESSAGE, scenario, file[i], file[last]);
+            diagnostics_error(MISTAKE_DUPLICATE_NAME, SAME_NAME_MESSAGE, scenario, file[i],
+                              file[last]);
         }
         return EXIT_USAGE;
     }

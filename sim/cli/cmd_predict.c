@@ -165,7 +165,7 @@ static bool read_rate(const char *text, double *per_s, struct err *err)
         return false;
     }
     if (per_1000s <= 0) {
-        return err_set(err, ERR_INPUT, "'%s' must be above 0", text);
+        return err_input(err, MISTAKE_TOO_SMALL, "'%s' must be above 0", text);
     }
     *per_s = (double)per_1000s / 1000;
     return true;
@@ -178,7 +178,7 @@ static bool read_time(const char *text, double *seconds, struct err *err)
         return false;
     }
     if (ns < 0) {
-        return err_set(err, ERR_INPUT, "'%s' must not be negative", text);
+        return err_input(err, MISTAKE_TOO_SMALL, "'%s' must not be negative", text);
     }
     *seconds = (double)ns / 1e9;
     return true;
@@ -201,8 +201,8 @@ static bool read_count(const char *text, uint64_t low, uint64_t high, uint64_t *
         return false;
     }
     if (*count < low || *count > high) {
-        return err_set(err, ERR_INPUT, "'%s' is not between %llu and %llu", text,
-                       (unsigned long long)low, (unsigned long long)high);
+        return err_input(err, MISTAKE_OUT_OF_RANGE, "'%s' is not between %llu and %llu", text,
+                         (unsigned long long)low, (unsigned long long)high);
     }
     return true;
 }
@@ -216,14 +216,14 @@ static bool read_kind(const char *text, enum trigger_kind *kind, struct err *err
             return true;
         }
     }
-    return err_set(err, ERR_INPUT, "'%s' must be freeze, capacity or load", text);
+    return err_input(err, MISTAKE_UNKNOWN_VALUE, "'%s' must be freeze, capacity or load", text);
 }
 
 static bool read_service(const char *text, enum predict_service *service, struct err *err)
 {
     bool is_constant = strcmp(text, "constant") == 0;
     if (!is_constant && strcmp(text, "exponential") != 0) {
-        return err_set(err, ERR_INPUT, "'%s' must be exponential or constant", text);
+        return err_input(err, MISTAKE_UNKNOWN_VALUE, "'%s' must be exponential or constant", text);
     }
     *service = is_constant ? PREDICT_CONSTANT : PREDICT_EXPONENTIAL;
     return true;
@@ -285,7 +285,7 @@ static uint32_t parse_seeds(struct argp_state *state, const char *text)
     struct err err = {0};
     uint64_t count = 0;
     if (!read_count(text, 1, STAND_SEEDS_MAX, &count, &err)) {
-        argp_error(state, "--seeds: %s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "--seeds: %s", err.text);
     }
     return (uint32_t)count;
 }
@@ -295,7 +295,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     struct arguments *arguments = state->input;
     if (key >= KEY_CAPACITY && key <= KEY_LAW) {
         if (arguments->given_count == GIVEN_MAX || arguments->set_count == GIVEN_MAX) {
-            argp_error(state, "more than %d options", GIVEN_MAX);
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d options", GIVEN_MAX);
         }
     }
     if (key >= KEY_CAPACITY && key <= KEY_LAST) {
@@ -321,10 +321,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_END:
         if (arguments->law == NULL && arguments->word_count > 1) {
-            argp_error(state, "more than one scenario");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than one scenario");
         }
         if (arguments->set_count > 0 && arguments->word_count == 0) {
-            argp_error(state, "--set needs a scenario");
+            usage_error(state, MISTAKE_MISSING_ARGUMENT, "--set needs a scenario");
         }
         return 0;
     default:
@@ -352,17 +352,17 @@ static bool complete(struct arguments *arguments, struct err *err)
 {
     struct predict_request *request = &arguments->request;
     if (request->system.capacity_per_s <= 0) {
-        return err_set(err, ERR_INPUT,
-                       "--capacity is missing; `squall predict --help` shows examples");
+        return err_input(err, MISTAKE_MISSING_ARGUMENT,
+                         "--capacity is missing; `squall predict --help` shows examples");
     }
     if (request->system.timeout_s <= 0) {
-        return err_set(err, ERR_INPUT, "--timeout is missing or zero");
+        return err_input(err, MISTAKE_MISSING_ARGUMENT, "--timeout is missing or zero");
     }
     if (request->budget_burst > 0 && request->system.budget < 0) {
-        return err_set(err, ERR_INPUT, "--burst needs a --budget");
+        return err_input(err, MISTAKE_MISSING_PREREQUISITE, "--burst needs a --budget");
     }
     if (request->system.is_budget_earned && request->system.budget < 0) {
-        return err_set(err, ERR_INPUT, "--earned needs a --budget");
+        return err_input(err, MISTAKE_MISSING_PREREQUISITE, "--earned needs a --budget");
     }
     if (arguments->word_count > 0 && !arguments->has_kind && !arguments->has_factor) {
         return true; /* the scenario's trigger */
@@ -373,15 +373,18 @@ static bool complete(struct arguments *arguments, struct err *err)
     case TRIGGER_FREEZE:
         request->trigger.capacity_factor = 0;
         return !arguments->has_factor ||
-               err_set(err, ERR_INPUT, "--factor needs '--trigger capacity' or '--trigger load'");
+               err_input(err, MISTAKE_MISSING_PREREQUISITE,
+                         "--factor needs '--trigger capacity' or '--trigger load'");
     case TRIGGER_CAPACITY:
         request->trigger.capacity_factor = arguments->factor;
         return (arguments->has_factor && arguments->factor < 1) ||
-               err_set(err, ERR_INPUT, "'--trigger capacity' needs a --factor below 100%%");
+               err_input(err, MISTAKE_INCONSISTENT_VALUES,
+                         "'--trigger capacity' needs a --factor below 100%%");
     case TRIGGER_LOAD:
         request->trigger.load_factor = arguments->factor;
         return (arguments->has_factor && arguments->factor > 1) ||
-               err_set(err, ERR_INPUT, "'--trigger load' needs a --factor above 100%%");
+               err_input(err, MISTAKE_INCONSISTENT_VALUES,
+                         "'--trigger load' needs a --factor above 100%%");
     }
     UNREACHABLE();
 }
@@ -446,16 +449,17 @@ static bool check_simulated(const struct arguments *arguments, struct err *err)
         bool is_of_server =
             key == KEY_CAPACITY || key == KEY_SERVERS || key == KEY_SERVICE || key == KEY_QUEUE;
         if (!is_of_run && !(is_of_server && arguments->is_capacity_open)) {
-            return err_set(err, ERR_INPUT,
-                           "with a scenario, --simulate accepts only --load, --trigger, --factor "
-                           "and --duration (and --capacity if the model has no service time); use "
-                           "--set to change other values");
+            return err_input(
+                err, MISTAKE_CONFLICTING_OPTIONS,
+                "with a scenario, --simulate accepts only --load, --trigger, --factor "
+                "and --duration (and --capacity if the model has no service time); use "
+                "--set to change other values");
         }
     }
     return predict_system_is_valid(&arguments->request.system) ||
-           err_set(err, ERR_INPUT,
-                   "--simulate needs a prediction to compare with, but the theory does not cover "
-                   "this system");
+           err_input(err, MISTAKE_UNSUPPORTED_SIMULATION,
+                     "--simulate needs a prediction to compare with, but the theory does not cover "
+                     "this system");
 }
 
 static int simulate(struct arguments *arguments, struct text *text)

@@ -249,7 +249,8 @@ static bool add_axes(struct experiment *experiment, const struct experiment_opti
         return false;
     }
     return experiment->axes[1].count <= SERIES_MAX ||
-           err_set(err, ERR_INPUT, "--trigger: at most %d sizes fit in the chart", SERIES_MAX);
+           err_input(err, MISTAKE_INVALID_AXIS, "--trigger: at most %d sizes fit in the chart",
+                     SERIES_MAX);
 }
 
 static int conclude(struct recovery *recovery, int status)

@@ -3,6 +3,7 @@
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
 #include "sim/base/outfile.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/bisect.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
@@ -236,8 +237,8 @@ static int debug(const struct failure_trace *run, const struct replay_arguments 
     result_release(&result);
     crash_unwatch();
     if (search.record == 0) {
-        err_set(&err, ERR_INPUT, "no node code runs %s",
-                has_place ? "after that point" : "before the failure");
+        err_input(&err, MISTAKE_NO_MATCH, "no node code runs %s",
+                  has_place ? "after that point" : "before the failure");
     } else {
         const bool has_crashed = !has_place && strncmp(violation.check, "crash:", 6) == 0;
         breakpoint_debug(arguments->argv, search.record, has_crashed, &err);
@@ -408,23 +409,23 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
     *derived = *spec;
     *seed = arguments->seed;
     if (arguments->has_episode && (arguments->is_stopping || arguments->has_arm)) {
-        fprintf(stderr,
-                "squall: --episode cannot be combined with --arm or --stop-before-failure\n");
+        diagnostics_error(MISTAKE_CONFLICTING_OPTIONS,
+                          "--episode cannot be combined with --arm or --stop-before-failure");
         return false;
     }
     if (arguments->arm == ARM_PROBE && spec->metastability.is_asked &&
         spec->metastability.probe == SPEC_PROBE_NONE) {
-        fprintf(stderr, "squall: '%s' has no probe arm: its probe is 'none'\n",
-                arguments->scenario);
+        diagnostics_error(MISTAKE_UNSUPPORTED_SCENARIO,
+                          "'%s' has no probe arm: its probe is 'none'", arguments->scenario);
         return false;
     }
     if (arguments->has_episode) {
         const bool is_asked =
             spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
         if (!is_asked || !episode_is_possible(spec, &arguments->episode)) {
-            fprintf(stderr, "squall: '%s' has no such episode: %s\n", arguments->scenario,
-                    is_asked ? "it has too few nodes"
-                             : "'availability.estimator' is not decompose");
+            diagnostics_error(MISTAKE_NO_MATCH, "'%s' has no such episode: %s", arguments->scenario,
+                              is_asked ? "it has too few nodes"
+                                       : "'availability.estimator' is not decompose");
             return false;
         }
         episode_plan(spec, EPISODE_MAIN, arguments->seed, &arguments->episode,
@@ -434,9 +435,9 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
     } else if (spec->metastability.is_asked) {
         derive_arm(arguments, opened, derived);
     } else if (arguments->arm != ARM_TRIGGER) {
-        fprintf(stderr,
-                "squall: '%s' has no arms, because it has no recovery test ('metastability')\n",
-                arguments->scenario);
+        diagnostics_error(MISTAKE_MISSING_RECOVERY_TEST,
+                          "'%s' has no arms, because it has no recovery test ('metastability')",
+                          arguments->scenario);
         return false;
     }
     derived->delivery_order = arguments->order;
@@ -616,8 +617,8 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
 {
     const struct cell *cell = &opened->plan.cells[arguments->cell];
     if (arguments->git != NULL) {
-        fprintf(stderr, "squall: '%s' runs no code, so --git has no disks to write\n",
-                arguments->scenario);
+        diagnostics_error(MISTAKE_UNSUPPORTED_SCENARIO,
+                          "'%s' runs no code, so --git has no disks to write", arguments->scenario);
         return EXIT_USAGE;
     }
     if (arguments->path != NULL) {

@@ -81,9 +81,11 @@ static void check_plot(const char *wanted, const struct argp_state *state)
     }
     const char *nearest = text_nearest(wanted, names, count);
     if (nearest != NULL) {
-        argp_error(state, "unknown plot '%s'; did you mean '%s'?", wanted, nearest);
+        usage_error(state, err_suggest(MISTAKE_UNKNOWN_VALUE, nearest),
+                    "unknown plot '%s'; did you mean '%s'?", wanted, nearest);
     }
-    argp_error(state, "unknown plot '%s'; --list-plots shows the names", wanted);
+    usage_error(state, MISTAKE_UNKNOWN_VALUE, "unknown plot '%s'; --list-plots shows the names",
+                wanted);
 }
 
 static error_t parse(int key, char *argument, struct argp_state *state)
@@ -108,7 +110,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_FORMAT:
         if (!gnuplot_format(argument, &arguments->format)) {
-            argp_error(state, "unknown format '%s'; use svg, pngcairo or pdfcairo", argument);
+            usage_error(state, MISTAKE_UNKNOWN_FORMAT,
+                        "unknown format '%s'; use svg, pngcairo or pdfcairo", argument);
         }
         return 0;
     case KEY_SINGLE:
@@ -122,16 +125,19 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (arguments->result_count == NAMED_MAX) {
-            argp_error(state, "more than %d results given; name fewer", NAMED_MAX);
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d results given; name fewer",
+                        NAMED_MAX);
         }
         arguments->results[arguments->result_count++] = argument;
         return 0;
     case ARGP_KEY_END:
         if (arguments->result_count == 0 && !arguments->is_list) {
-            argp_error(state, "no results file, directory or scenario given");
+            usage_error(state, MISTAKE_MISSING_ARGUMENT,
+                        "no results file, directory or scenario given");
         }
         if (arguments->result_count > 1 && (arguments->plot != NULL || arguments->is_watching)) {
-            argp_error(state, "--plot and --watch work with only one results file; name only one");
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                        "--plot and --watch work with only one results file; name only one");
         }
         return 0;
     default:
@@ -189,12 +195,13 @@ static bool write_judged(struct results *results, const char *path, struct repor
         *missing = (uint64_t)outcome.missing;
         report->refresh_s = outcome.missing > 0 ? report->refresh_s : 0;
         report->outcome = &outcome;
-        is_written = outcome.runs == 0 && seeds != NULL
-                         ? err_set(err, ERR_INPUT,
-                                   "no run has a seed in %.100s; the results contain seeds %.100s",
-                                   stored.asked.seeds_text, stored.there)
-                         : outcome_load_stories(&outcome, results, err) &&
-                               report_write(results, report, err);
+        is_written =
+            outcome.runs == 0 && seeds != NULL
+                ? err_input(err, MISTAKE_NO_MATCH,
+                            "no run has a seed in %.100s; the results contain seeds %.100s",
+                            stored.asked.seeds_text, stored.there)
+                : outcome_load_stories(&outcome, results, err) &&
+                      report_write(results, report, err);
         outcome_release(&outcome);
     }
     stored_close(&stored);

@@ -8,6 +8,7 @@
 #include "reports/text/text.h"
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/folder.h"
@@ -127,7 +128,7 @@ static uint32_t parse_percent(struct argp_state *state, const char *text)
     char *end;
     long value = strtol(text, &end, 10);
     if (end == text || value < 0 || value > 100 || (*end != '\0' && strcmp(end, "%") != 0)) {
-        argp_error(state, "'%s' is not a percentage such as 5%%", text);
+        usage_error(state, MISTAKE_INVALID_VALUE, "'%s' is not a percentage such as 5%%", text);
     }
     return (uint32_t)value;
 }
@@ -140,7 +141,8 @@ static enum judge_windows parse_series(struct argp_state *state, const char *tex
             return (enum judge_windows)i;
         }
     }
-    argp_error(state, "--keep-series takes failing, all or none, not '%s'", text);
+    usage_error(state, MISTAKE_UNKNOWN_VALUE, "--keep-series takes failing, all or none, not '%s'",
+                text);
     return JUDGE_WINDOWS_FAILING;
 }
 
@@ -152,7 +154,7 @@ static error_t parse_part(int key, const char *argument, struct argp_state *stat
     switch (key) {
     case KEY_SHARD:
         if (!shard_parse(argument, &arguments->shard, &arguments->engine, &err)) {
-            argp_error(state, "%s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SHARD), "%s", err.text);
         }
         return 0;
     case KEY_RECORD_ONLY:
@@ -170,14 +172,15 @@ static error_t parse_part(int key, const char *argument, struct argp_state *stat
 static void check_arguments(struct argp_state *state, const struct arguments *arguments)
 {
     if (arguments->is_until_precise && arguments->shard.of == 0) {
-        argp_error(state, "--until-precise needs --shard: a campaign without shards already stops "
-                          "when it is precise enough");
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE,
+                    "--until-precise needs --shard: a campaign without shards already stops "
+                    "when it is precise enough");
     }
     if (arguments->is_record_only &&
         (arguments->outputs.count > 0 || arguments->baseline != NULL || arguments->runs_min > 0)) {
-        argp_error(state,
-                   "--record-only evaluates nothing: give --format, --baseline and --min-runs "
-                   "to `squall gate`");
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--record-only evaluates nothing: give --format, --baseline and --min-runs "
+                    "to `squall gate`");
     }
 }
 
@@ -239,7 +242,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->files = state->argv + state->next;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     case ARGP_KEY_SUCCESS:
         check_arguments(state, arguments);
@@ -528,10 +531,10 @@ static bool is_skipped(struct entry *entry, FILE *out)
     const char *versions = tested_versions(plan);
     const enum versions_result result = versions_compare(versions, declared);
     if (result == VERSIONS_UNKNOWN) {
-        fprintf(stderr,
-                "squall: warning: %s: expect.library names %s, but the known versions are: %s. "
-                "The scenario runs anyway\n",
-                plan->name, declared, versions);
+        diagnostics_warn(MISTAKE_UNKNOWN_LIBRARY,
+                         "warning: %s: expect.library names %s, but the known versions are: %s. "
+                         "The scenario runs anyway",
+                         plan->name, declared, versions);
     }
     if (result != VERSIONS_DIFFER) {
         return false;
@@ -691,10 +694,16 @@ static int check_names(const struct vec *entries, const struct arguments *argume
         }
         if (first < i) {
             const struct entry *other = vec_at(entries, first);
-            fprintf(stderr, "squall: %s" SAME_NAME_MESSAGE,
-                    arguments->is_record_only ? "" : "warning: ", entry->opened.plan.name,
-                    scenario_file(other->opened.scenario), scenario_file(entry->opened.scenario));
-            status = arguments->is_record_only ? EXIT_USAGE : status;
+            const char *name = entry->opened.plan.name;
+            const char *earlier = scenario_file(other->opened.scenario);
+            const char *later = scenario_file(entry->opened.scenario);
+            if (arguments->is_record_only) {
+                diagnostics_error(MISTAKE_DUPLICATE_NAME, SAME_NAME_MESSAGE, name, earlier, later);
+                status = EXIT_USAGE;
+            } else {
+                diagnostics_warn(MISTAKE_DUPLICATE_NAME, "warning: " SAME_NAME_MESSAGE, name,
+                                 earlier, later);
+            }
         }
     }
     return status;
@@ -710,11 +719,11 @@ static void spare_failures(const struct vec *entries, uint32_t index,
         if (is_namesake(other, entry, arguments) && other->outcome.status != EXIT_HELD) {
             struct plan *plan = &entry->opened.plan;
             entry->spare = arena_printf(&plan->arena, "out/%s+%u", plan->name, index + 1);
-            fprintf(
-                stderr,
-                "squall: out/%s keeps the results of '%s', which did not pass; '%s' goes to %s\n",
-                plan->name, scenario_file(other->opened.scenario),
-                scenario_file(entry->opened.scenario), entry->spare);
+            diagnostics_warn(
+                MISTAKE_SHARED_RESULTS,
+                "out/%s keeps the results of '%s', which did not pass; '%s' goes to %s", plan->name,
+                scenario_file(other->opened.scenario), scenario_file(entry->opened.scenario),
+                entry->spare);
         }
     }
 }
@@ -745,14 +754,14 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
                    (one == EXIT_CHECK_FAILED && arguments->fail_fast != UINT64_MAX);
     }
     if (total == 0) {
-        fprintf(stderr, "squall: no scenario has the label '%s'\n", arguments->label);
+        diagnostics_error(MISTAKE_NO_MATCH, "no scenario has the label '%s'", arguments->label);
         return EXIT_USAGE;
     }
     if (total > 1 && arguments->out != NULL) {
-        fprintf(stderr,
-                "squall: '%s' keeps the outcome of the last scenario only, for `squall gate` and "
-                "`squall report`; without --out each scenario gets its own directory\n",
-                arguments->out);
+        diagnostics_warn(MISTAKE_SHARED_RESULTS,
+                         "'%s' keeps the outcome of the last scenario only, for `squall gate` and "
+                         "`squall report`; without --out each scenario gets its own directory",
+                         arguments->out);
     }
     if (entries->count > 1) {
         fprintf(out, "%u of %u scenarios passed", held, total);

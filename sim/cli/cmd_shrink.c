@@ -2,6 +2,7 @@
  *
  * squall shrink: the smallest scenario that still breaks the same check as a run. */
 #include "sim/base/file_type.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 
@@ -116,8 +117,8 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     } else if (found.is_whole) {
         status = failure_is_none(failure, &arguments->failure, "shrink");
     } else {
-        fprintf(stderr, "squall: %s during the first run; no scenario was written\n",
-                interrupt_seen() ? "interrupted" : "the time budget ran out");
+        diagnostics_error(MISTAKE_STOPPED_EARLY, "%s during the first run; no scenario was written",
+                          interrupt_seen() ? "interrupted" : "the time budget ran out");
         status = interrupt_seen() ? EXIT_INTERRUPTED : EXIT_UNKNOWN;
     }
     if (interrupt_seen()) {

@@ -398,8 +398,9 @@ static bool count_sizes(struct experiment *experiment, const struct arguments *a
         return err_wrap(err, "--tolerance");
     }
     if (tolerance.count != 1 || tolerance.path != NULL || tolerance.steps[0] <= 0) {
-        return err_set(err, ERR_INPUT, "--tolerance: '%s' must be a percentage or a size above 0",
-                       arguments->tolerance);
+        return err_input(err, MISTAKE_INVALID_VALUE,
+                         "--tolerance: '%s' must be a percentage or a size above 0",
+                         arguments->tolerance);
     }
     int64_t range = 1000000;
     if (tolerance.unit != AXIS_PERCENT) {
@@ -413,15 +414,16 @@ static bool count_sizes(struct experiment *experiment, const struct arguments *a
             range = axis.steps[axis.count - 1] - axis.steps[0];
         }
         if (axis.unit != tolerance.unit) {
-            return err_set(err, ERR_INPUT,
-                           "--tolerance: '%s' must have the same unit as the trigger",
-                           arguments->tolerance);
+            return err_input(err, MISTAKE_INCONSISTENT_VALUES,
+                             "--tolerance: '%s' must have the same unit as the trigger",
+                             arguments->tolerance);
         }
     }
     int64_t steps = (range + tolerance.steps[0] - 1) / tolerance.steps[0];
     if (steps > STEPS_MAX) {
-        return err_set(err, ERR_INPUT, "--tolerance: '%s' is too fine: it gives more than %d sizes",
-                       arguments->tolerance, STEPS_MAX + 1);
+        return err_input(err, MISTAKE_TOO_PRECISE,
+                         "--tolerance: '%s' is too fine: it gives more than %d sizes",
+                         arguments->tolerance, STEPS_MAX + 1);
     }
     *count = (uint32_t)(steps < 1 ? 1 : steps) + 1;
     return true;
@@ -444,7 +446,7 @@ static bool add_axes(struct experiment *experiment, const struct arguments *argu
         return false;
     }
     return experiment->axes[experiment->axis_count - 1].count >= 2 ||
-           err_set(err, ERR_INPUT, "--trigger: a search needs a range, FROM..TO");
+           err_input(err, MISTAKE_INVALID_AXIS, "--trigger: a search needs a range, FROM..TO");
 }
 
 static void prepare(struct tip *tip)

@@ -2,6 +2,7 @@
  *
  * squall trace: writes a run's events as a diagram, or as a file for external tools. */
 #include "sim/cli/cli.h"
+#include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
 
 #include "reports/story/write_story.h"
@@ -54,7 +55,8 @@ static void parse_form(struct argp_state *state, const char *text)
         i++;
     }
     if (i == FORM_COUNT) {
-        argp_error(state, "--to takes text, mermaid, svg, perfetto or shiviz, not '%s'", text);
+        usage_error(state, MISTAKE_UNKNOWN_FORMAT,
+                    "--to takes text, mermaid, svg, perfetto or shiviz, not '%s'", text);
     }
     arguments->form = (enum form)i;
 }
@@ -66,16 +68,17 @@ static void parse_window(struct argp_state *state, const char *text)
     char from[64];
     struct err err = {0};
     if (dots == NULL || dots - text >= (ptrdiff_t)sizeof(from)) {
-        argp_error(state, "--window takes two times, as in 30s..35s, not '%s'", text);
+        usage_error(state, MISTAKE_INVALID_VALUE,
+                    "--window takes two times, as in 30s..35s, not '%s'", text);
         return;
     }
     (void)snprintf(from, sizeof(from), "%.*s", (int)(dots - text), text);
     if (!units_duration_like("30s", from, &arguments->from_ns, &err) ||
         !units_duration_like("35s", dots + 2, &arguments->until_ns, &err)) {
-        argp_error(state, "--window: %s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "--window: %s", err.text);
     }
     if (arguments->until_ns < arguments->from_ns) {
-        argp_error(state, "--window ends before it begins: '%s'", text);
+        usage_error(state, MISTAKE_REVERSED_RANGE, "--window ends before it begins: '%s'", text);
     }
     arguments->has_window = true;
 }
@@ -153,9 +156,9 @@ static void write_form(const struct arguments *arguments, const struct story *st
     case FORM_SHIVIZ:
         events = story_write_shiviz(story, out);
         if (events > STORY_SHIVIZ_MAX) {
-            fprintf(stderr,
-                    "squall: showing the first %d of %u events; use --window to select others\n",
-                    STORY_SHIVIZ_MAX, events);
+            diagnostics_warn(MISTAKE_TRUNCATED_OUTPUT,
+                             "showing the first %d of %u events; use --window to select others",
+                             STORY_SHIVIZ_MAX, events);
         }
         return;
     case FORM_COUNT:
@@ -184,11 +187,12 @@ static int trace(const struct arguments *arguments, const struct failure *failur
         record(&telling, arguments, &whole);
         story_choose(&whole, DRAWN_MAX, &shown);
     } else if (!tell(&telling, arguments->failure.check, &shown)) {
-        fprintf(stderr,
-                "squall: %s with seed 0x%llx; use --window 30s..35s to show all events in a time "
-                "range\n",
-                arguments->failure.check != NULL ? "that check does not fail" : "no check fails",
-                (unsigned long long)failure->seed);
+        diagnostics_warn(MISTAKE_NO_FAILURE,
+                         "%s with seed 0x%llx; use --window 30s..35s to show all events in a time "
+                         "range",
+                         arguments->failure.check != NULL ? "that check does not fail"
+                                                          : "no check fails",
+                         (unsigned long long)failure->seed);
         status = EXIT_UNKNOWN;
     }
     crash_unwatch();

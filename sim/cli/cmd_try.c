@@ -63,7 +63,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case 's':
         if (!units_u64(argument, &arguments->seed, &err)) {
-            argp_error(state, "--seed: %s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SEEDS), "--seed: %s", err.text);
         }
         return 0;
     case 'c':
@@ -71,12 +71,13 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
-            argp_error(state, "only one scenario can be tried at a time");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS,
+                        "only one scenario can be tried at a time");
         }
         arguments->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;

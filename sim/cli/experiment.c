@@ -52,13 +52,13 @@ static error_t parse_all(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (options->scenario != NULL) {
-            argp_error(state, "more than one scenario");
+            usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than one scenario");
         }
         options->scenario = argument;
         return 0;
     case ARGP_KEY_END:
         if (options->scenario == NULL) {
-            argp_error(state, "no scenario given");
+            usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         }
         return 0;
     default:
@@ -71,7 +71,7 @@ static void parse_arms(struct argp_state *state, struct experiment_options *opti
 {
     bool is_stuck = strcmp(text, "stuck") == 0;
     if (!is_stuck && strcmp(text, "all") != 0) {
-        argp_error(state, "--arms takes 'all' or 'stuck', not '%s'", text);
+        usage_error(state, MISTAKE_UNKNOWN_VALUE, "--arms takes 'all' or 'stuck', not '%s'", text);
     }
     if (is_stuck) {
         add_setting(state, options->sets, EXPERIMENT_SETS_MAX, &options->set_count,

@@ -9,6 +9,7 @@
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/file_type.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
@@ -41,7 +42,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case 's':
         asked->has_seed = true;
         if (!units_u64(argument, &asked->seed, &err)) {
-            argp_error(state, "%s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SEEDS), "%s", err.text);
         }
         return 0;
     case KEY_SET:
@@ -63,7 +64,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         asked->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario or results given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario or results given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -100,8 +101,8 @@ void failure_parse_output(struct argp_state *state, struct failure_options *aske
     } else if (find_results(name, &path, NULL)) {
         asked->out = name;
     } else {
-        argp_error(
-            state,
+        usage_error(
+            state, MISTAKE_MISSING_RESULTS,
             "'%s' is a directory without results; -o takes an output file or a results directory",
             name);
     }
@@ -225,9 +226,9 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
                          results_query(results, sql, parameters, 3, take_run, choice, err);
     struct err later = {0};
     results_close(results, &later);
-    return is_read &&
-           (choice->label != NULL || err_set(err, ERR_INPUT, "'%.200s' contains no matching run%s",
-                                             path, asked->takes_any ? "" : " that failed"));
+    return is_read && (choice->label != NULL ||
+                       err_input(err, MISTAKE_NO_MATCH, "'%.200s' contains no matching run%s", path,
+                                 asked->takes_any ? "" : " that failed"));
 }
 
 /* Splits lines of PATH=VALUE into overrides. */
@@ -328,9 +329,9 @@ static int take_stored_settings(struct failure *failure, const struct choice *ch
     struct failure stored = {0};
     const int status = open_choice(&stored, choice, path);
     if (status == EXIT_HELD) {
-        fprintf(stderr,
-                "squall: '%s' has different settings than '%s'; using the stored settings\n", path,
-                failure->opened.plan.cells[0].spec.file);
+        diagnostics_warn(MISTAKE_DIFFERENT_SETTINGS,
+                         "'%s' has different settings than '%s'; using the stored settings", path,
+                         failure->opened.plan.cells[0].spec.file);
         close_plan(&failure->opened);
         *failure = stored;
     }
@@ -359,10 +360,10 @@ static int choose_seed(struct failure *failure, const struct failure_options *as
         choice->seed = plan_seed(plan, 0);
         choice->label = asked->label;
     } else if (!is_found) {
-        fprintf(stderr,
-                "squall: '%s' has several seeds and no results; pass --seed SEED or a results "
-                "directory\n",
-                asked->scenario);
+        diagnostics_error(MISTAKE_MISSING_ARGUMENT,
+                          "'%s' has several seeds and no results; pass --seed SEED or a results "
+                          "directory",
+                          asked->scenario);
         status = EXIT_USAGE;
     } else if (!is_chosen) {
         status = fail(&err);
@@ -383,8 +384,9 @@ static int take_cell(struct failure *failure, const struct failure_options *aske
     }
     failure->cell = &failure->opened.plan.cells[index];
     if (!asked->takes_estimates && asked_is_estimate(&failure->cell->spec)) {
-        fprintf(stderr, "squall: '%s' only estimates availability, so it has no runs to debug\n",
-                asked->scenario);
+        diagnostics_error(MISTAKE_UNSUPPORTED_SCENARIO,
+                          "'%s' only estimates availability, so it has no runs to debug",
+                          asked->scenario);
         return EXIT_USAGE;
     }
     return EXIT_HELD;
@@ -402,9 +404,9 @@ static int check_output(const struct failure_options *asked)
 static void tell_choice(const struct failure *failure)
 {
     const bool is_sweep = failure->opened.plan.cell_count > 1;
-    fprintf(stderr, "squall: no --seed given, so using seed 0x%llx%s%s\n",
-            (unsigned long long)failure->seed, is_sweep ? " of the configuration " : "",
-            is_sweep ? failure->cell->label : "");
+    diagnostics_warn(MISTAKE_DEFAULT_SEED, "no --seed given, so using seed 0x%llx%s%s",
+                     (unsigned long long)failure->seed, is_sweep ? " of the configuration " : "",
+                     is_sweep ? failure->cell->label : "");
 }
 
 /* Users turn a printed replay command into another command, and keep its --expect-hash. */
@@ -426,10 +428,10 @@ static int check_digest(struct failure *failure, const char *expected)
     crash_unwatch();
     const bool is_same = result.digest == strtoull(expected, NULL, 16);
     if (!is_same) {
-        fprintf(stderr,
-                "squall: the run has the digest %016llx instead of %s, so it is not the original "
-                "run. To use it anyway, omit --expect-hash\n",
-                (unsigned long long)result.digest, expected);
+        diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
+                          "the run has the digest %016llx instead of %s, so it is not the original "
+                          "run. To use it anyway, omit --expect-hash",
+                          (unsigned long long)result.digest, expected);
     }
     result_release(&result);
     runner_release(&runner);
@@ -516,9 +518,9 @@ void failure_suggest(const struct plan *plan, const char *out, uint64_t seed, ui
 int failure_is_none(const struct failure *failure, const struct failure_options *asked,
                     const char *to_do)
 {
-    fprintf(stderr, "squall: seed 0x%llx does not fail %s, so there is nothing to %s\n",
-            (unsigned long long)failure->seed, asked->check != NULL ? asked->check : "any check",
-            to_do);
+    diagnostics_error(MISTAKE_NO_FAILURE, "seed 0x%llx does not fail %s, so there is nothing to %s",
+                      (unsigned long long)failure->seed,
+                      asked->check != NULL ? asked->check : "any check", to_do);
     return EXIT_USAGE;
 }
 

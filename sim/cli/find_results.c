@@ -78,8 +78,8 @@ bool find_results(const char *name, struct text *path, struct err *err)
     if (is_file(text_of(path))) {
         return true;
     }
-    return err_set(
-        err, ERR_INPUT,
+    return err_input(
+        err, MISTAKE_MISSING_RESULTS,
         "no results for '%.200s': it is not a file or a directory with a results.sqlite, and "
         "'%.200s' does not exist. Use `squall run` to create results",
         name, text_of(path));
@@ -136,8 +136,8 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
     if (is_file(text_of(&path)) || !holds_results(name)) {
         is_found =
             find_results(name, &path, NULL) ||
-            err_set(
-                err, ERR_INPUT,
+            err_input(
+                err, MISTAKE_MISSING_BASELINE,
                 "the baseline '%.300s' has no results: it is not a results file, a directory with "
                 "a results.sqlite, or the name of a scenario in out/. If this is the first run, "
                 "omit --baseline and keep the output directory as the baseline for later runs",

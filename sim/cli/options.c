@@ -2,11 +2,13 @@
  *
  * Options that several commands take, read the same way by each. */
 #include "reports/outputs.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
 #include "sim/worker/pool.h"
 
 #include <argp.h>
+#include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -37,11 +39,23 @@ static const struct argp_option trust[] = {
 static const struct argp trust_argp = {trust, parse_trust, NULL, NULL, NULL, NULL, NULL};
 const struct argp_child trust_options[] = {{&trust_argp, 0, NULL, 0}, {0}};
 
+void usage_error(const struct argp_state *state, struct err_kind kind, const char *format, ...)
+{
+    char message[2 * sizeof(((struct err *)NULL)->text)];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof(message), format, arguments);
+    va_end(arguments);
+    diagnostics_record(
+        &(struct diagnostic){.id = kind.id, .message = message, .suggestion = kind.suggestion});
+    argp_error(state, "%s", message);
+}
+
 void add_setting(struct argp_state *state, const char **sets, uint32_t limit, uint32_t *count,
                  const char *setting)
 {
     if (*count == limit) {
-        argp_error(state, "too many --set options");
+        usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "too many --set options");
     }
     sets[(*count)++] = setting;
 }
@@ -51,10 +65,11 @@ uint64_t parse_count(struct argp_state *state, const char *text, uint64_t maximu
     struct err err = {0};
     uint64_t value = 0;
     if (!units_u64(text, &value, &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_NUMBER), "%s", err.text);
     }
     if (value < 1 || value > maximum) {
-        argp_error(state, "'%s' is not in 1 .. %llu", text, (unsigned long long)maximum);
+        usage_error(state, MISTAKE_OUT_OF_RANGE, "'%s' is not in 1 .. %llu", text,
+                    (unsigned long long)maximum);
     }
     return value;
 }
@@ -62,7 +77,8 @@ uint64_t parse_count(struct argp_state *state, const char *text, uint64_t maximu
 const char *parse_digest(struct argp_state *state, const char *text)
 {
     if (strspn(text, "0123456789abcdef") != 16 || text[16] != '\0') {
-        argp_error(state, "--expect-hash takes 16 hexadecimal digits, not '%s'", text);
+        usage_error(state, MISTAKE_INVALID_VALUE,
+                    "--expect-hash takes 16 hexadecimal digits, not '%s'", text);
     }
     return text;
 }
@@ -77,7 +93,7 @@ int64_t parse_deadline(struct argp_state *state, const char *text)
     struct err err = {0};
     int64_t budget_ns = 0;
     if (!units_duration_like("10m", text, &budget_ns, &err)) {
-        argp_error(state, "--time-budget: %s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "--time-budget: %s", err.text);
     }
     int64_t now_ns = real_wall_ns();
     return budget_ns < INT64_MAX - now_ns ? now_ns + budget_ns : INT64_MAX;
@@ -87,7 +103,7 @@ void parse_format(struct argp_state *state, const char *text, struct outputs *ou
 {
     struct err err = {0};
     if (!outputs_add(outputs, text, &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_UNKNOWN_FORMAT), "%s", err.text);
     }
 }
 
@@ -102,8 +118,9 @@ int choose_cell(const struct plan *plan, const char *whose, const char *label, u
     *cell = 0;
     if (label == NULL) {
         if (plan->cell_count > 1) {
-            fprintf(stderr, "squall: '%s' has %u configurations; using the first, --cell '%s'\n",
-                    whose, plan->cell_count, plan->cells[0].label);
+            diagnostics_warn(MISTAKE_DEFAULT_CONFIGURATION,
+                             "'%s' has %u configurations; using the first, --cell '%s'", whose,
+                             plan->cell_count, plan->cells[0].label);
         }
         return EXIT_HELD;
     }
@@ -113,7 +130,8 @@ int choose_cell(const struct plan *plan, const char *whose, const char *label, u
             return EXIT_HELD;
         }
     }
-    fprintf(stderr, "squall: no configuration '%s' in '%s'; the cell labels are:\n", label, whose);
+    diagnostics_error(MISTAKE_UNKNOWN_CONFIGURATION,
+                      "no configuration '%s' in '%s'; the cell labels are:", label, whose);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         fprintf(stderr, "  %s\n", plan->cells[i].label);
     }

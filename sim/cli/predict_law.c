@@ -152,12 +152,12 @@ static bool check_fleet(const double *values, struct err *err)
 {
     const struct fleet_model model = fleet_of(values);
     if (values[2] <= 0 || values[3] <= 0) {
-        return err_set(err, ERR_INPUT, "life and repair must be above 0");
+        return err_input(err, MISTAKE_TOO_SMALL, "life and repair must be above 0");
     }
     return fleet_exact_states(&model) > 0 ||
-           err_set(err, ERR_INPUT,
-                   "machines must be 1 to %d; needed and crews must not exceed machines",
-                   FLEET_MACHINES_MAX);
+           err_input(err, MISTAKE_OUT_OF_RANGE,
+                     "machines must be 1 to %d; needed and crews must not exceed machines",
+                     FLEET_MACHINES_MAX);
 }
 
 static void print_fleet(const double *values, struct text *text)
@@ -207,7 +207,7 @@ static bool check_copysets(const double *values, struct err *err)
     const struct copysets copysets = copysets_of(values);
     return copysets_check(&copysets, err) &&
            ((values[4] >= 1 && values[4] <= 1e7) ||
-            err_set(err, ERR_INPUT, "trials must be 1 to 10000000"));
+            err_input(err, MISTAKE_OUT_OF_RANGE, "trials must be 1 to 10000000"));
 }
 
 static void add_placement(struct text *text, const char *label, double closed, uint32_t lost,
@@ -245,11 +245,12 @@ static void print_copysets(const double *values, struct text *text)
 static bool check_gossip(const double *values, struct err *err)
 {
     if (values[0] < 2 || values[2] < 1 || values[2] >= values[0]) {
-        return err_set(err, ERR_INPUT,
-                       "nodes must be at least 2, and apart must be 1 to nodes - 1");
+        return err_input(err, MISTAKE_OUT_OF_RANGE,
+                         "nodes must be at least 2, and apart must be 1 to nodes - 1");
     }
     return values[2] == 1 || values[2] * (values[0] - values[2]) <= GOSSIP_PAIRS_MAX ||
-           err_set(err, ERR_INPUT, "apart: too many nodes; the limit is 20000 nodes split in half");
+           err_input(err, MISTAKE_TOO_LARGE,
+                     "apart: too many nodes; the limit is 20000 nodes split in half");
 }
 
 static void print_gossip(const double *values, struct text *text)
@@ -269,8 +270,9 @@ static struct exploration exploration_of(const double *values)
 static bool check_runs(const double *values, struct err *err)
 {
     return (values[0] >= 1 && values[1] >= 1 && values[2] <= values[0] && values[3] >= 1) ||
-           err_set(err, ERR_INPUT,
-                   "numbers, bits and receivers must be at least 1; loose must not exceed numbers");
+           err_input(
+               err, MISTAKE_OUT_OF_RANGE,
+               "numbers, bits and receivers must be at least 1; loose must not exceed numbers");
 }
 
 static void print_runs(const double *values, struct text *text)
@@ -403,8 +405,9 @@ static bool read_value(enum unit unit, const char *text, double *value, struct e
     bool is_fine = false;
     switch (unit) {
     case UNIT_NUMBER:
-        is_fine = units_u64(text, &count, err) &&
-                  (count <= UINT32_MAX || err_set(err, ERR_INPUT, "'%s' is too large", text));
+        is_fine =
+            units_u64(text, &count, err) &&
+            (count <= UINT32_MAX || err_input(err, MISTAKE_TOO_LARGE, "'%s' is too large", text));
         *value = (double)count;
         return is_fine;
     case UNIT_RATE:
@@ -471,7 +474,8 @@ static const struct law *find_law(const char *name, struct err *err)
         }
         text_printf(&known, "%s%s", i == 0 ? "" : ", ", laws[i].name);
     }
-    err_set(err, ERR_INPUT, "unknown formula '%s'; use one of %s", name, text_of(&known));
+    err_input(err, MISTAKE_UNKNOWN_VALUE, "unknown formula '%s'; use one of %s", name,
+              text_of(&known));
     text_release(&known);
     return NULL;
 }
@@ -485,8 +489,8 @@ bool predict_law(const char *name, char *const *settings, uint32_t count, bool i
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!is_parameter(law, settings[i])) {
-            return err_set(err, ERR_INPUT, "'%s' is not a parameter of the formula '%s'",
-                           settings[i], name);
+            return err_input(err, MISTAKE_UNKNOWN_KEY,
+                             "'%s' is not a parameter of the formula '%s'", settings[i], name);
         }
     }
     double values[PARAMETERS_MAX] = {0};
@@ -495,8 +499,9 @@ bool predict_law(const char *name, char *const *settings, uint32_t count, bool i
         const char *given = find_setting(one->name, settings, count);
         given = given == NULL ? one->initial : given;
         if (given == NULL) {
-            return err_set(err, ERR_INPUT, "the formula '%s' needs %s=..., such as: --law %s %s",
-                           name, one->name, name, law->example);
+            return err_input(err, MISTAKE_MISSING_KEY,
+                             "the formula '%s' needs %s=..., such as: --law %s %s", name, one->name,
+                             name, law->example);
         }
         if (!read_value(one->unit, given, &values[i], err)) {
             return err_wrap(err, "%s", one->name);

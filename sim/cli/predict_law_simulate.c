@@ -92,8 +92,8 @@ static bool simulate_queue_bound(const double *values, struct text *text, struct
     uint32_t low = (uint32_t)(bound / 2);
     uint32_t count = (uint32_t)bound + 2;
     if (bound < 4 || bound > 1e6) {
-        return err_set(err, ERR_INPUT,
-                       "--simulate: a queue limit of %.6g is outside the supported range", bound);
+        return err_input(err, MISTAKE_OUT_OF_RANGE,
+                         "--simulate: a queue limit of %.6g is outside the supported range", bound);
     }
     struct bisection bisection;
     uint32_t index;
@@ -230,7 +230,8 @@ static bool simulate_batch(const double *values, struct text *text, struct err *
     double below = 0;
     double above = 0;
     if (batch.items > BATCH_MAX || most >= BATCH_MAX) {
-        return err_set(err, ERR_INPUT, "--simulate: at most %d items are supported", BATCH_MAX);
+        return err_input(err, MISTAKE_TOO_LARGE, "--simulate: at most %d items are supported",
+                         BATCH_MAX);
     }
     if (!run_batch(batch, (uint32_t)batch.items, &given, err) ||
         !run_batch(batch, (uint32_t)most, &below, err) ||
@@ -363,8 +364,8 @@ static bool simulate_resync(const double *values, struct text *text, struct err 
     double copy_s = law_resync_time(copy);
     double most = law_resync_writes_max(copy);
     if (!(copy_s >= 10 && copy_s <= COPY_LONGEST && most >= 1e3 && most <= 1e9)) {
-        return err_set(
-            err, ERR_INPUT,
+        return err_input(
+            err, MISTAKE_OUT_OF_RANGE,
             "--simulate: the resync must take 10 s to %.0f s with 1 kB/s to 1 GB/s of writes, not "
             "%.4g s and %.4g kB/s",
             COPY_LONGEST, copy_s, most / 1e3);
@@ -394,9 +395,9 @@ static bool simulate_gossip(const double *values, struct text *text, struct err 
     struct stand stand;
     struct text yaml;
     if (values[2] != 1) {
-        return err_set(err, ERR_INPUT,
-                       "--simulate: only apart=1 is supported; for other values, see "
-                       "scenarios/merging/rounds.yaml");
+        return err_input(err, MISTAKE_UNSUPPORTED_SIMULATION,
+                         "--simulate: only apart=1 is supported; for other values, see "
+                         "scenarios/merging/rounds.yaml");
     }
     text_init(&yaml);
     text_printf(&yaml,
@@ -453,8 +454,8 @@ bool predict_law_simulate(const char *name, const double *values, struct text *t
             return laws[i].simulate(values, text, err);
         }
     }
-    return err_set(
-        err, ERR_INPUT,
+    return err_input(
+        err, MISTAKE_UNSUPPORTED_SIMULATION,
         "--simulate: the formula '%s' has no built-in simulation; see `squall list scenarios`",
         name);
 }

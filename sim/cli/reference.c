@@ -345,7 +345,7 @@ static bool print_scenarios(struct err *err)
     const bool has_any = examples.count > 0;
     vec_release(&examples);
     arena_release(&arena);
-    return has_any || err_set(err, ERR_INPUT, "no example scenarios were found");
+    return has_any || err_input(err, MISTAKE_NO_MATCH, "no example scenarios were found");
 }
 
 /* ------------------------------------------------------------------------------- system calls */
@@ -379,7 +379,10 @@ static bool print_errors(struct err *err)
            "| `id` | One of the identifiers below |\n"
            "| `message` | The text that squall prints |\n"
            "| `file`, `line`, `column` | The location, counted from 1, or null |\n"
-           "| `suggestion` | The name or value that was probably meant, or null |\n");
+           "| `suggestion` | The name or value that was probably meant, or null |\n"
+           "\nEvery command also writes this array to the file that the environment variable "
+           "`SQUALL_DIAGNOSTICS` names, even if the command line is invalid. That JSON document "
+           "has the members `format` (always 1), `status` (the exit status) and `diagnostics`.\n");
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (rows[i].id == NULL) {
             printf("\n## %s\n\n| Identifier | Meaning |\n|---|---|\n", rows[i].text);
@@ -417,6 +420,6 @@ bool reference_print(const char *name, struct err *err)
             return pages[i].print(err);
         }
     }
-    return err_set(err, ERR_INPUT, "unknown page '%.200s'; `squall list pages` lists the pages",
-                   name);
+    return err_input(err, MISTAKE_UNKNOWN_VALUE,
+                     "unknown page '%.200s'; `squall list pages` lists the pages", name);
 }

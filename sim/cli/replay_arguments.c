@@ -112,7 +112,7 @@ static uint64_t parse_number(struct argp_state *state, const char *text)
     struct err err = {0};
     uint64_t value = 0;
     if (!units_u64(text, &value, &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SEEDS), "%s", err.text);
     }
     return value;
 }
@@ -122,7 +122,7 @@ static int64_t parse_time(struct argp_state *state, const char *text)
     struct err err = {0};
     int64_t ns = 0;
     if (!units_duration_like("10s", text, &ns, &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
     }
     return ns;
 }
@@ -140,7 +140,8 @@ static void parse_arm(struct argp_state *state, const char *text)
 {
     struct replay_arguments *arguments = state->input;
     if (!arms_find(text, &arguments->arm)) {
-        argp_error(state, "--arm takes 'trigger', 'control', 'doubled' or 'probe', not '%s'", text);
+        usage_error(state, MISTAKE_UNKNOWN_VALUE,
+                    "--arm takes 'trigger', 'control', 'doubled' or 'probe', not '%s'", text);
     }
     arguments->has_arm = true;
 }
@@ -149,7 +150,7 @@ static void parse_trace(struct argp_state *state, const char *text)
 {
     struct replay_arguments *arguments = state->input;
     if (strcmp(text, "text") != 0 && strcmp(text, "none") != 0) {
-        argp_error(state, "--trace takes 'text' or 'none', not '%s'", text);
+        usage_error(state, MISTAKE_UNKNOWN_VALUE, "--trace takes 'text' or 'none', not '%s'", text);
     }
     arguments->is_traced = text[0] == 't';
 }
@@ -158,8 +159,8 @@ static void parse_episode(struct argp_state *state, const char *text)
 {
     struct replay_arguments *arguments = state->input;
     if (!episodes_parse(text, &arguments->episode, &arguments->episode_number)) {
-        argp_error(
-            state,
+        usage_error(
+            state, MISTAKE_INVALID_VALUE,
             "--episode takes a transition class and a number, such as leader-lost:5-4#2, not '%s'",
             text);
     }
@@ -171,12 +172,13 @@ static void parse_json(struct argp_state *state, const char *text)
     struct replay_arguments *arguments = state->input;
     struct err err = {0};
     if (strcmp(text, "json") != 0 && !text_glob("json=?*", text)) {
-        argp_error(state, "--format takes 'json' or 'json=FILE', not '%s'", text);
+        usage_error(state, MISTAKE_UNKNOWN_FORMAT, "--format takes 'json' or 'json=FILE', not '%s'",
+                    text);
     }
     arguments->json = strcmp(text, "json") == 0 ? "-" : text + strlen("json=");
     if (strcmp(arguments->json, "-") != 0 &&
         !outfile_check(arguments->json, OUTFILE_OUTPUT, &err)) {
-        argp_error(state, "%s", err.text);
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
     }
 }
 
@@ -185,14 +187,16 @@ static void parse_json(struct argp_state *state, const char *text)
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
 {
     if (arguments->hides_syscalls && arguments->logged == NULL) {
-        argp_error(state, "--no-syscalls needs --log, such as --log all");
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE,
+                    "--no-syscalls needs --log, such as --log all");
     }
     if (arguments->hides_syscalls && arguments->is_traced) {
-        argp_error(state,
-                   "--trace prints every event; omit it with --program-log or --no-syscalls");
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--trace prints every event; omit it with --program-log or --no-syscalls");
     }
     if (arguments->json != NULL && (arguments->is_debugged || arguments->path != NULL)) {
-        argp_error(state, "--format cannot be combined with --gdb or a trajectory");
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--format cannot be combined with --gdb or a trajectory");
     }
     const char *other = arguments->has_episode      ? "--episode"
                         : arguments->has_arm        ? "--arm"
@@ -204,10 +208,10 @@ static void check_together(struct argp_state *state, const struct replay_argumen
                             ? "--until"
                             : NULL;
     if (arguments->path != NULL && other != NULL) {
-        argp_error(state,
-                   "--seed %s selects a trajectory of an availability estimate, but %s needs a "
-                   "simulated run",
-                   arguments->path, other);
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--seed %s selects a trajectory of an availability estimate, but %s needs a "
+                    "simulated run",
+                    arguments->path, other);
     }
 }
 
@@ -233,7 +237,7 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_GIT:
         if (!disk_history_is_free(argument, &err)) {
-            argp_error(state, "%s", err.text);
+            usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
         }
         arguments->git = argument;
         return 0;
@@ -293,7 +297,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_LOG:
         if (!log_lines_parse(argument, &arguments->logged)) {
-            argp_error(state, "--log takes 'node=n1,n2' or 'all', not '%s'", argument);
+            usage_error(state, MISTAKE_INVALID_VALUE, "--log takes 'node=n1,n2' or 'all', not '%s'",
+                        argument);
         }
         return 0;
     case KEY_FROM:
@@ -321,7 +326,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario given");
+        usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     case ARGP_KEY_END:
         check_together(state, arguments);

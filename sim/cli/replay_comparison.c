@@ -4,6 +4,7 @@
  * A digest from --expect-hash alone cannot show that. */
 #include "sim/cli/replay_comparison.h"
 
+#include "sim/base/diagnostics.h"
 #include "sim/base/outfile.h"
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
@@ -109,7 +110,7 @@ static void find_stored(struct comparison *comparison, struct plan *plan)
     if (find_results_of(plan, comparison->arguments->out, &path)) {
         struct results *results = results_open(text_of(&path), RESULTS_READ, &err);
         if (results == NULL || !read_results(comparison, plan, results, &err)) {
-            (void)fprintf(stderr, "squall: nothing to compare with: %s\n", err.text);
+            diagnostics_warn(MISTAKE_NOT_COMPARED, "nothing to compare with: %s", err.text);
         }
         results_close(results, NULL); /* nothing was written */
     }

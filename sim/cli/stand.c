@@ -38,7 +38,8 @@ static bool find_load(struct stand *stand, struct err *err)
             return true;
         }
     }
-    return err_set(err, ERR_INPUT, "the scenario has only trigger loads; add a steady load");
+    return err_input(err, MISTAKE_MISSING_LOAD,
+                     "the scenario has only trigger loads; add a steady load");
 }
 
 bool stand_open(struct stand *stand, struct opened *opened, struct err *err)
@@ -113,8 +114,8 @@ bool stand_open_text(struct stand *stand, const char *text, struct err *err)
     bool is_fine =
         opened.scenario != NULL && plan_build(&opened.plan, opened.scenario, &options, &diag);
     if (!is_fine) {
-        err_set(err, ERR_INPUT, "this system cannot be simulated: %s",
-                diag.kept > 0 ? diag.entries[0].text : "it cannot be expressed as a scenario");
+        err_input(err, MISTAKE_UNSUPPORTED_SIMULATION, "this system cannot be simulated: %s",
+                  diag.kept > 0 ? diag.entries[0].text : "it cannot be expressed as a scenario");
         scenario_free(opened.scenario);
     }
     diag_release(&diag);

@@ -6,6 +6,8 @@
  * Files that the user did not name are parsed as YAML only, so none of their plugins is loaded. */
 #include "sim/cli/upgrade_files.h"
 
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
 #include "sim/cli/cli.h"
 #include "sim/input/upgrade.h"
@@ -95,15 +97,16 @@ static bool check_children(const struct upgrade_files *batch, const struct file 
         const struct upgrade_pair pair = {child->path, child->new, base->path, base->old,
                                           base->new};
         if (child->new == NULL) {
-            return err_set(err, ERR_INPUT,
-                           "%s is not upgraded, because '%s' extends it and could not be upgraded",
-                           base->path, child->path);
+            return err_input(
+                err, MISTAKE_UPGRADE_BLOCKED,
+                "%s is not upgraded, because '%s' extends it and could not be upgraded", base->path,
+                child->path);
         }
         if (!upgrade_keeps_child(&pair, catalog_get())) {
-            return err_set(err, ERR_INPUT,
-                           "%s is not upgraded, because that would change the meaning of '%s'; "
-                           "move the keys that only that file needs into it",
-                           base->path, child->path);
+            return err_input(err, MISTAKE_UPGRADE_CHANGES_MEANING,
+                             "%s is not upgraded, because that would change the meaning of '%s'; "
+                             "move the keys that only that file needs into it",
+                             base->path, child->path);
         }
     }
     return true;
@@ -149,15 +152,16 @@ static void warn_about_neighbours(struct upgrade_files *batch, const struct file
     for (uint32_t i = 0; i < others.count; i++) {
         const struct file *other = vec_at(&others, i);
         if (extends(other, base) && other->has_version) {
-            (void)fprintf(stderr,
-                          "%s: warning: it extends '%s', which was upgraded; check that it needs "
-                          "no key that the upgrade removed\n",
-                          other->path, base->path);
+            diagnostics_print(
+                stderr, MISTAKE_UPGRADED_BASE,
+                "%s: warning: it extends '%s', which was upgraded; check that it needs "
+                "no key that the upgrade removed",
+                other->path, base->path);
         } else if (extends(other, base)) {
-            (void)fprintf(stderr,
-                          "%s: warning: it extends '%s' and is now read as version %d; add "
-                          "'squall: 1' to keep its meaning\n",
-                          other->path, base->path, VERSION_NEWEST);
+            diagnostics_print(stderr, MISTAKE_UPGRADE_CHANGES_MEANING,
+                              "%s: warning: it extends '%s' and is now read as version %d; add "
+                              "'squall: 1' to keep its meaning",
+                              other->path, base->path, VERSION_NEWEST);
         }
     }
     vec_release(&others);

@@ -6,6 +6,7 @@
 #include "sim/debug/breakpoint.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/worker/symbol.h"
@@ -208,7 +209,7 @@ bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err
     struct vec words; /* const char * */
     const ssize_t length = readlink("/proc/self/exe", program, sizeof(program) - 1);
     if (length < 0 || !write_script(has_crashed, path, sizeof(path))) {
-        return err_set(err, ERR_SYSTEM, "cannot start gdb: %s", strerror(errno));
+        return err_system(err, MISTAKE_MISSING_TOOL, "cannot start gdb: %s", strerror(errno));
     }
     program[length] = '\0';
     snprintf(place, sizeof(place), "--halt-at=%llu", (unsigned long long)record);
@@ -224,8 +225,9 @@ bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err
     fflush(stdout);
     execvp("gdb", words.items);
     vec_release(&words);
-    return err_set(err, ERR_SYSTEM,
-                   errno == ENOENT ? "gdb is not installed. Install it with `apt-get install gdb`, "
-                                     "or use --stop-before-failure to print the last events"
-                                   : "cannot start gdb");
+    return err_system(err, MISTAKE_MISSING_TOOL,
+                      errno == ENOENT
+                          ? "gdb is not installed. Install it with `apt-get install gdb`, "
+                            "or use --stop-before-failure to print the last events"
+                          : "cannot start gdb");
 }

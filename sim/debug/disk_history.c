@@ -10,6 +10,7 @@
  * stack of the code under test, so they only take notes. */
 #include "sim/debug/disk_history_state.h"
 
+#include "sim/base/mistakes.h"
 #include "sim/debug/disk_history.h"
 
 #include "sim/campaign/folder.h"
@@ -461,16 +462,17 @@ bool disk_history_is_free(const char *folder, struct err *err)
     uint32_t count = 0;
     DIR *stream = opendir(folder);
     if (stream == NULL) {
-        return errno == ENOENT || err_set(err, ERR_INPUT, "cannot write repositories to '%s': %s",
-                                          folder, strerror(errno));
+        return errno == ENOENT ||
+               err_input(err, MISTAKE_UNWRITABLE_FILE, "cannot write repositories to '%s': %s",
+                         folder, strerror(errno));
     }
     while (readdir(stream) != NULL) {
         count++;
     }
     closedir(stream);
-    return count <= 2 ||
-           err_set(err, ERR_INPUT, "'%s' is not empty. Choose a new directory for the repositories",
-                   folder); /* `.` and `..` */
+    return count <= 2 || err_input(err, MISTAKE_PROTECTED_FILE,
+                                   "'%s' is not empty. Choose a new directory for the repositories",
+                                   folder); /* `.` and `..` */
 }
 
 bool disk_history_write(const struct failure_trace *run, const struct disk_history_order *order,
@@ -498,8 +500,8 @@ bool disk_history_write(const struct failure_trace *run, const struct disk_histo
     export->err = is_fine ? err : &ending; /* the first error is reported */
     is_fine = end(export) && is_fine;
     if (is_fine && rename(unfinished, order->folder) != 0) {
-        is_fine = err_set(err, ERR_SYSTEM, "cannot create directory '%s': %s", order->folder,
-                          strerror(errno));
+        is_fine = err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot create directory '%s': %s",
+                             order->folder, strerror(errno));
     }
     if (is_fine) {
         printf("  its disks: git clone %s/%s.git\n", order->folder,

@@ -6,6 +6,7 @@
 #include "sim/debug/git_import.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 
@@ -101,8 +102,8 @@ bool git_import_begin(struct git_import *import, const char *folder, struct err 
 {
     import->to = NULL;
     if (!make_empty(folder)) {
-        return err_set(err, ERR_SYSTEM, "cannot create repository '%s': %s", folder,
-                       strerror(errno));
+        return err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot create repository '%s': %s", folder,
+                          strerror(errno));
     }
     return git_import_resume(import, folder, err);
 }
@@ -112,7 +113,7 @@ bool git_import_resume(struct git_import *import, const char *folder, struct err
     int ends[2];
     import->to = NULL;
     if (pipe2(ends, O_CLOEXEC) != 0) {
-        return err_set(err, ERR_SYSTEM, "cannot start git: %s", strerror(errno));
+        return err_system(err, MISTAKE_MISSING_TOOL, "cannot start git: %s", strerror(errno));
     }
     char option[PATH_MAX + 16];
     (void)snprintf(option, sizeof(option), "--git-dir=%s", folder);
@@ -124,11 +125,11 @@ bool git_import_resume(struct git_import *import, const char *folder, struct err
     close(ends[0]);
     if (error != 0) {
         close(ends[1]);
-        return err_set(err, ERR_SYSTEM,
-                       error == ENOENT
-                           ? "git is not installed. Install it with `apt-get install git`"
-                           : "cannot start git: %s",
-                       strerror(error));
+        return err_system(err, MISTAKE_MISSING_TOOL,
+                          error == ENOENT
+                              ? "git is not installed. Install it with `apt-get install git`"
+                              : "cannot start git: %s",
+                          strerror(error));
     }
     import->to = fdopen(ends[1], "w");
     ASSERT(import->to != NULL);
@@ -163,5 +164,5 @@ bool git_import_end(struct git_import *import, struct err *err)
     import->to = NULL;
     const bool has_ended = wait_for(import->pid);
     return (is_sent && is_closed && has_ended) ||
-           err_set(err, ERR_SYSTEM, "git failed to import the data");
+           err_system(err, MISTAKE_TOOL_FAILED, "git failed to import the data");
 }

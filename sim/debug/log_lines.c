@@ -4,6 +4,8 @@
 #include "sim/debug/log_lines.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/worker/trace_format.h"
 
@@ -79,9 +81,9 @@ void log_lines_end(struct log_lines *lines, struct world *world)
         node++;
     }
     if (lines->nodes != NULL && node == world->node_count && node > 0) {
-        fprintf(stderr,
-                "squall: no log was printed, because no node matches '%s'; the first node is %s\n",
-                lines->nodes, trace_who(world, 0));
+        diagnostics_warn(MISTAKE_UNKNOWN_NODE,
+                         "no log was printed, because no node matches '%s'; the first node is %s",
+                         lines->nodes, trace_who(world, 0));
     }
     world->trace.is_detailed = false;
     trace_sink_remove(&world->trace, &lines->sink);

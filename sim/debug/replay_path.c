@@ -8,6 +8,8 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/campaign/open.h"
 #include "sim/worker/machine.h"
 
@@ -134,7 +136,7 @@ static void stored_hash(const struct plan *plan, const struct cell *cell,
     const char *const parameters[] = {plan->name, cell->label, path->text, service,
                                       build_version()};
     if (results == NULL || !results_query(results, sql, parameters, 5, take_hash, hex, &err)) {
-        fprintf(stderr, "squall: nothing to compare with: %s\n", err.text);
+        diagnostics_warn(MISTAKE_NOT_COMPARED, "nothing to compare with: %s", err.text);
     }
     if (results != NULL) {
         results_close(results, &err);
@@ -173,22 +175,22 @@ int replay_trajectory(const struct plan *plan, const struct cell *cell,
     struct err err = {0};
     uint32_t service = 0;
     if (!fleet->is_asked) {
-        err_set(&err, ERR_INPUT,
-                "'%s' has no availability estimate, so it has no trajectories to replay",
-                plan->name);
+        err_input(&err, MISTAKE_UNSUPPORTED_SCENARIO,
+                  "'%s' has no availability estimate, so it has no trajectories to replay",
+                  plan->name);
         return fail(&err);
     }
     const enum spec_estimator estimator =
         fleet->estimator == SPEC_ESTIMATOR_AUTO ? estimate_choose(fleet, NULL) : fleet->estimator;
     if (estimator != SPEC_ESTIMATOR_RESTART) {
-        err_set(&err, ERR_INPUT,
-                "%s is a trajectory path of the 'restart' estimator, but this scenario uses "
-                "another estimator. Add '--set availability.estimator=restart'",
-                path->text);
+        err_input(&err, MISTAKE_UNSUPPORTED_ESTIMATOR,
+                  "%s is a trajectory path of the 'restart' estimator, but this scenario uses "
+                  "another estimator. Add '--set availability.estimator=restart'",
+                  path->text);
         return fail(&err);
     }
     if (!find_service(fleet, path->service, &service)) {
-        err_set(&err, ERR_INPUT, "the fleet has no service '%s'", path->service);
+        err_input(&err, MISTAKE_UNKNOWN_SERVICE, "the fleet has no service '%s'", path->service);
         return fail(&err);
     }
     if (!estimate_path_parse(path->text, &parsed, &err) ||

@@ -6,8 +6,10 @@
 
 #include "analysis/check/names.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
@@ -152,10 +154,10 @@ bool corpus_parse(struct corpus *corpus, const char *path, const char *text, str
         line.is_seed = words[0] != '#' && read_seed(words, &corpus->arena, &line.seed);
         vec_append(&corpus->lines, &line);
         if (!line.is_seed && is_seed_line(words)) {
-            err_set(err, ERR_INPUT,
-                    "%s:%u: '%.200s' is not a valid regression entry. Write file, cell, check, "
-                    "seed and reason, as in 'first.yaml - linearizable 0x2a a read was stale'",
-                    path, corpus->lines.count, words);
+            err_input(err, MISTAKE_INVALID_REGRESSIONS,
+                      "%s:%u: '%.200s' is not a valid regression entry. Write file, cell, check, "
+                      "seed and reason, as in 'first.yaml - linearizable 0x2a a read was stale'",
+                      path, corpus->lines.count, words);
             corpus_close(corpus);
             return false;
         }
@@ -194,7 +196,8 @@ bool corpus_open(struct corpus *corpus, const char *beside, struct err *err)
     }
     is_fine = is_fine && (file == NULL || !ferror(file));
     if (!is_fine) {
-        err_set(err, ERR_SYSTEM, "cannot read '%s': %s", text_of(&path), strerror(errno));
+        err_system(err, MISTAKE_UNREADABLE_FILE, "cannot read '%s': %s", text_of(&path),
+                   strerror(errno));
     }
     if (file != NULL) {
         fclose(file);
@@ -420,10 +423,10 @@ static bool put_first(struct vec *ranges, uint32_t count, struct plan *plan, str
         total += ((const struct seed_range *)vec_at(ranges, i))->count;
     }
     if (ranges->count > SEEDS_RANGES_MAX || total > INT64_MAX) {
-        return err_set(err, ERR_INPUT,
-                       "too many regression seeds (%u). Remove some with `squall corpus prune "
-                       "--passing`, or run with --no-regressions",
-                       count);
+        return err_input(err, MISTAKE_TOO_MANY,
+                         "too many regression seeds (%u). Remove some with `squall corpus prune "
+                         "--passing`, or run with --no-regressions",
+                         count);
     }
     plan->seeds = arena_memdup(&plan->arena, ranges->items,
                                (size_t)ranges->count * sizeof(struct seed_range));
@@ -460,12 +463,12 @@ bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, 
         if (lack == CORPUS_WHOLE && is_new(&ranges, line->seed.seed)) {
             vec_append(&ranges, &(struct seed_range){line->seed.seed, 1});
         } else if (lack != CORPUS_WHOLE && !is_part) {
-            is_fine = err_set(err, ERR_INPUT,
-                              "%s:%u: '%s' no longer has the %s, so regression seed 0x%" PRIx64
-                              " cannot be checked. Fix the line, remove it with `squall corpus "
-                              "prune`, or run with --no-regressions",
-                              corpus->path, i + 1, file,
-                              corpus_name_lack(&line->seed, lack, &plan->arena), line->seed.seed);
+            is_fine = err_input(err, MISTAKE_INVALID_REGRESSIONS,
+                                "%s:%u: '%s' no longer has the %s, so regression seed 0x%" PRIx64
+                                " cannot be checked. Fix the line, remove it with `squall corpus "
+                                "prune`, or run with --no-regressions",
+                                corpus->path, i + 1, file,
+                                corpus_name_lack(&line->seed, lack, &plan->arena), line->seed.seed);
         }
     }
     *count = ranges.count;
@@ -491,10 +494,11 @@ static void warn_about_orphans(struct corpus *corpus)
             arena_printf(&corpus->arena, "%.*s%s", directory, corpus->path, line->seed.scenario);
         if (access(file, F_OK) != 0 && map_find(&warned, hash_text(file)) == NULL) {
             map_put(&warned, hash_text(file), 1);
-            fprintf(stderr,
-                    "%s:%u: warning: '%s' does not exist, so its regression seeds are not run; "
-                    "update the file name or run `squall corpus prune` in that directory\n",
-                    corpus->path, i + 1, file);
+            diagnostics_print(
+                stderr, MISTAKE_MISSING_SCENARIO,
+                "%s:%u: warning: '%s' does not exist, so its regression seeds are not run; "
+                "update the file name or run `squall corpus prune` in that directory",
+                corpus->path, i + 1, file);
         }
     }
 }

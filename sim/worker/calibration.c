@@ -3,6 +3,7 @@
 
 #include "models/models.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
@@ -154,10 +155,11 @@ static bool run_window(struct trial *trial, uint32_t index, struct err *err)
         progress = progress_of(trial);
         request_ns = progress.requests > requests ? trial->now_ns : request_ns;
         if (trial->now_ns - request_ns > SILENCE_NS) {
-            return err_set(err, ERR_INPUT,
-                           "no program read a request for %d simulated seconds. Check with 'squall "
-                           "run' that the load '%s' reaches a program",
-                           (int)(SILENCE_NS / NS_PER_S), trial->calibration->load);
+            return err_input(
+                err, MISTAKE_NO_REQUESTS,
+                "no program read a request for %d simulated seconds. Check with 'squall "
+                "run' that the load '%s' reaches a program",
+                (int)(SILENCE_NS / NS_PER_S), trial->calibration->load);
         }
     }
     for (uint32_t i = 0; i < trial->world->node_count; i++) {

@@ -6,7 +6,9 @@
 
 #include "analysis/results/input_rows.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/code_hash.h"
@@ -232,13 +234,14 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
         total += dropped;
     }
     if (is_fine && comparison.other_cpu.length > 0) {
-        (void)fprintf(stderr,
-                      "squall: CPU features differ (%s); rerunning %" PRIu64 " stored %s of '%s'\n",
-                      text_of(&comparison.other_cpu), total, total == 1 ? "run" : "runs",
-                      plan->name);
+        diagnostics_warn(MISTAKE_CHANGED_CPU,
+                         "CPU features differ (%s); rerunning %" PRIu64 " stored %s of '%s'",
+                         text_of(&comparison.other_cpu), total, total == 1 ? "run" : "runs",
+                         plan->name);
     } else if (is_fine && comparison.changed.length > 0) {
-        (void)fprintf(stderr, "squall: '%s' has changed; rerunning %" PRIu64 " stored %s of '%s'\n",
-                      text_of(&comparison.changed), total, total == 1 ? "run" : "runs", plan->name);
+        diagnostics_warn(
+            MISTAKE_CHANGED_INPUT, "'%s' has changed; rerunning %" PRIu64 " stored %s of '%s'",
+            text_of(&comparison.changed), total, total == 1 ? "run" : "runs", plan->name);
     }
     text_release(&comparison.changed);
     text_release(&comparison.other_cpu);

@@ -23,6 +23,7 @@
 
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
@@ -262,12 +263,13 @@ static bool repeat_order(struct pool *pool, struct worker *worker, struct err *e
     struct order order = finish_order(worker);
     const struct cell *cell = &pool->options->plan->cells[order.cell];
     if (order.is_repeated) {
-        return err_set(err, ERR_SYSTEM,
-                       "cannot run seed 0x%016llx of '%s'%s%s after 2 attempts: %s. Fix the cause, "
-                       "then rerun the same command to resume. If the host is short of memory or "
-                       "processes, use fewer --jobs",
-                       (unsigned long long)order.seed, cell->spec.name,
-                       cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
+        return err_system(
+            err, MISTAKE_RUN_NOT_POSSIBLE,
+            "cannot run seed 0x%016llx of '%s'%s%s after 2 attempts: %s. Fix the cause, "
+            "then rerun the same command to resume. If the host is short of memory or "
+            "processes, use fewer --jobs",
+            (unsigned long long)order.seed, cell->spec.name, cell->label[0] == '\0' ? "" : " with ",
+            cell->label, worker->refusal);
     }
     order.is_repeated = true;
     vec_append(&pool->again, &order);

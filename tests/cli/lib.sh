@@ -12,13 +12,14 @@ work=$(mktemp -d)
 trap 'umount "$work/small" 2>/dev/null; rm -rf "$work"' EXIT
 log=$work/log
 json=$work/.last.json
+diagnostics=$work/.diagnostics.json
 topic=$(basename "$0" .sh)
 snapshots=$root/tests/cli/snapshots/$topic.txt
 export LC_ALL=C.UTF-8
 export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
 export COLUMNS=1000
-unset SQUALL_KEEP_ASLR GITHUB_ACTIONS
+unset SQUALL_DIAGNOSTICS SQUALL_KEEP_ASLR GITHUB_ACTIONS
 mkdir "$work/bin" "$work/.snapshots"
 ln -s "$squall_path" "$work/bin/squall"
 PATH=$work/bin:$PATH
@@ -51,9 +52,26 @@ bad()
     report_failure "$@"
 }
 
+# has_diagnostic [!]@ID[=SUGGESTION]: each item of the JSON array has its own line.
+has_diagnostic()
+{
+    local name=${1#*@} item
+    item="\"id\":\"${name%%=*}\","
+    case $name in
+    *=) item+='.*"suggestion":null}' ;;
+    *=*) item+=".*\"suggestion\":\"${name#*=}\"}" ;;
+    esac
+    grep -q "$item" "$diagnostics"
+    case $?$1 in
+    0@* | '1!@'*) grep -q "^MISTAKE(.*\"${name%%=*}\"" "$root/sim/base/mistakes.def" ;;
+    *) false ;;
+    esac
+}
+
 # expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
 # extended regular expressions; `!pattern` must not be there. A pattern matches data, such as names, places and numbers.
-# It never quotes a sentence of squall.
+# It never quotes a sentence of squall. `@ID` requires an error or warning with that identifier (docs/reference/errors.md).
+# `@ID=NAME` also requires that suggestion, and `@ID=` requires that there is none. The file $diagnostics has them as JSON.
 expect()
 {
     wanted=$1
@@ -64,7 +82,12 @@ expect()
         shift
     done
     shift
-    "$@" >"$log" 2>&1
+    if [[ $'\n'$(<patterns) =~ $'\n'!?@ ]]; then
+        rm -f "$diagnostics"
+        SQUALL_DIAGNOSTICS=$diagnostics "$@" >"$log" 2>&1
+    else
+        "$@" >"$log" 2>&1
+    fi
     status=$?
     if [ "$status" -ne "$wanted" ]; then
         bad "$*: exit status $status, expected $wanted"
@@ -72,6 +95,12 @@ expect()
     fi
     while IFS= read -r pattern; do
         case $pattern in
+        @* | '!@'*)
+            if ! has_diagnostic "$pattern"; then
+                bad "$*: '$pattern' does not hold for $(grep -Eo '"(id|suggestion)":"[^"]*"' "$diagnostics" | xargs)"
+                return
+            fi
+            ;;
         '!'*)
             if grep -Eq -e "${pattern#!}" "$log"; then
                 bad "$*: '${pattern#!}' is there"
