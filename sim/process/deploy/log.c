@@ -11,9 +11,10 @@
 
 #include <stdio.h>
 
-#define KEPT_LINES 10
-#define KEPT_SIZE  256
-#define INDENT     "\n    "
+#define KEPT_LINES     10
+#define KEPT_SIZE      256
+#define LOG_ASSERTIONS (UINT64_C(1) << 63) /* in the ID of a source */
+#define INDENT         "\n    "
 
 /* A stream with an incomplete line. */
 struct source {
@@ -150,8 +151,11 @@ static void remove_source(struct process *process, struct source **link)
     process->env->mem->free(process->env, source);
 }
 
-void log_write(struct process *process, uint64_t source, const char *data, size_t size)
+void log_write(struct process *process, struct shm_writer writer, bool is_assertions,
+               const char *data, size_t size)
 {
+    const uint64_t source = (uint64_t)writer.description << 32 | (uint32_t)writer.pid |
+                            (is_assertions ? LOG_ASSERTIONS : 0);
     struct sq_env *env = process->env;
     if (process->log == NULL) {
         process->log = memset(env->mem->alloc(env, sizeof(struct log)), 0, sizeof(struct log));

@@ -25,13 +25,9 @@ void log_split(struct process *process, struct log_splitter *splitter, const cha
 /* Passes on the incomplete line, and frees the splitter's memory. */
 void log_split_end(struct process *process, struct log_splitter *splitter);
 
-/* The source for a process's description of an open file. */
-#define LOG_SOURCE(pid, description) ((uint64_t)(description) << 32 | (uint32_t)(pid))
-/* In a source: its lines are assertions (sim/host/assertions.h), and not part of the log. */
-#define LOG_ASSERTIONS (UINT64_C(1) << 63)
-
-/* Adds output to the log. The low 32 bits of `source` are the pid of the writer. */
-void log_write(struct process *process, uint64_t source, const char *data, size_t size);
+/* Adds output to the log. Lines of assertions (sim/host/assertions.h) are evaluated instead. */
+void log_write(struct process *process, struct shm_writer writer, bool is_assertions,
+               const char *data, size_t size);
 /* Completes the last lines of a process that has ended; pid 0: of all processes. */
 void log_flush(struct process *process, int32_t pid);
 /* Prints the incomplete lines of a node that has gone down. They have no other effect. */

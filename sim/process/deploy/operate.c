@@ -248,21 +248,3 @@ void operate_begin(struct process *process)
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
 }
-
-/* -------------------------------------------------------------------------------------- stalls */
-
-void operate_load_stalls(struct process *process)
-{
-    const struct operator_stalls *stalls = process->stalls;
-    process->shm->stalls = (struct shm_stalls){
-        .probability = stalls->probability, .max_ns = stalls->max_ns, .rng = stalls->rng};
-}
-
-void operate_save_stalls(struct process *process)
-{
-    struct shm_stalls *shared = &process->shm->stalls;
-    process->stalls->rng = shared->rng;
-    process->stalls->calls += shared->calls;
-    process->stalls->stalled += shared->stalled;
-    shared->calls = shared->stalled = 0;
-}

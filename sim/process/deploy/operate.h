@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The model's side of sim/host/operator.h: operator commands, orderly stops and thread stalls.
+ * The model's side of sim/host/operator.h: operator commands and orderly stops.
  * Also decides whether the exit of a program violates process.runs. */
 #ifndef SQUALL_MODELS_PROCESS_OPERATE_H
 #define SQUALL_MODELS_PROCESS_OPERATE_H
@@ -12,9 +12,6 @@ const char *operate_refuse(const struct sq_value *values);
 /* Call at boot, before anything reads the option `command`. */
 void operate_begin(struct process *process);
 void operate_read_line(struct process *process, const char *line);
-/* Copy the stall settings to the shared memory before the program runs, and its counts back. */
-void operate_load_stalls(struct process *process);
-void operate_save_stalls(struct process *process);
 /* Ends the node, whose program has ended. */
 _Noreturn void operate_exit(struct process *process);
 

@@ -2,7 +2,6 @@
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/pattern.h"
-#include "sim/process/protocol/protocol.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/host/program.h"
 
@@ -84,8 +83,8 @@ void roles_read_line(struct process *process, const char *line)
     enum sq_role role = SQ_ROLE_NONE;
     if (!has_probe(process) && match_patterns(&process->env->options[OPTION_ROLES], line, &role)) {
         process->env->trace->role(process->env, role);
-    } else if (process->protocol->read_log != NULL) {
-        process->protocol->read_log(process, line);
+    } else if (process->read_roles != NULL) {
+        process->read_roles(process, line);
     }
 }
 

@@ -5,14 +5,17 @@
  * image. */
 #include "sim/process/deploy/setup.h"
 
+#include "sim/host/fs/fs.h"
+#include "sim/host/program.h"
 #include "sim/host/disk_image.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
 #include "sim/process/deploy/ready.h"
-#include "sim/process/deploy/requires.h"
+#include "sim/process/host/requires.h"
 #include "sim/process/host/spawn.h"
 
 #include <stdio.h>
+#include <sys/stat.h>
 
 #define NS_PER_MINUTE INT64_C(60000000000)
 
@@ -71,7 +74,10 @@ void setup_start(struct process *process)
     env->fiber->spawn(env, await_limit, NULL);
 }
 
-bool setup_install(struct process *process)
+/* Fills a new or wiped disk from the group's image, before it is mounted. Returns true if the
+ * option `files` applies to this boot. If the command has failed or its image does not fit, it ends
+ * the run and does not return. */
+static bool install_image(struct process *process)
 {
     struct sq_env *env = process->env;
     const struct startup_image *image = startup_image_of(env);
@@ -93,7 +99,9 @@ bool setup_install(struct process *process)
     }
 }
 
-bool setup_prepare_file(struct process *process, int64_t index, const char *name)
+/* Decides whether to create the file whose name is the index-th string of the option `files`. If
+ * so, removes the image's file of that name. */
+static bool prepare_file(struct process *process, int64_t index, const char *name)
 {
     struct sq_env *env = process->env;
     if (env->options[OPTION_SETUP].number == 0) {
@@ -108,4 +116,29 @@ bool setup_prepare_file(struct process *process, int64_t index, const char *name
         disk_image_remove(env, name);
     }
     return varies;
+}
+
+bool setup_disk(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *files = &env->options[OPTION_FILES];
+    const char *name = files->text;
+    const bool is_new = install_image(process);
+    disk_mount(process);
+    for (int64_t i = 0; is_new && i < files->number; i += 2) {
+        const char *content = name + strlen(name) + 1;
+        const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
+        const int error = prepare_file(process, i, name) ? fs_install(env, &file) : 0;
+        if (error != 0) {
+            char phrase[2 * SHM_NAME];
+            char text[sizeof(phrase) + 16];
+            (void)snprintf(phrase, sizeof(phrase), PHRASE_NO_FILE, name, strerror(-error));
+            (void)snprintf(text, sizeof(text), "files: %s", phrase);
+            program_violate(env, text,
+                            signature_of_program(&(struct signature_program){.phrase = phrase}));
+            return false;
+        }
+        name = content + strlen(content) + 1;
+    }
+    return true;
 }

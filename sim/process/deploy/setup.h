@@ -14,12 +14,8 @@ uint64_t setup_hash(const struct sq_value *options, uint64_t hash);
 /* Starts the command in place of the node's program. Its exit ends the run. */
 void setup_start(struct process *process);
 
-/* Fills a new or wiped disk from the group's image, before it is mounted. Returns true if the
- * option `files` applies to this boot. If the command has failed or its image does not fit, it ends
- * the run and does not return. */
-bool setup_install(struct process *process);
-/* Decides whether to create the file whose name is the index-th string of the option `files`. If
- * so, removes the image's file of that name. */
-bool setup_prepare_file(struct process *process, int64_t index, const char *name);
+/* Mounts the disk. A new one gets the image of `setup` and the option `files`. False: a file
+ * cannot be created, which is reported. */
+bool setup_disk(struct process *process);
 
 #endif

@@ -2,37 +2,16 @@
  *
  * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
  * runs on its own fiber, so one thread can block while the others run. */
-#include "sim/host/program.h"
 #include "sim/host/fs/fs.h"
 #include "sim/process/host/process.h"
-#include "sim/process/deploy/setup.h"
 
 #include <stdio.h>
 #include <sys/stat.h>
 
-bool disk_begin_node(struct process *process)
+void disk_mount(struct process *process)
 {
-    struct sq_env *env = process->env;
-    const struct sq_value *files = &env->options[OPTION_FILES];
-    const char *name = files->text;
-    const bool is_new = setup_install(process);
-    fs_mount(env, &(struct fs_options){.user = SHM_USER, .root_mode = 0700, .is_below_root = true});
-    for (int64_t i = 0; is_new && i < files->number; i += 2) {
-        const char *content = name + strlen(name) + 1;
-        const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
-        const int error = setup_prepare_file(process, i, name) ? fs_install(env, &file) : 0;
-        if (error != 0) {
-            char phrase[2 * SHM_NAME];
-            char text[sizeof(phrase) + 16];
-            (void)snprintf(phrase, sizeof(phrase), PHRASE_NO_FILE, name, strerror(-error));
-            (void)snprintf(text, sizeof(text), "files: %s", phrase);
-            program_violate(env, text,
-                            signature_of_program(&(struct signature_program){.phrase = phrase}));
-            return false;
-        }
-        name = content + strlen(content) + 1;
-    }
-    return true;
+    fs_mount(process->env,
+             &(struct fs_options){.user = SHM_USER, .root_mode = 0700, .is_below_root = true});
 }
 
 static void drop_stage(struct process *process, uint32_t thread)

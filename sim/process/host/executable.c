@@ -2,7 +2,7 @@
  *
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
-#include "sim/process/deploy/requires.h"
+#include "sim/process/host/requires.h"
 
 #include <elf.h>
 #include <fcntl.h>

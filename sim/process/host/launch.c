@@ -7,8 +7,7 @@
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
-#include "sim/process/protocol/protocol.h"
-#include "sim/process/deploy/requires.h"
+#include "sim/process/host/requires.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/host/program.h"
 #include "sim/host/assertions.h"
@@ -333,9 +332,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->address = SHM_NODES + env->self;
     shm->first = SHM_NODES;
     shm->holder = SHM_THREADS;
-    if (process->protocol->transport == TRANSPORT_STDIO) {
-        shm->has_console = 1;
-    }
+    shm->has_console = process->has_console;
     fill_names(process, shm);
 }
 

@@ -2,14 +2,14 @@
  *
  * The interface through which `squall calibrate` measures a running node (shm_meter.h). */
 #include "models/models.h"
-#include "sim/process/protocol/protocol.h"
+#include "sim/process/host/process.h"
 
 #include <sys/epoll.h>
 
 bool models_meter_begin(struct sq_env *env)
 {
     const struct process *process = process_of(env);
-    if (process->protocol->spawns_command) {
+    if (process->is_client) {
         return false;
     }
     /* has_costs keeps threads from sleeping after many calls, which would add context switches. */

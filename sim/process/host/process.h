@@ -36,9 +36,34 @@ enum process_option {
     OPTION_COUNT,
 };
 
+struct process;
+struct connection;
+
+/* How host/ calls the parts above it. model.c connects these to deploy/ and protocol/. */
+struct process_hooks {
+    /* Output for the node's log, or for the file of assertions. */
+    void (*on_output)(struct process *process, struct shm_writer writer, bool is_assertions,
+                      const char *data, size_t size);
+    /* A process other than the main program has ended. */
+    void (*on_process_end)(struct process *process, int32_t pid);
+    /* The main program has ended. It does not return. */
+    void (*on_exit)(struct process *process);
+    /* The program has written to its standard output, which is a console. */
+    void (*on_console)(struct process *process, const void *data, size_t size);
+    /* The program has written to a connection of tcp_open, or has closed it. */
+    void (*on_client_data)(struct process *process, struct connection *client, const void *data,
+                           size_t size);
+    void (*on_client_close)(struct process *process, struct connection *client);
+};
+
 struct process {
     struct sq_env *env;
+    const struct process_hooks *hooks;
     struct shm *shm;
+    bool has_console; /* the protocol uses the program's standard input and output */
+    bool is_client;   /* the protocol starts copies of the command, which is no server */
+    /* Finds roles in the log lines of the protocol's server; NULL: it has no such lines. */
+    void (*read_roles)(struct process *process, const char *line);
     pid_t pid;                    /* the real process group of all programs; 0: none has started */
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
@@ -158,8 +183,8 @@ void tcp_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------------- disk.c */
 
-/* Mounts the file system. At the first boot, creates the files of the option `files`. */
-bool disk_begin_node(struct process *process);
+/* Mounts the file system. */
+void disk_mount(struct process *process);
 /* Handles an outbox record about files. */
 void disk_record(struct process *process, const struct shm_record *record, const void *data);
 

@@ -4,8 +4,7 @@
  * watches for a dead or stuck process, and processes the outbox. */
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
-#include "sim/process/deploy/log.h"
-#include "sim/process/deploy/operate.h"
+#include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program.h"
@@ -201,10 +200,8 @@ static void read_record(struct process *process, const struct shm_record *record
     SHM_ASSERT(record->kind <= RECORD_EXIT);
     switch ((enum shm_record_kind)record->kind) {
     case RECORD_LOG:
-        log_write(process,
-                  LOG_SOURCE(record->log.writer.pid, record->log.writer.description) |
-                      (record->log.is_assertions ? LOG_ASSERTIONS : 0),
-                  data, record->size);
+        process->hooks->on_output(process, record->log.writer, record->log.is_assertions, data,
+                                  record->size);
         return;
     case RECORD_REFUSED:
         note_refusal(process, record, data);
@@ -220,8 +217,7 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_OUTPUT:
         if (!spawn_record_output(process, record, data)) {
-            const struct shm_writer *writer = &record->output.writer;
-            log_write(process, LOG_SOURCE(writer->pid, writer->description), data, record->size);
+            process->hooks->on_output(process, record->output.writer, false, data, record->size);
         }
         return;
     case RECORD_COMPUTE:
@@ -230,7 +226,7 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_STEP:
         return;
     case RECORD_ENDED:
-        log_flush(process, record->ended.pid);
+        process->hooks->on_process_end(process, record->ended.pid);
         spawn_record_exit(process, record);
         return;
     case RECORD_EXIT:
@@ -251,6 +247,23 @@ static void reap_ended(struct process *process)
         }
         at += shm_record_bytes(&record);
     }
+}
+
+/* These copy the settings of thread stalls to the shared memory, and their counts back. */
+static void load_stalls(struct process *process)
+{
+    const struct operator_stalls *stalls = process->stalls;
+    process->shm->stalls = (struct shm_stalls){
+        .probability = stalls->probability, .max_ns = stalls->max_ns, .rng = stalls->rng};
+}
+
+static void save_stalls(struct process *process)
+{
+    struct shm_stalls *shared = &process->shm->stalls;
+    process->stalls->rng = shared->rng;
+    process->stalls->calls += shared->calls;
+    process->stalls->stalled += shared->stalled;
+    shared->calls = shared->stalled = 0;
 }
 
 static void digest_calls(struct process *process, uint64_t calls, uint64_t history)
@@ -285,8 +298,9 @@ static void read_outbox(struct process *process, struct shm_step *step)
     shm->outbox_size = 0;
     if (process->end[0] != '\0') {
         digest_calls(process, shm->calls, shm->history);
-        operate_save_stalls(process);
-        operate_exit(process);
+        save_stalls(process);
+        process->hooks->on_exit(process);
+        SHM_ASSERT(false);
     }
 }
 
@@ -377,7 +391,7 @@ static void run(struct process *process, bool is_timer)
     }
     process->is_running = true;
     set_clock(process);
-    operate_load_stalls(process);
+    load_stalls(process);
     shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
     if (process->outbox_read != 0) {
         read_outbox(process, is_timer ? &step : NULL);
@@ -395,7 +409,7 @@ static void run(struct process *process, bool is_timer)
     const bool is_ahead = process->outbox_read != 0;
     step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};
     digest_calls(process, step.calls, step.history);
-    operate_save_stalls(process);
+    save_stalls(process);
     if (is_ahead || !shm->compute.is_full) { /* else a thread must first finish computing */
         set_timer(process, step.timer_ns);
     }

@@ -13,8 +13,6 @@
  * further delay. */
 #include "sim/process/host/tcp.h"
 
-#include "sim/process/protocol/protocol.h"
-
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -455,7 +453,7 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
     }
     stream->kind = STREAM_NONE;
     if (old.kind == STREAM_CLIENT) {
-        connection_closed(process, old.client);
+        process->hooks->on_client_close(process, old.client);
     }
 }
 
@@ -481,7 +479,7 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
     struct stream *stream = tcp_stream(process, socket);
     if (stream->kind == STREAM_CLIENT) {
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
-        connection_received(process, stream->client, data.data, data.size);
+        process->hooks->on_client_data(process, stream->client, data.data, data.size);
     } else if (stream->kind == STREAM_NODE) {
         send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = is_continued},
                   data);
@@ -506,7 +504,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
 {
     const uint32_t socket = record->net.socket;
     if (socket == CONSOLE) {
-        protocol_console_received(process, data, record->size);
+        process->hooks->on_console(process, data, record->size);
         return;
     }
     struct stream *stream = tcp_stream(process, socket);

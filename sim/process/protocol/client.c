@@ -402,7 +402,7 @@ static void on_stderr(struct process *process, void *context, const char *data, 
     struct copy *copy = context;
     const size_t room = sizeof(copy->errors) - 1;
     char *tail = copy->errors + STDERR_HEAD;
-    log_write(process, (uint64_t)copy->pid, data, size);
+    log_write(process, (struct shm_writer){.pid = copy->pid}, false, data, size);
     for (size_t i = 0; i < size; i++, copy->error_size++) {
         if (copy->error_size >= room) {
             memmove(tail, tail + 1, STDERR_TAIL - 1);

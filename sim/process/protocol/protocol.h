@@ -92,7 +92,7 @@ bool connection_send(struct process *process, struct connection *connection, con
 void connection_push(struct connection *connection, struct pending *pending);
 /* Removes the oldest entry, which the caller frees. The queue must not be empty. */
 struct pending *connection_pop(struct connection *connection);
-/* host/tcp.c calls these when the program writes to the connection or closes it. */
+/* The hooks for when the program writes to the connection or closes it. */
 void connection_received(struct process *process, struct connection *connection, const void *data,
                          size_t size);
 void connection_closed(struct process *process, struct connection *connection);

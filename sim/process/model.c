@@ -89,6 +89,15 @@ static const struct sq_name names[] = {
      "system calls that were refused because they would reach outside the simulation"},
 };
 
+static const struct process_hooks hooks = {
+    .on_output = log_write,
+    .on_process_end = log_flush,
+    .on_exit = operate_exit,
+    .on_console = protocol_console_received,
+    .on_client_data = connection_received,
+    .on_client_close = connection_closed,
+};
+
 static enum sq_status boot(struct sq_env *env)
 {
     static const struct protocol_ops no_clients = {.name = "setup"};
@@ -98,9 +107,13 @@ static enum sq_status boot(struct sq_env *env)
     process->env = env;
     process->pauses = program_pauses(env);
     process->protocol = startup_is_setup(env) ? &no_clients : protocol_of(env);
+    process->hooks = &hooks;
+    process->has_console = process->protocol->transport == TRANSPORT_STDIO;
+    process->is_client = process->protocol->spawns_command;
+    process->read_roles = process->protocol->read_log;
     env->state = process;
     operate_begin(process);
-    if (!disk_begin_node(process)) {
+    if (!setup_disk(process)) {
         return SQ_E_IO;
     }
     launch_begin(process);
@@ -109,7 +122,7 @@ static enum sq_status boot(struct sq_env *env)
         setup_start(process);
     } else {
         compute_begin(process);
-        if (!process->protocol->spawns_command) {
+        if (!process->is_client) {
             launch_main(process);
         }
         ready_begin(process);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Finds programs on the host, and handles the options `requires` and `programPath`. */
-#include "sim/process/deploy/requires.h"
+#include "sim/process/host/requires.h"
 
 #include "models/models.h"
 
