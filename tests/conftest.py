@@ -2,6 +2,7 @@
 """The pytest plugin behind tests/run. Each item of runner/suites.py is one pytest item, and xdist runs them.
 
 pytest counts items. The last line counts their cases: `N passed, N failed`, and `, N skipped` if there are any."""
+import contextlib
 import dataclasses
 import fcntl
 import functools
@@ -156,12 +157,13 @@ class OneQueue(LoadScheduling):
 
 
 class Summary:
-    """Prints a line for each item, and the counts at the end."""
+    """The plugin of the main process. It prints a line for each item, and the counts at the end."""
 
     def __init__(self, config):
         self.config = config
         self.results = []
         self.status = None
+        self.worker_pids = []
 
     def write(self, line):
         self.config.pluginmanager.get_plugin('terminalreporter').write_line(line)
@@ -182,6 +184,15 @@ class Summary:
         self.write(f'{word:5} {name}: {counts([result])} ({time})')
         for failure in result.failures[:LOG_LINES]:
             self.write(f'      {failure[:200]}')
+
+    def pytest_xdist_newgateway(self, gateway):
+        self.worker_pids.append(gateway.remote_exec('import os; channel.send(os.getpid())').receive())
+
+    def pytest_keyboard_interrupt(self):
+        # xdist would wait for the workers and then kill them, which leaves their items running.
+        for pid in self.worker_pids:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGTERM)
 
     def pytest_sessionfinish(self, exitstatus):
         self.status = exitstatus

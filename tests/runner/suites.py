@@ -129,7 +129,7 @@ def save_times(results):
     """Updates times.txt. Items that take under a second are left out."""
     names = {item.name for item in items('build/release')}
     seconds = {name: float(value) for value, name in rows(TIMES)}
-    seconds.update((result.name, result.cpu_s) for result in results if not result.failures and not result.skips)
+    seconds.update((result.name, result.cpu_s) for result in results if result.passed and not result.failures)
     lines = [f'{value:.0f} {name}\n' for name, value in sorted(seconds.items()) if value >= 1 and name in names]
     TIMES.write_text('# CPU seconds, for the order of items and for shards. `tests/run --save-times` updates them.\n' +
                      ''.join(lines))

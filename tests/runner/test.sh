@@ -61,7 +61,7 @@ fake status good finish 'exit 3'
 fake skips "skip a 'it needs another version'" "skip b 'no reason'" "skip c 'the build omits the model raft'" finish
 fake environment '[ -z "${GITHUB_ACTIONS:-}" ] && [[ $PATH != */pyenv* ]] && [ "$LC_ALL" = C.UTF-8 ] && good' finish
 fake hangs good "timeout 600 sh -c 'echo \$\$ >build/child; exec sleep 600'" finish
-fake holder 'touch build/busy; sleep 0.3; rm build/busy' good finish
+fake holder 'touch build/busy; sleep 1; rm build/busy' good finish
 fake alone 'if [ -e build/busy ]; then bad busy; else good; fi' finish
 printf '%s\n' 'import sys' 'sys.path.append("tests")' 'import report' 'report.check(True)' 'report.check(False, "wrong")' \
     'sys.exit(report.finish())' >tests/fake/python.py
@@ -97,18 +97,20 @@ holds 'two shards have each item once' test "$({ tests/run --list --shard=1/2 &&
     "$(basename -a tests/fake/* | sed 's|^|fake/|; s|\..*||' | sort)"
 
 # ------------------------------------------------------------------------------------------------- timeout and resumption
-run 1 '1 passed, 1 failed' fake/hangs --timeout=2
-shows 'hangs.sh: timeout after 2 s, after the case at tests/fake/hangs.sh:2'
+run 1 '1 passed, 1 failed' fake/hangs --timeout=3
+shows 'hangs.sh: timeout after 3 s, after the case at tests/fake/hangs.sh:2'
 holds 'a timeout ends the processes of an item' is_gone build/child
 
 rm build/runs build/child
-tests/run -n0 fake/passes fake/hangs >"$log" 2>&1 &
-until [ -s build/child ] || ! kill -0 $! 2>/dev/null; do sleep 0.05; done
+tests/run -n2 fake/passes fake/hangs >"$log" 2>&1 &
+until { [ -s build/child ] && grep -q '^ok' "$log"; } || ! kill -0 $! 2>/dev/null; do sleep 0.05; done
 kill $!
 wait $!
 shows '^2 passed, 1 failed$'
 holds 'an interruption ends the processes of an item' is_gone build/child
-run 1 '3 passed, 1 failed' -n0 fake/passes fake/hangs --resume --timeout=1
+fake_failed=$(tests/run --failed --list fake/{passes,hangs} | cut -f1)
+holds 'an interrupted item counts as failed' test "$fake_failed" = fake/hangs
+run 0 '2 passed, 0 failed' fake/passes --resume
 holds 'a passed item does not run again' test "$(wc -l <build/runs)" -eq 1
 for changed in build/release/squall tests/fake/empty.sh; do
     echo >>$changed
