@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The state that scenario.c loads and scenario_compile.c compiles. */
+#ifndef SQUALL_INPUT_SCENARIO_PRIVATE_H
+#define SQUALL_INPUT_SCENARIO_PRIVATE_H
+
+#include "sim/input/scenario.h"
+#include "sim/input/version.h"
+
+#define AXES_MAX 16
+
+struct scenario {
+    struct arena arena;
+    const char *file;
+    const char *folder;
+    const char *base_text; /* replaces the content of the extended file; or NULL */
+    const struct catalog *catalog;
+    struct version version;         /* of the file, and of overrides */
+    const struct yaml_node *own;    /* the file as parsed */
+    const struct yaml_node *base;   /* in the newest language, with its defaults; or NULL */
+    const struct yaml_node *tree;   /* as written, over its base, without `extends` */
+    const struct yaml_node *labels; /* or NULL */
+    const char *summary;
+    const char *seeds;
+    struct spec_place seeds_place;
+    struct scenario_axis axes[AXES_MAX];
+    uint32_t axis_count;
+};
+
+/* Returns the mapping without the key. */
+const struct yaml_node *scenario_without(struct arena *arena, const struct yaml_node *tree,
+                                         const char *key);
+bool scenario_is_fixed(const char *path);
+void scenario_check_cells(const struct scenario *whole, struct diag *diag);
+
+#endif
