@@ -5,6 +5,7 @@
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -78,7 +79,7 @@ static const char *group_text(const struct page *page, const struct canonical *g
     const char *model = canonical_text(group, "model");
     const struct canonical *command = canonical_at(group, "options.command");
     const char *nodes = canonical_text(group, "nodes");
-    if (strcmp(model, "process") == 0 && command != NULL) {
+    if (spec_is_process_model(model) && command != NULL) {
         const char *path = command->first != NULL ? command->first->text : command->text;
         const char *slash = path == NULL ? NULL : strrchr(path, '/');
         model = slash != NULL ? slash + 1 : path;

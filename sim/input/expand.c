@@ -9,6 +9,7 @@
 #include "sim/input/build/build.h"
 #include "sim/input/language.h"
 #include "sim/input/preset.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -316,9 +317,8 @@ static bool uses_maelstrom(const struct yaml_node *group)
 {
     const struct yaml_node *model = yaml_find(group, "model");
     const struct yaml_node *protocol = yaml_find(yaml_find(group, "options"), "protocol");
-    return model != NULL && model->kind == YAML_SCALAR && strcmp(model->text, "process") == 0 &&
-           protocol != NULL && protocol->kind == YAML_SCALAR &&
-           strcmp(protocol->text, "maelstrom") == 0;
+    return model != NULL && spec_is_process_model(model->text) && protocol != NULL &&
+           protocol->kind == YAML_SCALAR && strcmp(protocol->text, "maelstrom") == 0;
 }
 
 /* Maelstrom's network retransmits nothing. A scenario that sets `tcpRetries` asks for TCP. */

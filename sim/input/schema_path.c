@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -137,7 +138,7 @@ static bool is_in_option(const struct setting *setting, const struct yaml_node *
     }
     const struct yaml_node *map = yaml_find(options, arena_strndup(setting->arena, rest, length));
     return (map != NULL && map->kind == YAML_MAPPING) ||
-           (model != NULL && model->kind == YAML_SCALAR && strcmp(model->text, "process") == 0);
+           (model != NULL && spec_is_process_model(model->text));
 }
 
 /* Sets one entry of an option that is a map: "environment.NAME" or "files.redis.conf". */

@@ -8,10 +8,15 @@
 
 #include <string.h>
 
+/* Returns true for the name of the model whose nodes are real programs. `name` may be NULL. */
+static inline bool spec_is_process_model(const char *name)
+{
+    return name != NULL && strcmp(name, "process") == 0;
+}
+
 static inline bool spec_runs_programs(const struct spec_group *group)
 {
-    return group->model != NULL && group->model_name != NULL &&
-           strcmp(group->model_name, "process") == 0;
+    return group->model != NULL && spec_is_process_model(group->model_name);
 }
 
 /* The value of an option. It is empty for a group of another model. */

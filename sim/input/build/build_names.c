@@ -8,6 +8,7 @@
 #include "sim/base/text.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -72,7 +73,7 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
         for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
             add(names, kind, &model->names[i]);
         }
-        if (model != NULL && strcmp(model->name, "process") == 0) {
+        if (spec_runs_programs(&build->spec->groups[group])) {
             add_log_names(names, kind, &build->spec->groups[group]);
         }
     }

@@ -13,6 +13,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -274,7 +275,7 @@ static bool has_only_programs(const struct run_spec *spec)
 {
     bool has_only = true;
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_only &= strcmp(spec->groups[i].model_name, "process") == 0;
+        has_only &= spec_runs_programs(&spec->groups[i]);
     }
     return has_only;
 }
