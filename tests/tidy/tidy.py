@@ -25,6 +25,7 @@ LAYERS = {
     'sim/spec/': ['sim/base/', 'sim/spec/', 'squall.h'],
     'sim/spec/coordination.h': ['sim/spec/', 'squall_check.h'],  # for struct sq_operation
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
+    'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',

@@ -45,6 +45,8 @@ static const struct {
 } needs[] = {
 #define NEEDS(owner, keys, condition) {(owner), (keys), (condition)},
 #include "sim/input/lint/effect.def"
+#define PROTOCOL_NEEDS(keys, condition) {"model process", (keys), (condition)},
+#include "sim/process/protocol/protocols.def"
 };
 
 static const struct {
