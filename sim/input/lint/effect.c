@@ -2,14 +2,13 @@
  *
  * Two walks. The first indexes the values that the user wrote by their source position. The second
  * follows the schema through the complete tree, where an inherited value keeps its position. So a
- * key of `client` has an effect if it has one in any load or group that inherits it.
- *
- * Both walks recurse over parse trees, whose depth YAML_DEPTH_MAX limits. */
+ * key of `client` has an effect if it has one in any load or group that inherits it. */
 #include "sim/input/lint/effect.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/input/language.h"
+#include "sim/input/lint/walk.h"
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
@@ -57,7 +56,7 @@ static const struct {
 #include "sim/input/lint/effect.def"
 };
 
-struct walk {
+struct lint {
     struct arena arena;
     struct diag *diag;
     const struct effect_cell *cell;
@@ -70,6 +69,10 @@ struct walk {
 
 /* A position in the complete tree. */
 struct position {
+    const struct schema_object *object; /* describes the node or, with has_items, its children */
+    const char *owner;                  /* the object's name in NEEDS rows */
+    bool has_items;
+    bool is_program;                /* the node holds the options of the model `process` */
     const char *path;               /* without list indices and user-chosen names */
     const struct yaml_node *preset; /* what the client's preset has here; NULL: nothing */
     bool is_read;                   /* a READS row covers everything below */
@@ -87,27 +90,28 @@ static uint64_t identity_of(const struct yaml_node *node, const char *key)
     return hash_mix(hash_mix(file, hash_text(key)), (uint64_t)place->line << 32 | place->column);
 }
 
-static const char *join(struct walk *walk, const char *path, const char *key)
+static const char *join(struct lint *lint, const char *path, const char *key)
 {
-    return path[0] == '\0' ? key : arena_printf(&walk->arena, "%s.%s", path, key);
+    return path[0] == '\0' ? key : arena_printf(&lint->arena, "%s.%s", path, key);
 }
 
-static void index_written(struct walk *walk, const struct yaml_node *node, const char *path)
+/* The state of this walk is the path as the user wrote it. */
+static const void *index_written(void *context, const struct walk_step *step)
 {
-    for (uint32_t i = 0; i < node->count; i++) {
-        const struct yaml_node *item = node->items[i];
-        if (node->kind == YAML_MAPPING) {
-            const char *below = join(walk, path, node->keys[i]->text);
-            map_put(&walk->written, identity_of(item, node->keys[i]->text), (uintptr_t)below);
-            index_written(walk, item, below);
-        } else if (item->kind == YAML_MAPPING) {
-            const struct yaml_node *name = yaml_find(item, "name");
-            index_written(walk, item,
-                          name != NULL && name->kind == YAML_SCALAR
-                              ? join(walk, path, name->text)
-                              : arena_printf(&walk->arena, "%s[%" PRIu32 "]", path, i));
-        }
+    struct lint *lint = context;
+    const char *path = step->state;
+    if (step->key != NULL) {
+        const char *below = join(lint, path, step->key->text);
+        map_put(&lint->written, identity_of(step->node, step->key->text), (uintptr_t)below);
+        return below;
     }
+    if (step->node->kind != YAML_MAPPING) {
+        return NULL;
+    }
+    const struct yaml_node *name = yaml_find(step->node, "name");
+    return name != NULL && name->kind == YAML_SCALAR
+               ? join(lint, path, name->text)
+               : arena_printf(&lint->arena, "%s[%" PRIu32 "]", path, step->index);
 }
 
 static bool is_same_scalar(const struct schema_key *key, const char *left, const char *right)
@@ -120,7 +124,7 @@ static bool is_same_scalar(const struct schema_key *key, const char *left, const
 }
 
 /* Would the key have this value anyway, in some version of the format? */
-static bool is_default(struct walk *walk, const struct schema_key *key,
+static bool is_default(struct lint *lint, const struct schema_key *key,
                        const struct yaml_node *node, const struct position *at)
 {
     if (at->preset != NULL && yaml_is_same(at->preset, node)) {
@@ -128,7 +132,7 @@ static bool is_default(struct walk *walk, const struct schema_key *key,
     }
     if (node->kind != YAML_SCALAR) {
         const bool is_collection = key->initial != NULL && strpbrk(key->initial, "{[") != NULL;
-        return is_collection ? yaml_is_same(yaml_parse_own(key->initial, &walk->arena), node)
+        return is_collection ? yaml_is_same(yaml_parse_own(key->initial, &lint->arena), node)
                              : node->count == 0;
     }
     const struct version version = version_of(1);
@@ -148,9 +152,9 @@ static bool is_default(struct walk *walk, const struct schema_key *key,
 
 /* ------------------------------------------------------------------------------- the tables */
 
-static bool lists(struct walk *walk, const char *keys, const char *key)
+static bool lists(struct lint *lint, const char *keys, const char *key)
 {
-    return strstr(keys, arena_printf(&walk->arena, " %s ", key)) != NULL;
+    return strstr(keys, arena_printf(&lint->arena, " %s ", key)) != NULL;
 }
 
 /* Is the path the same as `parent`, or below it? */
@@ -169,51 +173,51 @@ static enum campaign campaign_of(const struct spec_fleet *fleet)
                                                           : SAMPLED;
 }
 
-static const char *why_unread(const struct walk *walk, const char *path)
+static const char *why_unread(const struct lint *lint, const char *path)
 {
     if (is_within(path, "system.zones") || is_within(path, "regions")) {
         return ": an availability estimate takes its failure domains from 'availability.zones' and "
                "'availability.groups'";
     }
-    if (walk->campaign == PLACEMENT) {
+    if (lint->campaign == PLACEMENT) {
         return ": a placement estimate reads only 'availability.placement'";
     }
-    if (walk->campaign == SIMULATION) {
+    if (lint->campaign == SIMULATION) {
         return " in a simulation without an availability estimate";
     }
-    if (walk->campaign == DECOMPOSE || is_within(path, "availability")) {
+    if (lint->campaign == DECOMPOSE || is_within(path, "availability")) {
         return " with this 'availability.estimator'";
     }
     return ": this availability estimator runs no code. Use 'estimator: decompose' to run it";
 }
 
 /* Applies the READS rows to `at`, which is the key `key` below `parent`. */
-static void apply_reads(struct walk *walk, const char *parent, const char *key, struct position *at)
+static void apply_reads(struct lint *lint, const char *parent, const char *key, struct position *at)
 {
     bool has_read_keys = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(reads); i++) {
-        if ((reads[i].campaigns & walk->campaign) != 0) {
-            at->is_read |= strcmp(reads[i].parent, parent) == 0 && lists(walk, reads[i].keys, key);
+        if ((reads[i].campaigns & lint->campaign) != 0) {
+            at->is_read |= strcmp(reads[i].parent, parent) == 0 && lists(lint, reads[i].keys, key);
             has_read_keys |= is_within(reads[i].parent, at->path);
         }
     }
     if (!at->is_read && !has_read_keys) {
-        at->why = why_unread(walk, at->path);
+        at->why = why_unread(lint, at->path);
         at->name = at->path;
     }
 }
 
 /* The text of a condition's key; "" when it is absent or empty. */
-static const char *text_at(struct walk *walk, const struct yaml_node *node, const char *key)
+static const char *text_at(struct lint *lint, const struct yaml_node *node, const char *key)
 {
     static const char client[] = "client.";
     if (strncmp(key, client, strlen(client)) == 0) {
-        node = walk->client;
+        node = lint->client;
         key += strlen(client);
     }
     while (*key != '\0') {
         const size_t length = strcspn(key, ".");
-        node = yaml_find(node, arena_strndup(&walk->arena, key, length));
+        node = yaml_find(node, arena_strndup(&lint->arena, key, length));
         key += length + (key[length] == '.' ? 1 : 0);
     }
     if (node == NULL || node->kind == YAML_SCALAR) {
@@ -223,20 +227,20 @@ static const char *text_at(struct walk *walk, const struct yaml_node *node, cons
 }
 
 /* NULL if the condition holds in the mapping. Otherwise what it needs: "'type' is grpc". */
-static const char *unless(struct walk *walk, const struct yaml_node *mapping, const char *condition)
+static const char *unless(struct lint *lint, const struct yaml_node *mapping, const char *condition)
 {
     const char *needed = "";
     while (*condition != '\0') {
         const size_t length = strcspn(condition, "|");
         const size_t key_length = strcspn(condition, "!=|");
-        const char *key = arena_strndup(&walk->arena, condition, key_length);
+        const char *key = arena_strndup(&lint->arena, condition, key_length);
         const bool is_equality = condition[key_length] == '=';
         const size_t skipped = key_length + strspn(condition + key_length, "!=");
-        const char *value = arena_strndup(&walk->arena, condition + skipped, length - skipped);
-        if ((strcmp(text_at(walk, mapping, key), value) == 0) == is_equality) {
+        const char *value = arena_strndup(&lint->arena, condition + skipped, length - skipped);
+        if ((strcmp(text_at(lint, mapping, key), value) == 0) == is_equality) {
             return NULL;
         }
-        needed = arena_printf(&walk->arena, "%s%s'%s' is %s%s", needed,
+        needed = arena_printf(&lint->arena, "%s%s'%s' is %s%s", needed,
                               needed[0] == '\0' ? "" : " or ", key,
                               is_equality        ? ""
                               : value[0] == '\0' ? "set"
@@ -248,17 +252,17 @@ static const char *unless(struct walk *walk, const struct yaml_node *mapping, co
 }
 
 /* Why the key of this mapping has no effect; NULL: its conditions hold. */
-static const char *why_unneeded(struct walk *walk, const char *owner,
+static const char *why_unneeded(struct lint *lint, const char *owner,
                                 const struct yaml_node *mapping, const char *key)
 {
     for (uint32_t i = 0; i < ARRAY_COUNT(needs); i++) {
         if (strstr(needs[i].keys, key) == NULL || !text_glob(needs[i].owner, owner) ||
-            !lists(walk, needs[i].keys, key)) {
+            !lists(lint, needs[i].keys, key)) {
             continue;
         }
-        const char *needed = unless(walk, mapping, needs[i].condition);
+        const char *needed = unless(lint, mapping, needs[i].condition);
         if (needed != NULL) {
-            return arena_printf(&walk->arena, " unless %s", needed);
+            return arena_printf(&lint->arena, " unless %s", needed);
         }
     }
     return NULL;
@@ -304,37 +308,34 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
 }
 
 /* Keys whose effect depends on another part of the scenario. */
-static void apply_context(const struct walk *walk, struct position *at)
+static void apply_context(const struct lint *lint, struct position *at)
 {
-    const struct run_spec *spec = walk->cell->spec;
-    const bool has_groups = yaml_find(yaml_find(walk->cell->complete, "system"), "groups") != NULL;
+    const struct run_spec *spec = lint->cell->spec;
+    const bool has_groups = yaml_find(yaml_find(lint->cell->complete, "system"), "groups") != NULL;
     /* A fault's policy is laid over the others and may switch anything on. */
     const bool is_client = is_within(at->path, "client") || is_within(at->path, "load.client") ||
                            is_within(at->path, "faults.client") ||
                            is_within(at->path, "system.groups.client") ||
                            is_within(at->path, "system.groups.clients");
-    at->is_unconditional |= is_client && walk->has_policy_fault;
-    if (strcmp(at->path, "client") == 0 && !walk->has_policy_fault) {
+    at->is_unconditional |= is_client && lint->has_policy_fault;
+    if (strcmp(at->path, "client") == 0 && !lint->has_policy_fault) {
         at->why = ": no load and no group inherits it";
     } else if (strcmp(at->path, "system.host") == 0 && has_groups) {
         at->why = ": every group overrides it";
-    } else if (strcmp(at->path, "disk") == 0 && !walk->has_disk) {
+    } else if (strcmp(at->path, "disk") == 0 && !lint->has_disk) {
         at->why = ": no model of this scenario uses a disk";
         at->name = at->path;
     } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
         at->why = ": only built-in models and plugins are charged for operations";
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
         at->why = ": no fault is enabled at random by 'swarm'";
-    } else if (strcmp(at->path, "system.nodes") == 0 && (walk->campaign & RUNS) == 0 &&
+    } else if (strcmp(at->path, "system.nodes") == 0 && (lint->campaign & RUNS) == 0 &&
                spec->fleet.machines != spec->groups[0].count) {
         at->why = ": 'availability.machines' sets the size of the fleet";
     }
 }
 
 /* ------------------------------------------------------------------------------- the walk */
-
-static void visit_object(struct walk *walk, const struct schema_object *object, const char *owner,
-                         const struct yaml_node *mapping, const struct position *parent);
 
 /* The summary reports an ignored key that makes the result wrong. */
 static bool is_unmet(const struct run_spec *spec, const char *path)
@@ -348,28 +349,27 @@ static bool is_unmet(const struct run_spec *spec, const char *path)
     return false;
 }
 
-static void visit_value(struct walk *walk, const char *key, const struct yaml_node *node,
+static void visit_value(struct lint *lint, const char *key, const struct yaml_node *node,
                         const struct position *at)
 {
-    const uint64_t *path = map_find(&walk->written, identity_of(node, key));
+    const uint64_t *path = map_find(&lint->written, identity_of(node, key));
     if (path == NULL || node->place.line == 0) {
         return;
     }
     const char *written = (const char *)(uintptr_t)*path;
-    const char *top = arena_strndup(&walk->arena, written, strcspn(written, ".["));
+    const char *top = arena_strndup(&lint->arena, written, strcspn(written, ".["));
     /* An inherited value is named by where it is written. */
     const char *name = at->name == NULL ? written : is_within(at->name, top) ? at->name : top;
-    diag_effect(walk->diag, node->place, node->width, MISTAKE_NO_EFFECT, key,
-                at->why == NULL || is_unmet(walk->cell->spec, at->path)
+    diag_effect(lint->diag, node->place, node->width, MISTAKE_NO_EFFECT, key,
+                at->why == NULL || is_unmet(lint->cell->spec, at->path)
                     ? NULL
-                    : arena_printf(&walk->arena, "'%s' has no effect%s", name, at->why));
+                    : arena_printf(&lint->arena, "'%s' has no effect%s", name, at->why));
 }
 
-/* `group`: the system, or an item of its groups. */
-static void visit_options(struct walk *walk, const struct yaml_node *group,
-                          const struct position *at)
+/* `group`: the system, or an item of its groups. Returns false if it has no model. */
+static bool enter_options(struct lint *lint, const struct yaml_node *group, struct position *at)
 {
-    const struct run_spec *spec = walk->cell->spec;
+    const struct run_spec *spec = lint->cell->spec;
     const struct yaml_node *name = yaml_find(group, "model");
     const struct yaml_node *options = yaml_find(group, "options");
     const struct sq_model *model = NULL;
@@ -377,70 +377,72 @@ static void visit_options(struct walk *walk, const struct yaml_node *group,
         model = strcmp(spec->groups[i].model_name, name->text) == 0 ? spec->groups[i].model : NULL;
     }
     if (model == NULL) {
-        return;
+        return false;
     }
     bool has_disk = true;
     for (uint32_t i = 0; i < ARRAY_COUNT(diskless); i++) {
         has_disk &= strcmp(diskless[i].model, name->text) != 0 ||
-                    unless(walk, options, diskless[i].condition) == NULL;
+                    unless(lint, options, diskless[i].condition) == NULL;
     }
-    walk->has_disk |= has_disk;
-    const struct schema_object object = option_object(model, &walk->arena);
-    visit_object(walk, &object, arena_printf(&walk->arena, "model %s", name->text), options, at);
+    lint->has_disk |= has_disk;
+    const struct schema_object object = option_object(model, &lint->arena);
+    at->object = arena_memdup(&lint->arena, &object, sizeof(object));
+    at->owner = arena_printf(&lint->arena, "model %s", name->text);
+    at->is_program = spec_is_process_model(name->text);
+    return true;
 }
 
-static void visit_key(struct walk *walk, const struct schema_key *key, const struct yaml_node *node,
-                      const struct position *at)
+/* Moves `at` from a mapping to one of its keys, and finds out why the key has no effect. */
+static void enter_key(struct lint *lint, const struct walk_step *step, struct position *at)
 {
-    if (is_default(walk, key, node, at)) {
-        return;
+    const struct position *parent = step->state;
+    const char *key = step->key->text;
+    at->path = join(lint, parent->path, key);
+    at->preset = yaml_find(parent->preset, key);
+    if (at->why == NULL && !at->is_read) {
+        apply_reads(lint, parent->path, key, at);
     }
-    if (key->object == NULL || node->kind == YAML_SCALAR) {
-        visit_value(walk, key->name, node, at);
-    } else if (node->kind == YAML_SEQUENCE || key->form == SCHEMA_MAP) {
-        for (uint32_t i = 0; i < node->count; i++) {
-            visit_object(walk, key->object, key->object->name, node->items[i], at);
-        }
+    if (at->why == NULL) {
+        apply_context(lint, at);
+    }
+    if (at->why == NULL && !at->is_unconditional) {
+        at->why = why_unneeded(lint, at->owner, step->parent, key);
+    }
+    if (at->why == NULL && at->is_program) {
+        at->why = why_unused_by_faults(lint->cell->spec, key);
+    }
+}
+
+/* The state of this walk is a struct position. */
+static const void *visit(void *context, const struct walk_step *step)
+{
+    struct lint *lint = context;
+    const struct yaml_node *node = step->node;
+    struct position *at = arena_memdup(&lint->arena, step->state, sizeof(*at));
+    if (at->has_items) {
+        at->has_items = false;
     } else {
-        visit_object(walk, key->object, key->object->name, node, at);
-    }
-}
-
-static void visit_object(struct walk *walk, const struct schema_object *object, const char *owner,
-                         const struct yaml_node *mapping, const struct position *parent)
-{
-    const struct yaml_node *preset =
-        object == &client_object
-            ? preset_tree(walk->cell->complete, yaml_find(mapping, "retry"), &walk->arena)
-            : parent->preset;
-    walk->client = object == &client_object ? mapping : walk->client;
-    for (uint32_t i = 0; i < object->key_count; i++) {
-        const struct schema_key *key = &object->keys[i];
-        const struct yaml_node *node = yaml_find(mapping, key->name);
-        if (node == NULL) {
-            continue;
-        }
-        struct position at = *parent;
-        at.path = join(walk, parent->path, key->name);
-        at.preset = yaml_find(preset, key->name);
-        if (at.why == NULL && !at.is_read) {
-            apply_reads(walk, parent->path, key->name, &at);
-        }
-        if (at.why == NULL) {
-            apply_context(walk, &at);
-        }
-        if (at.why == NULL && !at.is_unconditional) {
-            at.why = why_unneeded(walk, owner, mapping, key->name);
-        }
-        if (at.why == NULL && strcmp(owner, "model process") == 0) {
-            at.why = why_unused_by_faults(walk->cell->spec, key->name);
-        }
+        const struct schema_key *key = schema_key_of(at->object, step->key->text);
+        enter_key(lint, step, at);
         if (key->form == SCHEMA_OPTIONS) {
-            visit_options(walk, mapping, &at);
-        } else {
-            visit_key(walk, key, node, &at);
+            return enter_options(lint, step->parent, at) ? at : NULL;
         }
+        if (is_default(lint, key, node, at)) {
+            return NULL;
+        }
+        if (key->object == NULL || node->kind == YAML_SCALAR) {
+            visit_value(lint, key->name, node, at);
+            return NULL;
+        }
+        at->object = key->object;
+        at->owner = key->object->name;
+        at->has_items = node->kind == YAML_SEQUENCE || key->form == SCHEMA_MAP;
     }
+    if (at->object == &client_object && !at->has_items) {
+        at->preset = preset_tree(lint->cell->complete, yaml_find(node, "retry"), &lint->arena);
+        lint->client = node;
+    }
+    return at;
 }
 
 /* The other kinds of unmet requests arise only during a run. */
@@ -456,22 +458,23 @@ static struct err_kind mistake_of(enum spec_unmet_kind kind)
 void effect_check(const struct effect_cell *cell, struct diag *diag)
 {
     const struct run_spec *spec = cell->spec;
-    struct walk walk = {.diag = diag, .cell = cell, .campaign = campaign_of(&spec->fleet)};
-    arena_init(&walk.arena);
-    map_init(&walk.written);
+    struct lint lint = {.diag = diag, .cell = cell, .campaign = campaign_of(&spec->fleet)};
+    arena_init(&lint.arena);
+    map_init(&lint.written);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        walk.has_policy_fault |= spec->faults[i].action == SPEC_ACTION_POLICY;
+        lint.has_policy_fault |= spec->faults[i].action == SPEC_ACTION_POLICY;
     }
-    index_written(&walk, cell->written, "");
-    visit_object(&walk, schema_root(), "scenario", cell->complete, &(struct position){.path = ""});
+    const struct position root = {.object = schema_root(), .owner = "scenario", .path = ""};
+    walk_tree(cell->written, "", index_written, &lint);
+    walk_tree(cell->complete, &root, visit, &lint);
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         const struct spec_unmet *unmet = &spec->unmet[i];
         const bool is_quiet = unmet->text == NULL || spec_accepts(spec, unmet);
         diag_effect(diag, unmet->place, 1, mistake_of(unmet->kind), unmet->subject,
                     is_quiet ? NULL
-                             : arena_printf(&walk.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),
+                             : arena_printf(&lint.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),
                                             unmet->subject, unmet->text));
     }
-    map_release(&walk.written);
-    arena_release(&walk.arena);
+    map_release(&lint.written);
+    arena_release(&lint.arena);
 }
