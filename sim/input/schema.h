@@ -137,6 +137,8 @@ void schema_continue(const char *typed,
 const char *const *schema_names(const struct schema_key *key, const struct catalog *catalog);
 /* Appends what its values are: "duration (ns, us, ms, s, m, h, d)". */
 void schema_add_type(struct text *out, const struct schema_key *key);
+/* Like schema_add_type, with the text `mapping` as the name of the key's object. */
+void schema_add_linked_type(struct text *out, const struct schema_key *key, const char *mapping);
 /* Appends `before` and the range, "1 to 64", if the key has one. */
 void schema_add_range(struct text *out, const struct schema_key *key, const char *before);
 /* Other spellings that values of a type may have, "10 ms|5 minutes"; "" when there are none. What

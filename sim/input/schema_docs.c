@@ -130,7 +130,7 @@ static bool is_container(const struct schema_key *key)
     return key->form == SCHEMA_LIST || key->form == SCHEMA_MAP;
 }
 
-void schema_add_type(struct text *out, const struct schema_key *key)
+void schema_add_linked_type(struct text *out, const struct schema_key *key, const char *mapping)
 {
     bool is_object = key->object != NULL && key->form != SCHEMA_EITHER;
     const char *before = key->form == SCHEMA_LIST           ? "list of: "
@@ -144,7 +144,7 @@ void schema_add_type(struct text *out, const struct schema_key *key)
         return;
     }
     if (is_object) {
-        text_add(out, key->form == SCHEMA_ONE_OR_MANY ? "mapping, or a list of them" : "mapping");
+        text_printf(out, key->form == SCHEMA_ONE_OR_MANY ? "%s, or a list of them" : "%s", mapping);
         return;
     }
     text_add(out, type_rows[key->type].name);
@@ -158,8 +158,13 @@ void schema_add_type(struct text *out, const struct schema_key *key)
     if (key->form == SCHEMA_ONE_OR_MANY) {
         text_add(out, ", or a list of them");
     } else if (key->form == SCHEMA_EITHER) {
-        text_add(out, ", or a mapping");
+        text_printf(out, ", or a %s", mapping);
     }
+}
+
+void schema_add_type(struct text *out, const struct schema_key *key)
+{
+    schema_add_linked_type(out, key, "mapping");
 }
 
 void schema_add_range(struct text *out, const struct schema_key *key, const char *before)

@@ -87,21 +87,19 @@ static void add_link(struct text *text, const struct schema_object *object)
 
 static void add_value(struct text *text, const struct schema_key *key)
 {
+    struct text link;
+    text_init(&link);
+    if (key->object != NULL) {
+        text_add(&link, key->form == SCHEMA_EITHER ? "mapping of " : "");
+        add_link(&link, key->object);
+        text_add(&link, key->form == SCHEMA_EITHER ? " keys" : "");
+    }
     struct text type;
     text_init(&type);
-    schema_add_type(&type, key);
-    char *mapping = strstr(type.data, "mapping");
-    if (key->object == NULL || mapping == NULL) {
-        text_add_escaped(text, text_of(&type), escapes);
-    } else {
-        *mapping = '\0';
-        text_add_escaped(text, text_of(&type), escapes);
-        text_add(text, key->form == SCHEMA_EITHER ? "mapping of " : "");
-        add_link(text, key->object);
-        text_add(text, key->form == SCHEMA_EITHER ? " keys" : "");
-        text_add_escaped(text, mapping + strlen("mapping"), escapes);
-    }
+    schema_add_linked_type(&type, key, text_of(&link));
+    text_add_escaped(text, text_of(&type), escapes);
     text_release(&type);
+    text_release(&link);
     schema_add_range(text, key, ", ");
 }
 

@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/input/language.h"
 #include "sim/spec/program.h"
 
 #include <string.h>
@@ -88,22 +89,30 @@ const char *schema_name_few(struct arena *arena, const char *const *names, uint3
 
 const char *schema_meant(const struct schema_object *object, const char *word)
 {
-    const char *meant = NULL;
-    const size_t length = strlen(word);
-    for (uint32_t index = 0; index < object->key_count && length > 0; index++) {
-        /* A description names its actions as "(action loss)" or "(actions delay and latency)". */
-        const char *of = strstr(object->keys[index].description, "(action");
-        const char *end = of != NULL ? strchr(of, ')') : NULL;
-        for (const char *at = of; end != NULL && at < end; at += strcspn(at, " ,)") + 1) {
-            if (strcspn(at, " ,)") == length && memcmp(at, word, length) == 0) {
-                if (meant != NULL) {
-                    return NULL;
-                }
-                meant = object->keys[index].name;
-            }
+    static const struct {
+        const char *word;
+        const char *needed;
+        const char *allowed;
+    } actions[] = {
+#define FAULT(action, kind, word, needed, allowed, ...) {(word), (needed), (allowed)},
+#include "sim/spec/fault.def"
+    };
+    uint32_t row = 0;
+    while (row < ARRAY_COUNT(actions) && strcmp(actions[row].word, word) != 0) {
+        row++;
+    }
+    if (object != &fault_object || row == ARRAY_COUNT(actions)) {
+        return NULL;
+    }
+    const char *keys = actions[row].needed[0] != '\0' ? actions[row].needed : actions[row].allowed;
+    for (uint32_t index = 0; index < object->key_count; index++) {
+        char spaced[64];
+        snprintf(spaced, sizeof(spaced), " %s ", object->keys[index].name);
+        if (strcmp(keys, spaced) == 0) {
+            return object->keys[index].name;
         }
     }
-    return meant;
+    return NULL;
 }
 
 /* The name of an item, which the scenario has chosen: says which there are. */
