@@ -30,7 +30,7 @@ static const char *with_word(struct import *import, const char *list, const char
     return arena_printf(import->arena, "%s%s%s", list, *list == '\0' ? "" : ", ", word);
 }
 
-/* ------------------------------------------------------------------------------- who and when */
+/* ------------------------------------------------------------------------------- target, time */
 
 static void need_nodes(struct import *import, int64_t count)
 {
@@ -257,7 +257,7 @@ static void read_netem(struct fault *fault, const char *key)
     }
 }
 
-/* The actions of netem are alike: each applies all sections that the spec has (mergeNetem). */
+/* All netem actions are equivalent: each applies all sections of the spec (mergeNetem). */
 static void read_network(struct fault *fault)
 {
     static const char *const netem[] = {"delay", "loss", "duplicate", "corrupt", "rate"};

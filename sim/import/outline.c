@@ -188,7 +188,7 @@ static void end_line(const struct outline *draft, struct text *out)
     text_add(out, "\n");
 }
 
-/* Behind "key:" or "-". */
+/* Writes the value that follows "key:" or "-". */
 static bool write_on_line(const struct outline *draft, struct text *out, size_t column)
 {
     struct text flow;
@@ -203,7 +203,7 @@ static bool write_on_line(const struct outline *draft, struct text *out, size_t 
     return is_short;
 }
 
-/* The tree is as deep as the language: some eight levels. */
+/* The scenario format limits the recursion to about 8 levels. */
 static void write_children(const struct outline *draft, struct text *out, uint32_t depth,
                            bool is_behind_dash)
 {

@@ -16,7 +16,7 @@
 
 #define CHANGES_MAX (1u << 20)
 
-/* Bytes start .. end of the text become `text`. */
+/* `text` replaces the bytes from `start` to `end`. */
 struct change {
     size_t start;
     size_t end;
@@ -28,7 +28,7 @@ struct edit {
     size_t size;
     const char *newline;
     bool is_json;
-    struct vec lines;   /* size_t: where each begins */
+    struct vec lines;   /* size_t: the offset of each line */
     struct vec changes; /* struct change */
     struct arena arena;
 };
@@ -61,7 +61,7 @@ static bool is_blank(char byte)
     return byte == ' ' || byte == '\t';
 }
 
-/* Behind an anchor ("&name "), if there is one. */
+/* Skips an anchor ("&name "), if there is one. */
 static size_t skip_anchor(const struct edit *edit, size_t at)
 {
     if (at < edit->size && edit->text[at] == '&') {
@@ -79,7 +79,8 @@ static bool is_flow(const struct edit *edit, const struct yaml_node *node)
 
 static size_t end_of(const struct edit *edit, const struct yaml_node *node);
 
-/* Behind the value of a key. That of an alias is elsewhere in the tree's eyes. */
+/* Returns the offset after a key's value. An alias has the position of its anchor in the
+ * tree. */
 static size_t end_of_entry(const struct edit *edit, const struct yaml_node *key,
                            const struct yaml_node *value)
 {
@@ -94,8 +95,8 @@ static size_t end_of_entry(const struct edit *edit, const struct yaml_node *key,
     return at + strcspn(edit->text + at, " \t\r\n,}]");
 }
 
-/* Recursive over trees that the parser bounded. A collection in block style ends with its last
- * item: the parser's mark is where the next thing begins. */
+/* The parser limits the depth of the recursion. A block collection ends with its last item,
+ * because the parser's end mark is the start of the next node. */
 static size_t end_of(const struct edit *edit, const struct yaml_node *node)
 {
     if (node->kind == YAML_SCALAR || node->count == 0 || is_flow(edit, node)) {
@@ -114,7 +115,7 @@ static void add_change(struct edit *edit, size_t start, size_t end, const char *
 
 /* ------------------------------------------------------------------------------- scalars */
 
-/* Booleans and decimal numbers. Any other scalar means the same in quotes. */
+/* Returns true for booleans and decimal numbers. Any other scalar means the same in quotes. */
 static bool is_json_literal(const struct yaml_node *node)
 {
     const char *at = node->text + (node->text[0] == '-' ? 1 : 0);
@@ -126,7 +127,7 @@ static bool is_json_literal(const struct yaml_node *node)
            strcmp(node->text, "false") == 0;
 }
 
-/* Recursive over trees that the parser bounded. */
+/* The parser limits the depth of the recursion. */
 static void write_json(const struct yaml_node *node, struct text *out)
 {
     if (node->kind == YAML_SCALAR) {
@@ -156,7 +157,7 @@ static const char *write_flow(struct edit *edit, const struct yaml_node *node)
     return result;
 }
 
-/* In the quotes that were there, when these can hold it. */
+/* Replaces a scalar. It keeps the old quotes if they can hold the new value. */
 static void replace(struct edit *edit, const struct yaml_node *from, const struct yaml_node *to)
 {
     const size_t start = skip_anchor(edit, start_of(edit, from));
@@ -171,7 +172,7 @@ static void replace(struct edit *edit, const struct yaml_node *from, const struc
 
 /* ------------------------------------------------------------------------------- entries */
 
-/* Where the entry begins: its key, or the dash of an item in block style. */
+/* Returns the offset of an entry's key, or of a block item's dash. */
 static size_t start_of_entry(const struct edit *edit, const struct yaml_node *parent,
                              uint32_t index)
 {
@@ -192,8 +193,9 @@ static size_t end_at(const struct edit *edit, const struct yaml_node *parent, ui
                : end_of(edit, parent->items[index]);
 }
 
-/* Takes an entry out: with its lines when it is alone on them, else up to the next one. */
-static void take_out(struct edit *edit, const struct yaml_node *parent, uint32_t index)
+/* Removes an entry. It removes whole lines if no other entry shares them, or else the text up to
+ * the next entry. */
+static void remove_entry(struct edit *edit, const struct yaml_node *parent, uint32_t index)
 {
     size_t start = start_of_entry(edit, parent, index);
     size_t end = end_at(edit, parent, index);
@@ -217,7 +219,7 @@ static void take_out(struct edit *edit, const struct yaml_node *parent, uint32_t
     }
 }
 
-/* What separates a new entry from `key`, a neighbour in a mapping in flow style. */
+/* Returns the separator between a new entry and its neighbor `key` in a flow mapping. */
 static const char *comma_at(struct edit *edit, const struct yaml_node *key)
 {
     const size_t line = offset_of(edit, key->place.line, 1);
@@ -227,7 +229,7 @@ static const char *comma_at(struct edit *edit, const struct yaml_node *key)
                : ", ";
 }
 
-/* Puts a new entry before the first one. */
+/* Inserts a new entry before the first one. */
 static void put_first(struct edit *edit, const struct yaml_node *mapping,
                       const struct yaml_node *key, const struct yaml_node *value)
 {
@@ -241,9 +243,9 @@ static void put_first(struct edit *edit, const struct yaml_node *mapping,
                             write_flow(edit, value), gap));
 }
 
-/* Puts a new entry behind the last one. */
-static void put_behind(struct edit *edit, const struct yaml_node *mapping,
-                       const struct yaml_node *key, const struct yaml_node *value)
+/* Inserts a new entry after the last one. */
+static void put_last(struct edit *edit, const struct yaml_node *mapping,
+                     const struct yaml_node *key, const struct yaml_node *value)
 {
     const char *entry =
         arena_printf(&edit->arena, "%s: %s", write_flow(edit, key), write_flow(edit, value));
@@ -259,7 +261,7 @@ static void put_behind(struct edit *edit, const struct yaml_node *mapping,
         return;
     }
     const int indent = (int)mapping->keys[0]->place.column - 1;
-    if (at > 0 && edit->text[at - 1] == '\n') { /* behind a text of several lines */
+    if (at > 0 && edit->text[at - 1] == '\n') { /* after a multi-line scalar */
         add_change(edit, at, at,
                    arena_printf(&edit->arena, "%*s%s%s", indent, "", entry, edit->newline));
         return;
@@ -279,7 +281,7 @@ static bool is_same(const struct yaml_node *left, const struct yaml_node *right)
 
 static void compare(struct edit *edit, const struct yaml_node *from, const struct yaml_node *to);
 
-/* Entries of `to` that come from `from` are in its order, new keys anywhere. */
+/* Entries that `to` shares with `from` have the same order. New keys may be anywhere. */
 static void compare_entries(struct edit *edit, const struct yaml_node *from,
                             const struct yaml_node *to)
 {
@@ -292,7 +294,7 @@ static void compare_entries(struct edit *edit, const struct yaml_node *from,
             at++;
         }
         if (at == to->count || !is_same(own[i], others[at])) {
-            take_out(edit, from, i);
+            remove_entry(edit, from, i);
             continue;
         }
         if (is_mapping) {
@@ -308,12 +310,12 @@ static void compare_entries(struct edit *edit, const struct yaml_node *from,
         if (i == 0 && to->count > 1 && to->keys[1]->place.line != 0) {
             put_first(edit, from, to->keys[i], to->items[i]);
         } else {
-            put_behind(edit, from, to->keys[i], to->items[i]);
+            put_last(edit, from, to->keys[i], to->items[i]);
         }
     }
 }
 
-/* Recursive over trees that the parser bounded. */
+/* The parser limits the depth of the recursion. */
 static void compare(struct edit *edit, const struct yaml_node *from, const struct yaml_node *to)
 {
     if (from == to) {
@@ -338,7 +340,7 @@ static int compare_changes(const void *left, const void *right)
     return (a->start > b->start) - (a->start < b->start);
 }
 
-/* Changes that come again are those of an anchor that is used again. */
+/* Aliases of one anchor produce repeated changes. */
 static bool apply(struct edit *edit, struct text *out)
 {
     size_t at = 0;
@@ -367,8 +369,8 @@ static bool apply(struct edit *edit, struct text *out)
     return true;
 }
 
-/* Does the text read as the tree? */
-static bool reads_as(const struct text *text, const struct yaml_node *tree)
+/* Returns true if the text parses to the tree. */
+static bool parses_to(const struct text *text, const struct yaml_node *tree)
 {
     struct arena arena;
     struct diag diag;
@@ -400,7 +402,7 @@ bool edit_text(const char *text, const struct yaml_node *from, const struct yaml
     edit.is_json = from->kind == YAML_MAPPING && from->count > 0 && is_flow(&edit, from) &&
                    text[start_of(&edit, from->keys[0])] == '"';
     compare(&edit, from, to);
-    const bool is_edited = apply(&edit, &result) && reads_as(&result, to);
+    const bool is_edited = apply(&edit, &result) && parses_to(&result, to);
     if (is_edited) {
         text_add_bytes(out, text_of(&result), result.length);
     }

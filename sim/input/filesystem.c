@@ -14,12 +14,12 @@
 
 struct filesystem {
     const char *name;
-    /* What is on the disk, with the source. */
+    /* Descriptions of the data that stays on the disk, with their sources. */
     const char *failed_sync;
     const char *rename;
     const char *new_name;
     const char *old_data;
-    /* The same as rules of struct spec_disk. */
+    /* The same behavior as fields of struct spec_disk. */
     enum spec_directory directory;
     enum spec_failed_sync when_failed;
     bool is_replaced_whole;

@@ -24,7 +24,7 @@
     {                                                                                              \
         .name = (name_), .keys = (keys_), .key_count = ARRAY_COUNT(keys_), .short_key = (short_)   \
     }
-/* Shapes of a latency with a jitter, in the order that build_jitter reads. */
+/* Distributions of a latency with jitter, in the order that build_jitter reads. */
 #define JITTER_DISTRIBUTIONS "none|uniform|exponential|lognormal|pareto"
 
 /* "|ok|timeout|..." */

@@ -49,15 +49,15 @@ struct schema_object option_object(const struct sq_model *model, struct arena *a
         .name = model->name, .keys = keys, .key_count = model->option_count};
 }
 
-/* Values of a list or map, as they come. */
+/* The state for concatenating the values of a list or map. */
 struct joining {
     struct text *joined;
-    const char *folder; /* of the scenario */
+    const char *folder; /* the scenario's directory */
     int64_t count;
 };
 
-/* "./file" is the file beside the scenario, if it is there. */
-static const char *find_beside(const char *folder, const char *text, char path[PATH_MAX])
+/* Resolves "./file" in the scenario's directory, if the file exists there. */
+static const char *resolve_file(const char *folder, const char *text, char path[PATH_MAX])
 {
     char joined[PATH_MAX];
     const bool is_beside = strncmp(text, "./", 2) == 0 || strncmp(text, "../", 3) == 0;
@@ -67,7 +67,7 @@ static const char *find_beside(const char *folder, const char *text, char path[P
                : text;
 }
 
-/* Adds a scalar, or the items of a list; behind a name when there is one. */
+/* Appends a scalar or a list's items, after the name if there is one. */
 static void join(struct joining *joining, const struct yaml_node *name,
                  const struct yaml_node *node)
 {
@@ -75,7 +75,7 @@ static void join(struct joining *joining, const struct yaml_node *name,
     struct text *joined = joining->joined;
     char path[PATH_MAX];
     for (uint32_t i = 0; i < items; i++) {
-        const char *text = find_beside(
+        const char *text = resolve_file(
             joining->folder, node->kind == YAML_SCALAR ? node->text : node->items[i]->text, path);
         if (name != NULL) {
             text_add_bytes(joined, name->text, strlen(name->text) + 1);
@@ -110,10 +110,10 @@ bool option_read(const struct sq_option *option, const struct yaml_node *node, c
     return true;
 }
 
-/* An option of a group that is looked at. */
+/* The group option that is being checked. */
 struct subject {
     struct build *build;
-    struct view view; /* of all options of the group */
+    struct view view; /* all options of the group */
     const struct spec_group *group;
     uint32_t option;
 };
@@ -122,17 +122,17 @@ struct subject {
 
 struct limit {
     int64_t value;
-    const char *of; /* what it is, for messages; NULL: a value of the range itself */
+    const char *of; /* the limit's source, for messages; NULL: the range gives a literal value */
 };
 
-/* The number of nodes of a group, or of its copies; 0 when there is none of that name. */
+/* Returns the node count of a group or of its copies, or 0 if no group has this name. */
 static uint32_t size_of(const struct build *build, const char *name)
 {
     const struct build_entry groups = build_named_groups(build, name);
     return groups.count > 0 ? groups.count * build->spec->groups[groups.first].count : 0;
 }
 
-/* What the end of a range stands for; false when it limits nothing. */
+/* Evaluates one end of a range. Returns false if that end is open. */
 static bool read_limit(const struct subject *subject, const char *text, struct limit *limit)
 {
     const struct spec_group *group = subject->group;
@@ -158,7 +158,7 @@ static bool read_limit(const struct subject *subject, const char *text, struct l
     return *text != '\0' && schema_read(&key, text, &limit->value, NULL);
 }
 
-/* The limit is a value of the range itself: what the option is says why. */
+/* For a literal limit, the option's description gives the reason. */
 static const char *reason(const struct subject *subject, const struct limit *limit)
 {
     const char *text = subject->group->model->options[subject->option].description;
@@ -183,7 +183,7 @@ static void complain(const struct subject *subject, const struct limit *limit, c
                  units_format(family, value, number, sizeof(number)), reason(subject, limit));
 }
 
-/* "FROM..TO" or "FROM..<TO"; either end may be missing. */
+/* A range is "FROM..TO" or "FROM..<TO". Either end may be missing. */
 static void check_range(const struct subject *subject, char *range)
 {
     const int64_t number = subject->group->options[subject->option].number;
@@ -220,7 +220,8 @@ static void check_ranges(const struct subject *subject)
 
 /* ------------------------------------------------------------------------------- groups */
 
-/* The option names a group to call, and no client of its own group goes there. */
+/* Reports an option that names a group to call, if its own group has no client for that
+ * target. */
 static void check_target(const struct subject *subject)
 {
     struct build *build = subject->build;
@@ -256,7 +257,7 @@ static void check_target(const struct subject *subject)
 
 /* ------------------------------------------------------------------------------- queues */
 
-/* The option of a group; NULL: its model has none of that name. */
+/* Returns a group's option, or NULL if the model has no option of this name. */
 static const struct sq_value *find_option(const struct spec_group *group, const char *name)
 {
     uint32_t index = 0;
@@ -279,16 +280,17 @@ static int64_t number_of(const struct spec_group *group, const char *name)
     return value != NULL ? value->number : 0;
 }
 
-/* Do services keep all processors busy, so that what comes waits for one before the model knows of
- * it? Its own queue is empty then, whatever the load. */
-static bool has_no_queue(const struct spec_group *group)
+/* Returns true if requests in service can occupy all CPUs. New requests then wait for a CPU
+ * before the model sees them, so the model's queue stays empty under any load. */
+static bool is_queue_bypassed(const struct spec_group *group)
 {
     return has_text(group, "uses", "processor") && number_of(group, "holdTime") == 0 &&
            (group->host.per_message_ns > 0 || group->host.per_byte_ps > 0) &&
            has_text(group, "target", "") && number_of(group, "servers") >= group->host.cores;
 }
 
-/* What an option makes of the queue: `size` is the option with the requests that it takes. */
+/* Checks an option that configures the queue. `size` names the option with the number of
+ * requests. */
 static void check_queue(const struct subject *subject, const char *name)
 {
     static const struct {
@@ -301,7 +303,7 @@ static void check_queue(const struct subject *subject, const char *name)
     while (index < ARRAY_COUNT(heeding) && strcmp(heeding[index].name, name) != 0) {
         index++;
     }
-    if (index < ARRAY_COUNT(heeding) && has_no_queue(group) &&
+    if (index < ARRAY_COUNT(heeding) && is_queue_bypassed(group) &&
         number_of(group, heeding[index].size) >= servers) {
         build_report(
             subject->build, subject->view, name, diag_demand, MISTAKE_TOO_FEW_CORES,
@@ -313,7 +315,7 @@ static void check_queue(const struct subject *subject, const char *name)
 
 /* ------------------------------------------------------------------------------- effects */
 
-/* Some options do nothing while another one is off, by its default. */
+/* Reports an option that has no effect because another option is off by default. */
 static void check_switch(const struct subject *subject, const char *name)
 {
     static const struct {
@@ -351,7 +353,7 @@ static bool has_default(const struct subject *subject)
              number == value->number));
 }
 
-/* Can anything come of an option that is not as it is by default? */
+/* Checks that an option with a non-default value can have an effect. */
 static void check_effect(const struct subject *subject)
 {
     const struct sq_option *option = &subject->group->model->options[subject->option];
@@ -480,7 +482,7 @@ void option_check(struct build *build, struct view view, const struct spec_group
     for (uint32_t index = 0; index < model->option_count; index++) {
         subject.option = index;
         if (group->options[index].text == NULL) {
-            continue; /* missing, and reported */
+            continue; /* a missing option was already reported */
         }
         check_ranges(&subject);
         check_effect(&subject);

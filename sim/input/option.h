@@ -6,18 +6,18 @@
 
 #include "sim/input/build/build.h"
 
-/* The key of an option. */
+/* Returns the schema key of an option. */
 struct schema_key option_key(const struct sq_option *option);
 /* Reads an option's value from a complete node of a scenario in `folder`. False if it is
  * invalid. */
 bool option_read(const struct sq_option *option, const struct yaml_node *node, const char *folder,
                  struct arena *arena, struct sq_value *value);
-/* All options of a model as an object of the schema. */
+/* Returns all options of a model as a schema object. */
 struct schema_object option_object(const struct sq_model *model, struct arena *arena);
-/* Demands that the options of a group, whose view is given, are in the ranges of its model
- * (sq_option.choices). All groups must be there. */
+/* Demands that a group's options are within its model's ranges (sq_option.choices). `view` is
+ * the group. Call it after all groups are built. */
 void option_check(struct build *build, struct view view, const struct spec_group *group);
-/* The same for the ranges of one option. */
+/* Like option_check, for the range of one option. */
 void option_check_range(struct build *build, struct view view, const struct spec_group *group,
                         uint32_t option);
 

@@ -16,7 +16,7 @@
 #define PLACES_SHOWN 3
 #define PATH_BYTES   256
 
-/* What Markdown would take for its own in a cell of a table. */
+/* Characters that are Markdown syntax in a table cell. */
 static const struct text_escape escapes[] = {
     {'|', "\\|"}, {'*', "\\*"}, {'_', "\\_"}, {'<', "&lt;"}, {'\n', " "}, {0, NULL},
 };
@@ -47,7 +47,7 @@ static struct section *section_of(struct page *page, const struct schema_object 
     return &page->sections[index];
 }
 
-/* Recursive over the table, which ends. What is below a mapping that was met before was met too. */
+/* Recurses over the schema, which is finite. It skips mappings that it has already visited. */
 static void collect(struct page *page, const struct schema_object *object, const char *path)
 {
     struct section *section = section_of(page, object);
@@ -103,7 +103,7 @@ static void add_value(struct text *text, const struct schema_key *key)
     schema_add_range(text, key, ", ");
 }
 
-/* What was different in an older version, without the layout that `squall explain` gives it. */
+/* Appends the key's differences in an older version, without the layout of `squall explain`. */
 static void add_older(struct text *text, const struct schema_key *key, uint32_t number)
 {
     const struct version version = version_of(number);
@@ -182,7 +182,7 @@ static void add_section(struct text *text, const struct section *section)
     }
 }
 
-/* What people may write instead of a plain value, by type. */
+/* Appends each type's alternative spellings. */
 static void add_spellings(struct text *text)
 {
     text_add(text,
@@ -208,7 +208,7 @@ static void add_spellings(struct text *text)
     }
 }
 
-/* Whose clients `retry: {preset: ...}` knows. */
+/* Appends the client libraries that `retry: {preset: ...}` can name. */
 static void add_presets(struct text *text)
 {
     text_add(text, "\n## Retry presets\n\n"
@@ -253,7 +253,7 @@ void schema_page(FILE *out)
 
 /* ------------------------------------------------------------------------------- the manual */
 
-/* What troff would take for its own. */
+/* Characters that are troff syntax. */
 static const struct text_escape manual_escapes[] = {
     {'\\', "\\e"},  {'-', "\\-"},   {'\'', "\\(aq"}, {'`', "\\(ga"},
     {'^', "\\(ha"}, {'~', "\\(ti"}, {'\n', " "},     {0, NULL},

@@ -17,12 +17,12 @@
 struct setting {
     struct arena *arena;
     const struct yaml_node *value;
-    const char *path; /* the whole of it, for messages */
+    const char *path; /* the whole path, for messages */
     struct err *err;
 };
 
-/* Cuts the part before the next '.' or '[' off `*rest`, which moves behind it (and behind a '.').
- * NULL when the part is empty. */
+/* Returns the part of `*rest` before the next '.' or '[', and advances `*rest` past the part and
+ * a '.'. Returns NULL if the part is empty. */
 static const char *next_part(const struct setting *setting, const char **rest)
 {
     size_t length = strcspn(*rest, ".[");
@@ -115,7 +115,7 @@ const char *schema_meant(const struct schema_object *object, const char *word)
     return NULL;
 }
 
-/* The name of an item, which the scenario has chosen: says which there are. */
+/* Reports an unknown name of a user-defined item, and lists the existing names. */
 static const struct yaml_node *unknown_item(const struct setting *setting,
                                             const struct schema_key *key, const char *name,
                                             const char *const *names, uint32_t count)
@@ -168,7 +168,7 @@ static const struct yaml_node *set_in_option(const struct setting *setting,
     return yaml_with(setting->arena, options, key_node(setting, name), value);
 }
 
-/* Below a map: the next part is one of its names. */
+/* Sets a value below a map. The next part of the path is a name in the map. */
 static const struct yaml_node *set_in_map(const struct setting *setting,
                                           const struct schema_key *key,
                                           const struct yaml_node *node, const char *rest)
@@ -204,7 +204,8 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
                : yaml_with(setting->arena, map, key_node(setting, name), is_removal ? NULL : value);
 }
 
-/* Which item of a list the path means: "[0]" or its name. UINT32_MAX: err is set. */
+/* Returns the index of the list item that the path names, as "[0]" or by name. Returns
+ * UINT32_MAX after setting err. */
 static uint32_t find_item(const struct setting *setting, const struct schema_key *key,
                           const struct yaml_node *list, const char **rest)
 {
@@ -284,7 +285,7 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
     return value == NULL ? NULL : yaml_with_item(setting->arena, node, index, value);
 }
 
-/* The new value of `key`, whose old one is `node` (or NULL), for the rest of the path. */
+/* Returns the new value of `key` for the rest of the path. `node` is its old value, or NULL. */
 static const struct yaml_node *set_below(const struct setting *setting,
                                          const struct schema_key *key, const struct yaml_node *node,
                                          const char *rest)
@@ -319,7 +320,7 @@ static const struct yaml_node *set_below(const struct setting *setting,
     return NULL;
 }
 
-/* Recursive along the path, through objects of the table: as deep as the table is. */
+/* Recurses along the path. The schema limits the depth. */
 static const struct yaml_node *set_in_object(const struct setting *setting,
                                              const struct schema_object *object,
                                              const struct yaml_node *node, const char *rest)

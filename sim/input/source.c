@@ -38,7 +38,7 @@ static bool is_utf16(const struct source *source, bool is_little)
     return first == BYTE_ORDER_MARK || (first > 0 && first < 0x80 && second > 0 && second < 0x80);
 }
 
-/* False after a report. */
+/* Returns false after reporting an error. */
 static bool decode_utf16(const char *file, struct source *source, bool is_little,
                          struct arena *arena, struct diag *diag)
 {
@@ -76,7 +76,7 @@ static bool decode_utf16(const char *file, struct source *source, bool is_little
 /* Length of the valid UTF-8 character at `at` that YAML allows, 0 if there is none. */
 static size_t character_length(const char *at, size_t size)
 {
-    char own[5] = ""; /* so that nothing behind the end is read */
+    char own[5] = ""; /* avoids reading past the end */
     memcpy(own, at, size < 4 ? size : 4);
     const unsigned char lead = (unsigned char)own[0];
     const unsigned char next = (unsigned char)own[1];
@@ -175,7 +175,7 @@ void source_encode_like(const char *file, const char *text, struct text *out)
     }
 }
 
-/* False after a report. */
+/* Returns false after reporting an error. */
 static bool load(FILE *in, struct spec_place place, size_t limit, struct text *content,
                  struct diag *diag)
 {
@@ -247,7 +247,7 @@ bool source_read(const char *file, struct source *source, struct arena *arena, s
 
 /* ------------------------------------------------------------------------------- explaining */
 
-/* Says what stands at `place` and what to write there. */
+/* Reports the character at `place` and its replacement. */
 static bool report(struct spec_place place, const struct lookalike *found, struct diag *diag)
 {
     const char *ascii = found->ascii;
@@ -278,7 +278,8 @@ static bool explain_indentation(const char *line, size_t size, struct spec_place
     return false;
 }
 
-/* May the character be why the parser gave up? `may_begin`: a key or a value begins here. */
+/* Returns true if the character may have caused the parse error. `may_begin`: a key or a value
+ * begins here. */
 static bool is_structural(const struct lookalike *found, bool may_begin)
 {
     return found->ascii[0] == '\0' || strchr(" '\"", found->ascii[0]) != NULL
@@ -299,8 +300,7 @@ bool source_explain_key(struct spec_place place, const char *text, struct diag *
     return colon != NULL && lookalike_at(colon, &found) && report(place, &found, diag);
 }
 
-/* Reports the first character of a line that changes the structure by not being what it looks like.
- */
+/* Reports the first lookalike character that changes the line's structure. */
 static bool explain_line(const char *line, size_t size, struct spec_place place, struct diag *diag)
 {
     bool may_begin = true;
@@ -335,7 +335,7 @@ static bool explain_line(const char *line, size_t size, struct spec_place place,
     return false;
 }
 
-/* Bytes before a column. */
+/* Returns the byte offset of a column. */
 static size_t offset_of(const char *line, size_t size, uint32_t column)
 {
     size_t at = 0;
@@ -345,7 +345,7 @@ static size_t offset_of(const char *line, size_t size, uint32_t column)
     return at;
 }
 
-/* "seeds:5": the first colon of a line has no blank behind it. */
+/* Reports a first colon that has no space after it, as in "seeds:5". */
 static bool explain_colon(const char *line, size_t size, struct spec_place place, struct diag *diag)
 {
     const char *colon = size == 0 ? NULL : memchr(line, ':', size);
@@ -360,8 +360,8 @@ static bool explain_colon(const char *line, size_t size, struct spec_place place
     return true;
 }
 
-/* The very character that the parser did not take: "@every 30s", "`x`", or one that looks like a
- * blank. */
+/* Explains the character that the parser rejected, as in "@every 30s" or "`x`", or a lookalike
+ * of a space. */
 static bool explain_character(const char *line, size_t size, struct spec_place place,
                               struct diag *diag)
 {
@@ -383,8 +383,9 @@ static bool explain_character(const char *line, size_t size, struct spec_place p
     return true;
 }
 
-/* Is there no ": " before the place, so that its line goes on with what the one before began? */
-static bool goes_on(const char *line, size_t size, uint32_t column)
+/* Returns true if no ": " precedes the column, so the line continues the previous line's
+ * value. */
+static bool is_continuation(const char *line, size_t size, uint32_t column)
 {
     const size_t end = offset_of(line, size, column);
     size_t at = 0;
@@ -394,8 +395,8 @@ static bool goes_on(const char *line, size_t size, uint32_t column)
     return at + 1 >= end;
 }
 
-/* The column in which a line begins, and the one of its first key, behind the dashes of a list;
- * false: it is empty or a remark. */
+/* Finds the line's first column, and the column of its first key after any list dashes. Returns
+ * false for an empty line or a comment. */
 static bool find_columns(const char *line, size_t size, uint32_t *begin, uint32_t *key)
 {
     size_t at = 0;
@@ -413,7 +414,8 @@ static bool find_columns(const char *line, size_t size, uint32_t *begin, uint32_
     return at < size && line[at] != '#' && line[at] != '\r';
 }
 
-/* "key: value": nothing that could go on in the next lines, as "key:" and "key: {" do. */
+/* Returns true for "key: value", which cannot continue on the next line as "key:" and "key: {"
+ * can. */
 static bool has_plain_value(const char *line, size_t size)
 {
     const char *colon = memchr(line, ':', size);
@@ -424,7 +426,7 @@ static bool has_plain_value(const char *line, size_t size)
     return at < line + size && strchr("#\r|>&!{[\"'", *at) == NULL;
 }
 
-/* A key that stands in a column of its own, between those of the lines above it. */
+/* Reports a key whose column lies between the columns of the keys above it. */
 static bool explain_column(struct spec_place place, struct diag *diag)
 {
     size_t size = 0;
@@ -443,7 +445,7 @@ static bool explain_column(struct spec_place place, struct diag *diag)
             continue;
         }
         if (above == 0 && !has_plain_value(line, size)) {
-            return false; /* what it began goes on */
+            return false; /* its value continues below */
         }
         above = above == 0 ? key : above;
         if (begin == own || key == own) {
@@ -464,10 +466,10 @@ bool source_explain(struct spec_place place, const char *problem, struct diag *d
 {
     size_t size = 0;
     const char *line = diag_line(diag, place.file, place.line, &size);
-    /* That a key has no colon is only seen in the next line. */
+    /* The parser detects a missing colon only in the next line. */
     const bool is_late = strstr(problem, "expected ':'") != NULL ||
                          (strstr(problem, "mapping values are not allowed") != NULL &&
-                          goes_on(line, size, place.column));
+                          is_continuation(line, size, place.column));
     for (uint32_t back = 0; back < (is_late ? 2 : 1) && place.line > back; back++) {
         const struct spec_place at = {place.file, place.line - back, 1};
         line = diag_line(diag, place.file, at.line, &size);

@@ -9,7 +9,7 @@
 
 #include <stddef.h>
 
-/* Room for an access log, which becomes text of its scenario. */
+/* The limit allows for an access log, which becomes part of its scenario's text. */
 #define SOURCE_BYTES_MAX   ((size_t)64 << 20)
 #define SOURCE_ANCHORS_MAX 1000
 
@@ -26,11 +26,11 @@ bool source_decode(const char *file, struct source *source, struct arena *arena,
 bool source_load(const char *file, size_t limit, struct text *content, struct diag *diag);
 /* Appends the UTF-8 `text` in the encoding that `file` has now, with its byte order mark. */
 void source_encode_like(const char *file, const char *text, struct text *out);
-/* Like source_decode, and adds the text to the diag's sources and checks that it is one. */
+/* Like source_decode. It also adds the text to the diag's sources and rejects binary data. */
 bool source_read(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 
-/* Reports a plain key at `place` that begins with a lookalike of a space, or contains a lookalike
- * of a colon. No key is meant to. Returns true if it reported one. */
+/* Reports a plain key at `place` that begins with a lookalike of a space, or contains a
+ * lookalike of a colon. Returns true if it reported the key. */
 bool source_explain_key(struct spec_place place, const char *text, struct diag *diag);
 
 /* Explains libyaml's error `problem` at `place` by a common character that YAML rejects, such as a

@@ -21,7 +21,7 @@ struct upgrade {
     struct err *err;
 };
 
-/* A text, compiled. */
+/* A compiled scenario text. */
 struct compiled {
     struct diag diag;
     struct scenario *scenario;
@@ -54,15 +54,16 @@ static void forget(struct compiled *compiled)
 
 /* ------------------------------------------------------------------------------- demands */
 
-/* Is the warning about this node? A mapping in block style begins where its first key does, but
- * only words are wide. */
+/* Returns true if the warning is about this node. A block mapping begins at its first key, but
+ * only a scalar is wider than one column. */
 static bool is_about(const struct diag_entry *warning, const struct yaml_node *node)
 {
     return node->place.line == warning->place.line && node->place.column == warning->place.column &&
            node->width == warning->width;
 }
 
-/* The tree without what the warning is about. Recursive over trees that the parser bounded. */
+/* Returns the tree without the subject of the warning. The parser limits the depth of the
+ * recursion. */
 static const struct yaml_node *without(struct arena *arena, const struct yaml_node *node,
                                        const struct diag_entry *warning)
 {
@@ -90,7 +91,7 @@ static const struct yaml_node *without(struct arena *arena, const struct yaml_no
                       : yaml_sequence_new(arena, node->place, items, count);
 }
 
-/* Finds a demand on the file, one that cannot be met here before the others. */
+/* Finds a demand on the file. It prefers a demand that the upgrade cannot fix. */
 static const struct diag_entry *find_demand(const struct upgrade *upgrade, const struct diag *diag)
 {
     const struct diag_entry *found = NULL;
@@ -105,8 +106,8 @@ static const struct diag_entry *find_demand(const struct upgrade *upgrade, const
     return found;
 }
 
-/* The text without what has no effect; NULL after an error. */
-static const char *mend(struct upgrade *upgrade, const char *text)
+/* Returns the text without the settings that have no effect, or NULL after an error. */
+static const char *remove_idle_keys(struct upgrade *upgrade, const char *text)
 {
     for (bool is_mended = false; !is_mended;) {
         struct compiled compiled;
@@ -208,7 +209,7 @@ bool upgrade_text(const char *file, const char *text, const struct catalog *cata
 {
     struct upgrade upgrade = {.file = file, .catalog = catalog, .err = err};
     arena_init(&upgrade.arena);
-    text = mend(&upgrade, text);
+    text = remove_idle_keys(&upgrade, text);
     text = text != NULL ? state_version(&upgrade, text) : NULL;
     const bool is_upgraded = text != NULL && raise(&upgrade, text, out);
     arena_release(&upgrade.arena);
@@ -281,7 +282,8 @@ bool upgrade_keeps_child(const struct upgrade_pair *pair, const struct catalog *
     }
     arena_init(&base.arena);
     child.base_text = pair->base_old;
-    bases[0] = are_removals_harmless(&base, &child, pair) ? mend(&base, pair->base_old) : NULL;
+    bases[0] =
+        are_removals_harmless(&base, &child, pair) ? remove_idle_keys(&base, pair->base_old) : NULL;
     const bool is_kept = is_same_over(&child, pair->text, bases);
     arena_release(&base.arena);
     return is_kept;

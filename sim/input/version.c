@@ -83,20 +83,20 @@ static bool is_list(const char *pattern)
     return pattern[0] == '[';
 }
 
-/* Of the first step. */
+/* Returns the length of the pattern's first step. */
 static size_t step_length(const char *pattern)
 {
     return is_list(pattern) ? strlen("[]") : strcspn(pattern, ".[");
 }
 
-/* The text behind `length` bytes and a point. */
-static const char *behind(const char *text, size_t length)
+/* Returns the text after `length` bytes and a dot. */
+static const char *after_step(const char *text, size_t length)
 {
     text += length;
     return text + (*text == '.' ? 1 : 0);
 }
 
-/* Does the word begin with the step, and then end or go on with tags ("failures{cell:x}")? */
+/* Returns true if the word is the step, possibly followed by tags as in "failures{cell:x}". */
 static bool is_step(const char *pattern, const char *word)
 {
     const size_t length = step_length(pattern);
@@ -104,20 +104,21 @@ static bool is_step(const char *pattern, const char *word)
                                  (word[length] == '\0' || strchr(".[{", word[length]) != NULL));
 }
 
-/* Follows the pattern along a path. Returns what the path leaves of the pattern, a part of it: ""
- * when it leads to the key, whose name begins at `*name`, or beyond. NULL: it leads elsewhere. */
+/* Matches a path against the pattern, and returns the unmatched rest of the pattern. The rest is
+ * "" if the path leads to the key or below it. The key's name then begins at `*name`. Returns NULL
+ * if the path does not match. */
 static const char *follow(const char *path, const char *pattern, const char **name)
 {
-    const char *rest = behind(pattern, step_length(pattern));
+    const char *rest = after_step(pattern, step_length(pattern));
     if (*path == '\0') {
         return pattern;
     }
     if (is_list(pattern) && *path == '[') {
         path += strcspn(path, "]");
-        return follow(behind(path, *path == ']' ? 1 : 0), rest, name);
+        return follow(after_step(path, *path == ']' ? 1 : 0), rest, name);
     }
-    const char *next = behind(path, strcspn(path, ".["));
-    if (is_list(pattern)) { /* the name of an item, unless one mapping stands for the list */
+    const char *next = after_step(path, strcspn(path, ".["));
+    if (is_list(pattern)) { /* an item's name, unless one mapping replaces the list */
         const char *left = follow(next, rest, name);
         return left != NULL ? left : follow(path, rest, name);
     }
@@ -155,7 +156,7 @@ static const struct yaml_node *rename_in(const struct renaming *renaming,
                                          const struct yaml_node *node, const char *pattern)
 {
     const size_t length = step_length(pattern);
-    const char *rest = behind(pattern, length);
+    const char *rest = after_step(pattern, length);
     if (is_list(pattern)) {
         if (node->kind != YAML_SEQUENCE) {
             return rename_in(renaming, node, rest);
@@ -186,8 +187,8 @@ static const struct yaml_node *rename_in(const struct renaming *renaming,
 
 /* ------------------------------------------------------------------------------- defaults */
 
-/* Of what no file has. */
-static const struct spec_place nowhere;
+/* The position of nodes that are in no file. */
+static const struct spec_place no_place;
 
 struct filling {
     const char *initial;
@@ -199,8 +200,8 @@ static const struct yaml_node *fill_object(const struct filling *filling,
                                            const struct schema_object *object,
                                            const struct yaml_node *node, const char *pattern);
 
-/* Is the mapping one that the default is about? */
-static bool is_beside(const char *beside, const struct yaml_node *mapping)
+/* Returns true if the row's condition on a sibling key holds in this mapping. */
+static bool has_sibling(const char *beside, const struct yaml_node *mapping)
 {
     char name[64];
     if (beside == NULL) {
@@ -221,13 +222,13 @@ static bool is_beside(const char *beside, const struct yaml_node *mapping)
     return is_one;
 }
 
-/* `object` describes the items of a map or list, the one mapping that stands for a list, or the
+/* `object` describes the items of a map or list, a single mapping in place of a list, or the
  * node itself. */
 static const struct yaml_node *fill_below(const struct filling *filling,
                                           const struct schema_object *object,
                                           const struct yaml_node *node, const char *pattern)
 {
-    const char *rest = behind(pattern, step_length(pattern));
+    const char *rest = after_step(pattern, step_length(pattern));
     const struct yaml_node *filled = node;
     if (is_list(pattern) && node->kind == YAML_SEQUENCE) {
         for (uint32_t i = 0; i < node->count; i++) {
@@ -246,7 +247,7 @@ static const struct yaml_node *fill_below(const struct filling *filling,
     return fill_object(filling, object, node, is_list(pattern) ? rest : pattern);
 }
 
-/* The value of a key on the way to the default; NULL when there is none. */
+/* Returns the value of a key on the path to the default, or NULL if there is none. */
 static const struct yaml_node *fill_value(const struct filling *filling,
                                           const struct schema_key *key,
                                           const struct yaml_node *parent, const char *pattern)
@@ -257,7 +258,7 @@ static const struct yaml_node *fill_value(const struct filling *filling,
         const bool is_always_there = key->initial != NULL && strcmp(key->initial, "{}") == 0;
         return is_always_there
                    ? fill_object(filling, key->object,
-                                 yaml_mapping_new(filling->arena, nowhere, NULL, NULL, 0), pattern)
+                                 yaml_mapping_new(filling->arena, no_place, NULL, NULL, 0), pattern)
                    : NULL;
     }
     if (key->form == SCHEMA_EITHER && value->kind == YAML_SCALAR && !yaml_is_null(value)) {
@@ -278,19 +279,20 @@ static const struct yaml_node *fill_object(const struct filling *filling,
     const size_t length = step_length(pattern);
     const char *name = arena_strndup(filling->arena, pattern, length);
     const struct schema_key *key = schema_key_of(object, name);
-    const char *rest = behind(pattern, length);
+    const char *rest = after_step(pattern, length);
     const struct yaml_node *value = NULL;
     if (*rest != '\0') {
         value = fill_value(filling, key, node, rest);
-    } else if (yaml_find(node, name) == NULL && is_beside(filling->beside, node)) {
+    } else if (yaml_find(node, name) == NULL && has_sibling(filling->beside, node)) {
         value = yaml_parse_own(filling->initial, filling->arena);
     }
     const struct yaml_node *own = yaml_find_key(node, name);
-    own = own != NULL ? own : yaml_scalar_new(filling->arena, nowhere, name);
+    own = own != NULL ? own : yaml_scalar_new(filling->arena, no_place, name);
     return value == NULL ? node : yaml_with(filling->arena, node, own, value);
 }
 
-/* Is there a key of this name, or a path (of a sweep) that ends in it? Recursive over the tree. */
+/* Returns true if the tree has a key of this name, or a sweep path that ends in it. It recurses
+ * over the tree. */
 static bool has_key(const struct yaml_node *node, const char *name)
 {
     bool is_there = false;
@@ -310,7 +312,7 @@ static bool is_for(const struct version_change *change, const struct yaml_node *
     return change->was != NULL && (change->only_for == NULL || has_key(tree, change->only_for));
 }
 
-/* The first change after the version says what the default was in it. */
+/* The first change after the version gives that version's default. */
 const struct yaml_node *version_fill(const struct version *version, const struct yaml_node *tree,
                                      struct arena *arena)
 {
@@ -324,7 +326,7 @@ const struct yaml_node *version_fill(const struct version *version, const struct
     return tree;
 }
 
-/* Without such a change the last one says it. */
+/* Without such a change, the last change gives the default. */
 const struct yaml_node *version_fill_base(const struct version *version,
                                           const struct yaml_node *tree, struct arena *arena)
 {
@@ -358,11 +360,12 @@ bool version_is_conditional(const struct version *version, const char *line, siz
     return false;
 }
 
-/* What describes the value where a path ends that leaves `left` of the pattern. */
+/* Returns the schema object at the end of a path. `left` is the unmatched rest of the
+ * pattern. */
 static const struct schema_object *object_at(const char *pattern, const char *left)
 {
     const struct schema_object *object = schema_root();
-    for (const char *at = pattern; at < left; at = behind(at, step_length(at))) {
+    for (const char *at = pattern; at < left; at = after_step(at, step_length(at))) {
         char name[64];
         if (!is_list(at) && *at != '*') {
             snprintf(name, sizeof(name), "%.*s", (int)step_length(at), at);
@@ -433,7 +436,7 @@ const char *version_path_of_axis(const char *key)
     return length > 0 && key[length] == '=' ? key + length + 1 : key;
 }
 
-/* The paths of a sweep, and their values. Labels go on showing the words of the file. */
+/* Renames the paths and values of a sweep. Labels keep the names that the file uses. */
 static const struct yaml_node *raise_sweep(const struct version *version,
                                            const struct yaml_node *sweep, struct arena *arena,
                                            struct diag *diag)
@@ -463,7 +466,7 @@ static const struct yaml_node *raise_sweep(const struct version *version,
     return raised == NULL ? sweep : raised;
 }
 
-/* Paths in a map of lists, or of single ones. */
+/* Renames the paths in a map whose values are paths or lists of paths. */
 static const struct yaml_node *raise_zip(const struct version *version, const struct yaml_node *zip,
                                          struct arena *arena, struct diag *diag)
 {
@@ -505,12 +508,13 @@ const struct yaml_node *version_raise(const struct version *version, const struc
                          raise_zip(version, zip, arena, diag));
     }
     const struct yaml_node *own = yaml_find_key(tree, "squall");
-    const struct yaml_node *key = own != NULL ? own : yaml_scalar_new(arena, nowhere, "squall");
+    const struct yaml_node *key = own != NULL ? own : yaml_scalar_new(arena, no_place, "squall");
     const char *newest = arena_printf(arena, "%d", VERSION_NEWEST);
     return yaml_with(arena, tree, key, yaml_scalar_new(arena, key->place, newest));
 }
 
-/* `own` with the keys that `after` has and `before` has not; both are trees over `own`. */
+/* Returns `own` with the keys that are in `after` but not in `before`. Both trees extend
+ * `own`. */
 static const struct yaml_node *adopt(const struct yaml_node *own, const struct yaml_node *before,
                                      const struct yaml_node *after, struct arena *arena)
 {
@@ -552,15 +556,15 @@ const struct yaml_node *version_rewrite(const struct version *version, const str
 
 /* ------------------------------------------------------------------------------- explaining */
 
-/* The key of the schema that a change is about: that of its new name, or the map that it is a name
- * in. */
+/* Returns the schema key of a change: the key with the new name, or the map that contains the
+ * name. */
 static const struct schema_key *key_of(const struct version_change *change)
 {
     const struct schema_object *object = schema_root();
     const struct schema_key *key = NULL;
     for (const char *at = change->path; *at != '\0' && object != NULL;) {
         const size_t length = step_length(at);
-        const char *rest = behind(at, length);
+        const char *rest = after_step(at, length);
         char name[64];
         snprintf(name, sizeof(name), "%.*s", (int)length, at);
         if (!is_list(at) && *at != '*') {

@@ -19,15 +19,15 @@
 #define VERSION_NEWEST 2
 
 struct version_change {
-    uint32_t since;   /* the version that has the new meaning, 2 or more */
-    const char *path; /* of the key as `squall explain` prints it: "load.*.rate", "faults[].at" */
-    const char *renamed; /* its new name; `path` has the old one. Or NULL, and */
-    const char *was;     /* its default before, */
-    const char *is;      /* and since then, as YAML; */
-    /* only where this key has a single value ("every": not a distribution with a mean), or one of
-     * these ("action=delay|loss"); NULL: everywhere */
+    uint32_t since;      /* the version that has the new meaning, 2 or more */
+    const char *path;    /* the key as `squall explain` prints it: "load.*.rate", "faults[].at" */
+    const char *renamed; /* the key's new name, if `path` is its old name; else NULL */
+    const char *was;     /* the old default as YAML, if the default changed */
+    const char *is;      /* the new default as YAML */
+    /* The row applies only if this sibling key has a single value ("every": not a distribution)
+     * or one of the listed values ("action=delay|loss"). NULL: it always applies. */
     const char *beside;
-    const char *only_for; /* it matters only to files that have a key of this name; NULL: to all */
+    const char *only_for; /* the row applies only to files with this key; NULL: to all files */
 };
 
 struct version {
@@ -39,27 +39,28 @@ struct version {
 /* 1 <= number <= VERSION_NEWEST */
 struct version version_of(uint32_t number);
 
-/* Reads the number of a file; 0 when it has none. False after a report. */
+/* Reads a file's version number, or 0 if it has none. Returns false after reporting an error. */
 bool version_read(const struct yaml_node *tree, uint32_t *number, struct diag *diag);
 
 /* Renames the file's keys to the newest version. A new name that is already present is reported. */
 const struct yaml_node *version_raise(const struct version *version, const struct yaml_node *tree,
                                       struct arena *arena, struct diag *diag);
-/* The path in the key of a sweep, "PATH" or "WORDS=PATH". */
+/* Returns the path in a sweep key, which is "PATH" or "WORDS=PATH". */
 const char *version_path_of_axis(const char *key);
-/* The same for a path, and for the value that is put there unless it is NULL. */
+/* Like version_raise, for an override's path and for its value, which may be NULL. */
 void version_raise_setting(const struct version *version, const char **path,
                            const struct yaml_node **value, struct arena *arena, struct diag *diag);
-/* The tree with the defaults of the version where these have changed and the tree has nothing. */
+/* Returns the tree with the version's old defaults inserted for absent keys. */
 const struct yaml_node *version_fill(const struct version *version, const struct yaml_node *tree,
                                      struct arena *arena);
-/* Is this line of a normalised text a default of the version that only matters beside another key?
+/* Returns true if this line of a normalised text is an old default that depends on another key.
  * A printed sweep has such a default in all cells, including those where it has no effect. */
 bool version_is_conditional(const struct version *version, const char *line, size_t length);
-/* The values of a sweep with the same, for a sweep that is printed and not run. */
+/* Like version_fill, for the values of a sweep that is printed instead of run. */
 const struct yaml_node *version_fill_sweep(const struct version *version,
                                            const struct yaml_node *sweep, struct arena *arena);
-/* The same for the base of a file of another version: newer defaults are written in as well. */
+/* Like version_fill, for a base whose extending file has another version. It also inserts the
+ * newer defaults. */
 const struct yaml_node *version_fill_base(const struct version *version,
                                           const struct yaml_node *tree, struct arena *arena);
 /* Rewrites the file in the newest version with the same meaning, on top of `base` (from

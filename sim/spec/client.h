@@ -96,7 +96,7 @@ struct spec_limits {
 struct spec_pacing {
     bool is_enabled;
     uint32_t beta_milli;      /* fraction of the rate kept after a throttling error; < 1000 */
-    uint32_t scale_milli;     /* of the cubic; >= 1 */
+    uint32_t scale_milli;     /* scale constant of the cubic function; >= 1 */
     uint32_t smoothing_milli; /* weight of the newest measurement; <= 1000 */
     uint32_t rate_min_milli;  /* per second */
 };
@@ -106,8 +106,8 @@ struct spec_connection {
     bool is_enabled;
     bool is_awaited; /* calls wait indefinitely for a connection; else they fail between tries */
     uint32_t round_trips;       /* before the first request; 1 .. SPEC_ROUND_TRIPS_MAX */
-    int64_t timeout_ns;         /* of a try, at least; > 0 */
-    int64_t backoff_initial_ns; /* from the start of a try to that of the next; > 0 */
+    int64_t timeout_ns;         /* minimum timeout of an attempt; > 0 */
+    int64_t backoff_initial_ns; /* between the starts of two attempts; > 0 */
     int64_t backoff_max_ns;
     uint32_t backoff_multiplier_milli;
     uint64_t jitter; /* out of 2^32 */

@@ -178,7 +178,7 @@ struct spec_fault {
     bool is_every_start; /* `every` is measured from start to start, not from end to start */
     int64_t from_ns;
     int64_t until_ns;
-    struct dist duration; /* 0: instantaneous (kill: stays down for ever when has_no_end) */
+    struct dist duration; /* 0: instantaneous (kill: permanent if has_no_end) */
     /* Effect: */
     struct dist delay;    /* DELAY, IO_LATENCY: added */
     uint64_t probability; /* LOSS, CORRUPT, DUPLICATE, IO_FAULT, LOST_FSYNC, BIT_ROT, IO_LATENCY,
@@ -228,7 +228,7 @@ struct spec_fault {
      * probability; 0: no scaling */
     uint64_t strength;
     const struct spec_mixed *mixed; /* NULL: the fault is not part of the fault mix */
-    bool is_trigger; /* four arms: the control arm omits it */
+    bool is_trigger;                /* recovery test: the control run omits it */
     struct spec_place place;
 };
 

@@ -69,7 +69,7 @@ struct spec_check {
 /* A violation that is a known bug of the shipped code under test. It is counted separately and does
  * not fail the run. */
 struct spec_known {
-    const char *check;   /* the oracle that sees it; NULL: the entry has a signature instead */
+    const char *check;   /* the check that detects it; NULL: the entry has a signature instead */
     const char *library; /* applies only when the model's version contains this text */
     const char *reason;
     const char *signature;     /* a pattern (analysis/check/signature.h), or NULL */

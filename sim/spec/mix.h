@@ -55,7 +55,7 @@ static inline const struct sq_value *spec_mix_value(const struct spec_varied *va
 }
 
 /* The index of the fault's variant, or -1 if the seed disables the fault. A seed enables 1, 2 or 3
- * in 6 sets: some bugs need many kinds of faults at once, and others a system that makes progress.
+ * in 6 sets: some bugs need many kinds of faults together, and others a system that progresses.
  */
 static inline int spec_mix_variant(const struct spec_fault *fault, uint64_t seed)
 {

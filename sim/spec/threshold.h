@@ -61,7 +61,7 @@ struct spec_gauge {
 
 /* The scope of a threshold on a fleet estimate. */
 struct spec_estimate_tags {
-    const char *service; /* NULL: it is no such threshold */
+    const char *service; /* NULL: the threshold is not on an estimate */
     const char *cell;    /* only cells whose label has this text; NULL: any */
     const char *method;  /* only cells estimated by this method; NULL: any */
     uint32_t machines;   /* only cells with this many machines; 0: any */
@@ -81,7 +81,7 @@ struct spec_threshold {
     struct spec_place place;
     const char *cell;  /* "rate=9/s", of the tag {cell:rate=9/s}: only of cells whose label contains
                           it; NULL: of all */
-    bool is_elsewhere; /* not of this cell; set by the plan */
+    bool is_elsewhere; /* the threshold does not apply to this cell; set by the plan */
     /* "rate=5/s", of the tag {than:rate=5/s}, which needs `cell`. The threshold then applies to
      * this cell's value minus that of another cell, whose label contains the text and which differs
      * on the fewest axes. NULL: no difference. */

@@ -14,7 +14,7 @@ enum spec_workload {
 
 struct spec_workload_row {
     const char *word;
-    uint32_t read; /* enum sq_step_kind, or 0, as are the next two */
+    uint32_t read; /* enum sq_step_kind or 0; likewise the next two */
     uint32_t update;
     uint32_t other;
     uint32_t keys;

@@ -101,10 +101,10 @@ const struct schema_object always_object = OBJECT_SHORT("always", always_keys, "
 
 /* ------------------------------------------------------------------------------- the reader */
 
-#define NAME_USUAL "sql" /* as the table says */
+#define NAME_USUAL "sql" /* the schema's default */
 #define NAME_SIZE  64
 
-/* "-12.5": what a statement's number can be compared with. */
+/* Returns true for a decimal number such as "-12.5". */
 static bool is_number(const char *text)
 {
     static const char digits[] = "0123456789";
@@ -156,7 +156,7 @@ static void read_nodes(struct build *build, struct view view, struct spec_sql *s
     }
 }
 
-/* Keys of other words than the one that the check has. */
+/* Rejects keys that belong to another kind of check. */
 static void refuse_others(struct build *build, struct view view)
 {
     static const struct {
@@ -188,7 +188,7 @@ static uint32_t count_own(const struct run_spec *spec)
     return count;
 }
 
-/* Names a check that squall has none for. */
+/* Assigns the name of a custom check. */
 static void name_check(struct build *build, struct view view, const char *usual,
                        struct spec_check *check)
 {
@@ -224,7 +224,7 @@ static void read_sql(struct build *build, struct view view, struct spec_check *c
     check->sql = sql;
 }
 
-/* "./My_Check.so" is "my-check". */
+/* Derives a check's name from its file: "./My_Check.so" becomes "my-check". */
 static const char *name_of_file(struct build *build, const char *path)
 {
     const char *slash = strrchr(path, '/');

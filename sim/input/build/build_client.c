@@ -349,8 +349,8 @@ static const struct schema_key outlier_keys[] = {
 };
 static const struct schema_object outlier_object = OBJECT("outlierDetection", outlier_keys);
 
-/* The policies of a client besides `retry`, each a block that presets may write:
- * X(name, key, description). The rows of a block are NAME_object, its reader is read_NAME. */
+/* The client policies other than `retry`: X(name, key, description). A preset may set each
+ * block. NAME_object is the block's schema, and read_NAME is its reader. */
 #define POLICIES(X)                                                                                \
     X(hedging, "hedging",                                                                          \
       "Hedged requests: the client sends extra copies of a slow request, as in gRPC's proposal "   \
@@ -542,7 +542,7 @@ static uint32_t count_of(int64_t number)
     return number >= UINT32_MAX ? UINT32_MAX : (uint32_t)number;
 }
 
-/* A limit whose word means that there is none. */
+/* Reads a limit that has a special word for "no limit". */
 static uint32_t limit_of(struct view view, const char *key)
 {
     int64_t number = view_number(view, key, SCHEMA_WORD);
@@ -685,8 +685,8 @@ static uint32_t callers_of(struct view view)
     return wanted < SPEC_CALLERS_MAX ? (uint32_t)wanted : SPEC_CALLERS_MAX;
 }
 
-/* No attempt lasts longer than its operation. Who writes that it does is told; a preset may say so
- * of a client whose deadline is its own. */
+/* Limits the timeout of an attempt to the operation's deadline. A longer timeout is reported,
+ * unless it comes from a preset. */
 static void limit_timeout(struct build *build, struct view view, struct spec_client *client)
 {
     if (client->timeout_ns <= client->deadline_ns) {

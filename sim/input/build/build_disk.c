@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The disks of hosts: one for all, and rules for some. */
+ * Reads the default disk, and the rules for the disks of selected hosts. */
 #include "sim/input/build/build.h"
 
 #include "sim/input/filesystem.h"
@@ -140,12 +140,12 @@ const struct schema_object disk_object = OBJECT("disk", disk_keys);
 
 /* ------------------------------------------------------------------------------- the reader */
 
-/* What the file system decides, and the words that overrule it. */
+/* Applies the file system's rules, and then the keys that override them. */
 static void build_filesystem(struct view view, struct spec_disk *disk)
 {
     const int64_t directory = view_number(view, "directory", 0);
     filesystem_apply((uint32_t)view_number(view, "filesystem", 0), disk);
-    if (directory == 1) { /* no journal: names are written back as data are */
+    if (directory == 1) { /* no journal: directory entries are written back like data */
         disk->directory = SPEC_DIRECTORY_STRICT;
         disk->is_replaced_whole = false;
         disk->name_age_ns = disk->data_age_ns;

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* Words of events, and what they are to the engine. */
+/* The event names of the scenario format, and their engine events. */
 #define EVENTS(X)                                                                                  \
     X("follower", SPEC_EVENT_ROLE, SQ_ROLE_FOLLOWER)                                               \
     X("candidate", SPEC_EVENT_ROLE, SQ_ROLE_CANDIDATE)                                             \
@@ -92,9 +92,9 @@ static const struct schema_key event_keys[] = {
 };
 const struct schema_object event_object = OBJECT("when", event_keys);
 
-/* ---------------------------------------------------------------------------------------- whom */
+/* ------------------------------------------------------------------------------- selectors */
 
-/* Can a selected node ever have the role? */
+/* Checks that a selected node can have the role. */
 static void check_role(struct build *build, struct view view, const char *key,
                        const struct spec_selector *selector)
 {
@@ -117,7 +117,7 @@ static void check_role(struct build *build, struct view view, const char *key,
     }
 }
 
-/* Is there another fault, or an event, whose victims can be shared? */
+/* Checks that `as` names another fault or an event, whose target nodes are reused. */
 static void check_as(struct build *build, struct view fault, struct view view, const char *as)
 {
     const bool is_event = strcmp(as, SPEC_AS_EVENT) == 0;
@@ -153,7 +153,7 @@ void build_victims(struct build *build, struct view fault, struct view view,
 
 /* ---------------------------------------------------------------------------------------- when */
 
-/* Is it a probe that nodes reach, and not one that squall works out when it judges? */
+/* Checks that nodes report the probe. squall derives other probes only after the run. */
 static void check_probe(struct build *build, struct view view, const char *name)
 {
     const struct sq_name *own = build->catalog->shown;

@@ -44,7 +44,7 @@ static void build_host(struct build *build, struct view view, struct spec_host *
     build_restart(build, view_at(view, "restart"), &host->restart);
 }
 
-/* NULL after a report. */
+/* Returns NULL after reporting an error. */
 static const struct sq_model *find_model(const struct yaml_node *name,
                                          const struct catalog *catalog, const char *folder,
                                          struct diag *diag)
@@ -78,14 +78,14 @@ static const struct sq_model *find_model(const struct yaml_node *name,
     return NULL;
 }
 
-/* What build_options works with. */
+/* The arguments of build_options. */
 struct completion {
     const struct yaml_node *tree;
     const struct catalog *catalog;
     const char *folder;
 };
 
-/* `node`, the system or a group, with its options completed. */
+/* Returns `node`, which is the system or a group, with its options completed. */
 static const struct yaml_node *complete_options(const struct completion *completion,
                                                 const struct yaml_node *node, const char *path,
                                                 struct arena *arena, struct diag *diag)
@@ -93,8 +93,8 @@ static const struct yaml_node *complete_options(const struct completion *complet
     const struct yaml_node *name = yaml_find(node, "model");
     const struct sq_model *model =
         name == NULL ? NULL : find_model(name, completion->catalog, completion->folder, diag);
-    /* What stands for a model that is not there, where nothing is to be run, is of no version of
-     * the interface, and takes any options. */
+    /* A placeholder replaces a missing model when nothing will run. It has no interface version
+     * and accepts any options. */
     if (model == NULL || model->abi_version == 0) {
         return node;
     }
@@ -102,7 +102,7 @@ static const struct yaml_node *complete_options(const struct completion *complet
     struct schema_object object = option_object(model, arena);
     const struct yaml_node *options =
         schema_complete(&object, yaml_find(node, "options"), path, SCHEMA_FILL_ALL, arena, diag);
-    if (text_is_same_word(name->text, model->name)) { /* "RAFT" is raft in all that follows */
+    if (text_is_same_word(name->text, model->name)) { /* normalises "RAFT" to "raft" */
         struct yaml_node *plain = yaml_scalar_new(arena, name->place, model->name);
         plain->width = name->width;
         node = yaml_with(arena, node, yaml_find_key(node, "model"), plain);
@@ -163,7 +163,8 @@ static void read_options(struct build *build, struct view view, struct spec_grou
                            key.name);
         }
         if (key.type == SCHEMA_RATE && values[index].number < 0) {
-            values[index].number = -1 - values[index].number; /* a bare one counts for a second */
+            values[index].number =
+                -1 - values[index].number; /* a rate without a unit is per second */
         }
     }
     group->options = values;
@@ -179,7 +180,7 @@ static bool is_allowed(struct view view, const char *call)
     return i < count;
 }
 
-/* What a plug-in does behind the back of the simulation has to be allowed. */
+/* Rejects a plugin's unsimulated calls, unless `allowCalls` lists them. */
 static void check_calls(struct build *build, struct view view, const struct sq_model *model)
 {
     const struct yaml_node *name = view_node(view, "model");
@@ -294,7 +295,7 @@ static void build_group(struct build *build, struct view view, const char *name,
 
 /* ------------------------------------------------------------------------------- copies */
 
-/* The number of the copy that the name says, "store-7"; 0: it says none. */
+/* Returns the copy number in a name such as "store-7", or 0 if there is none. */
 static uint32_t copy_number(const struct build_entry *entry, const char *name)
 {
     const size_t length = strlen(entry->name);
@@ -305,7 +306,7 @@ static uint32_t copy_number(const struct build_entry *entry, const char *name)
     return is_one && number <= UINT32_MAX ? (uint32_t)number : 0;
 }
 
-/* Two entries cannot share a name, nor can one be called as a copy of another is. */
+/* Rejects an entry that has the name of another entry or of one of its copies. */
 static void check_names(struct build *build, struct view system)
 {
     const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
@@ -325,7 +326,7 @@ static void check_names(struct build *build, struct view system)
     build_check_unique(build, system, "groups", names, build->entry_count);
 }
 
-/* How many groups each entry stands for. Returns how many there are in all. */
+/* Reads each entry's number of groups, and returns the total. */
 static uint32_t read_entries(struct build *build, struct view system)
 {
     uint32_t group_count = 0;
@@ -345,7 +346,7 @@ static uint32_t read_entries(struct build *build, struct view system)
             build_complain(build, view, "copies", MISTAKE_TOO_MANY,
                            "%" PRIu32 " copies of %" PRIu32 " node%s: more than %d nodes in total",
                            entry->count, nodes, nodes == 1 ? "" : "s", NODE_SET_MAX);
-            entry->count = node_count + nodes < NODE_SET_MAX /* as many as there is room for */
+            entry->count = node_count + nodes < NODE_SET_MAX /* the maximum */
                                ? (uint32_t)(NODE_SET_MAX - node_count) / nodes
                                : 1;
         }
@@ -355,7 +356,7 @@ static uint32_t read_entries(struct build *build, struct view system)
     return group_count;
 }
 
-/* The groups of an entry: all are like the first. */
+/* Builds an entry's first group, and copies it. */
 static void build_entry(struct build *build, struct view view, const struct build_entry *entry)
 {
     struct spec_group *first = &build->spec->groups[entry->first];
@@ -437,7 +438,7 @@ struct build_entry build_find_groups(struct build *build, struct view view, cons
 
 /* ------------------------------------------------------------------------------- clients */
 
-/* The policy of the calls of a group to one other: the next of its clients, when it is right. */
+/* Appends the client with which a group calls another group, unless the client is invalid. */
 static void build_group_client(struct build *build, struct view view,
                                const struct build_entry *entry)
 {
@@ -473,7 +474,7 @@ static void build_group_client(struct build *build, struct view view,
     group->client_count++;
 }
 
-/* Policies of the calls between groups. */
+/* Builds the client policies of calls between groups. */
 static void build_group_clients(struct build *build, struct view view,
                                 const struct build_entry *entry)
 {

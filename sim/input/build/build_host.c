@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* A slowdown is of processors: does what the node serves need one? */
+/* Checks that the node's service time uses the CPU, which is all that a slowdown affects. */
 static void check_slowdown(struct build *build, struct view view,
                            const struct spec_selector *selector)
 {
@@ -38,7 +38,7 @@ static void check_slowdown(struct build *build, struct view view,
     }
 }
 
-/* Which clocks jump. */
+/* Reads which clocks jump. */
 static void read_clocks(struct build *build, struct view view, struct spec_fault *fault)
 {
     enum { REALTIME, MONOTONIC };

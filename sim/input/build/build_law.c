@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define DELAY_STEPS 64 /* quantiles of a delay law, and as many for its tail */
+#define DELAY_STEPS 64 /* quantiles of a delay distribution; its tail has as many */
 
 /* ------------------------------------------------------------------------------- the words */
 
@@ -107,16 +107,16 @@ const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "
 
 /* ------------------------------------------------------------------------------- the reader */
 
-/* A gamma law is made into an empirical one. */
+/* A gamma distribution is converted to an empirical one. */
 #define DIST_GAMMA_AS_EMPIRICAL ((enum dist_kind)(DIST_WEIBULL + 1))
 
 struct law_row {
     enum dist_kind kind;
     const char *name;
-    const char *keys; /* that belong to it */
+    const char *keys; /* the distribution's keys */
 };
 
-/* In the order of the choices of law.distribution. */
+/* The rows are in the order of the choices of the key `distribution`. */
 static const struct law_row law_rows[] = {
     {DIST_CONSTANT, "constant", " value latency "},
     {DIST_UNIFORM, "uniform", " min max "},
@@ -128,7 +128,7 @@ static const struct law_row law_rows[] = {
     {DIST_GAMMA_AS_EMPIRICAL, "gamma", " mean shape "},
 };
 
-/* The row that the law states, or that its keys show. */
+/* Returns the row that `distribution` names, or that the other keys imply. */
 static const struct law_row *find_law(struct view law)
 {
     int64_t stated = view_number(law, "distribution", -1);
@@ -150,16 +150,16 @@ static const struct law_row *find_law(struct view law)
     UNREACHABLE();
 }
 
-/* A law being read. */
+/* The state for reading one distribution. */
 struct law_reader {
     struct build *build;
     struct view law;
     const struct law_row *row;
-    bool may_return; /* it may be of a round trip */
-    bool has_failed; /* a complaint was made */
+    bool allows_round_trip; /* `roundTrip` is allowed */
+    bool has_failed;        /* an error was reported */
 };
 
-/* Complains about the first key that does not belong to the law. */
+/* Reports the first key that does not belong to the distribution. */
 static bool check_law_keys(const struct law_reader *reader)
 {
     const struct view law = reader->law;
@@ -168,7 +168,8 @@ static bool check_law_keys(const struct law_reader *reader)
         char spaced[64];
         snprintf(spaced, sizeof(spaced), " %s ", key);
         const bool is_way = strcmp(key, "roundTrip") == 0;
-        const bool belongs = strcmp(key, "distribution") == 0 || (is_way && reader->may_return) ||
+        const bool belongs = strcmp(key, "distribution") == 0 ||
+                             (is_way && reader->allows_round_trip) ||
                              strstr(reader->row->keys, spaced) != NULL;
         if (!belongs && view_has(law, key)) {
             build_complain(
@@ -184,7 +185,7 @@ static bool check_law_keys(const struct law_reader *reader)
     return true;
 }
 
-/* The first of two keys that is there; complains when none is. */
+/* Returns the first of two keys that is present. Reports an error if both are absent. */
 static int64_t need_either(struct law_reader *reader, const char *first, const char *second)
 {
     struct view law = reader->law;
@@ -235,7 +236,7 @@ static void read_lognormal(struct law_reader *reader, struct dist *dist)
     }
 }
 
-/* weibull, gamma: mean and shape. */
+/* Reads the mean and shape of a Weibull or gamma distribution. */
 static void read_shaped(struct law_reader *reader, struct dist *dist)
 {
     struct err err = {0};
@@ -294,7 +295,7 @@ static void read_law(struct law_reader *reader, struct dist *dist)
     UNREACHABLE();
 }
 
-/* False after a complaint, and when there was one before. */
+/* Returns false if an error was reported now or earlier. */
 static bool read_and_check(struct law_reader *reader, const char *key, struct dist *dist)
 {
     struct err err = {0};
@@ -324,7 +325,7 @@ bool build_law(struct build *build, struct view view, const char *key, int64_t o
     return false;
 }
 
-/* In the order of the choices of link.distribution. */
+/* The rows are in the order of the choices of link.distribution. */
 enum jitter_kind {
     JITTER_NONE,
     JITTER_UNIFORM,
@@ -368,7 +369,7 @@ void build_jitter(struct build *build, struct view view, int64_t *latency_ns, st
     }
 }
 
-/* Half of each value, rounded up. */
+/* Halves each value, rounding up. */
 static void halve(struct arena *arena, struct dist *law)
 {
     struct dist_point *points = arena_alloc_array(arena, law->point_count + 1, sizeof(*points));
@@ -381,13 +382,14 @@ static void halve(struct arena *arena, struct dist *law)
     law->b = (law->b + 1) / 2;
 }
 
-/* A law instead of a latency and its jitter. Of a median and a 99th percentile it is what light
- * does not take that is lognormal: both hold, and nothing is faster than light. */
+/* Reads a distribution that replaces a latency and its jitter. With a median and a p99, only the
+ * time above the travel time of light is lognormal. Both quantiles hold, and no sample is faster
+ * than light. */
 static void read_measured(struct build *build, struct view view, int64_t floor_ns,
                           struct spec_link *link)
 {
     struct law_reader reader = {
-        .build = build, .law = view_at(view, "latency"), .may_return = true};
+        .build = build, .law = view_at(view, "latency"), .allows_round_trip = true};
     struct dist law = {.kind = DIST_CONSTANT};
     link->latency_ns = 0;
     link->jitter = law;
@@ -433,8 +435,8 @@ void build_latency(struct build *build, struct view view, int64_t floor_ns, stru
     build_jitter(build, view, &link->latency_ns, &link->jitter);
 }
 
-/* A fixed part and an unbounded law have no law of their own: the sum is given by its quantiles,
- * evenly spaced first and then halving the distance to one, so that the tail is as exact as the
+/* The sum of a constant and an unbounded distribution is represented by its quantiles. They are
+ * evenly spaced at first. Later ones halve the distance to 1, so the tail is as exact as the
  * middle. */
 void build_delay(struct build *build, struct view view, struct dist *law)
 {

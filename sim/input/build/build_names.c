@@ -26,7 +26,7 @@ static void add(struct names *names, enum sq_name_kind kind, const struct sq_nam
     }
 }
 
-/* The keys of the options in which a scenario gives names to patterns of a program's log. */
+/* Adds the names that the scenario gives to patterns in a program's log. */
 static void add_log_names(struct names *names, enum sq_name_kind kind,
                           const struct spec_group *group)
 {
@@ -47,7 +47,7 @@ static void add_log_names(struct names *names, enum sq_name_kind kind,
     }
 }
 
-/* Probes that the code under test names while it runs. */
+/* Returns true for probes that the code under test names at run time. */
 static bool is_dynamic_probe(const char *name)
 {
     static const char *const prefixes[] = {SPEC_ANTITHESIS_PREFIX, "buggify:"};
@@ -59,17 +59,18 @@ static bool is_dynamic_probe(const char *name)
     return false;
 }
 
-/* What the nodes of the scenario and squall itself show; false: a model does not say. */
+/* Collects the names that squall and the scenario's models report. Returns false if a model does
+ * not declare its names. */
 static bool collect(const struct build *build, enum sq_name_kind kind, struct names *names)
 {
-    bool is_said = build->catalog->shown != NULL;
+    bool is_declared = build->catalog->shown != NULL;
     names->count = 0;
-    for (uint32_t i = 0; is_said && build->catalog->shown[i].name != NULL; i++) {
+    for (uint32_t i = 0; is_declared && build->catalog->shown[i].name != NULL; i++) {
         add(names, kind, &build->catalog->shown[i]);
     }
     for (uint32_t group = 0; group < build->spec->group_count; group++) {
         const struct sq_model *model = build->spec->groups[group].model;
-        is_said = is_said && model != NULL && spec_says_names(model);
+        is_declared = is_declared && model != NULL && spec_says_names(model);
         for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
             add(names, kind, &model->names[i]);
         }
@@ -77,7 +78,7 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
             add_log_names(names, kind, &build->spec->groups[group]);
         }
     }
-    return is_said;
+    return is_declared;
 }
 
 static void check_shown(struct build *build, const struct yaml_node *node, enum sq_name_kind kind,
@@ -119,8 +120,8 @@ void build_check_shown(struct build *build, const struct yaml_node *node, enum s
 
 /* ------------------------------------------------------------------------------- patterns */
 
-/* Is it the name, or one of "raft.*"? */
-static bool is_meant(const char *pattern, const char *name)
+/* Returns true if the name equals the wanted name or matches a pattern such as "raft.*". */
+static bool matches_name(const char *pattern, const char *name)
 {
     const size_t length = strlen(pattern);
     const bool is_open = length > 2 && strcmp(pattern + length - 2, ".*") == 0;
@@ -171,14 +172,14 @@ bool build_take_checks(struct build *build, const struct spec_check *pattern)
     struct names own;
     bool is_any = false;
     for (uint32_t i = 0; known != NULL && known[i] != NULL; i++) {
-        if (is_meant(pattern->name, known[i])) {
+        if (matches_name(pattern->name, known[i])) {
             take(build->spec, pattern, known[i]);
             is_any = true;
         }
     }
     collect(build, SQ_NAME_INVARIANT, &own);
     for (uint32_t i = 0; i < own.count; i++) {
-        if (is_meant(pattern->name, own.items[i])) {
+        if (matches_name(pattern->name, own.items[i])) {
             take(build->spec, pattern, own.items[i]);
             is_any = true;
         }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Links between nodes. */
+ * Reads the links between nodes. */
 #include "sim/input/build/build.h"
 
 #include "sim/input/language.h"
@@ -200,11 +200,11 @@ static void build_link(struct build *build, struct view view, int64_t floor_ns,
     dist_prepare(&link->jitter);
 }
 
-/* Two regions between which a rule has nodes or clients. */
+/* Two regions whose nodes or clients a rule connects. */
 struct span {
     uint32_t one;
     uint32_t other;
-    int64_t floor_ns; /* 0: there are none, or nobody knows how far they are apart */
+    int64_t floor_ns; /* 0: there are no such regions, or their distance is unknown */
 };
 
 static bool has_region(const struct run_spec *spec, uint32_t region, const struct node_set *nodes,
@@ -213,7 +213,7 @@ static bool has_region(const struct run_spec *spec, uint32_t region, const struc
     return node_set_meets(&spec->regions[region].nodes, nodes) || (regions >> region & 1) != 0;
 }
 
-/* Those that are farthest apart. */
+/* Returns the rule's two most distant regions. */
 static struct span longest_span(const struct build *build, const struct spec_link_rule *rule)
 {
     const struct run_spec *spec = build->spec;
@@ -268,8 +268,8 @@ static void build_rule(struct build *build, struct view view, struct spec_link_r
     check_floor(build, view, &span, &rule->link);
 }
 
-/* Is there a rule from all of one region to all of the other? */
-static bool is_ruled(const struct run_spec *spec, uint64_t one, uint64_t other)
+/* Returns true if a rule connects all of one region to all of the other. */
+static bool has_rule(const struct run_spec *spec, uint64_t one, uint64_t other)
 {
     for (uint32_t i = 0; i < spec->link_rule_count; i++) {
         const struct spec_link_rule *rule = &spec->link_rules[i];
@@ -281,8 +281,9 @@ static bool is_ruled(const struct run_spec *spec, uint64_t one, uint64_t other)
     return false;
 }
 
-/* Racks of one room: nothing says of any two regions how far they are from each other. */
-static bool is_one_place(const struct build *build)
+/* Returns true if the scenario gives no distance between any regions, as for racks in one
+ * room. */
+static bool has_no_distances(const struct build *build)
 {
     const struct run_spec *spec = build->spec;
     bool is_one = true;
@@ -296,8 +297,8 @@ static bool is_one_place(const struct build *build)
     return is_one;
 }
 
-/* Says of each of two regions without a rule whose place nobody knows. A place that is written and
- * wrong has been reported. */
+/* Reports regions that have neither coordinates nor a rule between them. Invalid coordinates
+ * were already reported. */
 static void check_places(struct build *build, uint32_t one, uint32_t other)
 {
     const uint32_t both[] = {one, other};
@@ -313,14 +314,14 @@ static void check_places(struct build *build, uint32_t one, uint32_t other)
     }
 }
 
-/* What no rule says about two regions their distance does: rules before all others. Two in one
- * place are linked as nodes of one region are. */
+/* Adds a rule with the default latency for each pair of regions. These rules come first, so the
+ * user's rules override them. Regions at one location are linked like nodes of one region. */
 static void build_distances(struct build *build, struct view view)
 {
     struct run_spec *spec = build->spec;
     const uint32_t count = spec->region_count;
     const uint32_t room = spec->link_rule_count + count * count / 2;
-    if (is_one_place(build)) {
+    if (has_no_distances(build)) {
         return;
     }
     struct spec_link_rule *rules = arena_alloc_array(build->arena, room + 1, sizeof(*rules));
@@ -334,7 +335,7 @@ static void build_distances(struct build *build, struct view view)
                 .to_regions = UINT64_C(1) << other,
                 .link = spec->link_default,
             };
-            if (is_ruled(spec, rule.from_regions, rule.to_regions)) {
+            if (has_rule(spec, rule.from_regions, rule.to_regions)) {
                 continue;
             }
             rule.link.latency_ns = 2 * build_region_floor(build, one, other);

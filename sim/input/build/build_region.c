@@ -30,7 +30,7 @@ const struct schema_object region_object = OBJECT("region", region_keys);
 
 /* ------------------------------------------------------------------------------- places */
 
-/* "-77.4": millionths of a degree. */
+/* Converts a text such as "-77.4" to millionths of a degree. */
 static bool read_degrees(const char *text, int64_t limit, int64_t *millionths)
 {
     char tidied[64];
@@ -53,7 +53,7 @@ static bool read_degrees(const char *text, int64_t limit, int64_t *millionths)
     return is_fine;
 }
 
-/* NULL: it is not said, or not understood. */
+/* Returns NULL if the coordinates are absent or invalid. */
 static const struct globe_point *read_place(struct build *build, struct view region)
 {
     if (!view_has(region, "at") || region.node->is_bad) {
@@ -97,7 +97,7 @@ uint64_t build_region_bit(const struct run_spec *spec, const char *text)
     return 0;
 }
 
-/* Index of a region, UINT32_MAX after a complaint at `node`. */
+/* Returns a region's index, or UINT32_MAX after reporting an error at `node`. */
 static uint32_t find_region(struct build *build, const struct yaml_node *node)
 {
     const struct run_spec *spec = build->spec;
@@ -126,7 +126,7 @@ uint32_t build_find_region(struct build *build, struct view view, const char *ke
 
 /* ------------------------------------------------------------------------------- nodes */
 
-/* Shares the nodes of a group among the regions that it names, or among all. */
+/* Distributes a group's nodes over the regions that it names, or else over all regions. */
 static void place_group(struct build *build, struct view view, const struct spec_group *group)
 {
     struct run_spec *spec = build->spec;

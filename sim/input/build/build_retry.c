@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * `retry` of a client, and the budget in it. */
+ * Reads a client's `retry` and its retry budget. */
 #include "sim/input/build/build.h"
 
 #include "sim/input/language.h"
@@ -8,14 +8,15 @@
 
 #include <string.h>
 
-/* As in the schema, and so in every normalised text: nobody may have asked for it. */
+/* The schema's default. Every normalised text contains it, so it does not show the user's
+ * intent. */
 #define PUSHBACK_MAX_NS_USUAL (5 * NS_PER_S)
 
 /* ------------------------------------------------------------------------------- the words */
 
 #define STATUS_CHOICE(code, number, name, definite) "|" name
 const char language_statuses[] = SQ_STATUS_MAP(STATUS_CHOICE);
-/* What can be retried besides: SPEC_REFUSED_STREAM. */
+/* Returns the retried statuses, which may include SPEC_REFUSED_STREAM. */
 static const char retried[] = SQ_STATUS_MAP(STATUS_CHOICE) "|refused-stream";
 #define FAILURES_AND_MORE (retried + sizeof("|ok|") - 1)
 
@@ -331,7 +332,7 @@ static void read_budget(struct build *build, struct view budget, struct spec_cli
     client->budget_counts_answers = view_number(budget, "filledBy", 0) == 1;
 }
 
-/* What the preset's own client never exceeds. */
+/* Limits the attempts to the maximum of the library that the preset models. */
 static void limit_attempts(struct build *build, struct view retry, struct spec_client *client)
 {
     const char *name = view_text(retry, "preset");

@@ -8,8 +8,8 @@
 
 #include <string.h>
 
-/* At full strength: every 10 s on average, for such a time. Loss, duplicates and clogs are as
- * strong as the VOPR of TigerBeetle draws them. */
+/* At full strength, a fault is injected every 10 s on average. The strengths of loss, duplicates
+ * and clogs follow TigerBeetle's VOPR. */
 #define SWARM_EVERY_NS (10 * NS_PER_S)
 
 struct swarm_row {
@@ -20,7 +20,7 @@ struct swarm_row {
     int64_t delay_ns;
 };
 
-/* In the order of the choices. */
+/* The rows are in the order of the key's choices. */
 #define SWARM_WORDS "kill|pause|power-loss|partition|clog|delay|loss|duplicate|disk-latency|suspend"
 static const struct swarm_row swarm_rows[] = {
     {SPEC_NODE_CHAOS, SPEC_ACTION_KILL, 2 * NS_PER_S, 0, 0},
@@ -92,7 +92,7 @@ static void read_span(struct build *build, struct view view, int64_t *from_ns, i
     }
 }
 
-/* Streams and results are known by the name of a fault. */
+/* A fault's name must be unique, because it identifies the random stream and the results. */
 static void check_name(struct build *build, struct view view, const struct spec_fault *faults,
                        uint32_t index)
 {

@@ -46,9 +46,10 @@ static void check_service(struct build *build, const struct yaml_node *metric,
                metric->text, asked);
 }
 
-/* Without the four arms no run is ever called metastable, and any limit of that would hold. */
-static void check_arms(struct build *build, const struct yaml_node *metric,
-                       const struct spec_threshold *threshold)
+/* Only the recovery test classifies runs as metastable. Without it, such a threshold always
+ * holds. */
+static void check_recovery_test(struct build *build, const struct yaml_node *metric,
+                                const struct spec_threshold *threshold)
 {
     if (!build->spec->metastability.is_asked && strcmp(threshold->metric, "metastable") == 0) {
         diag_error(build->diag, metric->place, metric->width, MISTAKE_MISSING_PREREQUISITE,
@@ -56,9 +57,9 @@ static void check_arms(struct build *build, const struct yaml_node *metric,
     }
 }
 
-/* A limit that every value keeps looks like a gate and is none. */
-static void check_void(struct build *build, const struct yaml_node *text,
-                       const struct spec_threshold *threshold)
+/* Reports a threshold that no value can violate. */
+static void check_can_fail(struct build *build, const struct yaml_node *text,
+                           const struct spec_threshold *threshold)
 {
     if (threshold->limit.is_void) {
         diag_demand(build->diag, text->place, text->width, MISTAKE_CANNOT_FAIL,
@@ -67,8 +68,8 @@ static void check_void(struct build *build, const struct yaml_node *text,
     }
 }
 
-/* Takes a tag, "cell:", out of "metric{cell:rate=9/s,name:x}" and leaves the rest, without empty
- * braces; returns its value, NULL when there is none. */
+/* Removes a tag such as "cell:" from "metric{cell:rate=9/s,name:x}", and also the braces if they
+ * become empty. Returns the tag's value, or NULL if it is absent. */
 static const char *take_tag(struct arena *arena, const char *tag, const char **metric)
 {
     const char *open = strchr(*metric, '{');
@@ -95,8 +96,7 @@ static const char *take_tag(struct arena *arena, const char *tag, const char **m
     return value;
 }
 
-/* Complains of a difference between cells that cannot be asked for, beside what thresholds of the
- * metric allow. */
+/* Reports an invalid comparison of cells. The catalog checks whether the metric supports it. */
 static void check_than(struct build *build, const struct yaml_node *metric,
                        const struct spec_threshold *threshold)
 {
@@ -123,7 +123,7 @@ static void check_than(struct build *build, const struct yaml_node *metric,
     }
 }
 
-/* Only of metrics that are about operations, and only of places that have clients. */
+/* The tag `region` needs a metric of operations, and a region that has clients. */
 static void check_region(struct build *build, const struct yaml_node *metric,
                          const struct spec_threshold *threshold)
 {
@@ -190,8 +190,8 @@ void build_thresholds(struct build *build)
                 check_service(build, map->keys[index], &threshold);
                 check_than(build, map->keys[index], &threshold);
                 check_region(build, map->keys[index], &threshold);
-                check_arms(build, map->keys[index], &threshold);
-                check_void(build, text, &threshold);
+                check_recovery_test(build, map->keys[index], &threshold);
+                check_can_fail(build, text, &threshold);
                 build_check_shown(build, map->keys[index],
                                   threshold.limit.metric == THRESHOLD_COUNTER ? SQ_NAME_COUNTER
                                                                               : SQ_NAME_GAUGE,

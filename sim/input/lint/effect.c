@@ -287,7 +287,7 @@ static bool has_only_programs(const struct run_spec *spec)
 }
 
 /* Options of programs that only faults use. A recipe may state its server's stop signal for later
- * use, so that option is reported only beside a fault that seems to send it. */
+ * use, so that option is reported only if a fault seems to send it. */
 static const char *why_unused_by_faults(const struct run_spec *spec, const char *key)
 {
     bool has_upgrade = false;

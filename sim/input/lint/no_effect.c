@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each client policy block has a switch that is off by default. A user who sets only the block's
- * other keys expects it to work. An explicit switch, as in normalised files, is taken as
- * intended. */
+ * Each client policy block has a switch that is off by default. Setting only the block's other
+ * keys is probably a mistake. An explicit switch, as in normalised files, is taken as intended. */
 #include "sim/input/lint/no_effect.h"
 
 #include "sim/base/base.h"
@@ -12,7 +11,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* Did somebody write this key? Defaults stand where their mapping does, and presets nowhere. */
+/* Returns true if the user wrote the key. A default has the position of its mapping, and a preset
+ * has no position. */
 static bool is_written(struct view view, const char *key)
 {
     const struct yaml_node *node = view_node(view, key);
@@ -24,7 +24,7 @@ static bool is_written(struct view view, const char *key)
     return own->line != owner->line || own->column != owner->column || own->file != owner->file;
 }
 
-/* The first of the keys, NULL-terminated, that somebody wrote; or NULL. */
+/* Returns the first key of a NULL-terminated list that the user wrote, or NULL. */
 static const char *first_written(struct view view, const char *const *keys)
 {
     while (*keys != NULL && !is_written(view, *keys)) {
@@ -33,7 +33,7 @@ static const char *first_written(struct view view, const char *const *keys)
     return *keys;
 }
 
-/* The same of all keys of the block but the first, which is its switch. */
+/* Like first_written, for all keys of the block except its switch, which is the first key. */
 static const char *first_of_block(struct view view)
 {
     uint32_t index = 1;
@@ -55,7 +55,7 @@ static const char *const throttling_keys[] = {"multiplier", "window", NULL};
 
 struct idle_switch {
     const char *key;
-    const char *on;            /* what to write there */
+    const char *on;            /* the value that enables the block */
     const char *const *others; /* keys of the same block that need it; NULL: all */
 };
 static const struct idle_switch retry_switch = {"maxAttempts", "3", retry_keys};
@@ -64,8 +64,7 @@ static const struct idle_switch pacing_switch = {"type", "adaptive", pacing_keys
 static const struct idle_switch throttling_switch = {"type", "throttling", throttling_keys};
 static const struct idle_switch block_switch = {"enabled", "true", NULL};
 
-/* Says that the first of the other keys has no effect, where the switch is off and nobody wrote it.
- */
+/* Reports the first dependent key if the switch is off by default. */
 static void check_switch(struct build *build, struct view view, const struct idle_switch *what,
                          bool is_on)
 {
@@ -82,15 +81,15 @@ static void check_switch(struct build *build, struct view view, const struct idl
     diag_end(build->diag, outer);
 }
 
-/* What only some routes look at: the key, if somebody wrote it. */
-static void check_route(struct build *build, struct view view, const char *key, bool is_heeded,
+/* Reports a key that the user wrote and that the route does not use. */
+static void check_route(struct build *build, struct view view, const char *key, bool is_used,
                         const char *routes)
 {
     if (!is_written(view, key)) {
         return;
     }
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
-    if (!is_heeded) {
+    if (!is_used) {
         build_report(build, view, key, diag_idle, MISTAKE_NO_EFFECT,
                      "'%s' has no effect without 'route: %s'", key, routes);
     }
@@ -106,9 +105,9 @@ static void check_balancing(struct build *build, struct view client)
         is_least || route == SPEC_ROUTE_RANDOM || route == SPEC_ROUTE_ROUND_ROBIN;
     const bool is_on = view_number(outlier, "enabled", 0) != 0;
     check_switch(build, outlier, &block_switch, is_on);
-    /* The usual number stands in every normalised text. */
-    const bool is_usual = view_number(client, "choiceCount", 2) == 2;
-    check_route(build, client, "choiceCount", is_least || is_usual, "least-requests");
+    /* Every normalised text contains the default. */
+    const bool is_default = view_number(client, "choiceCount", 2) == 2;
+    check_route(build, client, "choiceCount", is_least || is_default, "least-requests");
     struct view retry = view_at(client, "retry");
     const bool is_elsewhere = view_number(retry, "elsewhere", 0) != 0;
     check_route(build, retry, "elsewhere", is_balanced || !is_elsewhere, "round-robin");
@@ -131,7 +130,7 @@ void no_effect_check_client(struct build *build, struct view client)
     check_switch(build, limiter, &pacing_switch, view_number(limiter, "type", 0) == 1);
     check_switch(build, limiter, &throttling_switch, view_number(limiter, "type", 0) == 2);
     check_balancing(build, client);
-    /* Who chooses a preset, if only `none` in a cell of a sweep, has switched it off by that. */
+    /* A preset, even `none` in a cell of a sweep, sets the switch explicitly. */
     if (is_written(retry, "preset")) {
         return;
     }
@@ -170,55 +169,55 @@ void no_effect_check_load(struct build *build, struct view view, const struct sp
 
 /* ------------------------------------------------------------------------------- groups */
 
-static bool is_meant(const struct spec_client *client, const struct build_entry *groups,
-                     bool is_connected)
+static bool calls_group(const struct spec_client *client, const struct build_entry *groups,
+                        bool is_connected)
 {
     return client->target_group < groups->first + groups->count &&
            groups->first < client->target_group + spec_copies(client) &&
            (client->connection.is_enabled || !is_connected);
 }
 
-/* Does anybody call one of the groups, by a connection that has to be made where `is_connected`
- * says so? */
+/* Returns true if a client calls one of the groups. With `is_connected`, only clients that open
+ * connections count. */
 static bool is_called(const struct run_spec *spec, const struct build_entry *groups,
                       bool is_connected)
 {
     bool is_any = false;
     for (uint32_t load = 0; load < spec->load_count; load++) {
-        is_any |= is_meant(&spec->loads[load].client, groups, is_connected);
+        is_any |= calls_group(&spec->loads[load].client, groups, is_connected);
     }
     for (uint32_t other = 0; other < spec->group_count; other++) {
         for (uint32_t i = 0; i < spec->groups[other].client_count; i++) {
-            is_any |= is_meant(&spec->groups[other].clients[i], groups, is_connected);
+            is_any |= calls_group(&spec->groups[other].clients[i], groups, is_connected);
         }
     }
     return is_any;
 }
 
-/* Do calls to the groups need connections, at the start or by the policy that a fault brings? */
+/* Returns true if calls to the groups open connections, initially or under a fault's policy. */
 static bool is_connected(const struct run_spec *spec, const struct build_entry *groups)
 {
     bool is_any = is_called(spec, groups, true);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         for (uint32_t load = 0; fault->load_policies != NULL && load < spec->load_count; load++) {
-            is_any |= fault->loads[load] && is_meant(&fault->load_policies[load], groups, true);
+            is_any |= fault->loads[load] && calls_group(&fault->load_policies[load], groups, true);
         }
         for (uint32_t j = 0; fault->group_policies != NULL && j < spec->group_count; j++) {
             const uint32_t count = fault->groups[j] ? spec->groups[j].client_count : 0;
             for (uint32_t client = 0; client < count; client++) {
-                is_any |= is_meant(&fault->group_policies[j][client], groups, true);
+                is_any |= calls_group(&fault->group_policies[j][client], groups, true);
             }
         }
     }
     return is_any;
 }
 
-/* What a host says of connections, where nobody makes any. */
+/* Reports a host's connection settings if no client opens connections. */
 static void check_host(struct build *build, struct view host, bool is_needed)
 {
     struct view cpu = view_at(host, "cpu");
-    /* The usual values stand in every normalised text. */
+    /* Every normalised text contains the defaults. */
     const bool is_limit = is_written(host, "connections") &&
                           view_number(host, "connections", SCHEMA_WORD) != SCHEMA_WORD;
     const bool is_cost =
@@ -236,10 +235,10 @@ static void check_host(struct build *build, struct view host, bool is_needed)
     diag_end(build->diag, outer);
 }
 
-/* What a host says of memory, where nobody counts any. */
+/* Reports a host's memory settings if its memory is not simulated. */
 static void check_memory(struct build *build, struct view host, bool is_counted)
 {
-    /* The usual values stand in every normalised text. */
+    /* Every normalised text contains the defaults. */
     const bool is_limit = is_written(host, "memory") && view_number(host, "memory", 0) != INT64_C(4)
                                                                                               << 30;
     const bool is_failure =

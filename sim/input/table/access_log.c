@@ -33,18 +33,18 @@ enum column {
 };
 
 struct log {
-    struct spec_place place; /* of the row */
+    struct spec_place place; /* the current row */
     struct diag *diag;
-    uint32_t columns[COLUMN_COUNT]; /* of a table */
-    struct cell_style style;        /* of its times */
+    uint32_t columns[COLUMN_COUNT]; /* a table's columns */
+    struct cell_style style;        /* the format of the table's times */
     struct map keys;                /* hash of a key -> its number */
-    struct map sizes;               /* number of a key -> bytes that a read got */
+    struct map sizes;               /* a key's number -> the response size of its read */
     struct vec requests;            /* struct spec_access; at_ns as the log has it */
 };
 
 /* --------------------------------------------------------------------------------------- fields */
 
-/* 0: no such word. */
+/* Returns 0 for an unknown word. */
 static uint32_t kind_of(const char *word, size_t length)
 {
     if (cell_is_among("get|read|head|options|query|select|scan|r", word, length)) {
@@ -83,7 +83,7 @@ static bool add_request(struct log *log, const struct spec_access *request)
     return true;
 }
 
-/* False after a report. */
+/* Returns false after reporting an error. */
 static bool read_size(struct log *log, const char *field, uint32_t *size)
 {
     uint64_t number = 0;
@@ -235,7 +235,7 @@ static int compare_times(const void *left, const void *right)
     return a->at_ns < b->at_ns ? -1 : a->at_ns > b->at_ns;
 }
 
-/* Requests of the same second, where nothing finer is known. */
+/* Spreads the requests of each second evenly, for a log without finer times. */
 static void spread(struct vec *requests)
 {
     struct spec_access *items = requests->items;
@@ -322,7 +322,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
 
 /* --------------------------------------------------------------------------------------- public */
 
-/* "replay", or a path to it. */
+/* Returns true for "replay" and for a path that ends in it. */
 static bool is_replay(const char *key)
 {
     const char *last = strrchr(key, '.');
@@ -355,7 +355,7 @@ const struct yaml_node *access_log_take(const struct yaml_node *tree, const char
     return yaml_with(arena, tree, yaml_scalar_new(arena, name->place, "requests"), requests);
 }
 
-/* The number at *at, which it steps over; `otherwise` when there is none. */
+/* Reads the number at *at and advances *at. Returns `otherwise` if there is no number. */
 static uint64_t number_at(const char **at, uint64_t otherwise)
 {
     if (!isdigit((unsigned char)**at)) {

@@ -51,7 +51,8 @@ static const struct yaml_node *points_of(const struct vec *times, struct spec_pl
 
 /* ------------------------------------------------------------------------------- laws */
 
-/* The quantiles of a file; after a report such that nothing else is said about them. */
+/* Returns a file's quantiles. After an error it returns valid quantiles, which cause no further
+ * errors. */
 static const struct yaml_node *load(const struct yaml_node *name, const char *folder,
                                     struct arena *arena, struct diag *diag)
 {
@@ -81,7 +82,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     return points != NULL ? points : points_of(&hour, name->place, arena);
 }
 
-/* Keys whose names are those of a user, or of a model. */
+/* Returns true for keys whose subkeys the user or a model names. */
 static bool is_foreign(const char *key)
 {
     return strcmp(key, "options") == 0 || strcmp(key, "labels") == 0;
