@@ -128,7 +128,7 @@ static _Noreturn void end_node(struct node *node, struct signature_crash crash, 
 }
 
 /* Copies the expression of "EXPRESSION (FILE:LINE)". Released signatures hold only what fits in
- * ASSERTION_BYTES beside the node's name, and keep a place that was cut. */
+ * ASSERTION_BYTES with the node's name, and keep a place that was cut. */
 static void copy_expression(const struct node *node, char expression[ASSERTION_BYTES])
 {
     const size_t name = strnlen(node->env.name, ASSERTION_BYTES - 1);

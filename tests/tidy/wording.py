@@ -1,14 +1,11 @@
 """Finds nonstandard terms in messages, help, scenarios, the manual and the comments of C files.
 
-    python3 tests/tidy/wording.py [PATH...]     lists the terms in the comments below the paths
-
 Code spans and strings without a space are not read, because they are keys or names. Neither are
 the comments of the files in exempt.txt."""
 
 import os
 import re
 import subprocess
-import sys
 from collections.abc import Iterable, Iterator
 
 # A pattern, and the term to use.
@@ -125,14 +122,9 @@ def comment_offences() -> Iterator[str]:
 
 
 def offences() -> Iterator[str]:
-    """One message for each nonstandard term in the text that users read."""
+    """One message for each nonstandard term in the text that users read, and in comments."""
     for name, text in tracked(READ):
         prose = [(offset, passage) for offset, passage in passages(name, text)
                  if name not in KEPT or not re.search(KEPT[name], passage)]
         yield from search(TERMS, name, text, prose)
-
-
-if __name__ == '__main__':
-    for offence in comment_offences():
-        if offence.startswith(tuple(sys.argv[1:]) or ''):
-            print(offence)
+    yield from comment_offences()
