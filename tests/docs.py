@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tests the manual: the commands, links and length of each page.
+"""Tests the manual: the commands, links, source paths and length of each page.
 
     docs.py SQUALL [PAGE...]      all pages, or the given ones
     docs.py --links DIRECTORY     only the links, in an installed copy
@@ -11,6 +11,7 @@ Each page runs as one shell script, in a directory that looks like the checkout.
     ```diff FILE      patches FILE
     ```mermaid FILE   must be the content of FILE
 `…` matches the rest of a line or, alone on a line, any number of lines."""
+import fnmatch
 import os
 import re
 import subprocess
@@ -135,6 +136,19 @@ def check_listed(page: Path) -> Iterator[Result]:
         yield page in listed, "is missing from docs/README.md"
 
 
+def check_paths(page: Path) -> Iterator[Result]:
+    """Each source path that begins a code span or a line is the end of a tracked path. Capitals are placeholders."""
+    tracked = subprocess.run(["git", "ls-files"], cwd=ROOT, check=True, capture_output=True, text=True).stdout.split()
+    text = read(page)
+    words = re.findall(r"`([^`\s]+)[^`\n]*`", BLOCK.sub("", text)) + re.findall(r"^ *(tests/\S+)", text, re.M)
+    foreign = {"legacy.c"}  # of libraft
+    source = r"(sim|models|analysis|reports|tests|scenarios|docs|\.ci)/[\w./*-]*|\w[\w/*-]*\.([ch]|def|sql)"
+    for path in sorted({word for word in words if re.fullmatch(source, word)} - foreign):
+        pattern = re.sub(r"[A-Z]{3,}", "*", path.rstrip("/"))
+        forms = (pattern, f"*/{pattern}", f"{pattern}/*", f"{pattern}.md")
+        yield any(fnmatch.filter(tracked, form) for form in forms), f"the path {path} does not exist"
+
+
 def check_bugs(page: Path) -> Iterator[Result]:
     """The page of real bugs links to each scenario that expects a bug of real code."""
     if page != ROOT / "docs" / "real-bugs.md":
@@ -157,7 +171,7 @@ def results(arguments: list[str]) -> Iterator[tuple[Path, Result]]:
     pages = [Path(name).resolve() for name in arguments[1:]] or [ROOT / name for name in tracked.stdout.split()]
     for page in pages:
         for checks in (check_links(page), check_length(page), check_listed(page), check_bugs(page),
-                       check_commands(page, squall)):
+                       check_paths(page), check_commands(page, squall)):
             yield from ((page, result) for result in checks)
 
 
@@ -165,7 +179,8 @@ def place_of(page: Path, message: str) -> str:
     """The line of the page that has the command or the link of a message, or else its first line."""
     subject = re.match(r"the link (\S+) |(.*?)(?:: prints)?$", message, re.M)
     text = read(page)
-    offset = text.find(f"]({subject[1]})" if subject[1] else f"$ {subject[2]}\n")
+    path = re.match(r"the path (\S+) ", message)
+    offset = text.find(path[1] if path else f"]({subject[1]})" if subject[1] else f"$ {subject[2]}\n")
     return f"{os.path.relpath(page)}:{len(text[:offset + 1].splitlines()) or 1}"
 
 
