@@ -98,11 +98,13 @@ static inline void add_run(struct judged *judged, uint32_t cell, const struct ru
     CHECK_TEXT(err.text, "");
 }
 
+/* A `name` of NULL finds the first claim of the kind. */
 static inline const struct outcome_claim *find_claim(const struct outcome *outcome,
                                                      enum outcome_kind kind, const char *name)
 {
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        if (outcome->claims[i].kind == kind && strcmp(outcome->claims[i].name, name) == 0) {
+        if (outcome->claims[i].kind == kind &&
+            (name == NULL || strcmp(outcome->claims[i].name, name) == 0)) {
             return &outcome->claims[i];
         }
     }

@@ -482,14 +482,28 @@ struct small_score {
     uint32_t wrong; /* verdicts, and explanations */
 };
 
+/* True if an operation's line in the report goes on, to count identical operations. */
+static inline bool small_is_abridged(const struct op_history *op_history,
+                                     const struct finding *finding)
+{
+    bool is_abridged = false;
+    for (uint32_t i = 0; i < finding->operation_count; i++) {
+        struct text line;
+        text_init(&line);
+        text_add(&line, "\n  ");
+        op_history_print(&line, op_history, finding->operations[i]);
+        text_add(&line, ",");
+        is_abridged = is_abridged || strstr(text_of(&finding->text), text_of(&line)) != NULL;
+        text_release(&line);
+    }
+    return is_abridged;
+}
+
 /* True if the reported operations contradict each other, whatever the others did. A report that
  * names only one of several identical operations cannot be verified, and is accepted. */
 static inline bool small_is_explained(struct op_history *op_history, enum small_type type,
                                       const struct finding *finding)
 {
-    if (strstr(text_of(&finding->text), " earlier operations of the same kind") != NULL) {
-        return true;
-    }
     for (uint32_t i = 0; i < op_history->operations.count; i++) {
         struct op_history_operation *operation = op_history_at(op_history, i);
         bool is_named = operation->outcome == SQ_OUTCOME_FAIL;
@@ -501,7 +515,8 @@ static inline bool small_is_explained(struct op_history *op_history, enum small_
             operation->finish = OP_HISTORY_PENDING;
         }
     }
-    return !small_is_linearizable(op_history, type, false);
+    return !small_is_linearizable(op_history, type, false) ||
+           small_is_abridged(op_history, finding);
 }
 
 /* True if an element checker reports a violation although a valid order exists. */

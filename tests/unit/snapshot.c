@@ -16,6 +16,7 @@
 #include "tests/unit/harness.h"
 
 #include <CUnit/TestRun.h>
+#include <ctype.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -23,8 +24,10 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#define HEADING "== "
-#define ADVICE  "If this is intended, run `make snapshots`."
+#define HEADING       "== "
+#define GAP           " ... "
+#define EXCERPT_STOPS "<>\n"
+#define ADVICE        "If this is intended, run `make snapshots`."
 
 static struct {
     struct text stored; /* the running test's section, without its heading */
@@ -174,6 +177,73 @@ static void add_entry(struct text *section, const char *text)
     text_add(section, "\n");
 }
 
+static bool splits_number(const char *text, const char *at)
+{
+    return at > text && isdigit((unsigned char)at[-1]) && isdigit((unsigned char)at[0]);
+}
+
+/* Matches `data` from `at` on, and returns the end of the match or NULL. Its first part must start
+ * at `at`. No gap between its parts may contain a character of `stops`. */
+static const char *match(const char *text, const char *at, const char *data, const char *stops)
+{
+    const char *latest = at;
+    for (;;) {
+        const char *gap = strstr(data, GAP);
+        const size_t length = gap != NULL ? (size_t)(gap - data) : strlen(data);
+        while (strncmp(at, data, length) != 0 || splits_number(text, at) ||
+               splits_number(text, at + length)) {
+            if (at++ == latest) {
+                return NULL;
+            }
+        }
+        at += length;
+        if (gap == NULL) {
+            return at;
+        }
+        data = gap + strlen(GAP);
+        latest = at + strcspn(at, stops);
+    }
+}
+
+struct span {
+    const char *start;
+    const char *end; /* NULL: there is no match */
+};
+
+static struct span find(const char *text, const char *from, const char *data, const char *stops)
+{
+    struct span span = {from, match(text, from, data, stops)};
+    while (span.end == NULL && *span.start != '\0') {
+        span.start++;
+        span.end = *span.start == *data ? match(text, span.start, data, stops) : NULL;
+    }
+    return span;
+}
+
+bool snapshot_mentions(const char *text, const char *data)
+{
+    return find(text, text, data, "").end != NULL;
+}
+
+bool snapshot_has_excerpt(const char *document, const char *data)
+{
+    return find(document, document, data, EXCERPT_STOPS).end != NULL;
+}
+
+void snapshot_check_excerpt(const char *document, const char *data, const char *file, int line)
+{
+    const struct span span = find(document, document, data, EXCERPT_STOPS);
+    struct text text = {0};
+    if (span.end == NULL) {
+        text_printf(&text, "the document lacks \"%s\"", data);
+        report(false, &text, file, line);
+        return;
+    }
+    text_add_bytes(&text, span.start, (size_t)(span.end - span.start));
+    snapshot_check((const char *const[]){text_of(&text), NULL}, file, line);
+    text_release(&text);
+}
+
 void snapshot_check_data(const char *const *arguments, const char *file, int line)
 {
     const char *text = arguments[0] != NULL ? arguments[0] : "";
@@ -181,11 +251,9 @@ void snapshot_check_data(const char *const *arguments, const char *file, int lin
     text_add(&message, text[0] == '\0' ? "the text is empty" : "");
     const char *at = text;
     for (const char *const *data = arguments + 1; message.length == 0 && *data != NULL; data++) {
-        const char *found = strstr(at, *data);
-        if (found == NULL) {
+        at = find(text, at, *data, "").end;
+        if (at == NULL) {
             text_printf(&message, "\"%s\" is missing or out of order in \"%s\"", *data, text);
-        } else {
-            at = found + strlen(*data);
         }
     }
     report(message.length == 0, &message, file, line);

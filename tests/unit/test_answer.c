@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 #include "sim/spec/judging.h"
 #include "tests/unit/judged.h"
+#include "tests/unit/snapshot.h"
 
 #include <strings.h>
 
@@ -34,10 +35,9 @@ static void add_runs(struct judged *judged, const char *check, enum result resul
     CHECK(results_commit(judged->results, &err));
 }
 
-static bool starts_with(const char *text, const char *phrase, const char *rest)
+static bool starts_with(const char *text, const char *phrase)
 {
-    return strncasecmp(text, phrase, strlen(phrase)) == 0 &&
-           strncmp(text + strlen(phrase), rest, strlen(rest)) == 0;
+    return strncasecmp(text, phrase, strlen(phrase)) == 0;
 }
 
 static void check_answer(const char *check, enum result result)
@@ -63,15 +63,19 @@ static void check_answer(const char *check, enum result result)
     add_runs(&judged, check, result);
     CHECK_EQUAL(judge(&judged), statuses[result]);
     const struct outcome_answer *answer = &judged.outcome.answer;
-    CHECK_EQUAL(starts_with(answer->text, phrases->passed, " in 4 runs"), result == PASSED);
-    CHECK_EQUAL(starts_with(answer->text, phrases->failed, " in 1 of 4 runs."),
-                result == FAILED || result == EXPECTED);
-    CHECK_EQUAL(starts_with(answer->text, "the result is unknown", "") &&
-                    strstr(answer->text, check) != NULL,
-                result == UNDECIDED || result == IDLE);
-    CHECK_EQUAL(strcmp(answer->text, "The campaign was interrupted after 3 of 4 runs.") == 0,
-                result == INTERRUPTED);
-    CHECK_TEXT(answer->remark, result == EXPECTED ? "expected failure reproduced" : "");
+    const char *const data[RESULT_COUNT] = {
+        [PASSED] = "4",      [FAILED] = "1 ... 4", [EXPECTED] = "1 ... 4",
+        [UNDECIDED] = check, [IDLE] = check,       [INTERRUPTED] = "3 ... 4"};
+    CHECK_EQUAL(starts_with(answer->text, phrases->passed), result == PASSED);
+    CHECK_EQUAL(starts_with(answer->text, phrases->failed), result == FAILED || result == EXPECTED);
+    CHECK_MENTIONS(answer->text, data[result]);
+    CHECK_EQUAL(answer->remark[0] != '\0', result == EXPECTED);
+    if (strcmp(check, "linearizable") == 0) {
+        CHECK_SNAPSHOT(answer->text);
+        if (result == EXPECTED) {
+            CHECK_SNAPSHOT(answer->remark);
+        }
+    }
     CHECK_EQUAL(answer->question == OUTCOME_ASKS_CORRECTNESS, result <= EXPECTED);
     outcome_release(&judged.outcome);
     close_judged(&judged);

@@ -157,6 +157,6 @@ TEST(arena, an_array_whose_size_overflows_is_an_assertion)
     arena_init(&arena);
     uint32_t *array = arena_alloc_array(&arena, 100, sizeof(uint32_t));
     CHECK(is_zero(array, 400));
-    CHECK(unit_aborts(overflow_an_array, &arena, "assertion failed"));
+    CHECK(unit_aborts(overflow_an_array, &arena, "arena.c:"));
     arena_release(&arena);
 }

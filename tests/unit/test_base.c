@@ -3,6 +3,7 @@
  * Assertions: they abort, say where, and let the context add what it knows. */
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <setjmp.h>
 #include <stdlib.h>
@@ -48,7 +49,7 @@ static void fail_in_context(void *user)
 TEST(base, a_false_assertion_aborts_with_expression_and_file)
 {
     int value = 41;
-    CHECK(unit_aborts(fail_an_assertion, &value, "assertion failed: *value == 42"));
+    CHECK(unit_aborts(fail_an_assertion, &value, "*value == 42"));
     CHECK(unit_aborts(fail_an_assertion, &value, "test_base.c:"));
 }
 
@@ -79,7 +80,7 @@ static bool is_heard;
 
 static void hear_refusal(void *user, const char *text)
 {
-    CHECK(strstr(text, "out of memory (tests/unit/test_base.c:") == text);
+    CHECK_MENTIONS(text, "tests/unit/test_base.c:");
     is_heard = true;
     siglongjmp(user, 1);
 }

@@ -6,6 +6,7 @@
 #include "models/boltlog/bolt.h"
 
 #include "tests/unit/sqlite_lab.h"
+#include "tests/unit/snapshot.h"
 
 #include "models/shared/bytes.h"
 
@@ -639,7 +640,7 @@ static void script_corrupt(struct sq_env *env)
     bolt_close(bolt);
     CHECK_EQUAL(env->disk->write(env, file, garbage, 512, PAGE), SQ_OK);
     CHECK_EQUAL(bolt_open(env, &plain, &bolt, &problem), SQ_E_INVALID);
-    CHECK_TEXT(problem, "no valid meta page");
+    CHECK_SNAPSHOT(problem);
     CHECK_EQUAL(env->disk->remove(env, FILE_NAME), SQ_OK);
     /* A page of the tree that is another one's, or nothing, is seen and not followed. */
     for (uint32_t i = 0; i < ARRAY_COUNT(places); i++) {

@@ -2,6 +2,7 @@
  *
  * Convergence checks: replicas with the same updates have the same state, and all finally agree. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 static struct fixture f;
 
@@ -26,8 +27,8 @@ TEST(check_convergence, all_replicas_must_be_at_one_position_with_one_content_in
     fixture_see(&f, 0, SQ_SEE_STATE, 5, 50, 0);
     fixture_see(&f, 1, SQ_SEE_STATE, 4, 40, 0);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "replicas did not converge: n2 has state 0000000000000028 at "
-                                    "position 4, but n1 has 0000000000000032 at position 5");
+    CHECK_SNAPSHOT(fixture_message(&f),
+                   "n2 ... 0000000000000028 ... 4 ... n1 ... 0000000000000032 ... 5");
     fixture_release(&f);
     start();
     fixture_see(&f, 0, SQ_SEE_STATE, 5, 50, 0);
@@ -51,8 +52,7 @@ TEST(check_convergence, the_same_writes_in_another_order_leave_the_same)
     stored(1, 7, 10, true); /* the last to come wins */
     CHECK(judge_first_violation(f.judge) != NULL);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f),
-               "n2 has value 10 for key 7, but another replica had 11 after the same writes");
+    CHECK_SNAPSHOT(fixture_message(&f), "n2 ... 10 ... 7 ... 11");
     fixture_release(&f);
 }
 
@@ -70,8 +70,7 @@ TEST(check_convergence, who_got_the_same_updates_holds_the_same_at_once)
     fixture_see(&f, 1, SQ_SEE_STATE, 1, 51, 7);
     CHECK(judge_first_violation(f.judge) != NULL);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "n2 has state 0000000000000033, but another replica had "
-                                    "0000000000000032 after the same updates");
+    CHECK_SNAPSHOT(fixture_message(&f), "n2 ... 0000000000000033 ... 0000000000000032");
     fixture_release(&f);
 }
 
@@ -83,8 +82,7 @@ TEST(check_convergence, what_reached_one_replica_must_reach_the_others)
     stored(1, 7, 11, true);
     stored(1, 8, 12, true);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f),
-               "replicas did not converge: n2 has value 11 for key 7, but n1 has 10");
+    CHECK_SNAPSHOT(fixture_message(&f), "n2 ... 11 ... 7 ... n1 ... 10");
     fixture_release(&f);
 }
 

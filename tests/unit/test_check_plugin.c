@@ -2,6 +2,7 @@
  *
  * Checker plugins, tested without a shared object. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 #include "sim/base/base.h"
 
@@ -173,7 +174,7 @@ TEST(check_plugin, one_that_crashes_is_a_violation_of_its_own_and_decides_nothin
     fixture_see(&f, 1, SQ_SEE_LEADER, 13, 0, 0);
     CHECK_EQUAL(fixture_finish(&f), VERDICT_FAIL);
     CHECK_TEXT(result_first_violation(&f.result)->check, "crash:mine");
-    CHECK_TEXT(fixture_message(&f), "the checker died");
+    CHECK_SNAPSHOT(fixture_message(&f));
     CHECK(fixture_row(&f)->is_unknown);
     CHECK_TEXT(told, "");
     fixture_release(&f);

@@ -2,6 +2,7 @@
  *
  * Replica recovery checks: replicas catch up, and a leader remains until the end. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 static struct fixture f;
 
@@ -53,8 +54,7 @@ TEST(check_members_caught_up, whoever_lacks_an_entry_is_found)
     strike(0, 1, 2);
     apply(2, 5, 9);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "n3 has applied only up to position 9 at the end of the run, "
-                                    "but position 10 was committed when the last fault ended");
+    CHECK_SNAPSHOT(fixture_message(&f), "n3 ... 9 ... 10");
     fixture_release(&f);
 }
 
@@ -83,9 +83,7 @@ TEST(check_members_caught_up, entries_that_are_no_commands_are_not_missed)
     apply(1, 1, 11);
     apply(2, 1, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f),
-                 "n3 has applied only up to position 10 at the end of the run, but position 11") !=
-          NULL);
+    CHECK_SNAPSHOT(fixture_message(&f), "n3 ... 10 ... 11");
     fixture_release(&f);
 }
 
@@ -111,7 +109,7 @@ TEST(check_members_caught_up, a_restart_begins_with_what_was_on_the_disk)
     fixture_life(&f, 2, SQ_LIFE_BOOT);
     fixture_see(&f, 2, SQ_SEE_RECOVERED, 6, 0, 0);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "n3 has applied only up to position 6") != NULL);
+    CHECK_SNAPSHOT(fixture_message(&f), "n3 ... 6");
     fixture_release(&f);
 }
 
@@ -136,8 +134,7 @@ TEST(check_members_caught_up, a_fault_that_is_still_there_excuses_them)
     apply(0, 1, 10);
     strike(0, 1, 0);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end of the run, or TCP "
-                                     "connections had not recovered from it");
+    CHECK_SNAPSHOT(fixture_row(&f)->why);
     fixture_release(&f);
 }
 
@@ -189,8 +186,7 @@ TEST(check_leader_stays, one_after_the_other_is_found)
         elect(at, at % 3, (uint64_t)at);
     }
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "n1 has been leader for only 2.999s, less than 10 election "
-                                    "timeouts (10s); elections since the last fault: 6");
+    CHECK_SNAPSHOT(fixture_message(&f), "n1 ... 2.999s ... 10 ... 10s ... 6");
     fixture_release(&f);
 }
 
@@ -218,7 +214,7 @@ TEST(check_leader_stays, a_leader_that_died_without_a_successor_is_found)
     strike(0, 5, 6);
     fixture_life(&f, 0, SQ_LIFE_CRASH);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "there is no leader at the end of the run");
+    CHECK_SNAPSHOT(fixture_message(&f));
     fixture_release(&f);
 }
 
@@ -238,6 +234,6 @@ TEST(check_leader_stays, too_little_time_decides_nothing)
     strike(0, 14, 15);
     elect(22, 1, 2);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_UNKNOWN);
-    CHECK(strstr(fixture_row(&f)->why, "the load ended too soon after the last fault") != NULL);
+    CHECK_SNAPSHOT(fixture_row(&f)->why);
     fixture_release(&f);
 }

@@ -3,6 +3,7 @@
  * The transaction checks on a run, operation by operation. test_transactions.c tests the anomalies
  * that their checker finds. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 static struct fixture f;
 
@@ -34,8 +35,7 @@ TEST(check_transactions, a_write_skew_is_told_as_a_cycle_when_both_have_ended)
     fixture_finish(&f);
     const struct result_violation *found = result_first_violation(&f.result);
     REQUIRE(found != NULL);
-    CHECK_TEXT(found->message, "G2-item: #0 did not see that #1 appended 6 to key 1; "
-                               "#1 did not see that #0 appended 5 to key 2");
+    CHECK_SNAPSHOT(found->message, "G2-item ... #0 ... #1 ... 6 ... 1 ... #1 ... #0 ... 5 ... 2");
     CHECK_EQUAL(found->time_ns, 4 * NS_PER_MS);
     CHECK_EQUAL(found->operation_count, 2);
     fixture_release(&f);

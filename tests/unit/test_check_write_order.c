@@ -3,6 +3,7 @@
  * Write order checks: a replica that has a write must have the writes that its client knew before.
  * test_weaker.c tests the checker for multi-key operations. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 static struct fixture f;
 
@@ -51,9 +52,7 @@ TEST(check_write_order, a_replica_gets_the_writes_of_a_client_in_order)
     play("monotonic-writes", false);
     fixture_see(&f, 1, SQ_SEE_STORED, 2, 20, 1);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f),
-               "n2 has update #2 of key 2, but not the earlier update #1 (value 11, key 1) that "
-               "the same client had written or read: it still has the stale value 10");
+    CHECK_SNAPSHOT(fixture_message(&f), "n2 ... #2 ... 2 ... #1 ... 11 ... 1 ... 10");
     fixture_release(&f);
     play("monotonic-writes", true); /* another client's, and what clients saw is linearizable */
     fixture_see(&f, 1, SQ_SEE_STORED, 2, 20, 1);

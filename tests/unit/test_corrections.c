@@ -227,8 +227,14 @@ static const char *normalise(struct arena *arena, const char *text)
     return result;
 }
 
+struct refusal {
+    const char *text;
+    const char *suggestion; /* NULL: there is none, or the text has several */
+};
+
 /* What the tree means, or NULL and an error. */
-static const char *read_tree(struct arena *arena, const struct yaml_node *tree, const char **error)
+static const char *read_tree(struct arena *arena, const struct yaml_node *tree,
+                             struct refusal *error)
 {
     struct diag diag;
     struct text text;
@@ -244,7 +250,9 @@ static const char *read_tree(struct arena *arena, const struct yaml_node *tree, 
                                  (unsigned long long)plan.seed_count);
         plan_release(&plan);
     }
-    *error = arena_strdup(arena, diag.kept > 0 ? diag.entries[0].text : "");
+    const char *suggestion = diag.kept > 0 ? diag.entries[0].kind.suggestion : NULL;
+    error->text = arena_strdup(arena, diag.kept > 0 ? diag.entries[0].text : "");
+    error->suggestion = suggestion != NULL ? arena_strdup(arena, suggestion) : NULL;
     scenario_free(scenario);
     text_release(&text);
     diag_release(&diag);
@@ -268,19 +276,22 @@ static bool take_quoted(const char **at, char *out)
 }
 
 /* What is wrong, and what to write instead. */
-static uint32_t read_message(const char *message, char *wrong, char proposals[][TEXT_BYTES])
+static uint32_t read_message(const struct refusal *error, char *wrong, char proposals[][TEXT_BYTES])
 {
-    const char *at = message;
-    const char *advice = strstr(message, "write ");
-    const char *other = advice == NULL ? NULL : strstr(advice, ", or add "); /* another key */
-    advice = advice == NULL ? strstr(message, "did you mean ") : advice;
-    uint32_t count = 0;
-    if (advice == NULL || !take_quoted(&at, wrong) || at > advice) {
+    const char *at = error->text;
+    if (!take_quoted(&at, wrong)) {
         return 0;
     }
-    while (count < PROPOSALS_MAX && (other == NULL || advice < other) &&
-           take_quoted(&advice, proposals[count])) {
-        count++;
+    if (error->suggestion != NULL) {
+        snprintf(proposals[0], TEXT_BYTES, "%s", error->suggestion);
+        CHECK(strstr(at, proposals[0]) != NULL);
+        return 1;
+    }
+    uint32_t count = 0;
+    while (count < PROPOSALS_MAX && take_quoted(&at, proposals[count])) {
+        /* A message may also quote the wrong part of the value, or another key. */
+        const bool is_part = strstr(wrong, proposals[count]) != NULL && strchr(at, '\'') != NULL;
+        count += !is_part && strchr(proposals[count], ':') == NULL;
     }
     return count;
 }
@@ -311,28 +322,28 @@ static bool try_value(const struct yaml_node *tree, const char *meant, uint32_t 
     char text[TEXT_BYTES];
     char wrong[TEXT_BYTES];
     char proposals[PROPOSALS_MAX][TEXT_BYTES];
-    const char *error = NULL;
+    struct refusal error = {0};
     struct changing changing = {.arena = &arena, .before = index};
     change(&changing, tree, "");
     const bool is_there = changing.old != NULL;
     if (is_there && !is_free(changing.key, how) && how(changing.old, text)) {
         struct changing written = {.arena = &arena, .before = index, .text = text};
         const char *read = read_tree(&arena, change(&written, tree, ""), &error);
-        const uint32_t count = read != NULL ? 0 : read_message(error, wrong, proposals);
+        const uint32_t count = read != NULL ? 0 : read_message(&error, wrong, proposals);
         bool is_meant = read != NULL && strcmp(read, meant) == 0;
         for (uint32_t i = 0; i < count; i++) {
             struct changing again = {.arena = &arena, .before = index};
             again.text = paste(&arena, text, wrong, proposals[i]);
             read = read_tree(&arena, change(&again, tree, ""), &error);
             if (read == NULL) {
-                CHECK_TEXT(error, again.text);
+                CHECK_TEXT(error.text, again.text);
             }
             is_meant = is_meant || (read != NULL && strcmp(read, meant) == 0);
             (*pasted_count)++;
         }
         if (!is_meant) {
             printf("%s: %s for %s\n", changing.key, text, changing.old);
-            CHECK_TEXT(error, "the value that was meant");
+            CHECK_TEXT(error.text, "the value that was meant");
         }
     }
     arena_release(&arena);
@@ -345,14 +356,14 @@ TEST(corrections, every_proposal_is_taken_and_one_is_what_was_meant)
     for (uint32_t i = 0; i < ARRAY_COUNT(scenarios); i++) {
         struct arena arena;
         struct diag diag;
-        const char *error = NULL;
+        struct refusal error = {0};
         arena_init(&arena);
         diag_init(&diag);
         const struct yaml_node *tree =
             yaml_parse("t.yaml", scenarios[i], strlen(scenarios[i]), &arena, &diag);
         REQUIRE(tree != NULL);
         const char *meant = read_tree(&arena, tree, &error);
-        CHECK_TEXT(error, "");
+        CHECK_TEXT(error.text, "");
         REQUIRE(meant != NULL);
         for (uint32_t how = 0; how < ARRAY_COUNT(respellings); how++) {
             uint32_t index = 0;

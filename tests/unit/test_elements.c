@@ -8,6 +8,7 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/scribe.h"
 #include "tests/unit/small_histories.h"
+#include "tests/unit/snapshot.h"
 
 #define ROUNDS 2000
 
@@ -115,30 +116,20 @@ static void check_words(const char *judge, const char *history, const char *word
         operation->completed = (sq_time)operation->finish * 1000000;
     }
     elements_find(judge)(&op_history, &finding);
-    CHECK_TEXT(text_of(&finding.text), words);
+    CHECK_SNAPSHOT(text_of(&finding.text), words);
     finding_release(&finding);
     op_history_release(&op_history);
 }
 
 TEST(elements, the_element_is_named_in_words)
 {
-    check_words("set", "?ix7; >lx7; >lx",
-                "#0 added 7 in key x, #1 read it; #2 began later and did not see it, nor did any "
-                "later read");
-    check_words("set", "!ix7; >lx7", "#1 found 7 in key x, which was never added: #0 failed");
-    check_words("queue", "ax1; >tx",
-                "#0 enqueued 1 in key x, it was never dequeued, but #1, which began later, found "
-                "the queue empty");
-    check_words("log", "ax1=0; >ax2=1; >lx2",
-                "#2 found 2 in key x at offset 0, but #1 saw it at offset 1");
-    check_words(
-        "counter", "px5; >rx6",
-        "#1 (client 101): read key x -> 6, but the increments allow only values between 5 and 5");
-    check_words("bank", "px5 my5; >rx5 oy5",
-                "#1 read account y with balance -5, but negative balances are not allowed");
-    check_words("set", "ix1; ix2; >lx2; >lx12; ix3",
-                "elements present at the end: 2; never read: 1; temporarily missing: 1, longest "
-                "delay: 1 in key x, for 2ms");
+    check_words("set", "?ix7; >lx7; >lx", "#0 ... 7 ... #1 ... #2");
+    check_words("set", "!ix7; >lx7", "#1 ... 7 ... #0");
+    check_words("queue", "ax1; >tx", "#0 ... 1 ... #1");
+    check_words("log", "ax1=0; >ax2=1; >lx2", "#2 ... 2 ... 0 ... #1 ... 1");
+    check_words("counter", "px5; >rx6", "#1 ... 101 ... 6 ... 5 ... 5");
+    check_words("bank", "px5 my5; >rx5 oy5", "#1 ... -5");
+    check_words("set", "ix1; ix2; >lx2; >lx12; ix3", "2 ... 1 ... 1 ... 1 ... 2ms");
 }
 
 /* -------------------------------------------------------------------------------- side by side */

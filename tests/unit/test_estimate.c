@@ -7,6 +7,7 @@
 #include "analysis/fleet/estimate.h"
 
 #include "tests/unit/estimate_fixture.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 
@@ -191,7 +192,7 @@ LONG_TEST(estimate, plain_simulation_takes_batches_where_all_is_never_whole)
     struct estimate_sums sums = run(&fleet, 1, 3);
     CHECK(holds(&sums, fleet_binomial(40, 21, .5), .1));
     CHECK_EQUAL(sums.count, 3 * 20);
-    CHECK_TEXT(estimate_of(&sums, .95).interval_method, "batch means, t");
+    CHECK_SNAPSHOT(estimate_of(&sums, .95).interval_method);
     struct setting waiting = {12, 1, 1, 0, 0, 0};
     fleet = fleet_of(&waiting, SPEC_ESTIMATOR_CRUDE);
     fleet.repair.a = 33 * HOUR;
@@ -205,7 +206,7 @@ LONG_TEST(estimate, plain_simulation_takes_batches_where_all_is_never_whole)
     uint64_t digest = 0;
     uint64_t events = 0;
     CHECK(!estimate_run(&hasty, 1, &sums, &digest, &events, &err));
-    CHECK(strstr(err.text, "more frequent than machine failures") != NULL);
+    CHECK_SNAPSHOT(err.text);
 }
 
 TEST(estimate, maintenance_alone_is_its_share_of_the_time)
@@ -255,7 +256,7 @@ TEST(estimate, a_ratio_has_the_interval_of_the_textbook)
     CHECK(fabs(estimate.outages_per_h - 4.0 / 60) < 1e-12);
     CHECK(fabs(estimate.effective - 2) < 1e-12); /* 6 * 6 / 18 */
     CHECK(fabs(estimate.weight_share - 4.0 / 6) < 1e-12);
-    CHECK_TEXT(estimate.interval_method, "ratio of means, t");
+    CHECK_SNAPSHOT(estimate.interval_method);
     struct estimate wide = estimate;
     estimate_widen(&wide);
     sums.is_sequential = true;
@@ -318,7 +319,7 @@ LONG_TEST(estimate, a_few_outages_have_an_interval_that_holds_the_truth)
     estimate_add_pair(&sums, 1, 100, 1);
     estimate_add_pair(&sums, 1, 110, 1);
     struct estimate estimate = estimate_of(&sums, .95);
-    CHECK_TEXT(estimate.interval_method, "few outages, logarithmic");
+    CHECK_SNAPSHOT(estimate.interval_method);
     CHECK(fabs(estimate.interval.high / estimate.unavailability - exp(1.959964)) < 1e-4);
     CHECK(fabs(estimate.interval.low / estimate.unavailability - exp(-1.959964)) < 1e-4);
     estimate_widen(&estimate); /* z = 2.24 */
@@ -342,7 +343,7 @@ TEST(estimate, outages_that_were_counted_have_the_interval_of_poisson)
     for (uint32_t i = 0; i < ESTIMATE_HITS_MIN; i++) {
         estimate_add_pair(&sums, 1, 100, 1); /* all of one length */
     }
-    CHECK_TEXT(estimate_of(&sums, .95).interval_method, "batch means, t");
+    CHECK_SNAPSHOT(estimate_of(&sums, .95).interval_method);
     sums.method = ESTIMATE_RESTART; /* of weighted ones there is none */
     CHECK(isnan(estimate_of(&sums, .95).rate.high));
     static const struct setting often[] = {
@@ -524,7 +525,7 @@ TEST(estimate, a_path_that_is_none_is_refused)
     for (uint32_t i = 0; i < ARRAY_COUNT(missing); i++) {
         CHECK(estimate_path_parse(missing[i], &path, &err));
         CHECK(!estimate_replay(&fleet, 0, &path, NULL, NULL, &trajectory, &err));
-        CHECK(strstr(err.text, "does not exist") != NULL);
+        CHECK_SNAPSHOT(err.text);
         err = (struct err){0};
     }
 }
@@ -559,14 +560,12 @@ TEST(estimate, what_an_estimator_cannot_do_it_says)
 }
 
 /* What running it would say, without running it. */
-static bool is_refused(const struct spec_fleet *fleet, const char *why)
+static void check_refused(const struct spec_fleet *fleet, const char *data)
 {
     struct err err = {0};
-    const bool is_refused = !estimate_check(fleet, &err);
-    if (is_refused && strstr(err.text, why) == NULL) {
-        printf("  '%s' instead of '%s'\n", err.text, why);
-    }
-    return is_refused && err.code == ERR_INPUT && strstr(err.text, why) != NULL;
+    CHECK(!estimate_check(fleet, &err));
+    CHECK_EQUAL(err.code, ERR_INPUT);
+    CHECK_SNAPSHOT(err.text, data);
 }
 
 TEST(estimate, what_cannot_be_estimated_is_known_before)
@@ -576,9 +575,9 @@ TEST(estimate, what_cannot_be_estimated_is_known_before)
     struct spec_fleet fleet = fleet_of(&setting, SPEC_ESTIMATOR_EXACT);
     CHECK(estimate_check(&fleet, &err));
     REQUIRE(dist_weibull_of_mean(&fleet.life, 99 * HOUR, 700, &err));
-    CHECK(is_refused(&fleet, "exponential times"));
+    check_refused(&fleet, "");
     fleet.estimator = SPEC_ESTIMATOR_IS;
-    CHECK(is_refused(&fleet, "importance sampling needs exponential times"));
+    check_refused(&fleet, "");
     fleet.estimator = SPEC_ESTIMATOR_AUTO;
     CHECK(estimate_check(&fleet, &err));
     fleet.crews = 0; /* the binomial law */
@@ -587,13 +586,13 @@ TEST(estimate, what_cannot_be_estimated_is_known_before)
     fleet.correlation = RNG_ALWAYS / 10;
     CHECK(estimate_check(&fleet, &err));
     fleet.estimator = SPEC_ESTIMATOR_DECOMPOSE;
-    CHECK(is_refused(&fleet, "static model"));
+    check_refused(&fleet, "");
     fleet.estimator = SPEC_ESTIMATOR_AUTO;
     fleet.crews = 2;
-    CHECK(is_refused(&fleet, "cannot be used with crews"));
+    check_refused(&fleet, "");
     struct setting large = {40, 21, 0, 12, 10, 10};
     fleet = fleet_of(&large, SPEC_ESTIMATOR_EXACT);
-    CHECK(is_refused(&fleet, "more than 3000 states"));
+    check_refused(&fleet, "3000");
     fleet.estimator = SPEC_ESTIMATOR_CRUDE;
     CHECK(estimate_check(&fleet, &err));
 }
@@ -605,21 +604,21 @@ TEST(estimate, auto_says_why)
     struct setting setting = {3, 2, 1, 0, 0, 0};
     struct spec_fleet fleet = fleet_of(&setting, SPEC_ESTIMATOR_AUTO);
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "all times are exponential and the chain has at most 3000 states");
+    CHECK_SNAPSHOT(why, "3000");
     REQUIRE(dist_weibull_of_mean(&fleet.life, 99 * HOUR, 700, &err));
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_RESTART);
-    CHECK_TEXT(why, "some times are not exponential, so there is no Markov chain");
+    CHECK_SNAPSHOT(why);
     fleet.crews = 0;
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "machines are independent, so only MTTF and MTTR matter");
+    CHECK_SNAPSHOT(why, "MTTF ... MTTR");
     fleet.maintenance_every_ns = 100 * HOUR;
     fleet.maintenance_ns = HOUR;
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_RESTART);
-    CHECK_TEXT(why, "maintenance is planned, so there is no Markov chain");
+    CHECK_SNAPSHOT(why);
     struct setting large = {40, 21, 0, 12, 10, 10};
     fleet = fleet_of(&large, SPEC_ESTIMATOR_AUTO);
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_IS);
-    CHECK_TEXT(why, "the exact model has more than 3000 states");
+    CHECK_SNAPSHOT(why, "3000");
     CHECK(estimate_choose(&fleet, NULL) == SPEC_ESTIMATOR_IS);
 }
 
@@ -666,7 +665,7 @@ TEST(estimate, a_placement_is_drawn_or_told_by_the_closed_form)
     const struct estimate_path path = {.seed = 1, .depth = 1};
     struct estimate_trajectory trajectory;
     CHECK(!estimate_replay(&fleet, 0, &path, NULL, NULL, &trajectory, &err));
-    CHECK(strstr(err.text, "no trajectories") != NULL);
+    CHECK_SNAPSHOT(err.text);
 }
 
 /* -------------------------------------------------------------------------------- coverage */

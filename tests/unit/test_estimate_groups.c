@@ -5,6 +5,7 @@
 #include "analysis/fleet/decompose.h"
 #include "analysis/fleet/fleet_product.h"
 #include "tests/unit/estimate_fixture.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -206,14 +207,12 @@ LONG_TEST(estimate_groups, intervals_cover)
 
 /* -------------------------------------------------------------------------- who may be asked */
 
-static bool is_refused(const struct spec_fleet *fleet, const char *why)
+static void check_refused(const struct spec_fleet *fleet, const char *data)
 {
     struct err err = {0};
-    const bool is_refused = !estimate_check(fleet, &err);
-    if (is_refused && strstr(err.text, why) == NULL) {
-        printf("  '%s' instead of '%s'\n", err.text, why);
-    }
-    return is_refused && err.code == ERR_INPUT && strstr(err.text, why) != NULL;
+    CHECK(!estimate_check(fleet, &err));
+    CHECK_EQUAL(err.code, ERR_INPUT);
+    CHECK_SNAPSHOT(err.text, data);
 }
 
 TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
@@ -222,18 +221,18 @@ TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
     char why[ESTIMATE_WHY_SIZE];
     struct err err = {0};
     struct spec_fleet fleet = cross(&setting, 2, SPEC_ESTIMATOR_IS);
-    CHECK(is_refused(&fleet, "several kinds of groups"));
+    check_refused(&fleet, "");
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "machines and groups are independent, so only MTTF and MTTR matter");
+    CHECK_SNAPSHOT(why, "MTTF ... MTTR");
     fleet.estimator = SPEC_ESTIMATOR_EXACT;
     CHECK(estimate_check(&fleet, &err));
     fleet.crews = 1;
-    CHECK(is_refused(&fleet, "several kinds of groups"));
+    check_refused(&fleet, "");
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_RESTART);
-    CHECK(strstr(why, "several kinds of groups") != NULL);
+    CHECK_SNAPSHOT(why);
     fleet.crews = 0;
     fleet.groups[1].shock_share = RNG_ALWAYS / 10;
-    CHECK(is_refused(&fleet, "several kinds of groups"));
+    check_refused(&fleet, "");
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_RESTART);
     fleet.estimator = SPEC_ESTIMATOR_CRUDE;
     CHECK(estimate_check(&fleet, &err));
@@ -242,7 +241,7 @@ TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_EXACT); /* one kind is a chain */
     fleet.correlation = RNG_ALWAYS / 10;
     fleet.estimator = SPEC_ESTIMATOR_EXACT;
-    CHECK(is_refused(&fleet, "cannot be used with crews"));
+    check_refused(&fleet, "");
 }
 
 /* ------------------------------------------------------------------------------ decomposition */

@@ -8,6 +8,7 @@
 #include "tests/unit/git_lab.h"
 #include "tests/unit/merge_lab.h"
 #include "tests/unit/server_lab.h"
+#include "tests/unit/snapshot.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -506,32 +507,29 @@ TEST(facts, messages_say_what_is_wrong_and_where)
     } cases[] = {
         {"", "", false},
         {"% only a remark", "", true},
-        {"p(a).\n  q(a, b).", "1:1 a fact needs a subject and a value, as in member(bob, staff)",
-         true},
-        {"q(a, b).\n  q(a, B).",
-         "2:8 'B' is a variable, which a fact cannot contain; put strings in 'quotes'", true},
-        {"q(a, b) at 3s.",
-         "1:9 unexpected 'at' after a statement, which accepts 'from TIME', 'until TIME' and 'for "
-         "NAMES'",
-         true},
-        {"q(a, b) from soon.",
-         "1:14 expected a time since the start of the run, such as 30s or 250ms, not 'soon'", true},
-        {"q(a, b)", "1:8 expected '.' at the end of a statement, not 'the end'", true},
-        {"q(a, b).", "1:8 expected '?' at the end of a question, not '.'", false},
-        {"q(a, b)?\nq(a, 'b)?", "2:6 unterminated quote", false},
-        {"q(a; b)?", "1:4 unexpected character ';'; put strings in 'quotes'", false},
-        {"Q(a, b)?", "1:1 expected a relation name, as in member(bob, staff), not 'Q'", false},
-        {"q(a, )?", "1:6 expected a name or a variable, not ')'", false},
-        {"q(a, b, c, d, e)?", "1:15 'q' has more than 4 terms", false},
-        {"q(X, Y) :- r(X, Z).", "1:6 variable Y is not bound by any condition", false},
-        {"q(X) :- r(X, _).\nq(a, b)?", "2:1 'q' has 2 terms here, but 1 in its first rule", false},
-        {"r(a, b, c)?", "1:1 'r' has 3 terms here, but 2 as a fact", false},
-        {"q(A, B), q(C, D), q(E, _)?",
-         "1:21 a question can have at most 4 variables; write _ for those that you do not need",
-         false},
+        {"p(a).\n  q(a, b).", "1:1", true},
+        {"q(a, b).\n  q(a, B).", "2:8 ... 'B'", true},
+        {"q(a, b) at 3s.", "1:9 ... 'at' ... 'from TIME' ... 'until TIME' ... 'for NAMES'", true},
+        {"q(a, b) from soon.", "1:14 ... 30s ... 250ms ... 'soon'", true},
+        {"q(a, b)", "1:8 ... '.'", true},
+        {"q(a, b).", "1:8 ... '?' ... '.'", false},
+        {"q(a, b)?\nq(a, 'b)?", "2:6", false},
+        {"q(a; b)?", "1:4 ... ';'", false},
+        {"Q(a, b)?", "1:1 ... 'Q'", false},
+        {"q(a, )?", "1:6 ... ')'", false},
+        {"q(a, b, c, d, e)?", "1:15 ... 'q' ... 4", false},
+        {"q(X, Y) :- r(X, Z).", "1:6 ... Y", false},
+        {"q(X) :- r(X, _).\nq(a, b)?", "2:1 ... 'q' ... 2 ... 1", false},
+        {"r(a, b, c)?", "1:1 ... 'r' ... 3 ... 2", false},
+        {"q(A, B), q(C, D), q(E, _)?", "1:21 ... 4 ... _", false},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        CHECK_TEXT(complaint(cases[i].text, cases[i].has_statements), cases[i].complaint);
+        const char *text = complaint(cases[i].text, cases[i].has_statements);
+        if (cases[i].complaint[0] == '\0') {
+            CHECK_TEXT(text, "");
+        } else {
+            CHECK_SNAPSHOT(text, cases[i].complaint);
+        }
     }
 }
 

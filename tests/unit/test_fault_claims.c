@@ -3,6 +3,9 @@
  * Fault claims, from scenario text to outcome: each kind with an effect, and where it can have
  * none. */
 #include "tests/unit/judged.h"
+#include "tests/unit/snapshot.h"
+
+#include <ctype.h>
 
 #include "sim/base/base.h"
 #include "sim/worker/runner.h"
@@ -20,7 +23,7 @@ struct expected {
     const char *system;
     const char *fault; /* all but its name */
     int status;
-    const char *observed; /* a part of it */
+    const char *observed; /* its data */
 };
 
 /* Runs the seed of the scenario and judges it; false: there is none. */
@@ -48,7 +51,19 @@ static void finish(struct judged *judged)
     close_judged(judged);
 }
 
-static void check_claim(const struct expected *expected)
+/* Counts of messages and calls depend on the versions of libraft and SQLite. */
+static void without_numbers(const char *text, char *out, size_t size)
+{
+    size_t length = 0;
+    while (*text != '\0' && length + 1 < size) {
+        const size_t digits = isdigit((unsigned char)*text) ? strspn(text, "0123456789,.") : 0;
+        out[length++] = digits > 0 ? 'N' : *text;
+        text += digits > 0 ? digits : 1;
+    }
+    out[length] = '\0';
+}
+
+static void check_claim(const struct expected *expected, bool has_effect)
 {
     struct judged judged;
     char yaml[1024];
@@ -62,16 +77,19 @@ static void check_claim(const struct expected *expected)
     CHECK_EQUAL(claim->status, expected->status);
     CHECK_EQUAL(judged.outcome.status, expected->status);
     CHECK_EQUAL(claim->line, 8);
-    if (strstr(claim->observed, expected->observed) == NULL) {
-        CHECK_TEXT(claim->observed, expected->observed);
-    }
+    CHECK_MENTIONS(claim->observed, expected->observed);
+    char wording[RESULT_MESSAGE_SIZE];
+    without_numbers(claim->observed, wording, sizeof(wording));
+    CHECK_SNAPSHOT(wording);
+    const struct outcome_fault *fault = judged.outcome.faults;
+    CHECK_EQUAL(judged.outcome.fault_count > 0 && fault->changed > 0, has_effect);
     finish(&judged);
 }
 
-static void check_claims(const struct expected *cases, uint32_t count)
+static void check_claims(const struct expected *cases, uint32_t count, bool has_effect)
 {
     for (uint32_t i = 0; i < count; i++) {
-        check_claim(&cases[i]);
+        check_claim(&cases[i], has_effect);
     }
 }
 
@@ -80,102 +98,90 @@ static void check_claims(const struct expected *cases, uint32_t count)
 TEST(fault_claims, a_fault_of_any_kind_that_does_something_holds)
 {
     static const struct expected cases[] = {
-        {PAIR, "kind: NodeChaos, action: kill" FOR_A_SECOND, EXIT_HELD, "changed 2 processes in 1"},
-        {PAIR, "kind: NodeChaos, action: pause" FOR_A_SECOND, EXIT_HELD, "changed 2 processes"},
-        {PAIR, "kind: NodeChaos, action: restart, at: 1s", EXIT_HELD,
-         "changed 1 process in 1 of 1 runs"},
+        {PAIR, "kind: NodeChaos, action: kill" FOR_A_SECOND, EXIT_HELD, "2 ... 1"},
+        {PAIR, "kind: NodeChaos, action: pause" FOR_A_SECOND, EXIT_HELD, "2"},
+        {PAIR, "kind: NodeChaos, action: restart, at: 1s", EXIT_HELD, "1 ... 1 ... 1"},
         {PAIR,
          "kind: NodeChaos, action: restart, when: {event: leader, after: 1s}, selector: {as: "
          "event}",
-         EXIT_HELD, "changed 1 process in 1 of 1 runs"},
-        {PAIR, "kind: NodeChaos, action: power-loss" FOR_A_SECOND, EXIT_HELD, "changed 2 process"},
-        {PAIR, "kind: NodeChaos, action: wipe" FOR_A_SECOND, EXIT_HELD, "changed 2 processes"},
-        {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 1s", EXIT_HELD, " messag"},
+         EXIT_HELD, "1 ... 1 ... 1"},
+        {PAIR, "kind: NodeChaos, action: power-loss" FOR_A_SECOND, EXIT_HELD, "2"},
+        {PAIR, "kind: NodeChaos, action: wipe" FOR_A_SECOND, EXIT_HELD, "2"},
+        {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 1s", EXIT_HELD, ""},
         {PAIR, "kind: NetworkChaos, action: partition, shape: halves, at: 1s, duration: 1s",
-         EXIT_HELD, " messag"},
-        {PAIR, "kind: NetworkChaos, action: clog" FOR_A_SECOND, EXIT_HELD, " messages"},
-        {PAIR, "kind: NetworkChaos, action: delay, delay: 1ms" FOR_A_SECOND, EXIT_HELD, " messag"},
-        {PAIR, "kind: NetworkChaos, action: loss, loss: 50%" FOR_A_SECOND, EXIT_HELD, " messages"},
+         EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: clog" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: delay, delay: 1ms" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: loss, loss: 50%" FOR_A_SECOND, EXIT_HELD, ""},
         {PAIR, "kind: NetworkChaos, action: loss, loss: {gemodel: {pg: 5%, pb: 20%}}" FOR_A_SECOND,
-         EXIT_HELD, " messages"},
-        {PAIR, "kind: NetworkChaos, action: corrupt, corrupt: 50%" FOR_A_SECOND, EXIT_HELD,
-         " messag"},
-        {PAIR, "kind: NetworkChaos, action: duplicate, duplicate: 50%" FOR_A_SECOND, EXIT_HELD,
-         " messag"},
+         EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: corrupt, corrupt: 50%" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: duplicate, duplicate: 50%" FOR_A_SECOND, EXIT_HELD, ""},
         {PAIR, "kind: NetworkChaos, action: bandwidth, bandwidth: 1mbit" FOR_A_SECOND, EXIT_HELD,
-         "changed "},
-        {DATABASE, "kind: IOChaos, action: latency, delay: 1ms" FOR_A_SECOND, EXIT_HELD, " calls"},
-        {DATABASE, "kind: IOChaos, action: fault, percent: 10%" FOR_A_SECOND, EXIT_HELD, " calls"},
-        {DATABASE, "kind: IOChaos, action: shortWrite" FOR_A_SECOND, EXIT_HELD, " calls"},
-        {DATABASE, "kind: IOChaos, action: lostFsync" FOR_A_SECOND, EXIT_HELD, "changed "},
-        {PAIR, "kind: TimeChaos, drift: 50ppm" FOR_A_SECOND, EXIT_HELD, "clock reads"},
+         ""},
+        {DATABASE, "kind: IOChaos, action: latency, delay: 1ms" FOR_A_SECOND, EXIT_HELD, ""},
+        {DATABASE, "kind: IOChaos, action: fault, percent: 10%" FOR_A_SECOND, EXIT_HELD, ""},
+        {DATABASE, "kind: IOChaos, action: shortWrite" FOR_A_SECOND, EXIT_HELD, ""},
+        {DATABASE, "kind: IOChaos, action: lostFsync" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: TimeChaos, drift: 50ppm" FOR_A_SECOND, EXIT_HELD, ""},
         {PAIR, "kind: TimeChaos, timeOffset: 1s, clockIds: [CLOCK_MONOTONIC]" FOR_A_SECOND,
-         EXIT_HELD, "clock reads"},
+         EXIT_HELD, ""},
         {PAIR,
          "kind: TimeChaos, action: strobe, timeOffset: 1ms, period: 99ms, clockIds: "
          "[CLOCK_REALTIME, CLOCK_MONOTONIC]" FOR_A_SECOND,
-         EXIT_HELD, "clock reads"},
-        {PAIR, "kind: TimeChaos, action: stop" FOR_A_SECOND, EXIT_HELD, "clock reads"},
-        {PAIR, "kind: NodeChaos, action: suspend, catchUp: slew" FOR_A_SECOND, EXIT_HELD,
-         "changed 2 processes"},
+         EXIT_HELD, ""},
+        {PAIR, "kind: TimeChaos, action: stop" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NodeChaos, action: suspend, catchUp: slew" FOR_A_SECOND, EXIT_HELD, "2"},
         {SERVER "processor}", "kind: StressChaos, action: cpu, slowdown: 2x" FOR_A_SECOND,
-         EXIT_HELD, "work items"},
+         EXIT_HELD, ""},
         {SERVER "time}", "kind: StressChaos, action: capacity, factor: 20%" FOR_A_SECOND, EXIT_HELD,
-         "work items"},
-        {"cache, nodes: 1", "kind: AppChaos, signal: flush, at: 1s", EXIT_HELD,
-         "changed 1 command in"},
+         ""},
+        {"cache, nodes: 1", "kind: AppChaos, signal: flush, at: 1s", EXIT_HELD, "1"},
         {"raft, nodes: 3", "kind: AppChaos, signal: remove, value: 2, mode: all, at: 2900ms",
-         EXIT_HELD, "changed 1 command in"}, /* by the leader */
-        {DATABASE, "kind: LoadChaos, factor: 200%, at: 1s, duration: 1s", EXIT_HELD, "operations"},
+         EXIT_HELD, "1"}, /* by the leader */
+        {DATABASE, "kind: LoadChaos, factor: 200%, at: 1s, duration: 1s", EXIT_HELD, ""},
         {DATABASE, "kind: ClientChaos, client: {timeout: 50ms}, at: 1s, duration: 1s", EXIT_HELD,
-         " calls"},
+         ""},
     };
-    check_claims(cases, ARRAY_COUNT(cases));
+    check_claims(cases, ARRAY_COUNT(cases), true);
 }
 
 TEST(fault_claims, a_fault_of_any_kind_that_does_nothing_is_unknown_and_says_why)
 {
     static const struct expected cases[] = {
         {DATABASE, "kind: NodeChaos, action: kill, selector: {role: follower}" FOR_A_SECOND,
-         EXIT_UNKNOWN, "no node was a follower"},
+         EXIT_UNKNOWN, "follower"},
         {PAIR, "kind: NetworkChaos, action: loss, loss: 9%, target: {role: candidate}" FOR_A_SECOND,
-         EXIT_UNKNOWN, "no node was a candidate"},
-        {DATABASE, "kind: NetworkChaos, action: delay, delay: 1s" FOR_A_SECOND, EXIT_UNKNOWN,
-         "no link between nodes"},
+         EXIT_UNKNOWN, "candidate"},
+        {DATABASE, "kind: NetworkChaos, action: delay, delay: 1s" FOR_A_SECOND, EXIT_UNKNOWN, ""},
         {"quorum, nodes: 3",
          "kind: NetworkChaos, action: partition, selector: {node: n1}, target: {node: n1}"
          ", at: 1s, duration: 1s",
-         EXIT_UNKNOWN, "no link between its two sides"},
-        {PAIR, "kind: NetworkChaos, action: reset, at: 1s", EXIT_UNKNOWN, "had no open connection"},
-        {PAIR, "kind: StressChaos, action: connections, limit: 0" FOR_A_SECOND, EXIT_UNKNOWN,
-         "no client connected to its nodes"},
+         EXIT_UNKNOWN, ""},
+        {PAIR, "kind: NetworkChaos, action: reset, at: 1s", EXIT_UNKNOWN, ""},
+        {PAIR, "kind: StressChaos, action: connections, limit: 0" FOR_A_SECOND, EXIT_UNKNOWN, ""},
         {DATABASE, "kind: IOChaos, action: fault, path: 'log*'" FOR_A_SECOND, EXIT_UNKNOWN,
-         "no file matched 'log*'"},
-        {DATABASE, "kind: IOChaos, action: bitRot" FOR_A_SECOND, EXIT_UNKNOWN,
-         "page cache served every read"},
-        {"server, nodes: 1", "kind: IOChaos, action: lostFsync" FOR_A_SECOND, EXIT_UNKNOWN,
-         "its disks received no I/O"},
-        {"server, nodes: 1", "kind: TimeChaos, timeOffset: 1h" FOR_A_SECOND, EXIT_UNKNOWN,
-         "no node read the wall-clock time"},
+         "'log*'"},
+        {DATABASE, "kind: IOChaos, action: bitRot" FOR_A_SECOND, EXIT_UNKNOWN, ""},
+        {"server, nodes: 1", "kind: IOChaos, action: lostFsync" FOR_A_SECOND, EXIT_UNKNOWN, ""},
+        {"server, nodes: 1", "kind: TimeChaos, timeOffset: 1h" FOR_A_SECOND, EXIT_UNKNOWN, ""},
         {"server, nodes: 1",
          "kind: TimeChaos, action: strobe, timeOffset: 1h, period: 1s" FOR_A_SECOND, EXIT_UNKNOWN,
-         "no node read the wall-clock time"},
+         ""},
         {SERVER "time}", "kind: StressChaos, action: cpu, slowdown: 2x" FOR_A_SECOND, EXIT_UNKNOWN,
-         "the work on its nodes takes time but uses no CPU"},
-        {"cache, nodes: 1", "kind: AppChaos, signal: compact, at: 1s", EXIT_UNKNOWN,
-         "no node could execute the command 'compact'"},
+         "CPU"},
+        {"cache, nodes: 1", "kind: AppChaos, signal: compact, at: 1s", EXIT_UNKNOWN, "'compact'"},
         {"raft, nodes: 3", "kind: AppChaos, signal: add, value: 2, mode: all, at: 2900ms",
-         EXIT_UNKNOWN, "no node could execute the command"},
+         EXIT_UNKNOWN, ""},
         {"raft, nodes: 3", "kind: AppChaos, signal: remove, value: 9, mode: all, at: 2900ms",
-         EXIT_UNKNOWN, "no node could execute the command"},
-        {DATABASE, "kind: NodeChaos, action: restart, every: 5s", EXIT_UNKNOWN,
-         "its start time was not reached"},
+         EXIT_UNKNOWN, ""},
+        {DATABASE, "kind: NodeChaos, action: restart, every: 5s", EXIT_UNKNOWN, ""},
         {PAIR, "kind: NodeChaos, action: restart, when: {event: leader, count: 9}", EXIT_UNKNOWN,
-         "the event 'event: leader, count: 9' never occurred"},
+         "'event: leader, count: 9'"},
         {PAIR, "kind: NodeChaos, action: restart, when: {fsync: 'x*'}", EXIT_UNKNOWN,
-         "the event 'fsync: x*' never occurred"},
+         "'fsync: x*'"},
     };
-    check_claims(cases, ARRAY_COUNT(cases));
+    check_claims(cases, ARRAY_COUNT(cases), false);
 }
 
 /* Else any signal and any role would do, as with older plug-ins. */
@@ -193,19 +199,14 @@ TEST(fault_claims, what_chance_left_out_is_said_and_decides_nothing)
 {
     static const struct expected cases[] = {
         {PAIR, "kind: NodeChaos, action: restart, every: {mean: 365d, distribution: exponential}",
-         EXIT_HELD, "was not injected in any run, by random choice"},
-        {PAIR, "kind: NodeChaos, action: restart, at: 1s, swarm: true", EXIT_HELD,
-         "was not injected in any run, by random choice"},
-        {PAIR, "kind: NetworkChaos, action: loss, loss: 0.001%" FOR_A_SECOND, EXIT_HELD,
-         "messages, by chance"},
-        {PAIR, "kind: NetworkChaos, action: loss, loss: 0%" FOR_A_SECOND, EXIT_HELD,
-         "is configured to change nothing"},
-        {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 0s", EXIT_HELD,
-         "is configured to change nothing"},
-        {DATABASE, "kind: LoadChaos, factor: 100%, at: 1s, duration: 1s", EXIT_HELD,
-         "is configured to change nothing"},
+         EXIT_HELD, ""},
+        {PAIR, "kind: NodeChaos, action: restart, at: 1s, swarm: true", EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: loss, loss: 0.001%" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: loss, loss: 0%" FOR_A_SECOND, EXIT_HELD, ""},
+        {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 0s", EXIT_HELD, ""},
+        {DATABASE, "kind: LoadChaos, factor: 100%, at: 1s, duration: 1s", EXIT_HELD, ""},
     };
-    check_claims(cases, ARRAY_COUNT(cases));
+    check_claims(cases, ARRAY_COUNT(cases), false);
 }
 
 /* ------------------------------------------------------------------------------- over all runs */
@@ -231,7 +232,7 @@ TEST(fault_claims, what_a_fault_did_stands_beside_what_was_asked_for)
     CHECK_EQUAL(fault->strikes, 8);
     CHECK(fabs(fault->mean_s - 1) < 1e-9);
     CHECK(share > 0.2 && share < 0.4);
-    CHECK(strstr(fault->effect, "messages lost, 20% to 40% configured") != NULL);
+    CHECK_SNAPSHOT(fault->effect, "20% ... 40%");
     CHECK_TEXT(judged.outcome.faults[1].effect, "8 processes killed");
     CHECK(isnan(judged.outcome.faults[1].asked));
     CHECK(fabs(judged.outcome.faults[1].mean_s - 0.5) < 1e-9);
@@ -332,7 +333,7 @@ static void check_sweep(const char *fault, const char *sweep, int status, const 
     REQUIRE(claim != NULL);
     CHECK_EQUAL(claim->cell, 0);
     CHECK(claim->is_open);
-    CHECK_TEXT(claim->observed, observed);
+    CHECK_SNAPSHOT(claim->observed, observed);
     CHECK_EQUAL(claim->status, status);
     CHECK_EQUAL(judged.outcome.status, status);
     finish(&judged);
@@ -341,14 +342,13 @@ static void check_sweep(const char *fault, const char *sweep, int status, const 
 TEST(fault_claims, a_fault_that_does_something_in_another_cell_of_the_sweep_decides_nothing)
 {
     check_sweep("kind: NetworkChaos, action: partition", "{system.nodes: [1, 2, 3]}", EXIT_HELD,
-                "has no effect in this configuration: no link between nodes");
+                "");
     check_sweep("kind: NodeChaos, action: kill, selector: {role: follower}",
-                "{system.nodes: [1, 3]}", EXIT_HELD,
-                "has no effect in this configuration: no node was a follower");
+                "{system.nodes: [1, 3]}", EXIT_HELD, "follower");
     check_sweep("kind: IOChaos, action: fault, path: x", "{'faults[0].path': [x, '*']}", EXIT_HELD,
-                "has no effect in this configuration: no file matched 'x'");
+                "'x'");
     check_sweep("kind: IOChaos, action: fault, path: x", "{system.nodes: [2, 3]}", EXIT_UNKNOWN,
-                "no file matched 'x'");
+                "'x'");
 }
 
 /* One node has no link to cut, so nothing to recover from. */
@@ -392,7 +392,7 @@ TEST(fault_claims, a_group_that_nobody_asks_is_named)
                        "load: {web: {rate: 50/s}}\n"));
     const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_LOAD, "store");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "received no request from 'app'");
+    CHECK_SNAPSHOT(claim->observed, "'app'");
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "app") == NULL);
     CHECK_EQUAL(judged.outcome.status, EXIT_UNKNOWN);
     finish(&judged);
@@ -406,11 +406,9 @@ TEST(fault_claims, loads_and_groups_must_be_at_work_in_one_cell_of_a_sweep)
         int status;
         const char *observed;
     } cases[] = {
-        {"'system.groups[0].options.target': ['', store]", "store", EXIT_HELD,
-         "has no effect in this configuration: received no request from 'app'"},
-        {"load.web.rate: [0.001/s, 50/s]", "web", EXIT_HELD,
-         "has no effect in this configuration: sent no request"},
-        {"load.web.rate: [0.001/s, 0.002/s]", "web", EXIT_UNKNOWN, "sent no request"},
+        {"'system.groups[0].options.target': ['', store]", "store", EXIT_HELD, "'app'"},
+        {"load.web.rate: [0.001/s, 50/s]", "web", EXIT_HELD, ""},
+        {"load.web.rate: [0.001/s, 0.002/s]", "web", EXIT_UNKNOWN, ""},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct judged judged;
@@ -427,7 +425,7 @@ TEST(fault_claims, loads_and_groups_must_be_at_work_in_one_cell_of_a_sweep)
         const struct outcome_claim *claim =
             find_claim(&judged.outcome, OUTCOME_LOAD, cases[i].name);
         REQUIRE(claim != NULL);
-        CHECK_TEXT(claim->observed, cases[i].observed);
+        CHECK_SNAPSHOT(claim->observed, cases[i].observed);
         CHECK_EQUAL(judged.outcome.status, cases[i].status);
         finish(&judged);
     }
@@ -443,7 +441,7 @@ TEST(fault_claims, a_load_that_sends_nothing_is_named_unless_it_was_for_the_warm
                        "duration: 1s}}\n"));
     const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_LOAD, "rare");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "sent no request");
+    CHECK_SNAPSHOT(claim->observed);
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "web") == NULL);
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "first") == NULL);
     CHECK_EQUAL(judged.outcome.status, EXIT_UNKNOWN);

@@ -2,6 +2,7 @@
  *
  * Swarm testing: each seed's choice of faults, of their strength, and of the nodes they spare. */
 #include "tests/unit/scripted_model.h"
+#include "tests/unit/snapshot.h"
 
 #include "sim/base/text.h"
 #include "sim/fault/fault.h"
@@ -91,7 +92,8 @@ TEST(fault_swarm, what_was_drawn_is_told)
         run(world, &fixture, seed, NS_PER_S);
         text_clear(&text);
         fault_tell_swarm(world->faults, &text);
-        CHECK_TEXT(text_of(&text), fault_count > 0 ? "test" : "no fault");
+        CHECK_SNAPSHOT(text_of(&text));
+        CHECK_EQUAL(strcmp(text_of(&text), "test") == 0, fault_count > 0);
         on += fault_count > 0;
     }
     CHECK(on > 0);

@@ -3,6 +3,7 @@
  * Goodput recovery, on handwritten histories. The default is 100 operations per second before a
  * fault from 2 s to 3 s. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/snapshot.h"
 
 static struct fixture f;
 
@@ -70,9 +71,7 @@ TEST(goodput_recovery, what_stays_away_is_a_violation)
     start_after_fault();
     ask(3000, 8000, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "100.0% of the requests succeeded in time before the first fault, but "
-               "within 3s after the last fault at most 10.0%");
+    CHECK_SNAPSHOT(fixture_message(&f), "100.0% ... 3s ... 10.0%");
     const struct result_violation *first = result_first_violation(&f.result);
     CHECK_EQUAL(first->time_ns, 6 * NS_PER_S);
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
@@ -85,8 +84,7 @@ TEST(goodput_recovery, what_comes_back_too_late_is_a_violation_with_a_recovery_t
     ask(3000, 7000, 10, 10);
     ask(7000, 9000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at most 10.0%; goodput recovered permanently after 3.9s") !=
-          NULL);
+    CHECK_SNAPSHOT(fixture_message(&f), "10.0% ... 3.9s");
     CHECK_EQUAL(f.result.recovery_ns, 3900 * NS_PER_MS);
     fixture_release(&f);
 }
@@ -100,9 +98,7 @@ TEST(goodput_recovery, what_is_lost_again_is_a_violation)
     ask(11000, 12000, 10, 0);
     ask(12000, 13000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 13000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "goodput recovered 0s after the last fault ended, and dropped again 2 "
-               "times, first after 4s");
+    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 2 ... 4s");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
     fixture_release(&f);
 }
@@ -114,9 +110,7 @@ TEST(goodput_recovery, what_is_lost_once_and_returns_too_late_is_a_violation_too
     ask(7000, 8000, 10, 0);
     ask(8000, 20000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "goodput recovered 0s after the last fault ended, and dropped again 1 "
-               "time, after 4s; goodput recovered permanently after 4.9s");
+    CHECK_SNAPSHOT(fixture_message(&f), "0s ... 1 ... 4s ... 4.9s");
     fixture_release(&f);
 }
 
@@ -185,7 +179,7 @@ TEST(goodput_recovery, more_is_expected_where_more_is_asked)
     start_after_fault();
     ask(3000, 8000, 2, 40); /* 200 answers a second, twice as many as before the fault */
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at most 40.0%") != NULL);
+    CHECK_SNAPSHOT(fixture_message(&f), "40.0%");
     fixture_release(&f);
 }
 
@@ -227,7 +221,7 @@ TEST(goodput_recovery, users_who_wait_longer_ask_less_and_are_not_well)
     start_closed(&load);
     ask(3000, 8000, 20, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at most 50.0%") != NULL);
+    CHECK_SNAPSHOT(fixture_message(&f), "50.0%");
     fixture_release(&f);
 }
 
@@ -251,7 +245,7 @@ TEST(goodput_recovery, too_little_time_after_the_fault_is_unknown)
     ask(3000, 4500, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 4500 * NS_PER_MS), VERDICT_UNKNOWN);
     CHECK_TEXT(f.result.reason, "recovers");
-    CHECK_TEXT(fixture_row(&f)->why, "the load ended before 3s had passed since the last fault");
+    CHECK_SNAPSHOT(fixture_row(&f)->why, "3s");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
     fixture_release(&f);
 }
@@ -264,7 +258,7 @@ TEST(goodput_recovery, a_fault_that_is_still_there_is_unknown)
     fixture_fault(&f, 0, 2 * NS_PER_S, INT64_MAX);
     ask(2000, 9000, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end");
+    CHECK_SNAPSHOT(fixture_row(&f)->why);
     fixture_release(&f);
 }
 
@@ -301,7 +295,7 @@ TEST(goodput_recovery, with_nothing_before_the_fault_nothing_is_known)
     strike(1000, 2000);
     ask(2000, 8000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "no request was sent between the warm-up and the first fault");
+    CHECK_SNAPSHOT(fixture_row(&f)->why);
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
     fixture_release(&f);
 }
@@ -320,8 +314,7 @@ static enum verdict run_ill(uint64_t baseline_min)
 TEST(goodput_recovery, a_system_that_was_ill_before_the_fault_tells_nothing)
 {
     CHECK_EQUAL(run_ill(RNG_ALWAYS / 10 * 9), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why,
-               "before the first fault, 29% of the requests succeeded and the others timed out");
+    CHECK_SNAPSHOT(fixture_row(&f)->why, "29%");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
     fixture_release(&f);
     CHECK_EQUAL(run_ill(RNG_ALWAYS / 5), VERDICT_PASS);

@@ -4,6 +4,7 @@
 #include "analysis/history/jepsen_write.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdlib.h>
 
@@ -245,7 +246,7 @@ TEST(jepsen_write, records_are_those_of_jepsen)
     free(edn);
     op_history_add_step(&op_history, SQ_STEP_SCAN, 7, 2, 0);
     CHECK(!jepsen_choose(&op_history, &model, &err));
-    CHECK_TEXT(err.text, "no Jepsen model supports all operations of this history: 'scan key 7'");
+    CHECK_SNAPSHOT(err.text, "'scan ... 7'");
     op_history_release(&op_history);
 }
 

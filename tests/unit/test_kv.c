@@ -2,6 +2,7 @@
  *
  * The key-value store on SQLite, on a simulated disk. */
 #include "tests/unit/sqlite_lab.h"
+#include "tests/unit/snapshot.h"
 
 static uint64_t read_key(struct kv *kv, uint64_t key)
 {
@@ -436,7 +437,7 @@ static void script_silent(struct sq_env *env)
     scribble(env, "test.db", "pad!", "pbd!");
     kv = lab_open(env, &options);
     CHECK_EQUAL(kv_examine(kv, message), SQ_E_INVALID);
-    CHECK(strstr(message, "digest") != NULL);
+    CHECK_MENTIONS(message, "digest");
     kv_close(kv);
 }
 

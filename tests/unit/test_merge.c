@@ -2,6 +2,7 @@
 #include "tests/bugs/plants.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/merge_lab.h"
+#include "tests/unit/snapshot.h"
 
 /* The same files with the bugs of tests/bugs/plants.h (Makefile). */
 const struct merge_type *planted_type_find(const char *name);
@@ -271,7 +272,8 @@ TEST(merge, a_law_that_a_run_breaks_is_named)
     const struct merge_bytes right = {"cd", 2};
     struct merge_buffer out = {.env = &merge_lab_env};
     (void)merge_lawfully(merge_type_find("longest"), &out, (struct merge_bytes){0}, left, right);
-    CHECK_TEXT(merge_lab_broken, "merge.laws: longest: not merge(old, a, b) = merge(old, b, a)");
+    CHECK_SNAPSHOT(merge_lab_broken, "merge.laws", "longest",
+                   "merge(old, a, b) = merge(old, b, a)");
     merge_lab_broken[0] = 0;
     merge_buffer_release(&out);
 }

@@ -13,6 +13,7 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
 #include "tests/unit/planned.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -184,7 +185,7 @@ TEST(metastability, a_relapse_after_the_probe_fails_without_a_label)
     CHECK_TEXT(result.reason, "did-not-recover");
     REQUIRE(result.violations.count == 1);
     const struct result_violation *violation = vec_at(&result.violations, 0);
-    CHECK(strstr(violation->message, "only partly or briefly after 20s without retries") != NULL);
+    CHECK_SNAPSHOT(violation->message, "20s");
     result_release(&result);
 }
 
@@ -321,7 +322,7 @@ static void expect_of(uint32_t verdicts, enum verdict verdict, const char *messa
     if (verdict == VERDICT_FAIL && result.violations.count == 1) {
         const struct result_violation *violation = vec_at(&result.violations, 0);
         CHECK_TEXT(violation->check, "verdict");
-        CHECK(strstr(violation->message, message) == violation->message);
+        CHECK_SNAPSHOT(violation->message, message);
     }
     result_release(&result);
 }
@@ -331,7 +332,7 @@ TEST(metastability, a_verdict_that_is_expected_passes_and_another_one_fails)
     expect_of(1 << SPEC_VERDICT_METASTABLE, VERDICT_PASS, "");
     expect_of(1 << SPEC_VERDICT_METASTABLE | 1 << SPEC_VERDICT_STABLE, VERDICT_PASS, "");
     expect_of(1 << SPEC_VERDICT_STABLE | 1 << SPEC_VERDICT_PERMANENT, VERDICT_FAIL,
-              "metastable, and stable or permanent was expected: for 100s after the trigger");
+              "metastable ... stable ... permanent ... 100s");
 }
 
 TEST(metastability, coming_back_fails_where_something_else_is_expected)
@@ -343,8 +344,8 @@ TEST(metastability, coming_back_fails_where_something_else_is_expected)
     judge((const struct step *const[]){always_well, always_well, NULL, NULL}, &result);
     CHECK_EQUAL(result.verdict, VERDICT_FAIL);
     CHECK_TEXT(result.reason, "verdict");
-    CHECK(strstr(((const struct result_violation *)vec_at(&result.violations, 0))->message,
-                 "stable, and unstable was expected: goodput recovered") != NULL);
+    CHECK_SNAPSHOT(((const struct result_violation *)vec_at(&result.violations, 0))->message,
+                   "stable ... unstable");
     result_release(&result);
 }
 
@@ -372,9 +373,7 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     CHECK_TEXT(result.reason, "degraded");
     REQUIRE(result.violations.count == 1);
     const struct result_violation *violation = vec_at(&result.violations, 0);
-    CHECK_TEXT(violation->message, "for 100s after the trigger, goodput was 70.0% of the goodput "
-                                   "without the trigger. Clients sent each request 3.0 times "
-                                   "on average");
+    CHECK_SNAPSHOT(violation->message, "100s ... 70.0% ... 3.0");
     spec.verdicts_expected = 1 << SPEC_VERDICT_DEGRADED;
     judge((const struct step *const[]){weak, always_well, weak, NULL}, &result);
     CHECK_EQUAL(result.verdict, VERDICT_PASS);

@@ -4,6 +4,7 @@
 #include "analysis/history/op_history.h"
 #include "analysis/history/record.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <string.h>
 
@@ -33,16 +34,16 @@ TEST(op_history, a_run_becomes_a_chronicle_whose_words_say_what_was_answered)
     read.outcome = SQ_OUTCOME_OK;
     read.complete_order = 2;
     record_on_complete(&op_history, &read);
-    CHECK_TEXT(told(&op_history, 0, &text), "#0 (client 3): read key 7 -> nil");
-    CHECK_TEXT(told(&op_history, 1, &text), "#1 (client 0): append 5 to key 1, list key 2");
+    CHECK_SNAPSHOT(told(&op_history, 0, &text), "#0 ... 3 ... read ... 7 -> nil");
+    CHECK_SNAPSHOT(told(&op_history, 1, &text), "#1 ... 0 ... append ... 5 ... 1 ... list ... 2");
     const uint64_t words[] = {1, 4, 2, 8, 9};
     both.outcome = SQ_OUTCOME_OK;
     both.complete_order = 3;
     both.words = words;
     both.word_count = 5;
     record_on_complete(&op_history, &both);
-    CHECK_TEXT(told(&op_history, 1, &text),
-               "#1 (client 0): append 5 to key 1 -> 4, list key 2 -> [8 9]");
+    CHECK_SNAPSHOT(told(&op_history, 1, &text),
+                   "#1 ... 0 ... append ... 5 ... 1 -> 4 ... list ... 2 -> [8 9]");
     CHECK_EQUAL(op_history_at(&op_history, 1)->finish, 3);
     text_release(&text);
     op_history_release(&op_history);
@@ -75,9 +76,9 @@ TEST(op_history, keys_of_shards_are_named_as_those_of_one_store)
         uint64_t key;
         const char *told;
     } rows[] = {
-        {0, 0, 4, "#0 (client 0): read key 4"},     {0, 0, 5, "#0 (client 0): read key 5"},
-        {0, 1, 5, "#0 (client 0): read key 5"},     {0, 1, 4, "#0 (client 0): read key b/4"},
-        {1, 0, 4, "#0 (client 0): read key all/4"}, {1, 1, 5, "#0 (client 0): read key all/5"},
+        {0, 0, 4, "#0 ... 0 ... read ... 4"},     {0, 0, 5, "#0 ... 0 ... read ... 5"},
+        {0, 1, 5, "#0 ... 0 ... read ... 5"},     {0, 1, 4, "#0 ... 0 ... read ... b/4"},
+        {1, 0, 4, "#0 ... 0 ... read ... all/4"}, {1, 1, 5, "#0 ... 0 ... read ... all/5"},
     };
     struct spec_group groups[] = {{.name = "a"}, {.name = "b"}, {.name = "c"}};
     struct text text;
@@ -94,7 +95,7 @@ TEST(op_history, keys_of_shards_are_named_as_those_of_one_store)
         struct op_history op_history;
         op_history_init(&op_history);
         record_on_invoke(&op_history, &sharded, &read);
-        CHECK_TEXT(told(&op_history, 0, &text), rows[i].told);
+        CHECK_SNAPSHOT(told(&op_history, 0, &text), rows[i].told);
         op_history_release(&op_history);
     }
     text_release(&text);

@@ -4,6 +4,7 @@
  * into a results file by hand. */
 #include "sim/base/units.h"
 #include "tests/unit/judged.h"
+#include "tests/unit/snapshot.h"
 
 #include "sim/base/base.h"
 
@@ -105,7 +106,7 @@ TEST(outcome, a_check_that_judged_nothing_does_not_hold)
         find_claim(&judged.outcome, OUTCOME_CHECK, "no-lost-acked-write");
     const struct outcome_claim *seen = find_claim(&judged.outcome, OUTCOME_CHECK, "linearizable");
     REQUIRE(open != NULL && seen != NULL);
-    CHECK_TEXT(open->observed, "not evaluated in any run");
+    CHECK_SNAPSHOT(open->observed);
     CHECK(open->is_open);
     CHECK(seen->is_expected);
     CHECK(!seen->is_open);
@@ -132,11 +133,8 @@ TEST(outcome, it_says_how_much_there_was_to_explore_and_what_was_seen)
     CHECK(results_commit(judged.results, &err));
     judge(&judged);
     const char *explored = judged.outcome.explored;
-    CHECK(strstr(explored, "12 attempts per second, each one of 2 ") != NULL);
-    CHECK(strstr(explored, "(2 \xc3\x97 2)^12 \xc3\x97 12! = 8.0 \xc3\x97 10^15 ") != NULL);
-    CHECK(strstr(explored, "has 4 runs: 3 distinct, 2 of them seen only once") != NULL);
-    CHECK(strstr(explored, "About 50% of further runs") != NULL);
-    CHECK(strstr(explored, "more than 53% of the runs") != NULL);
+    CHECK_SNAPSHOT(explored, "12 ... 2", "(2 \xc3\x97 2)^12 \xc3\x97 12! = 8.0 \xc3\x97 10^15 ",
+                   "4 ... 3 ... 2", "50%", "53%");
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }
@@ -169,11 +167,10 @@ TEST(outcome, a_check_is_unknown_when_no_seed_of_its_cell_put_it_to_the_test)
             find_claim(&judged.outcome, OUTCOME_CHECK, "linearizable");
         REQUIRE(claim != NULL);
         CHECK_EQUAL(claim->status, cases[i].status);
-        CHECK_TEXT(claim->observed,
-                   cases[i].idle == cases[i].seeds
-                       ? arena_printf(&judged.outcome.arena, "compared nothing in %d runs",
-                                      (int)cases[i].seeds)
-                       : "passed in 4 runs, 5 comparisons");
+        CHECK_EQUAL(claim->is_idle, cases[i].idle == cases[i].seeds);
+        CHECK_SNAPSHOT(claim->observed, claim->is_idle ? arena_printf(&judged.outcome.arena, "%d",
+                                                                      (int)cases[i].seeds)
+                                                       : "4 ... 5");
         outcome_release(&judged.outcome);
         close_judged(&judged);
     }
@@ -252,7 +249,7 @@ TEST(outcome, operations_are_limited_by_how_they_failed)
         if (judge(&judged) != cases[i].status) {
             CHECK_TEXT(cases[i].threshold, judged.outcome.claims[1].observed);
         }
-        CHECK_TEXT(judged.outcome.unanswered, "12 of 40 (by error: 8 overloaded, 4 timeout)");
+        CHECK_SNAPSHOT(judged.outcome.unanswered, "12 ... 40", "8 overloaded", "4 timeout");
         CHECK_TEXT(judged.outcome.cut_off, "");
         outcome_release(&judged.outcome);
         close_judged(&judged);
@@ -335,7 +332,7 @@ TEST(outcome, what_was_dropped_is_told_apart_from_failures)
     }
     CHECK(results_commit(judged.results, &err));
     CHECK_EQUAL(judge(&judged), EXIT_HELD);
-    CHECK(strncmp(judged.outcome.dropped, "10 requests were dropped", 24) == 0);
+    CHECK_SNAPSHOT(judged.outcome.dropped, "10");
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }
@@ -345,9 +342,8 @@ TEST(outcome, conflicts_are_told_with_the_cell_that_has_most)
     struct judged judged;
     struct err err = {0};
     REQUIRE(open_judged(&judged, HEAD CHECKED "sweep: {system.options.servers: [1, 2, 3]}\n"));
-    static const char *const told[] = {
-        "", "1 in replica merges, 100 per 1000 requests, all with servers=2",
-        "3 in replica merges, 150 per 1000 requests; 2 of them with servers=3"};
+    static const char *const told[] = {"", "1 ... 100 ... 1000 ... servers=2",
+                                       "3 ... 150 ... 1000 ... 2 ... servers=3"};
     for (uint32_t cell = 0; cell < 3; cell++) {
         struct run_result *run = make_run(&judged, 1, VERDICT_PASS, "");
         if (cell > 0) { /* the first one never merges */
@@ -356,7 +352,11 @@ TEST(outcome, conflicts_are_told_with_the_cell_that_has_most)
         add_run(&judged, cell, run);
         CHECK(results_commit(judged.results, &err));
         (void)judge(&judged);
-        CHECK_TEXT(judged.outcome.conflicts, told[cell]);
+        if (cell == 0) {
+            CHECK_TEXT(judged.outcome.conflicts, "");
+        } else {
+            CHECK_SNAPSHOT(judged.outcome.conflicts, told[cell]);
+        }
         outcome_release(&judged.outcome);
     }
     close_judged(&judged);
@@ -369,8 +369,11 @@ TEST(outcome, says_so_where_the_end_cut_off_most_operations)
         REQUIRE(open_judged(&judged, HEAD CHECKED "thresholds: {success: 'rate > 50%'}\n"));
         add_failures(&judged, cut_off);
         CHECK_EQUAL(judge(&judged), cut_off == 10 ? EXIT_HELD : EXIT_UNKNOWN);
-        CHECK_EQUAL(strncmp(judged.outcome.cut_off, "44 of 84 requests were", 22) == 0,
-                    cut_off == 11);
+        if (cut_off == 11) {
+            CHECK_SNAPSHOT(judged.outcome.cut_off, "44 ... 84");
+        } else {
+            CHECK(!snapshot_mentions(judged.outcome.cut_off, "44 ... 84"));
+        }
         outcome_release(&judged.outcome);
         close_judged(&judged);
     }
@@ -403,10 +406,9 @@ TEST(outcome, missing_seeds_are_unknown_unless_there_are_enough)
     judged.asked.end = ASKED_LATE;
     CHECK_EQUAL(judge(&judged), EXIT_UNKNOWN);
     CHECK_EQUAL(judged.outcome.missing, 2);
-    const struct outcome_claim *claim =
-        find_claim(&judged.outcome, OUTCOME_SEEDS, "all that was asked for was run");
+    const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_SEEDS, NULL);
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "2 of 4 runs are missing: the time budget ran out");
+    CHECK_SNAPSHOT(claim->observed, "2 ... 4");
     outcome_release(&judged.outcome);
     judged.asked.runs_min = 2;
     CHECK_EQUAL(judge(&judged), EXIT_HELD);
@@ -440,8 +442,7 @@ TEST(outcome, two_digests_of_one_seed_are_the_worst)
     CHECK(results_add_recheck(judged.results, judged.cells[0].id, 4, 99, 0, &err));
     CHECK_EQUAL(judge(&judged), EXIT_NONDETERMINISM);
     CHECK_EQUAL(judged.outcome.nondeterministic, 1);
-    const struct outcome_claim *claim =
-        find_claim(&judged.outcome, OUTCOME_DETERMINISM, "one seed, one digest");
+    const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_DETERMINISM, NULL);
     REQUIRE(claim != NULL);
     CHECK_TEXT(
         claim->replay,
@@ -460,7 +461,7 @@ TEST(outcome, the_shortest_run_explains_a_failure)
     const struct outcome_claim *claim = find_claim(outcome, OUTCOME_CHECK, "linearizable");
     REQUIRE(claim != NULL);
     CHECK_TEXT(claim->topic, "always");
-    CHECK_TEXT(claim->observed, "failed in 3 of 4 runs");
+    CHECK_SNAPSHOT(claim->observed, "3 ... 4");
     CHECK_TEXT(claim->message, "key 7 is gone");
     CHECK_TEXT(
         claim->replay,

@@ -2,6 +2,7 @@
  *
  * Sections of the page, each written by itself from values made here. */
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include "reports/html/page.h"
 #include "sim/base/base.h"
@@ -38,9 +39,14 @@ static void stage_close(struct stage *stage)
     CHECK(results_close(stage->data.results, NULL));
 }
 
-static bool shows(const struct stage *stage, const char *text)
+static const char *page_of(const struct stage *stage)
 {
-    return strstr(text_of(&stage->page.text), text) != NULL;
+    return text_of(&stage->page.text);
+}
+
+static bool shows(const struct stage *stage, const char *data)
+{
+    return snapshot_has_excerpt(page_of(stage), data);
 }
 
 static void add_timeline(struct stage *stage, const char *name, const struct report_run *run)
@@ -65,7 +71,7 @@ TEST(page, opens_with_a_run_that_did_not_pass)
     CHECK(!shows(&stage, "id=\"plot-first\""));
     text_clear(&stage.page.text);
     CHECK(section_timelines(&stage.page, NULL));
-    CHECK(shows(&stage, "2 more"));
+    CHECK_EXCERPT(page_of(&stage), "<summary> ... 2 ... </summary>");
     CHECK(shows(&stage, "id=\"plot-first\""));
     CHECK(!shows(&stage, "id=\"plot-second\""));
     CHECK(shows(&stage, "id=\"plot-third\""));
@@ -170,16 +176,15 @@ TEST(page, says_what_the_exit_status_says)
         judge(&judged, rows[i].status);
         stage.page.outcome = &judged.outcome;
         CHECK(section_outcome(&stage.page, NULL));
-        snprintf(status, sizeof(status), "exit status %d<", rows[i].status);
+        snprintf(status, sizeof(status), "<small> ... %d</small>", rows[i].status);
         CHECK(shows(&stage, status));
         CHECK(shows(&stage, exit_word(rows[i].status)));
         CHECK(shows(&stage, rows[i].word));
         CHECK(shows(&stage, rows[i].box));
         CHECK(shows(&stage, rows[i].line));
         CHECK(!shows(&stage, "<b>linearizable"));
-        CHECK_EQUAL(shows(&stage, "in nodes=3 and 1 more configuration<"),
-                    rows[i].status != EXIT_HELD);
-        CHECK(shows(&stage, "Seeds 1..20 in 2 configurations: 40 runs"));
+        CHECK_EQUAL(shows(&stage, "nodes=3 ... 1 ... <"), rows[i].status != EXIT_HELD);
+        CHECK(shows(&stage, "1..20 ... 2 ... 40"));
         stage_close(&stage);
     }
 }
@@ -198,11 +203,11 @@ TEST(page, says_what_is_missing_and_what_was_expected)
     stage.page.scenario = canonical_read(
         &stage.data.arena, "expect:\n  verdicts:\n    stable: [all]\n  share: 100%\n");
     CHECK(section_outcome(&stage.page, NULL));
-    CHECK(shows(&stage, "3 did not pass, <b>1\xe2\x80\xaf"
-                        "234 missing</b>"));
-    CHECK(shows(&stage, "\xe2\x9c\x93 <b>recovers</b>: seen so, as the scenario expects"));
-    CHECK(shows(&stage, "expects: <code>verdicts: stable: [all]; share: 100%</code>"));
-    CHECK(shows(&stage, "Evaluated: 2 checks."));
+    CHECK_EXCERPT(page_of(&stage), "1..20 ... 3 ... <b>1\xe2\x80\xaf"
+                                   "234 ... </b>");
+    CHECK_EXCERPT(page_of(&stage), "\xe2\x9c\x93 <b>recovers</b>: seen so, ... <");
+    CHECK(shows(&stage, "<code>verdicts: stable: [all]; share: 100%</code>"));
+    CHECK_EXCERPT(page_of(&stage), "</b> ... : 2 ... </p>");
     stage_close(&stage);
 }
 
@@ -247,7 +252,7 @@ TEST(page, shows_the_answer_and_an_expected_failure_outside_the_fold)
     judged.outcome.answer.remark = "expected failure reproduced";
     stage.page.outcome = &judged.outcome;
     CHECK(section_outcome(&stage.page, NULL));
-    CHECK(shows(&stage, "PASS: expected failure reproduced <small>exit status 0"));
+    CHECK(shows(&stage, "PASS: expected failure reproduced <small> ... 0<"));
     CHECK(shows(&stage, "<p class=\"answer\">The answer.</p>\n<details>"));
     stage_close(&stage);
 }
@@ -271,14 +276,12 @@ TEST(page, builds_the_question_from_what_was_tested_unless_there_is_a_summary)
         &stage.data.arena,
         "system:\n  model: process\n  nodes: 3\n  options:\n    command: [/bin/store, -v]\n");
     CHECK(section_question(&stage.page, NULL));
-    CHECK(
-        shows(&stage,
-              ">Does store (3 nodes) lose acknowledged writes under kill and partition faults?<"));
+    CHECK_EXCERPT(page_of(&stage), "\"question\"> ... store (3 ... kill ... partition ... ?<");
     text_clear(&stage.page.text);
     judged.outcome.summary = "Is it safe?";
     CHECK(section_question(&stage.page, NULL));
     CHECK(shows(&stage, "<p class=\"question\">Is it safe?</p>"));
-    CHECK(!shows(&stage, "Does store"));
+    CHECK(!shows(&stage, "store (3"));
     stage_close(&stage);
 }
 
@@ -303,8 +306,8 @@ TEST(page, counts_failures_exactly_and_names_cells)
     stage.page.has_runs = true;
     CHECK(section_checks(&stage.page, NULL));
     CHECK(section_cells(&stage.page, NULL));
-    CHECK(shows(&stage, ">failed in 13 of 20 runs<"));
-    CHECK(shows(&stage, ">failed in 12 of 20 runs<"));
+    CHECK_EXCERPT(page_of(&stage), "> ... 13 ... 20 ... <");
+    CHECK_EXCERPT(page_of(&stage), "> ... 12 ... 20 ... <");
     CHECK(shows(&stage, ">5\xe2\x80\xaf"
                         "047<"));
     CHECK(shows(&stage, ">21\xe2\x80\xaf"
@@ -426,8 +429,7 @@ TEST(page, colours_the_verdicts_of_a_sweep_beside_what_decides_them)
     CHECK(shows(&stage, "#a9dec9 0% 100%)\">stable</td><td class=\"long\">rule of a</td>"));
     CHECK(shows(&stage, "#a9dec9 0% 25%,#f0a070 25% 100%)\">stable 1, metastable 3</td>"));
     CHECK(shows(&stage, "<b>&lt;one&gt;</b>: rule of b<br><b>two</b>: it &amp; it</td>"));
-    CHECK(shows(&stage, "recovers on its own after the trigger"));
-    CHECK(!shows(&stage, "overloaded even without a trigger"));
+    CHECK_SNAPSHOT(page_of(&stage)); /* the legend has only the verdicts that occur */
     text_clear(&stage.page.text);
     outcome.cell_count = 2; /* a single row is no table */
     CHECK(section_metastability(&stage.page, NULL));

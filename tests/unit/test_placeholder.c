@@ -5,6 +5,7 @@
 #include "sim/base/placeholder.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -50,9 +51,9 @@ TEST(placeholder, lists_of_nodes)
 TEST(placeholder, mistakes_are_reported)
 {
     CHECK(expands(&second_db, "${{nmae}}", "${{nmae}}"));
-    CHECK(strstr(report.warning, "did you mean ${{name}}?") != NULL);
+    CHECK_SNAPSHOT(report.warning, "${{name}}");
     CHECK(expands(&second_db, "{{name}}", "{{name}}"));
-    CHECK(strstr(report.warning, "write ${{name}}") != NULL);
+    CHECK_SNAPSHOT(report.warning, "${{name}}");
     CHECK(expands(&second_db, "$${{name}}", "${{name}}"));
     CHECK(report.warning[0] == '\0');
     static const char *const malformed[] = {"${{name db}}", "${{nodes 'open}}", "${{index",

@@ -5,6 +5,7 @@
 
 #include "sim/spec/model.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <stddef.h>
 #include <stdio.h>
@@ -38,10 +39,9 @@ TEST(plugin, of_a_newer_header_is_refused_and_of_an_older_one_runs)
         CHECK_EQUAL(plugin_check(&model, "m.so", &err), is_known);
         if (!is_known) {
             char text[128];
-            snprintf(text, sizeof(text), "built for ABI version %u, but this squall has version %u",
-                     version, SQ_ABI_VERSION);
+            snprintf(text, sizeof(text), "%u ... %u", version, SQ_ABI_VERSION);
             CHECK_EQUAL(err.code, ERR_INPUT);
-            CHECK(strstr(err.text, text) != NULL);
+            CHECK_MENTIONS(err.text, "m.so", text);
         }
     }
 }
@@ -52,11 +52,11 @@ TEST(plugin, without_a_name_or_of_another_size_is_refused)
     struct err err = {0};
     model.size -= 8;
     CHECK(!plugin_check(&model, "m.so", &err));
-    CHECK(strstr(err.text, "its struct sq_model has") != NULL);
+    CHECK_MENTIONS(err.text, "sq_model");
     model = model_of_version(SQ_ABI_VERSION);
     model.name = NULL;
     CHECK(!plugin_check(&model, "m.so", &err));
-    CHECK(strstr(err.text, "a name and a boot function") != NULL);
+    CHECK_SNAPSHOT(err.text);
     CHECK(!plugin_check(NULL, "m.so", &err));
 }
 
@@ -90,7 +90,7 @@ TEST(plugin, with_a_signal_that_has_no_name_is_refused)
     CHECK(plugin_check(&model, "m.so", &err));
     model.signal_count = 2;
     CHECK(!plugin_check(&model, "m.so", &err));
-    CHECK(strstr(err.text, "its signal 2 has no name") != NULL);
+    CHECK_SNAPSHOT(err.text, "2");
 }
 
 TEST(plugin, with_a_name_that_is_no_name_is_refused)
@@ -104,7 +104,7 @@ TEST(plugin, with_a_name_that_is_no_name_is_refused)
     CHECK(plugin_check(&model, "m.so", &err));
     model.name_count = 2;
     CHECK(!plugin_check(&model, "m.so", &err));
-    CHECK(strstr(err.text, "entry 2 of its names table ") != NULL);
+    CHECK_SNAPSHOT(err.text, "2");
 }
 
 /* Another size here is another version: squall.h says what came with which. */

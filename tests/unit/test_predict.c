@@ -11,6 +11,7 @@
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/near.h"
+#include "tests/unit/snapshot.h"
 
 #include <gsl/gsl_cdf.h>
 #include <math.h>
@@ -547,7 +548,7 @@ TEST(predict, chains_that_are_too_large_or_senseless_are_refused)
     model.queue_states = 100000;
     model.orbit_states = 100000;
     CHECK(!chain_new(&model, &chain, &err));
-    CHECK(strstr(err.text, "too large") != NULL);
+    CHECK_SNAPSHOT(err.text);
     model = small;
     model.load_per_s = 0;
     CHECK(!chain_new(&model, &chain, &err));
@@ -716,15 +717,10 @@ TEST(predict, the_text_names_class_limits_and_what_does_not_hold)
     CHECK(strstr(text_of(&text), "2.50/s") != NULL);
     CHECK(strstr(text_of(&text), "6.94/s") != NULL);
     CHECK(strstr(text_of(&text), "vulnerable") != NULL);
-    CHECK(strstr(text_of(&text), "tipping point") != NULL);
-    CHECK(strstr(text_of(&text), "  overloaded") != NULL);
-    CHECK(strstr(text_of(&text), "time to collapse") != NULL);
-    CHECK(strstr(text_of(&text), "can time out during") != NULL);
-    CHECK(strstr(text_of(&text), "the queue has no limit") != NULL);
-    CHECK(strstr(text_of(&text), "  corrected") != NULL);
+    CHECK_SNAPSHOT(text_of(&text));
     text_clear(&text);
     request.load_per_s = 0;
     predict_text_add(&text, &request);
-    CHECK(strstr(text_of(&text), "tipping duration") != NULL);
+    CHECK_SNAPSHOT(text_of(&text));
     text_release(&text);
 }

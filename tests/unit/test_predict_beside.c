@@ -3,6 +3,7 @@
  * The comparison of prediction and simulation, line by line. */
 #include "analysis/theory/predict_beside.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 
@@ -32,7 +33,7 @@ TEST(predict_beside, differences_are_in_the_unit_in_which_theory_is_exact)
     CHECK(has(line_of((struct beside_figure){"hidden", BESIDE_RATE, 150, 148.5, none, 0, ""}),
               "-1.00%"));
     CHECK(has(line_of((struct beside_figure){"tips", BESIDE_TIPS, 1.4585, 1.4575, none, 2, ""}),
-              "-0.05% of timeout"));
+              "-0.05%"));
     CHECK(
         has(line_of((struct beside_figure){"back", BESIDE_TIME, 33, 34.5, none, 0, ""}), "+1.5s"));
     CHECK(has(line_of((struct beside_figure){"sends", BESIDE_NUMBER, 2, 2.01, none, 0, ""}),
@@ -96,19 +97,20 @@ TEST(predict_beside, a_line_says_where_its_theory_does_not_hold)
     CHECK_TEXT(beside_limit(&request, BESIDE_TIPPING), "");
     CHECK_TEXT(beside_limit(&request, BESIDE_RECOVERY), "");
     request.system.service = PREDICT_EXPONENTIAL;
-    CHECK(has(beside_limit(&request, BESIDE_TIPPING), "ignores randomness"));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_TIPPING));
     request.load_per_s = 285;
-    CHECK(has(beside_limit(&request, BESIDE_TIPPING), "saddle-node"));
-    CHECK(has(beside_limit(&request, BESIDE_CLASS), "saddle-node"));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_TIPPING));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_CLASS));
     request.system.servers = 30;
-    CHECK(has(beside_limit(&request, BESIDE_HIDDEN), "near the timeout"));
-    CHECK(has(beside_limit(&request, BESIDE_TIPPING), "far below the timeout"));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_HIDDEN));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_TIPPING));
     request.system.budget = 0.1;
-    CHECK(strstr(beside_limit(&request, BESIDE_RECOVERY), "earned") == NULL);
+    const char *unearned = beside_limit(&request, BESIDE_RECOVERY);
     request.system.is_budget_earned = true;
-    CHECK(has(beside_limit(&request, BESIDE_RECOVERY), "earned"));
+    CHECK(strcmp(beside_limit(&request, BESIDE_RECOVERY), unearned) != 0);
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_RECOVERY));
     request.system.retry_delay_s = 1;
-    CHECK(has(beside_limit(&request, BESIDE_SADDLE), "delay"));
+    CHECK_SNAPSHOT(beside_limit(&request, BESIDE_SADDLE));
 }
 
 TEST(predict_beside, the_plan_waits_long_enough_for_what_theory_expects)

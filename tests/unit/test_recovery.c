@@ -3,6 +3,7 @@
  * Recovery times of several seeds as one, beside closed form and fluid. */
 #include "analysis/theory/recovery.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 
@@ -86,7 +87,7 @@ static bool says(struct text *text, const struct recovery_point *point, const ch
 {
     text_clear(text);
     recovery_add_point(text, point);
-    return strstr(text_of(text), part) != NULL;
+    return snapshot_mentions(text_of(text), part);
 }
 
 TEST(recovery, the_text_tells_agreement_from_contradiction)
@@ -96,21 +97,23 @@ TEST(recovery, the_text_tells_agreement_from_contradiction)
     struct text text;
     text_init(&text);
     struct recovery_point point = judge(back, 2, 33);
-    CHECK(says(&text, &point, "2 of 2"));
+    CHECK(says(&text, &point, "2 ... 2"));
     CHECK(says(&text, &point, "+1.00s"));
     CHECK(!says(&text, &point, "["));
     point.predicted_s = INFINITY;
     CHECK(says(&text, &point, "DIFFERS"));
     point = judge(never, 2, INFINITY);
     CHECK(says(&text, &point, "> 450s"));
-    CHECK(says(&text, &point, "never"));
-    CHECK(says(&text, &point, "as expected"));
+    CHECK(!says(&text, &point, "DIFFERS"));
+    CHECK_SNAPSHOT(text_of(&text));
     point.predicted_s = 500;
-    CHECK(says(&text, &point, "as expected"));
+    CHECK(!says(&text, &point, "DIFFERS"));
+    CHECK_SNAPSHOT(text_of(&text));
     point.predicted_s = 400;
     CHECK(says(&text, &point, "DIFFERS"));
     point.unstable = 1;
-    CHECK(says(&text, &point, "unstable without a trigger"));
+    CHECK(says(&text, &point, "unstable"));
+    CHECK_SNAPSHOT(text_of(&text));
     text_release(&text);
 }
 

@@ -3,6 +3,7 @@
  * Reports over results files made here: what is in the folder, that pictures can be made again by
  * gnuplot alone, and that no name of a scenario can do anything but be shown. */
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include "analysis/fleet/estimate.h"
 #include "analysis/fleet/fleet_store.h"
@@ -77,6 +78,40 @@ static bool file_has(const char *folder, const char *name, const char *text)
     bool has = strstr(data, text) != NULL;
     free(data);
     return has;
+}
+
+static bool file_mentions(const char *folder, const char *name, const char *excerpt)
+{
+    char *data = read_file(folder, name, NULL);
+    bool has = snapshot_has_excerpt(data, excerpt);
+    free(data);
+    return has;
+}
+
+static void check_file_excerpt(const char *folder, const char *name, const char *excerpt, int line)
+{
+    char *data = read_file(folder, name, NULL);
+    snapshot_check_excerpt(data, excerpt, __FILE__, line);
+    free(data);
+}
+#define CHECK_FILE_EXCERPT(folder, name, excerpt)                                                  \
+    check_file_excerpt((folder), (name), (excerpt), __LINE__)
+
+/* Snapshots the explanation below a chart. */
+static void check_caption(const char *folder, const char *plot, const char *excerpt)
+{
+    char id[64];
+    snprintf(id, sizeof(id), "<figure id=\"plot-%s\">", plot);
+    char *data = read_file(folder, "index.html", NULL);
+    const char *figure = strstr(data, id);
+    const char *caption = figure != NULL ? strstr(figure, "<figcaption>") : NULL;
+    char *end = caption != NULL ? strstr(caption, "</figcaption>") : NULL;
+    CHECK(end != NULL);
+    if (end != NULL) {
+        end[1] = '\0';
+        CHECK_EXCERPT(caption, excerpt);
+    }
+    free(data);
 }
 
 static bool is_same_file(const char *left, const char *right, const char *name)
@@ -435,8 +470,8 @@ TEST(report, a_map_is_drawn_from_the_runs_and_the_stored_curves)
         file_has(lab.report, "data/map.csv", "\n200,2,150,250,1.5,2.5,1,NaN,NaN,4,0,4,0,4,0,0,1,"));
     CHECK(file_has(lab.report, "data/map-rows.csv",
                    "\n200,150,250,1.5,1,2,1.4,NaN,between,vulnerable"));
-    CHECK(file_has(lab.report, "index.html", "This experiment has 24 runs"));
-    CHECK(file_has(lab.report, "index.html", "Each tile has 4 seeds"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "<p> ... 24 ... 6 ... .");
+    check_caption(lab.report, "map", "</b> ...  4  ... .");
     CHECK(file_has(lab.report, "index.html",
                    " --set faults.x.duration=2s --set load.a.rate=200/s --seed "));
     char again[96];
@@ -470,7 +505,7 @@ TEST(report, seeds_that_tip_make_a_staircase)
     CHECK(file_has(lab.report, "data/tip-steps.csv",
                    "\n1.5,0.333333333\n2.5,0.666666667\n3,0.666666667"));
     CHECK(file_has(lab.report, "data/tip.csv", "\n280,NaN,NaN,NaN,0x3,undecided"));
-    CHECK(file_has(lab.report, "index.html", "found in 2 of 3 searches"));
+    check_caption(lab.report, "tip", "</b> ... 1s ... 3s ... 2 ... 2 ... 3 ... .");
     lab_close(&lab);
 }
 
@@ -539,15 +574,15 @@ TEST(report, the_terms_of_a_decomposition_are_bars)
     CHECK(file_has(lab.report, "data/parts.csv", ",leader-lost,2e-05,0.75,1,0,"));
     CHECK(file_has(lab.report, "data/parts.csv", ",quorum-lost,-1e-06,1,1,0,"));
     CHECK(!file_has(lab.report, "data/parts.csv", "naive"));
-    CHECK(file_has(lab.report, "plot/parts.gp", "41.55 min per year"));
-    CHECK(file_has(lab.report, "index.html", "The largest cause is no quorum (75%)."));
-    CHECK(!file_has(lab.report, "index.html", "accelerated faults"));
+    CHECK_FILE_EXCERPT(lab.report, "plot/parts.gp", "41.55 min ... '");
+    check_caption(lab.report, "parts", "</b> ... quorum (75%). <");
     CHECK(results_add_model_value(lab.results, cell, "validation", "agrees", 1, NULL));
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(file_has(lab.report, "index.html", "accelerated faults agree"));
+    check_caption(lab.report, "parts", "(75%).  ... <");
+    CHECK(!file_has(lab.report, "index.html", "DISAGREE"));
     CHECK(results_add_model_value(lab.results, cell, "validation", "agrees", 0, NULL));
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(file_has(lab.report, "index.html", "accelerated faults DISAGREE with the sum in 1 of 1"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "(75%). ... DISAGREE ... 1 ... 1 ... .");
     lab_close(&lab);
 }
 
@@ -575,7 +610,7 @@ TEST(report, each_place_has_a_strip_and_each_cell_its_costs)
     shape.cell_id = add_cell(&lab, "another", 3);
     add_run(&lab, &shape);
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(file_has(lab.report, "index.html", "7 lost writes, 12 conflicts</text>"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", ">7 ... 12 ... </text>");
     lab_close(&lab);
 }
 
@@ -682,12 +717,11 @@ TEST(report, one_run_has_an_interval_by_its_parts)
     struct err err = {0};
     CHECK(write_to(&lab, lab.report, &err));
     /* 3 of 100 s are down; of 20 parts of the windows three are down: .15 +- .171. */
-    CHECK(file_has(lab.report, "index.html",
-                   "80% \xe2\x80\x93 100%, from 20 batches of one run, which is too short"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "80% \xe2\x80\x93 100% ... 20 ... <");
     shape.seed = 2;
     add_run(&lab, &shape);
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(!file_has(lab.report, "index.html", "batches of one run"));
+    CHECK(!file_mentions(lab.report, "index.html", "% \xe2\x80\x93  ... %, ...  20 "));
     lab_close(&lab);
 }
 
@@ -718,8 +752,8 @@ TEST(report, page_says_what_failed_and_how_to_repeat_it)
         " --cell &#39;preset=naive nodes=3&#39; --seed 0x0000000000000001</code>",
         "squall 0.1.0",
         "commit abcdef012345",
-        "scenario sha256 ",
-        "results digest ",
+        "sha256 ",
+        "digest ",
         "gnuplot "};
     for (uint32_t i = 0; i < ARRAY_COUNT(texts); i++) {
         bool has = file_has(lab.report, "index.html", texts[i]);
@@ -765,7 +799,7 @@ TEST(report, one_line_of_what_was_asked_stands_only_for_equal_loads)
         }
         CHECK(write_to(&lab, lab.report, &err));
         CHECK_EQUAL(file_has(lab.report, "plot/compare.gp", "title 'offered load'"), more == 0);
-        CHECK_EQUAL(file_has(lab.report, "index.html", "differs between configurations"), more > 0);
+        check_caption(lab.report, "compare", "</b> ... <");
         lab_close(&lab);
     }
 }
@@ -879,11 +913,10 @@ TEST(report, without_gnuplot_all_but_the_pictures_is_written)
     setenv("GNUPLOT", "/nonexistent/gnuplot", 1);
     CHECK(!write_to(&lab, lab.report, &err));
     CHECK_EQUAL(err.code, ERR_SYSTEM);
-    CHECK(strstr(err.text, "/nonexistent/gnuplot") != NULL);
-    CHECK(strstr(err.text, "install gnuplot") != NULL);
+    CHECK_MENTIONS(err.text, "/nonexistent/gnuplot", "gnuplot-nox", "GNUPLOT", lab.report);
     CHECK(has_file(lab.report, "plot/compare.gp"));
     CHECK(has_file(lab.report, "data/compare-1.csv"));
-    CHECK(file_has(lab.report, "index.html", "missing because gnuplot was not found"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "<p class=\"none\"> ... gnuplot ... </p>");
     CHECK_EQUAL(count_files(lab.report, "img", ".svg"), 0);
     unsetenv("GNUPLOT");
     CHECK(gnuplot_alone(lab.report, "plot/compare.gp"));
@@ -897,7 +930,7 @@ TEST(report, a_program_that_is_not_gnuplot_is_not_believed)
     struct err err = {0};
     setenv("GNUPLOT", "/bin/echo", 1);
     CHECK(!gnuplot_version(version, sizeof(version), &err));
-    CHECK(strstr(err.text, "printed no gnuplot version") != NULL);
+    CHECK_MENTIONS(err.text, "/bin/echo --version");
     setenv("GNUPLOT", "", 1); /* as if it were not set */
     CHECK(gnuplot_version(version, sizeof(version), NULL));
     CHECK(strncmp(version, "gnuplot ", 8) == 0);
@@ -984,7 +1017,7 @@ TEST(report, a_single_file_has_the_pictures_inside)
     options.format = REPORT_PDF;
     CHECK(!report_write(lab.results, &options, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "use --format svg or pngcairo") != NULL);
+    CHECK_MENTIONS(err.text, "--format", "svg", "pngcairo");
     lab_close(&lab);
 }
 
@@ -997,7 +1030,7 @@ TEST(report, an_empty_results_file_is_refused)
     REQUIRE(lab_open(&lab, "storm"));
     CHECK(!write_to(&lab, lab.report, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "is empty") != NULL);
+    CHECK_SNAPSHOT(err.text);
     CHECK(access(lab.report, F_OK) != 0);
     lab_close(&lab);
 }
@@ -1011,7 +1044,7 @@ TEST(report, a_plot_with_nothing_to_show_is_an_error_when_asked_for)
     struct report_options options = {.folder = lab.report, .plot = "availability"};
     CHECK(!report_write(lab.results, &options, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "'availability' has nothing to show") != NULL);
+    CHECK_SNAPSHOT(err.text, "'availability'");
     lab_close(&lab);
 }
 
@@ -1035,7 +1068,7 @@ TEST(report, cells_without_runs_or_series_still_make_a_page)
     REQUIRE(lab_open(&lab, "storm"));
     add_cell(&lab, "aws", 3);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(file_has(lab.report, "index.html", "failed in 0 of 0 runs"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "> ...  0 ...  0 ... <");
     CHECK_EQUAL(count_files(lab.report, "plot", ".gp"), 0);
     lab_close(&lab);
 }
@@ -1062,9 +1095,8 @@ TEST(report, only_the_newest_build_is_shown_and_the_others_are_counted)
     CHECK(report_write(lab.results, &options, &err));
     CHECK(file_has(lab.report, "index.html", "squall 0.2.0"));
     CHECK(file_has(lab.report, "index.html", "commit unknown"));
-    CHECK(file_has(lab.report, "index.html", "failed in 0 of 1 runs<"));
-    CHECK(file_has(lab.report, "index.html",
-                   "omits 2 other configurations in the same results file"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "> ...  0 ...  1 ... <");
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "> ...  2 ... <br>");
     CHECK(!file_has(lab.report, "index.html", "preset=naive"));
     lab_close(&lab);
 }
@@ -1094,7 +1126,7 @@ TEST(report, textbook_lines_come_from_the_cell_with_one_replica)
     CHECK(file_has(lab.report, "data/availability-1.csv", "\n3,0.04,"));
     /* Nothing was down with five: a bound, never a zero. */
     CHECK(file_has(lab.report, "data/availability-1-bound.csv", "\n5,0,0,0.0"));
-    CHECK(file_has(lab.report, "index.html", "upper bound where no downtime was observed"));
+    check_caption(lab.report, "availability", "</b> ... 95% ... 95% ... <");
     check_scripts(lab.report);
     lab_close(&lab);
 }
@@ -1282,7 +1314,8 @@ TEST(report, what_clients_saw_stands_beside_the_fleet)
     /* 4 of 100 s; from one seed there is no interval. */
     CHECK(file_has(lab.report, "data/fleet-clients.csv",
                    "3.000000000e+00,1.262304000e+06,1.262304000e+06,1.262304000e+06,"));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "observed by clients"));
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-downtime.gp",
+                       "pointtype 3 pointsize 1 title ' ... '");
     CHECK(file_has(lab.report, "index.html", "id=\"cells\""));
     lab_close(&lab);
 }
@@ -1300,16 +1333,17 @@ TEST(report, fleets_have_curves_a_map_and_tables)
     CHECK(has_file(lab.report, "img/fleet-map-1.svg"));
     CHECK(has_file(lab.report, "img/fleet-map-2.svg"));
     CHECK(!has_file(lab.report, "img/availability.svg"));
-    CHECK(file_has(lab.report, "index.html", "id=\"fleet\">Downtime per year"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "id=\"fleet\"> ... <");
     CHECK(file_has(lab.report, "index.html", "importance sampling"));
+    CHECK(file_has(lab.report, "index.html", "MTTF ")); /* the table of the exact model */
     CHECK(file_has(lab.report, "index.html", "5.181 min"));
     CHECK(file_has(lab.report, "index.html", "31.56 s"));
     CHECK(file_has(lab.report, "index.html", "2.09%, ")); /* majority of five lost in a month */
-    CHECK(file_has(lab.report, "data/fleet-1.csv",
-                   ",\"two means, t\",nodes=5 share=0% estimator=is"));
+    CHECK_FILE_EXCERPT(lab.report, "data/fleet-1.csv",
+                       ",\" ... , t\",nodes=5 share=0% estimator=is");
     CHECK(!file_has(lab.report, "index.html", "<em>auto</em>"));
     /* Nothing against 1 % common cause, the same machines, by importance sampling. */
-    CHECK(file_has(lab.report, "index.html", "Differences between configurations"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "id=\"differences\"> ... <");
     CHECK(file_has(lab.report, "data/differences.csv",
                    ",any-copy,nodes=5 share=0% estimator=is,nodes=5 share=1% estimator=is"));
     CHECK(!file_has(lab.report, "data/differences.csv", "estimator=exact"));
@@ -1391,14 +1425,13 @@ TEST(report, stories_are_named_at_their_ends_and_the_heading_is_the_finding)
     CHECK(file_has(lab.report, gp, "set label 'common-cause: 39.89 min' at screen"));
     CHECK(!file_has(lab.report, gp, "title 'any-copy"));
     CHECK(!file_has(lab.report, gp, "share"));
-    CHECK(file_has(lab.report, gp,
-                   "'9 replicas: any-copy is down 31.56 ps per year, real-code 15.78 min'"));
+    CHECK_FILE_EXCERPT(lab.report, gp, "'9 ... any-copy ... 31.56 ps ... real-code 15.78 min'");
     /* No line passes through the even counts, and an inset shows the confidence intervals. */
     CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with points"));
     CHECK(!file_has(lab.report, gp, "with lines"));
-    CHECK(file_has(lab.report, gp, "detail: minutes per year, with CI"));
-    CHECK(file_has(lab.report, gp, "with 7 or more replicas, real-code stays at 15.78 min"));
-    CHECK(file_has(lab.report, "plot/fleet-ratio.gp", "times the downtime of its model"));
+    CHECK_FILE_EXCERPT(lab.report, gp, "minutes ... CI");
+    CHECK_FILE_EXCERPT(lab.report, gp, " 7 ... real-code ... 15.78 min");
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-ratio.gp", "1.00 ... '");
     CHECK(!file_has(lab.report, "plot/fleet-ratio.gp", "title 'any-copy"));
     CHECK(!has_file(lab.report, "plot/fleet-price.gp"));
     CHECK(!has_file(lab.report, "plot/fleet-map-1.gp"));
@@ -1412,14 +1445,13 @@ TEST(report, variants_of_the_last_service_are_set_against_each_other)
     REQUIRE(lab_open(&lab, "fleets"));
     add_fleets(&lab);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp",
-                   "'5 replicas: majority is down 5.181 min per year with shocks.share=0%, "));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", " min with shocks.share=1%'"));
-    CHECK(file_has(lab.report, "plot/fleet-map-1.gp", "'any-copy has 2.0 to 10.0 nines'"));
-    CHECK(file_has(lab.report, "plot/fleet-ratio.gp",
-                   " of 18 confidence intervals contain the exact value'"));
-    CHECK(file_has(lab.report, "plot/fleet-linear.gp", "'From 5 replicas on, the downtime is too"));
-    CHECK(file_has(lab.report, "plot/fleet-price.gp", "'5 replicas: a precision of 10%"));
+    CHECK_FILE_EXCERPT(
+        lab.report, "plot/fleet-downtime.gp",
+        "'5 ... majority ... 5.181 min ... shocks.share=0% ...  min ... shocks.share=1%'");
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-map-1.gp", "'any-copy ... 2.0 ... 10.0 ... '");
+    CHECK(file_mentions(lab.report, "plot/fleet-ratio.gp", "set label ' ...  18  ... '"));
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-linear.gp", "set label ' ...  5 ... '");
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-price.gp", "'5 ... 10%");
     lab_close(&lab);
 }
 
@@ -1433,8 +1465,8 @@ TEST(report, codes_are_named_by_what_they_need)
     }
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "'6 of 9' 9"));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp",
-                   "'data is down 10.28 min per year with 4 of 6, 38.20 s with 6 of 9'"));
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-downtime.gp",
+                       "'data ... 10.28 min ... 4 ... 6, 38.20 s ... 6 ... 9'");
     lab_close(&lab);
 }
 
@@ -1456,7 +1488,7 @@ TEST(report, how_soon_reads_see_a_write_is_a_curve)
     }
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(has_file(lab.report, "img/visibility.svg"));
-    CHECK(file_has(lab.report, "plot/visibility.gp", "'99.9% of reads see a write after "));
+    CHECK_FILE_EXCERPT(lab.report, "plot/visibility.gp", "'99.9% ... '");
     CHECK(file_has(lab.report, "plot/visibility.gp", "title 'nodes=1'")); /* not what both have */
     CHECK(!file_has(lab.report, "plot/visibility.gp", "naive"));
     CHECK(has_file(lab.report, "data/visibility-2.csv"));
@@ -1514,9 +1546,9 @@ TEST(report, placements_have_a_picture_of_what_they_lose)
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(has_file(lab.report, "img/fleet-loss.svg"));
     CHECK(!has_file(lab.report, "img/fleet-downtime.svg")); /* there is no year in it */
-    CHECK(file_has(lab.report, "plot/fleet-loss.gp", "set label '5000 nodes: data is lost in 1"));
+    CHECK_FILE_EXCERPT(lab.report, "plot/fleet-loss.gp", "set label '5000 ... data ... 1");
     CHECK(file_has(lab.report, "plot/fleet-loss.gp", "set label 'ring: 1"));
-    CHECK(file_has(lab.report, "index.html", "id=\"fleet\">Data loss"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "id=\"fleet\"> ... <");
     /* 400 trials with 500 nodes lose nothing in sets: a bound, 3 in 400, and the closed form. */
     CHECK(file_has(lab.report, "data/fleet-loss-2.csv", "500,NaN,NaN,NaN,7.461"));
     CHECK(file_has(lab.report, "data/fleet-loss-2.csv", ",4.0233"));
@@ -1600,7 +1632,9 @@ TEST(report, what_was_never_seen_is_a_bound_and_has_no_price)
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "with vectors head"));
     CHECK(!file_has(lab.report, "data/fleet-1-price-crude.csv", "7.0000"));
     CHECK(file_has(lab.report, "index.html", "\xe2\x89\xa4 "));
-    CHECK(file_has(lab.report, "index.html", "bound on the share of cycles"));
+    const struct estimate_sums no_outage = {
+        .is_paired = true, .count = 10, .lengths = 10, .hours = 10};
+    CHECK(file_has(lab.report, "index.html", estimate_of(&no_outage, .95).interval_method));
     lab_close(&lab);
 }
 
@@ -1611,9 +1645,7 @@ TEST(report, what_auto_took_is_said)
     add_fleet_cell(&lab, 3, "0%", SPEC_ESTIMATOR_AUTO);
     add_fleet_cell(&lab, 5, "0%", SPEC_ESTIMATOR_AUTO);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(
-        file_has(lab.report, "index.html",
-                 "<em>auto</em> chose <em>exact</em> for 2 configurations because all times are"));
+    CHECK_FILE_EXCERPT(lab.report, "index.html", "<em>auto</em> ... <em>exact</em> ... 2 ... .");
     lab_close(&lab);
 }
 
@@ -1644,7 +1676,7 @@ TEST(report, a_fleet_without_an_exact_model_has_points_alone)
     CHECK(isnan(rows[0].service.year));
     CHECK(rows[0].service.half_width == 0.1);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(!file_has(lab.report, "index.html", "Values of the exact model"));
+    CHECK(!file_has(lab.report, "index.html", "MTTF "));
     CHECK(!has_file(lab.report, "img/fleet-downtime.svg"));
     lab_close(&lab);
 }

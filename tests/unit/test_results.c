@@ -6,6 +6,7 @@
 #include "analysis/results/freeze.h"
 #include "analysis/results/results.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 #include <signal.h>
@@ -562,15 +563,28 @@ TEST(results, only_one_select_is_a_question)
 
 /* ------------------------------------------------------------------------------------ bad files */
 
-static void check_refused(enum results_mode mode, enum err_code code, const char *part)
+/* The file's path and SQLite's detail at the end depend on the host. */
+static void check_wording(const char *message)
+{
+    const char *name = strstr(message, path);
+    REQUIRE(name != NULL);
+    char wording[sizeof(((struct err *)NULL)->text)];
+    snprintf(wording, sizeof(wording), "%.*sFILE%s", (int)(name - message), message,
+             name + strlen(path));
+    char *detail = strrchr(wording, '(');
+    if (detail != NULL && strchr(detail, ')')[1] == '\0') {
+        *detail = '\0';
+    }
+    CHECK_SNAPSHOT(wording);
+}
+
+static void check_refused(enum results_mode mode, enum err_code code)
 {
     struct err err = {0};
     struct results *results = results_open(path, mode, &err);
     CHECK(results == NULL);
     CHECK_EQUAL(err.code, code);
-    if (strstr(err.text, part) == NULL) {
-        CHECK_TEXT(err.text, part);
-    }
+    check_wording(err.text);
     if (results != NULL) {
         results_close(results, NULL);
     }
@@ -634,16 +648,16 @@ TEST(results, a_question_may_be_asked_while_it_is_answered)
 TEST(results, what_is_not_there_cannot_be_read)
 {
     fresh_path();
-    check_refused(RESULTS_READ, ERR_SYSTEM, "it cannot be opened");
+    check_refused(RESULTS_READ, ERR_SYSTEM);
     snprintf(path, sizeof(path), "/tmp/squall-no-such-folder/x.sqlite");
-    check_refused(RESULTS_APPEND, ERR_SYSTEM, "Check that its directory exists");
+    check_refused(RESULTS_APPEND, ERR_SYSTEM);
 }
 
 TEST(results, an_empty_file_is_filled_and_not_read)
 {
     fresh_path();
     write_file("", 0);
-    check_refused(RESULTS_READ, ERR_INPUT, "is empty");
+    check_refused(RESULTS_READ, ERR_INPUT);
     close_fine(open_or_complain(RESULTS_APPEND));
     close_fine(open_or_complain(RESULTS_READ));
     remove_file();
@@ -655,8 +669,8 @@ TEST(results, text_is_not_a_database)
     char text[2048];
     memset(text, 'x', sizeof(text));
     write_file(text, sizeof(text));
-    check_refused(RESULTS_READ, ERR_INPUT, "not a SQLite database");
-    check_refused(RESULTS_APPEND, ERR_INPUT, "not a SQLite database");
+    check_refused(RESULTS_READ, ERR_INPUT);
+    check_refused(RESULTS_APPEND, ERR_INPUT);
     remove_file();
 }
 
@@ -664,8 +678,8 @@ TEST(results, a_database_of_another_program_is_left_alone)
 {
     fresh_path();
     execute("CREATE TABLE run(x)");
-    check_refused(RESULTS_APPEND, ERR_INPUT, "of another program");
-    check_refused(RESULTS_READ, ERR_INPUT, "of another program");
+    check_refused(RESULTS_APPEND, ERR_INPUT);
+    check_refused(RESULTS_READ, ERR_INPUT);
     remove_file();
 }
 
@@ -674,9 +688,9 @@ TEST(results, a_newer_schema_is_refused)
     fresh_path();
     close_fine(open_or_complain(RESULTS_APPEND));
     execute("PRAGMA user_version=3");
-    check_refused(RESULTS_APPEND, ERR_INPUT, "newer squall");
+    check_refused(RESULTS_APPEND, ERR_INPUT);
     execute("PRAGMA user_version=0");
-    check_refused(RESULTS_READ, ERR_INPUT, "unknown schema version");
+    check_refused(RESULTS_READ, ERR_INPUT);
     remove_file();
 }
 
@@ -801,8 +815,8 @@ TEST(results, a_file_that_is_cut_short_is_refused)
     REQUIRE(stat(path, &stat_buffer) == 0);
     for (int part = 1; part < 4; part++) {
         CHECK_EQUAL(truncate(path, stat_buffer.st_size * part / 4), 0);
-        check_refused(RESULTS_READ, ERR_INPUT, "corrupt or truncated");
-        check_refused(RESULTS_APPEND, ERR_INPUT, "corrupt or truncated");
+        check_refused(RESULTS_READ, ERR_INPUT);
+        check_refused(RESULTS_APPEND, ERR_INPUT);
         CHECK_EQUAL(truncate(path, stat_buffer.st_size), 0);
     }
     remove_file();
@@ -822,7 +836,7 @@ TEST(results, damage_inside_is_found_by_verify)
     results = results_open(path, RESULTS_READ, &err);
     if (results != NULL) {
         CHECK(!results_verify(results, &err));
-        CHECK(strstr(err.text, "is corrupt") != NULL);
+        check_wording(err.text);
         results_close(results, NULL);
     }
     remove_file();
@@ -867,11 +881,11 @@ static void fill_the_disk(void)
         make_run(&result, seed);
         is_fine = results_add_run(results, cell_id, &result, NULL, NULL, &err);
     }
-    bool is_right = !is_fine && seed > 100 && err.code == ERR_SYSTEM &&
-                    strstr(err.text, "rerun the same command") != NULL;
+    bool is_right =
+        !is_fine && seed > 100 && err.code == ERR_SYSTEM && strstr(err.text, path) != NULL;
     struct err later = {0};
     is_right = is_right && !results_add_run(results, cell_id, &result, NULL, NULL, &later) &&
-               strstr(later.text, "an earlier write failed") != NULL;
+               later.code == ERR_SYSTEM && strcmp(later.text, err.text) != 0;
     is_right = is_right && results_close(results, &later);
     _exit(is_right ? 0 : 1);
 }
@@ -1005,7 +1019,7 @@ TEST(results, who_does_not_wait_for_a_reader_hears_what_is_lost)
     add_run(results, three, 1);
     struct err err = {0};
     CHECK(!results_commit(results, &err));
-    CHECK(strstr(err.text, "1 run was not saved: ") == err.text);
+    CHECK(strncmp(err.text, "1 ", 2) == 0); /* the number of lost runs */
     close_fine(results);
     sqlite3_close(reader);
     remove_file();

@@ -5,6 +5,7 @@
 #include "sim/base/base.h"
 #include "sim/campaign/shard.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <sqlite3.h>
 #include <stdio.h>
@@ -319,7 +320,7 @@ TEST(shard, files_of_another_scenario_are_refused_and_change_nothing)
     struct results *results = open_file('b');
     CHECK(!merge(results, 'a', &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "'rate: 5' there, but 'rate: 6' here") != NULL);
+    CHECK_MENTIONS(err.text, "'rate: 5'", "'rate: 6'");
     CHECK_EQUAL(ask(results, "SELECT count(*) FROM run"), 2);
     CHECK(results_close(results, NULL));
     remove_files("ab");

@@ -63,3 +63,18 @@ TEST(snapshot, a_text_may_look_like_the_file_format)
     CHECK_SNAPSHOT("== heading\n> entry\n\n| line \n", "heading", "line");
     CHECK_SNAPSHOT("\t\xff\xc3\xa9");
 }
+
+TEST(snapshot, data_must_occur_whole_and_in_order)
+{
+    CHECK(snapshot_mentions("n2 lost 17 of 170 writes", "n2 ... 17 ... 170"));
+    CHECK(!snapshot_mentions("n2 lost 17 of 170 writes", "170 ... 17"));
+    CHECK(!snapshot_mentions("n2 lost 170 writes", "n2 ... 17"));
+    CHECK(!snapshot_mentions("n2 lost 170 writes", "70"));
+}
+
+TEST(snapshot, an_excerpt_stays_in_one_element)
+{
+    const char *page = "<p>3 runs</p><p>5 seeds</p>\n<p>3 of 5 runs</p>";
+    CHECK_EXCERPT(page, "<p> ... 3 ... 5 ... </p>");
+    CHECK(!snapshot_has_excerpt(page, "seeds ... 3"));
+}

@@ -5,6 +5,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -16,7 +17,8 @@ struct good {
 
 struct bad {
     const char *text;
-    const char *error;
+    const char *id;
+    const char *error; /* the data in the message */
 };
 
 typedef bool (*reader)(const char *text, int64_t *value, struct err *err);
@@ -39,7 +41,8 @@ static void check_bad(reader read, const struct bad *cases, uint32_t count)
         int64_t value = -77;
         CHECK(!read(cases[index].text, &value, &err));
         CHECK_EQUAL(err.code, ERR_INPUT);
-        CHECK_TEXT(err.text, cases[index].error);
+        CHECK_TEXT(err.id, cases[index].id);
+        CHECK_SNAPSHOT(err.text, cases[index].error);
         CHECK_EQUAL(value, -77);
         CHECK(!read(cases[index].text, &value, NULL));
     }
@@ -75,36 +78,32 @@ TEST(units, durations_are_exact_nanoseconds)
 TEST(units, bad_durations_are_refused_with_the_fix)
 {
     const struct bad cases[] = {
-        {"", "empty duration: write for example '5ms'"},
-        {"5", "duration '5' has no unit: write '5ms' or '5s'"},
-        {"-1.5", "duration '-1.5' has no unit: write '-1.5ms' or '-1.5s'"},
-        {"1,000s", "duration '1,000s' is ambiguous: write '1000s' or '1s'"},
-        {"1m1,000ms", "duration '1m1,000ms' is ambiguous: write '1m1000ms' or '1m1ms'"},
-        {"1.5.2s", "duration '1.5.2s' has an invalid number: write for example '5ms'"},
-        {"--5s", "duration '--5s' has an invalid number: write for example '5ms'"},
-        {"ms", "duration 'ms' has no number: write for example '5ms'"},
-        {"5M", "duration '5M' is ambiguous: write '5m' (minutes)"},
-        {"P1Y", "duration 'P1Y' has an invalid number: write for example '5ms'"},
-        {"5lightyears",
-         "duration '5lightyears' has the unknown unit 'lightyears' (expected y, d, h, "
-         "m, s, ms, us or ns): write for example '5ms'"},
-        {"30s2m", "duration '30s2m' has 'm' after 's' (use each unit once, largest first): write "
-                  "for example '5ms'"},
-        {"1s1s", "duration '1s1s' has 's' after 's' (use each unit once, largest first): write for "
-                 "example '5ms'"},
-        {"1.5ns", "duration '1.5ns' is not a multiple of 1ns: write '2ns'"},
-        {"0.1ns", "duration '0.1ns' is not a multiple of 1ns: write '1ns'"},
-        {"-0.0000000012s", "duration '-0.0000000012s' is not a multiple of 1ns: write '-1ns'"},
-        {"9223372036854775808ns", "duration '9223372036854775808ns' is too large: write at most "
-                                  "'9223372036.854775807s'"},
-        {"100000000000000000000000s", "duration '100000000000000000000000s' is too large: write at "
-                                      "most '9223372036.854775807s'"},
-        {"0.0000000000000000000000001s", "duration '0.0000000000000000000000001s' has more than 24 "
-                                         "digits: write for example '5ms'"},
-        {"106752d", "duration '106752d' is too large: write at most '9223372036.854775807s'"},
-        {"106751d24h", "duration '106751d24h' is too large: write at most '9223372036.854775807s'"},
-        {"1000000000000000000000000s", "duration '1000000000000000000000000s' has more than 24 "
-                                       "digits: write for example '5ms'"},
+        {"", "missing-value", "'5ms'"},
+        {"5", "missing-unit", "'5' ... '5ms' ... '5s'"},
+        {"-1.5", "missing-unit", "'-1.5' ... '-1.5ms' ... '-1.5s'"},
+        {"1,000s", "ambiguous-number", "'1,000s' ... '1000s' ... '1s'"},
+        {"1m1,000ms", "ambiguous-number", "'1m1,000ms' ... '1m1000ms' ... '1m1ms'"},
+        {"1.5.2s", "invalid-number", "'1.5.2s' ... '5ms'"},
+        {"--5s", "invalid-number", "'--5s' ... '5ms'"},
+        {"ms", "invalid-number", "'ms' ... '5ms'"},
+        {"5M", "ambiguous-unit", "'5M' ... '5m'"},
+        {"P1Y", "invalid-number", "'P1Y' ... '5ms'"},
+        {"5lightyears", "unknown-unit", "'5lightyears' ... 'lightyears' ... '5ms'"},
+        {"30s2m", "misordered-units", "'30s2m' ... 'm' ... 's' ... '5ms'"},
+        {"1s1s", "misordered-units", "'1s1s' ... 's' ... 's' ... '5ms'"},
+        {"1.5ns", "too-precise", "'1.5ns' ... 1ns ... '2ns'"},
+        {"0.1ns", "too-precise", "'0.1ns' ... 1ns ... '1ns'"},
+        {"-0.0000000012s", "too-precise", "'-0.0000000012s' ... 1ns ... '-1ns'"},
+        {"9223372036854775808ns", "too-large",
+         "'9223372036854775808ns' ... '9223372036.854775807s'"},
+        {"100000000000000000000000s", "too-large",
+         "'100000000000000000000000s' ... '9223372036.854775807s'"},
+        {"0.0000000000000000000000001s", "invalid-number",
+         "'0.0000000000000000000000001s' ... 24 ... '5ms'"},
+        {"106752d", "too-large", "'106752d' ... '9223372036.854775807s'"},
+        {"106751d24h", "too-large", "'106751d24h' ... '9223372036.854775807s'"},
+        {"1000000000000000000000000s", "invalid-number",
+         "'1000000000000000000000000s' ... 24 ... '5ms'"},
     };
     check_bad(units_duration, cases, ARRAY_COUNT(cases));
 }
@@ -144,17 +143,17 @@ static bool read_percent(const char *text, int64_t *value, struct err *err)
 TEST(units, bad_percentages_are_refused_with_the_fix)
 {
     const struct bad cases[] = {
-        {"5", "percentage '5' has no unit: write '5%'"},
-        {"0.05", "percentage '0.05' has no unit: write '5%' or '0.05%'"},
-        {"0.99", "percentage '0.99' has no unit: write '99%' or '0.99%'"},
-        {"1", "percentage '1' has no unit: write '1%' or '100%'"},
-        {"-5%", "percentage '-5%' is negative: write '5%'"},
-        {"101%", "percentage '101%' is too large: write at most '100%'"},
-        {"100.000000001%", "percentage '100.000000001%' is too large: write at most '100%'"},
-        {"0.00000001%", "percentage '0.00000001%' is finer than 1 in 2^32: write '0.00000002%'"},
-        {"99.999999999%",
-         "percentage '99.999999999%' is finer than 1 in 2^32: write '100%' or '99.99999998%'"},
-        {"%", "percentage '%' has no number: write for example '5%'"},
+        {"5", "missing-unit", "'5' ... '5%'"},
+        {"0.05", "missing-unit", "'0.05' ... '5%' ... '0.05%'"},
+        {"0.99", "missing-unit", "'0.99' ... '99%' ... '0.99%'"},
+        {"1", "missing-unit", "'1' ... '1%' ... '100%'"},
+        {"-5%", "too-small", "'-5%' ... '5%'"},
+        {"101%", "too-large", "'101%' ... '100%'"},
+        {"100.000000001%", "too-large", "'100.000000001%' ... '100%'"},
+        {"0.00000001%", "too-precise", "'0.00000001%' ... 1 ... 2^32 ... '0.00000002%'"},
+        {"99.999999999%", "too-precise",
+         "'99.999999999%' ... 1 ... 2^32 ... '100%' ... '99.99999998%'"},
+        {"%", "invalid-number", "'%' ... '5%'"},
     };
     check_bad(read_percent, cases, ARRAY_COUNT(cases));
 }
@@ -163,12 +162,11 @@ TEST(units, ratios_may_exceed_everything)
 {
     const struct good good[] = {{"150%", 1500000}, {"0%", 0}, {"0.0001%", 1}, {"12.5%", 125000}};
     const struct bad bad[] = {
-        {"1.5", "percentage '1.5' has no unit: write '150%' or '1.5%'"},
-        {"50", "percentage '50' has no unit: write '50%'"},
-        {"0.00001%", "percentage '0.00001%' is not a multiple of 0.0001%: write '0.0001%'"},
-        {"33.33333%", "percentage '33.33333%' is not a multiple of 0.0001%: write '33.3333%'"},
-        {"1000000000000000%", "percentage '1000000000000000%' is too large: write at most "
-                              "'922337203685477.5807%'"},
+        {"1.5", "missing-unit", "'1.5' ... '150%' ... '1.5%'"},
+        {"50", "missing-unit", "'50' ... '50%'"},
+        {"0.00001%", "too-precise", "'0.00001%' ... 0.0001% ... '0.0001%'"},
+        {"33.33333%", "too-precise", "'33.33333%' ... 0.0001% ... '33.3333%'"},
+        {"1000000000000000%", "too-large", "'1000000000000000%' ... '922337203685477.5807%'"},
     };
     check_good(units_ratio, good, ARRAY_COUNT(good));
     check_bad(units_ratio, bad, ARRAY_COUNT(bad));
@@ -188,17 +186,14 @@ TEST(units, sizes_tell_powers_of_1000_from_powers_of_1024)
         {"1TiB", INT64_C(1) << 40},
     };
     const struct bad bad[] = {
-        {"64", "size '64' has no unit: write '64KiB' or '64B'"},
-        {"64K", "size '64K' is ambiguous: write '64KiB' (powers of 1024) or '64KB' (powers of "
-                "1000)"},
-        {"64kb", "size '64kb' is ambiguous: write '64KiB' (powers of 1024) or '64KB' (powers of "
-                 "1000)"},
-        {"1g", "size '1g' is ambiguous: write '1GiB' (powers of 1024) or '1GB' (powers of 1000)"},
-        {"-1B", "size '-1B' is negative: write '1B'"},
-        {"1.3KiB", "size '1.3KiB' is not a multiple of 1B: write '1331B'"},
-        {"8388608TiB", "size '8388608TiB' is too large: write at most '9223372036854775807B'"},
-        {"5ms", "size '5ms' has the unknown unit 'ms' (expected B, KiB, MiB, GiB, TiB, KB, MB, GB "
-                "or TB): write for example '5KiB'"},
+        {"64", "missing-unit", "'64' ... '64KiB' ... '64B'"},
+        {"64K", "ambiguous-unit", "'64K' ... '64KiB' ... 1024 ... '64KB' ... 1000"},
+        {"64kb", "ambiguous-unit", "'64kb' ... '64KiB' ... 1024 ... '64KB' ... 1000"},
+        {"1g", "ambiguous-unit", "'1g' ... '1GiB' ... 1024 ... '1GB' ... 1000"},
+        {"-1B", "too-small", "'-1B' ... '1B'"},
+        {"1.3KiB", "too-precise", "'1.3KiB' ... 1B ... '1331B'"},
+        {"8388608TiB", "too-large", "'8388608TiB' ... '9223372036854775807B'"},
+        {"5ms", "unknown-unit", "'5ms' ... 'ms' ... KiB ... MiB ... GiB ... TiB ... '5KiB'"},
     };
     check_good(units_size, good, ARRAY_COUNT(good));
     check_bad(units_size, bad, ARRAY_COUNT(bad));
@@ -219,16 +214,12 @@ TEST(units, bandwidths_are_bytes_per_second)
         {"2.5gbit", 312500000},
     };
     const struct bad bad[] = {
-        {"10mbps", "bandwidth '10mbps' is ambiguous: write '10mbit' (bits per second) or '10MB/s' "
-                   "(bytes per second)"},
-        {"8bps", "bandwidth '8bps' is ambiguous: write '8bit' (bits per second) or '8B/s' "
-                 "(bytes per second)"},
-        {"1Gb/s", "bandwidth '1Gb/s' is ambiguous: write '1gbit' (bits per second) or '1GB/s' "
-                  "(bytes per second)"},
-        {"10MB", "bandwidth '10MB' is ambiguous: write '10mbit' (bits per second) or '10MB/s' "
-                 "(bytes per second)"},
-        {"10", "bandwidth '10' has no unit: write '10mbit' or '10MB/s'"},
-        {"9bit", "bandwidth '9bit' is not a multiple of 1B/s: write '1B/s'"},
+        {"10mbps", "ambiguous-unit", "'10mbps' ... '10mbit' ... '10MB/s'"},
+        {"8bps", "ambiguous-unit", "'8bps' ... '8bit' ... '8B/s'"},
+        {"1Gb/s", "ambiguous-unit", "'1Gb/s' ... '1gbit' ... '1GB/s'"},
+        {"10MB", "ambiguous-unit", "'10MB' ... '10mbit' ... '10MB/s'"},
+        {"10", "missing-unit", "'10' ... '10mbit' ... '10MB/s'"},
+        {"9bit", "too-precise", "'9bit' ... 1B/s ... '1B/s'"},
     };
     check_good(units_bandwidth, good, ARRAY_COUNT(good));
     check_bad(units_bandwidth, bad, ARRAY_COUNT(bad));
@@ -241,16 +232,14 @@ TEST(units, rates_are_events_in_a_thousand_seconds)
                                 {"0.5/s", 500},    {"0/s", 0},      {"36/h", 10},
                                 {"0.001/s", 1},    {"100/m", 1666}, {"1/m", 16}};
     const struct bad bad[] = {
-        {"200", "rate '200' has no unit: write '200/s'"},
-        {"200s", "rate '200s' has the unknown unit 's' (expected /s, /m or /h): write '200/s'"},
-        {"1/h", "rate '1/h' is not a multiple of 0.001/s: write '0.001/s'"},
-        {"1,000/s", "rate '1,000/s' is ambiguous: write '1000/s' or '1/s'"},
-        {"1,000", "rate '1,000' has no unit: write '1000/s' or '1/s'"},
-        {"-1/s", "rate '-1/s' is negative: write '1/s'"},
-        {"10/fortnight", "rate '10/fortnight' has the unknown unit '/fortnight' (expected /s, /m "
-                         "or /h): write for example '5/s'"},
-        {"99999999999999999/s", "rate '99999999999999999/s' is too large: write at most "
-                                "'9223372036854775.807/s'"},
+        {"200", "missing-unit", "'200' ... '200/s'"},
+        {"200s", "unknown-unit", "'200s' ... 's' ... '200/s'"},
+        {"1/h", "too-precise", "'1/h' ... 0.001/s ... '0.001/s'"},
+        {"1,000/s", "ambiguous-number", "'1,000/s' ... '1000/s' ... '1/s'"},
+        {"1,000", "missing-unit", "'1,000' ... '1000/s' ... '1/s'"},
+        {"-1/s", "too-small", "'-1/s' ... '1/s'"},
+        {"10/fortnight", "unknown-unit", "'10/fortnight' ... '/fortnight' ... '5/s'"},
+        {"99999999999999999/s", "too-large", "'99999999999999999/s' ... '9223372036854775.807/s'"},
     };
     check_good(units_rate, good, ARRAY_COUNT(good));
     check_bad(units_rate, bad, ARRAY_COUNT(bad));
@@ -260,10 +249,10 @@ TEST(units, drifts_are_parts_per_million)
 {
     const struct good good[] = {{"50ppm", 50}, {"-20ppm", -20}, {"0ppm", 0}};
     const struct bad bad[] = {
-        {"50", "drift '50' has no unit: write '50ppm'"},
-        {"0.5ppm", "drift '0.5ppm' is not a multiple of 1ppm: write '1ppm'"},
-        {"1%", "drift '1%' has the unknown unit '%': write '10000ppm'"},
-        {"", "empty drift: write for example '5ppm'"},
+        {"50", "missing-unit", "'50' ... '50ppm'"},
+        {"0.5ppm", "too-precise", "'0.5ppm' ... 1ppm ... '1ppm'"},
+        {"1%", "unknown-unit", "'1%' ... '%' ... '10000ppm'"},
+        {"", "missing-value", "'5ppm'"},
     };
     check_good(units_ppm, good, ARRAY_COUNT(good));
     check_bad(units_ppm, bad, ARRAY_COUNT(bad));
@@ -383,9 +372,9 @@ TEST(units, a_missing_unit_is_the_one_that_fits)
     struct err err = {0};
     int64_t value = 0;
     CHECK(!units_read(UNITS_COUNT, "many", &small, &value, NULL, &err));
-    CHECK_TEXT(err.text, "'many' is not an integer: write for example '2'");
+    CHECK_SNAPSHOT(err.text, "'many' ... '2'");
     CHECK(!units_read(UNITS_COUNT, "99999999999999999999", &small, &value, NULL, &err));
-    CHECK_TEXT(err.text, "integer '99999999999999999999' is too large: write at most '16'");
+    CHECK_SNAPSHOT(err.text, "'99999999999999999999' ... '16'");
 }
 
 TEST(units, plain_numbers_are_decimal_or_hexadecimal)
