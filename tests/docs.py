@@ -47,7 +47,7 @@ def read(page: Path) -> str:
 
 
 def expectations(text: str) -> Iterator[tuple[str, slice | None]]:
-    """Each step of a page as shell code, with the place in `text` of the output that it must print; None: not compared."""
+    """Each step of a page as shell code, with the place in `text` of its expected output; None: not compared."""
     for block in BLOCK.finditer(text):
         kind, name, body = block.groups()
         if kind == "console":

@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 
 ELISION = "…"
 TOKEN = re.compile(r"\d[\w.,%]*\w|\w+|\.+|\s+|.")
-# Adding or dropping an item costs more than any replacement, so a reworded line next to an elision stays in the excerpt.
+# Adding or dropping an item costs more than any replacement, so a reworded line next to an elision is kept.
 GAP_COST = 1.1
 
 
@@ -31,7 +31,8 @@ def align(old: list[str], new: list[str], cost: Callable[[str, str], float]) -> 
                 steps.append((0.0, i + 1, j, [(old[i], old[i])]))
                 steps += [(0.0, i, j + 1, [])] if j < len(new) else []
             else:
-                steps += [(cost(old[i], new[j]), i + 1, j + 1, [(old[i], new[j])])] if i < len(old) and j < len(new) else []
+                if i < len(old) and j < len(new):
+                    steps.append((cost(old[i], new[j]), i + 1, j + 1, [(old[i], new[j])]))
                 steps += [(GAP_COST, i + 1, j, [])] if i < len(old) else []
                 steps += [(GAP_COST, i, j + 1, [("", new[j])])] if j < len(new) else []
             if steps:
@@ -46,7 +47,7 @@ def align(old: list[str], new: list[str], cost: Callable[[str, str], float]) -> 
 
 
 def token_cost(old: str, new: str) -> float:
-    """A token replaces only one of its kind. A word thus never uncovers an elided number, which may depend on the host."""
+    """A token replaces only one of its kind, so a word never uncovers an elided number of this host."""
     kinds = [(token[0].isalpha(), token[0].isdigit(), token.isspace()) for token in (old, new)]
     return 0 if old == new else 1 if kinds[0] == kinds[1] else 3 * GAP_COST
 

@@ -63,6 +63,7 @@ def check_items(build, squall):
     yield script('golden/release', 'tests/golden/golden.sh', 'check', squall, tier='quick')
     yield script('import', 'tests/import/import.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
+    yield script('excerpt', 'tests/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
         if topic != 'lib':
             yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path,
