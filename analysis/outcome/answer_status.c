@@ -97,9 +97,9 @@ static const char *baseline_clause(struct answering *answering, const struct out
                                 : claim->name,
                             name, claim->observed);
     }
-    const char *obstacles = strstr(claim->observed, "; ");
+    const char *obstacles = answering->judging->obstacles;
     return arena_printf(answering->arena, "the comparison with the baseline '%s' is incomplete: %s",
-                        name, obstacles != NULL ? obstacles + strlen("; ") : claim->message);
+                        name, obstacles != NULL ? obstacles : claim->message);
 }
 
 static const char *clause_of(struct answering *answering, const struct outcome_claim *claim)

@@ -368,6 +368,8 @@ static const char *obstacle_of(const struct changes *changes, uint32_t cell)
                      (unsigned long long)counts->only_now, (unsigned long long)only_before);
 }
 
+#define SEPARATOR "; "
+
 /* "; nodes=7: no seed in common", and so on; "": nothing stands in the way. */
 static const char *list_obstacles(const struct changes *changes)
 {
@@ -375,20 +377,20 @@ static const char *list_obstacles(const struct changes *changes)
     struct arena *arena = &changes->judging->outcome->arena;
     const char *alone = changes->pairs.baseline->alone;
     const char *list =
-        alone[0] == '\0' ? "" : arena_printf(arena, "; only the baseline has %s", alone);
+        alone[0] == '\0' ? "" : arena_printf(arena, SEPARATOR "only the baseline has %s", alone);
     uint32_t found = 0;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const char *obstacle = obstacle_of(changes, i);
         const char *label = changes->judging->outcome->cells[i].name;
         found += obstacle[0] != '\0' ? 1 : 0;
         if (obstacle[0] != '\0' && found <= OBSTACLES_NAMED) {
-            list = arena_printf(arena, "%s; %s%s%s", list, label, label[0] == '\0' ? "" : ": ",
-                                obstacle);
+            list = arena_printf(arena, "%s" SEPARATOR "%s%s%s", list, label,
+                                label[0] == '\0' ? "" : ": ", obstacle);
         }
     }
-    return found <= OBSTACLES_NAMED
-               ? list
-               : arena_printf(arena, "%s; %u more configurations", list, found - OBSTACLES_NAMED);
+    return found <= OBSTACLES_NAMED ? list
+                                    : arena_printf(arena, "%s" SEPARATOR "%u more configurations",
+                                                   list, found - OBSTACLES_NAMED);
 }
 
 static void claim_pairs(const struct changes *changes)
@@ -397,6 +399,7 @@ static void claim_pairs(const struct changes *changes)
     struct arena *arena = &changes->judging->outcome->arena;
     const uint64_t seeds = pairs->seeds.count + pairs->alike;
     const char *obstacles = list_obstacles(changes);
+    changes->judging->obstacles = obstacles[0] != '\0' ? obstacles + strlen(SEPARATOR) : NULL;
     const bool is_few = pairs->seeds.count > 0 && seeds < SEEDS_MIN;
     const char *power =
         is_few ? arena_printf(arena, "a comparison needs at least %d seeds", SEEDS_MIN)

@@ -76,6 +76,7 @@ struct judging {
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *endings;    /* of each cell: message and command of the shortest run that
                                          has no verdict */
+    const char *obstacles;            /* to the comparison with a baseline; NULL: none */
 };
 
 /* In SQL: had a process died in the run before it violated `v`? */

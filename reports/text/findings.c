@@ -2,6 +2,7 @@
 #include "reports/text/findings.h"
 
 #include "analysis/outcome/findings.h"
+#include "reports/text/wrap.h"
 #include "sim/base/text.h"
 
 #include <string.h>
@@ -45,7 +46,7 @@ static void print_signature(const char *signature, FILE *out)
     struct text text;
     text_init(&text);
     text_add_escaped(&text, signature, quotes);
-    fprintf(out, "      signature: '%s'\n", text_of(&text));
+    fprintf(out, "      " WRAP_SIGNATURE "'%s'\n", text_of(&text));
     text_release(&text);
 }
 

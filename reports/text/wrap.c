@@ -71,7 +71,7 @@ static void print_words(FILE *out, const char *line, size_t column, size_t hang)
 static bool is_command(const char *line)
 {
     return strncmp(line + strspn(line, " "), "squall ", strlen("squall ")) == 0 ||
-           strncmp(line + strspn(line, " "), "signature: ", strlen("signature: ")) == 0 ||
+           strncmp(line + strspn(line, " "), WRAP_SIGNATURE, strlen(WRAP_SIGNATURE)) == 0 ||
            strstr(line, ": squall replay ") != NULL;
 }
 

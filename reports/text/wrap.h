@@ -8,6 +8,9 @@
 #include <stddef.h>
 #include <stdio.h>
 
+/* A line that starts with this key is copied into scenarios, so it is never wrapped. */
+#define WRAP_SIGNATURE "signature: "
+
 /* The width of the summary: 100 columns, or the environment variable COLUMNS if that is larger. */
 size_t wrap_width(void);
 /* The columns that a text takes in a terminal. */
