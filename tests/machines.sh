@@ -196,7 +196,8 @@ else
     joined Slurm by-slurm
     holds 'Slurm: each process of a job takes its own shard' srun -n 2 --overcommit "$squall" run machines.yaml --seed 1..10 \
         --shard auto --record-only --out by-srun
-    holds 'and both are there' sh -c 'squall merge by-srun | tee -a log | grep -q "^20 runs added from 2 files"'
+    holds 'their results are merged' squall merge by-srun
+    holds 'and both are there' [ "$(ask by-srun/results.sqlite 'SELECT count(*), count(DISTINCT idx) FROM run_cost JOIN shard USING(shard_id)')" = '20|2' ]
 fi
 # ---------------------------------------------------------------------------------------------- Kubernetes
 # Debian has none; conda-forge has.

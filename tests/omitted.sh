@@ -34,9 +34,9 @@ build "$work/release/models.flags"
 expect 0 'process: .*(WITH_PROCESS|x86-64)' build "$squall"
 expect 2 "'process' .*(WITH_PROCESS|x86-64)" "$squall" run tests/process/echo.yaml --allow-processes --out "$work/out"
 expect 2 "'raft.*WITH_RAFT" "$squall" run scenarios/start/hello-raft.yaml --out "$work/out"
-expect 0 'exit 0' "$squall" run scenarios/storage/sync-off.yaml --seed 1..4 --out "$work/out"
+expect 0 'PASS' "$squall" run scenarios/storage/sync-off.yaml --seed 1..4 --out "$work/out"
 if "$built/squall" list models | grep -q '^process '; then
-    expect 0 'exit 0' "$built/squall" run tests/process/echo.yaml --allow-processes --seed 1 --out "$work/programs"
+    expect 0 'PASS' "$built/squall" run tests/process/echo.yaml --allow-processes --seed 1 --out "$work/programs"
     expect 0 'process\.echoes' "$squall" gate "$work/programs"
 fi
 

@@ -6,6 +6,7 @@ replays.py SQUALL RESULTS...         replays existing results.sqlite files
 
 Each cell is one case.
 """
+import json
 import re
 import sqlite3
 import subprocess
@@ -32,10 +33,11 @@ WHERE rank = 1 ORDER BY ord
 """
 
 
-def call(*command: str) -> str:
-    """Runs a command and returns both of its output streams."""
-    return subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          errors="replace", check=False).stdout
+def call(*command: str) -> tuple[dict, str]:
+    """Runs squall, and returns its JSON document and its text. The document is empty if it wrote none."""
+    done = subprocess.run([*command, "--format", "json"], cwd=ROOT, capture_output=True, text=True, errors="replace",
+                          check=False)
+    return json.loads(done.stdout or "{}"), done.stderr
 
 
 def replay_cells(squall: str, results: Path) -> None:
@@ -44,15 +46,14 @@ def replay_cells(squall: str, results: Path) -> None:
         runs = database.execute(RUNS).fetchall()
         exact = database.execute("SELECT run_id, service, unavailability FROM estimate").fetchall()
     for run_id, label, seed, digest, verdict, has_episodes in runs:
-        output = call(squall, "replay", str(results), "--allow-processes", "--seed", seed, "--cell", label)
-        found = re.search(rf" seed {seed}: (\w+).*\n  digest ([0-9a-f]+),", output)
+        replay, output = call(squall, "replay", str(results), "--allow-processes", "--seed", seed, "--cell", label)
         # A replay leaves out the episodes of a decomposition, which count toward the stored verdict.
-        is_same = found is not None and found[2] == digest and (has_episodes or found[1] == verdict)
+        is_same = replay.get("digest") == digest and (has_episodes or replay["verdict"] == verdict)
         if digest == NO_DIGEST:
-            values = [f"{row[1]}: unavailability {row[2]:.6g}," for row in exact if row[0] == run_id]
-            is_same = is_same and bool(values) and all(value in output for value in values)
+            values = [rf"{re.escape(row[1])}: \D*{re.escape(f'{row[2]:.6g}')}," for row in exact if row[0] == run_id]
+            is_same = is_same and bool(values) and all(re.search(value, output) for value in values)
         else:
-            is_same = is_same and "digest matches the stored digest" in output
+            is_same = is_same and replay["identical"] is True
         report.check(is_same, f"{results.name} '{label}': stored {verdict}, digest {digest}\n{output[:1500]}")
     if not runs:
         report.check(False, f"{results.name}: no run to replay")
@@ -63,11 +64,13 @@ def check_sweep(squall: str, scenario: Path, results: Path) -> None:
     settings = [f"time.eventLimit={EVENT_LIMIT}"]
     if re.search(r"^ +episodes:", scenario.read_text(), re.MULTILINE):
         settings += ["availability.episodes.pilot=2", "availability.episodes.count=2"]
-    output = call(squall, "run", str(scenario), "--allow-processes", "--seed", "1", "--jobs", "1", "--quiet",
-                  "--out", str(results), *(f"--set={setting}" for setting in settings))
-    if ": skipped: " in output:
-        report.skip(scenario.stem, "it needs another version: " + output.split(": skipped: ")[1].strip())
-    elif "cannot be stored exactly" in output or not (results / "results.sqlite").exists():
+    run, output = call(squall, "run", str(scenario), "--allow-processes", "--seed", "1", "--jobs", "1", "--quiet",
+                       "--out", str(results), *(f"--set={setting}" for setting in settings))
+    skipped = [outcome["answer"]["text"] for outcome in run.get("outcomes", []) if outcome["skipped"]]
+    is_inexact = any(diagnostic["id"] == "inexact-sweep" for diagnostic in run.get("diagnostics", []))
+    if skipped:
+        report.skip(scenario.stem, f"it needs another version: {skipped[0]}")
+    elif is_inexact or not (results / "results.sqlite").exists():
         report.check(False, f"{scenario}\n{output[:1500]}")
     else:
         replay_cells(squall, results)

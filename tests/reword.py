@@ -33,6 +33,7 @@ EXCEPTIONS = (
     (r"sim/input/source\.c|analysis/check/statement\.c", r"^mapping values|^no such ", "matches libyaml and SQLite"),
     (r"sim/input/|sim/cli/main\.c", r"^( [\w.]+)+ $", "lists of keys and of commands, and the syntax of predicates"),
     (r"sim/import/script\.c", r"^(as|if) [a-z ]+$", "JavaScript keywords"),
+    (r"sim/debug/disk_history\.c", r"\nfrom ", "commands of git fast-import"),
 )
 
 SQL = r"\b(SELECT|FROM|WHERE|INSERT|CREATE|UPDATE|DELETE|PRAGMA|JOIN|VALUES|AND|AS|BY|CASE|WHEN|THEN|INTEGER|TEXT)\b"

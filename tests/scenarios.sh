@@ -7,11 +7,14 @@ set -u
 cd "$(dirname "$0")/.."
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
+# shellcheck source=tests/outcome.sh
+. tests/outcome.sh
 squall=$1
 shift
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 log=$out/log
+json=$out/json
 for scenario in "$@"; do
     programs=''
     if grep -q '^ *model: process' "$scenario"; then
@@ -48,10 +51,10 @@ for scenario in "$@"; do
     *) seeds=1..10 ;;
     esac
     if ! "$squall" run "$scenario" ${programs:+"$programs"} ${seeds:+--seed "$seeds"} --quiet --out "$out/$(basename "$scenario" .yaml)" \
-        >"$log" 2>&1; then
+        --format json="$json" >"$log" 2>&1; then
         bad "$scenario"
-    elif grep -q ': skipped: ' "$log"; then
-        skip "$scenario" "it needs another version: $(sed -n 's/^[^ ]*: skipped: //p' "$log")"
+    elif reason=$(skip_reason "$json"); then
+        skip "$scenario" "$reason"
     else
         good
     fi

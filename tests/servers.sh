@@ -9,6 +9,8 @@ set -u
 cd "$(dirname "$0")/.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
+# shellcheck source=tests/outcome.sh
+. tests/outcome.sh
 squall=$1
 shift
 [ $# -gt 0 ] || set -- scenarios/servers/*.yaml
@@ -16,6 +18,7 @@ out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 set -f
 log=$out/log
+json=$out/json
 
 # run_seeds SCENARIO FIRST: another build of a server, or another CPU, gives a seed another run. Further seeds are
 # therefore added while the expected failure has not occurred. The control must pass in all of them.
@@ -24,9 +27,9 @@ run_seeds()
     more=$(sed -n 's/^# tests.servers.sh adds: //p' "$1")
     for last in $(seq "$2" $(($2 + 9))); do
         # shellcheck disable=SC2086
-        COLUMNS=1000 "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% $more \
+        "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% $more --format json="$json" \
             --out "$out/$(basename "$1" .yaml)" >"$log" 2>&1 && return
-        grep -q 'expected failure.*seen in 0 of' "$log" || break
+        lacks_expected_failure "$json" || break
     done
     return 1
 }
@@ -35,8 +38,8 @@ run_seeds()
 run_episode()
 {
     last=1
-    "$squall" replay "$1" --allow-processes --seed 1 --episode "$2" --set "$3" --out "$out/none" >"$log" 2>&1 &&
-        sed -n 's/.* outage \([0-9.]*\) s, recovered$/\1/p' "$log" |
+    SQUALL_DIAGNOSTICS=$json "$squall" replay "$1" --allow-processes --seed 1 --episode "$2" --set "$3" --out "$out/none" >"$log" 2>&1 &&
+        sed -n 's/^  episode .* \([0-9.]*\) s, recovered$/\1/p' "$log" |
         awk -v low="$4" -v high="$5" '$1 >= low && $1 <= high { found = 1 } END { exit !found }'
 }
 
@@ -53,18 +56,19 @@ run_scenario()
 
 "$squall" list models >"$out/models" || exit 2
 for scenario in "$@"; do
+    echo '{"diagnostics":[]}' >"$json"
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
     if ! grep -q '^process ' "$out/models"; then
         skip "$scenario" 'the build omits the model process'
     elif run_scenario "$scenario" "${seed:-1}"; then
-        if grep -q '^[^ ]*: skipped: ' "$log"; then
-            skip "$scenario" "it needs another version: $(sed -n 's/^[^ ]*: skipped: //p' "$log")"
+        if reason=$(skip_reason "$json"); then
+            skip "$scenario" "$reason"
         else
             good
             echo "ok $scenario (seeds ${seed:-1}..$last)"
         fi
-    elif grep -q 'requires: .* is not installed' "$log"; then
-        skip "$scenario" "$(grep -o '[^ ]* is not installed' "$log" | head -n 1)"
+    elif program=$(missing_program "$json"); then
+        skip "$scenario" "$program is not installed"
     else
         bad "$scenario"
     fi

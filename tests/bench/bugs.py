@@ -60,8 +60,8 @@ LIBRAFT = [
     Bug("figure-8", "0.15", "raft.commit-current-term"),
     Bug("false-acknowledgement", "0.15", "raft.committed-durable", without=f"{MEMBERSHIP} {ERRORS}"),
     # Both bugs send a stray message. The first one addresses it with a pointer, the second one with 0.
-    Bug("snapshot-meets-election", "0.15", "raft.no-stray-message*id?[1-9][0-9][0-9]*", without=ERRORS),
-    Bug("response-after-term-change", "0.15", "raft.no-stray-message*id?0,*", without=ERRORS),
+    Bug("snapshot-meets-election", "0.15", "raft.no-stray-message*[1-9][0-9][0-9]*", without=ERRORS),
+    Bug("response-after-term-change", "0.15", "raft.no-stray-message*[!0-9]0[!0-9]*", without=ERRORS),
     Bug("membership-rollback", "0.15", "crash:SIGSEGV", MEMBERSHIP, ERRORS),
     Bug("disk-error", "0.15", "crash:*", "mix-disk-error", f"mix-full-disk mix-malloc {MEMBERSHIP}"),
     Bug("full-disk", "0.15", "crash:*", "mix-full-disk", f"mix-disk-error mix-malloc {MEMBERSHIP}"),

@@ -16,11 +16,14 @@ shift
 cd "$(dirname "$0")/../.."
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
+# shellcheck source=tests/outcome.sh
+. tests/outcome.sh
 mode=$(dirname "$squall")
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 trap 'exit 1' HUP INT TERM
 log=$out/log
+json=$out/json
 
 # label FILE KEY: what the scenario says under labels.
 label()
@@ -42,15 +45,15 @@ place_of()
     echo "${at:-system}"
 }
 
-# run_seeds FILE SEEDS ARGUMENT...: the runs; their text is in $log.
+# run_seeds FILE SEEDS ARGUMENT...: the runs; their text is in $log, and their JSON in $json.
 run_seeds()
 {
     run_file=$1
     run_range=$2
     shift 2
-    rm -rf "$work/results"
+    rm -rf "$work/results" "$json"
     "$squall" run "$run_file" --seed "$run_range" --jobs 1 --recheck 0 --keep-series none --quiet \
-        --out "$work/results" "$@" >"$log" 2>&1
+        --out "$work/results" --format json="$json" "$@" >"$log" 2>&1
 }
 
 # has_found: the last run violated $check. (What model.always watches is reported under the names
@@ -58,8 +61,7 @@ run_seeds()
 has_found()
 {
     for one in $check; do
-        [ "$one" = model.always ] ||
-            grep -Eq "^ +[^ ]+ +(always|eventually) +$one [. ]*failed in 1 of 1 runs" "$log" || return 1
+        [ "$one" = model.always ] || has_expected_failure "$json" "$one" || return 1
     done
 }
 
@@ -84,12 +86,12 @@ find_bug()
     while [ "$is_found" -eq 0 ] && [ "$seed" -lt "$bound" ]; do
         seed=$((seed + 1))
         if run_seeds "$1" "$seed" --set "$place.model=$plugin" --set "$place.options.plant=$plant"; then
-            if grep -q ': skipped: ' "$log"; then
-                skip "$name" "it needs another version: $(sed -n 's/^[^ ]*: skipped: //p' "$log")"
+            if reason=$(skip_reason "$json"); then
+                skip "$name" "$reason"
                 return
             fi
             has_found && is_found=1
-        elif ! grep -q 'expected failure.*seen in 0 of 1 runs' "$log"; then
+        elif ! lacks_expected_failure "$json"; then
             bad "$name: $check: something else went wrong in seed $seed"
             return
         fi

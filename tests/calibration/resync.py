@@ -16,6 +16,7 @@ downtime is within 25% of the real one.
 import concurrent.futures
 import contextlib
 import csv
+import json
 import os
 import socket
 import sqlite3
@@ -97,10 +98,12 @@ def load(path):
 def run_squall(squall, scenario, settings, seed):
     with tempfile.TemporaryDirectory() as out:
         done = subprocess.run([squall, 'run', scenario, '--allow-processes', f'--seed={seed}', '--recheck=0%',
-                               '--keep-series=all', f'--out={out}', *(f'--set={each}' for each in settings)],
-                              check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              env={**os.environ, 'COLUMNS': '1000'})
-        if 'redis-server is not installed' in done.stdout:
+                               '--keep-series=all', f'--out={out}', f'--format=json={out}/outcome.json',
+                               *(f'--set={each}' for each in settings)],
+                              check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        with open(f'{out}/outcome.json', encoding='utf-8') as file:
+            errors = [diagnostic['id'] for diagnostic in json.load(file)['diagnostics']]
+        if 'missing-program' in errors:
             raise FileNotFoundError('redis-server is not installed')
         assert done.returncode == 0, done.stdout
         with contextlib.closing(sqlite3.connect(f'{out}/results.sqlite')) as results:

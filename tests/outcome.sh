@@ -1,0 +1,27 @@
+# shellcheck shell=bash
+# Reads the JSON document that `squall run --format json=FILE` wrote for one scenario.
+
+# skip_reason FILE: prints why squall skipped the scenario, and fails if it did not.
+skip_reason()
+{
+    grep -q '"skipped":true' "$1" && echo "it needs another version: $(jq -r '.outcomes[0].answer.text' "$1")"
+}
+
+# lacks_expected_failure FILE: a configuration expects a failure, and the first count of its claim is 0.
+lacks_expected_failure()
+{
+    jq -e 'any(.outcomes[0].claims[]; .kind == "expectation" and .topic == "violation" and .result == "FAIL" and
+        first(.observed | scan("[0-9]+")) == "0")' "$1" >/dev/null
+}
+
+# has_expected_failure FILE CHECK: a run violated the check, as the scenario expects.
+has_expected_failure()
+{
+    jq -e --arg name "$2" 'any(.outcomes[0].claims[]; .kind == "check" and .name == $name and .expected)' "$1" >/dev/null
+}
+
+# missing_program FILE: prints a required program that is not installed, and fails if there is none.
+missing_program()
+{
+    jq -er 'first(.diagnostics[] | select(.id == "missing-program") | .message | capture("requires: (?<name>\\S+)").name)' "$1"
+}
