@@ -16,8 +16,8 @@ struct disk_call;
 struct fs;
 
 struct fs_options {
-    uint32_t user;      /* uid and gid of every caller and new file; 0: no permission checks */
-    uint32_t root_mode; /* permissions of the root directory of an empty disk */
+    struct credentials owner; /* of the root directory of an empty disk, and of installed files */
+    uint32_t root_mode;       /* permissions of the root directory of an empty disk */
     bool is_below_root; /* absolute paths, and `..` of its root, lead out of it (FS_OUTSIDE) */
     bool makes_parents; /* creating a file also creates the missing directories of its path */
 };

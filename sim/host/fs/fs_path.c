@@ -64,7 +64,7 @@ static int step(struct walk *walk, struct fs_place *place)
 {
     const struct fs *fs = walk->fs;
     const size_t length = strcspn(walk->at, "/");
-    if (!fs_may(fs, walk->directory, X_OK)) {
+    if (!fs_may(walk->call, walk->directory, X_OK)) {
         return -EACCES;
     }
     if (length > DISK_NAME_BYTES_MAX) {

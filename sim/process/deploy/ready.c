@@ -178,8 +178,8 @@ static bool is_listening(const struct process *process, uint32_t port)
 {
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = &process->shm->net.socket[i];
-        if (socket->state == SOCKET_LISTENING && socket->family != AF_UNIX &&
-            socket->tcp.port == port) {
+        if (socket->state == SOCKET_LISTENING && shm_is_tcp(socket) &&
+            socket->inet.own.port == port) {
             return true;
         }
     }

@@ -11,7 +11,7 @@
 void disk_mount(struct process *process)
 {
     fs_mount(process->env,
-             &(struct fs_options){.user = SHM_USER, .root_mode = 0700, .is_below_root = true});
+             &(struct fs_options){.owner = SHM_NOBODY, .root_mode = 0700, .is_below_root = true});
 }
 
 static void drop_stage(struct process *process, uint32_t thread)

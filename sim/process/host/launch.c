@@ -192,12 +192,14 @@ static void add_handoff(struct process *process, struct start *start, const char
     snprintf(value, size, "%s:%s", process->shm->library, preloads);
     append_variable(process, start, "LD_PRELOAD", value);
     process->env->mem->free(process->env, value);
+    const struct shm_process *own = &process->shm->process[process->shm->thread[slot].process];
     struct handoff handoff = {.stack_limit = SHM_STACK_LIMIT,
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
                               .program = PROGRAM_DESCRIPTOR,
                               .tid = process->shm->thread[slot].tid,
-                              .slot = slot};
+                              .slot = slot,
+                              .credentials = own->credentials};
     handoff.random[0] = shm_random(&process->shm->entropy);
     handoff.random[1] = shm_random(&process->shm->entropy);
     handoff_build(variable, &handoff, name);
@@ -301,21 +303,15 @@ static int exec_child(void *argument)
     return 0;
 }
 
-static void fill_names(struct process *process, struct shm *shm)
+static void fill_hosts(struct process *process, struct shm_hosts *hosts)
 {
     const struct sq_env *env = process->env;
-    size_t at = 0;
+    shm_hosts_init(hosts, env->self);
     for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
-        const bool is_program = program_other_model(env, node) == NULL;
-        const char *name = is_program ? program_node_name(env, node) : "";
-        if (is_program && at + strlen(name) >= sizeof(shm->names)) {
+        if (program_other_model(env, node) == NULL &&
+            !shm_hosts_add(hosts, node, program_node_name(env, node))) {
             note_host_error(process, "cannot start the program", "the system has too many nodes");
         }
-        if (is_program) {
-            memcpy(shm->names + at, name, strlen(name));
-            shm->nodes = node + 1;
-        }
-        at += strlen(name) + 1;
     }
 }
 
@@ -329,11 +325,9 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->entropy = env->rand->u64(process->env);
     shm->files.boot_id = shm->entropy ^ shm->sched_rng;
     shm->files.cpus = (uint32_t)env->options[OPTION_CPUS].number;
-    shm->address = SHM_NODES + env->self;
-    shm->first = SHM_NODES;
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;
-    fill_names(process, shm);
+    fill_hosts(process, &shm->hosts);
 }
 
 void launch_begin(struct process *process)
@@ -428,6 +422,7 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
                                                .pid = pid,
                                                .group = pid,
                                                .session = 1,
+                                               .credentials = SHM_NOBODY,
                                                .is_launched = 1,
                                                .streams = *streams,
                                                .start_ns = now,

@@ -175,7 +175,7 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash);
 /* Starts the network stack of the node. */
 void tcp_begin(struct process *process);
 /* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
-uint32_t tcp_open_client(struct process *process, uint32_t port, uint32_t address,
+uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_address source,
                          struct connection *client);
 /* Handles an outbox record about a socket. */
 void tcp_record(struct process *process, const struct shm_record *record, const void *data);

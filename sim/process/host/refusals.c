@@ -39,7 +39,7 @@ static sq_node find_node(const struct sq_env *env, const char *target)
     (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target, ":"), target);
     const bool is_numeric = inet_pton(AF_INET, host, &address) == 1;
     for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
-        if (is_numeric ? ntohl(address.s_addr) == SHM_NODES + node
+        if (is_numeric ? ntohl(address.s_addr) == shm_address_to_ipv4(shm_node_address(node))
                        : strcmp(host, program_node_name(env, node)) == 0) {
             return node;
         }

@@ -24,7 +24,7 @@
 #define KEPT_PORTS  32 /* ports in TIME_WAIT that outlive the process */
 
 enum message_kind {
-    MESSAGE_OPEN, /* word: both ports; to: both addresses; the source is in the upper half */
+    MESSAGE_OPEN, /* word and to: see request_message */
     MESSAGE_OPENED,
     MESSAGE_DATA,  /* word: 1 if it continues a write */
     MESSAGE_TAKEN, /* word: bytes */
@@ -148,20 +148,37 @@ static void open_route(struct process *process, struct stream *stream)
     stream->tcp = is_local ? NULL : kernel_connect(process->env, stream->peer, stream->id);
 }
 
+/* The size of a message affects its transmission time, so a request holds IPv4 endpoints in its
+ * header. `word` has both ports and `to` has both addresses, with the source in the upper half. */
+static struct message request_message(const struct shm_inet *ends, uint64_t from)
+{
+    return (struct message){.kind = MESSAGE_OPEN,
+                            .word = (uint32_t)ends->own.port << PORT_BITS | ends->peer.port,
+                            .from = from,
+                            .to = (uint64_t)shm_address_to_ipv4(ends->own.address) << 32 |
+                                  shm_address_to_ipv4(ends->peer.address)};
+}
+
+/* The endpoints in a request, as its receiver sees them. */
+static struct shm_inet request_ends(const struct message *message)
+{
+    SHM_ASSERT(message->kind == MESSAGE_OPEN);
+    return (struct shm_inet){
+        .own = {shm_address_from_ipv4((uint32_t)message->to), (uint16_t)message->word},
+        .peer = {shm_address_from_ipv4((uint32_t)(message->to >> 32)),
+                 (uint16_t)(message->word >> PORT_BITS)}};
+}
+
 void tcp_send_request(struct process *process, uint32_t socket)
 {
-    const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
     struct stream *stream = tcp_stream(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_NODE && stream->peer_id == 0);
+    const struct message request = request_message(&socket_at(process, socket)->inet, stream->id);
     kernel_abort(stream->tcp);
     open_route(process, stream);
     stream->sent = 1;
     stream->probe_ns = kernel_now(process->env);
-    transmit(process, stream,
-             &(struct message){.kind = MESSAGE_OPEN,
-                               .word = tcp->port << PORT_BITS | tcp->peer_port,
-                               .from = stream->id,
-                               .to = (uint64_t)tcp->address << 32 | tcp->peer_address},
-             (struct sq_buffer){NULL, 0});
+    transmit(process, stream, &request, (struct sq_buffer){NULL, 0});
 }
 
 void tcp_send_probe(struct process *process, uint32_t socket)
@@ -210,26 +227,28 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
 
 /* How well a socket matches the destination of a connection; 0: not at all. A simulated client
  * also reaches a listener that is bound to a loopback address. */
-static uint32_t match_of(const struct shm_socket *socket, const struct shm_tcp *ends)
+static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet *ends)
 {
-    if (socket->state != SOCKET_LISTENING || socket->family != AF_INET ||
-        socket->tcp.port != ends->port) {
+    const struct shm_endpoint *bound = &socket->inet.own;
+    if (socket->state != SOCKET_LISTENING || !shm_is_tcp(socket) || bound->port != ends->own.port) {
         return 0;
     }
-    return socket->tcp.address == ends->address                                        ? 3
-           : socket->tcp.address == INADDR_ANY                                         ? 2
-           : ends->peer_address >= SHM_CLIENTS && !shm_is_loopback(ends->peer_address) ? 1
-                                                                                       : 0;
+    return shm_address_equals(bound->address, ends->own.address) ? 3
+           : shm_address_is_any(bound->address)                  ? 2
+           : shm_is_client_address(ends->peer.address)           ? 1
+                                                                 : 0;
 }
 
 /* Among equal listeners (SO_REUSEPORT), a hash of the source decides. NULL: nothing listens. */
-static struct shm_socket *find_listener(const struct process *process, const struct shm_tcp *ends)
+static struct shm_socket *find_listener(const struct process *process, const struct shm_inet *ends)
 {
     struct shm_socket *best = NULL;
     uint64_t best_score = 0;
+    const uint64_t peer = (uint64_t)shm_address_to_ipv4(ends->peer.address) << 32 |
+                          (uint64_t)ends->peer.port << PORT_BITS;
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const uint64_t match = match_of(socket_at(process, i), ends);
-        uint64_t source = (uint64_t)ends->peer_address << 32 | ends->peer_port << PORT_BITS | i;
+        uint64_t source = peer | i;
         const uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
         if (score > best_score) {
             best = socket_at(process, i);
@@ -241,7 +260,7 @@ static struct shm_socket *find_listener(const struct process *process, const str
 
 /* Adds a socket to the accept queue; 0: none is free. */
 static uint32_t add_accepted(struct process *process, struct shm_socket *listener,
-                             const struct shm_tcp *ends)
+                             const struct shm_inet *ends)
 {
     SHM_ASSERT(process->shm->holder == SHM_THREADS);
     const uint32_t index = shm_socket_new(process->shm, AF_INET, SOCK_STREAM);
@@ -249,7 +268,8 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
         struct shm_socket *socket = socket_at(process, index);
         socket->state = SOCKET_OPEN;
         socket->options = listener->options;
-        socket->tcp = *ends;
+        socket->transport = IPPROTO_TCP;
+        socket->inet = *ends;
         socket->tcp.phase = CONNECT_DONE;
         socket->tcp.window = SHM_RING;
         socket->tcp.is_accepted = true;
@@ -258,13 +278,12 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
     return index;
 }
 
-uint32_t tcp_open_client(struct process *process, uint32_t port, uint32_t address,
+uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_address source,
                          struct connection *client)
 {
-    const struct shm_tcp ends = {.address = process->shm->address,
-                                 .port = port,
-                                 .peer_address = address,
-                                 .peer_port = CLIENT_PORT};
+    SHM_ASSERT(port < SHM_PORTS);
+    const struct shm_inet ends = {.own = {shm_own_address(process->shm), (uint16_t)port},
+                                  .peer = {source, CLIENT_PORT}};
     struct shm_socket *listener = find_listener(process, &ends);
     const uint32_t socket = listener != NULL ? add_accepted(process, listener, &ends) : 0;
     if (socket == 0) {
@@ -318,11 +337,7 @@ static bool answer_again(struct process *process, sq_node from, const struct mes
 /* A full accept queue ignores the request, and the peer repeats it later. */
 static bool on_open(struct process *process, sq_node from, const struct message *message)
 {
-    const struct shm_tcp ends = {.address = (uint32_t)message->to,
-                                 .port = message->word & (SHM_PORTS - 1),
-                                 .peer_address = (uint32_t)(message->to >> 32),
-                                 .peer_port = message->word >> PORT_BITS,
-                                 .is_local = from == process->env->self};
+    const struct shm_inet ends = request_ends(message);
     if (answer_again(process, from, message)) {
         return false;
     }
@@ -336,6 +351,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
     if (socket == 0) {
         return false;
     }
+    socket_at(process, socket)->tcp.is_local = from == process->env->self;
     struct stream *stream = start_stream(process, socket, from);
     stream->peer_id = message->from;
     stream->received = 1;
@@ -492,9 +508,10 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
 
 static void on_connect(struct process *process, uint32_t socket)
 {
-    const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
-    start_stream(process, socket,
-                 tcp->is_local ? process->env->self : tcp->peer_address - SHM_NODES);
+    const struct shm_host *host =
+        shm_hosts_route(&process->shm->hosts, socket_at(process, socket)->inet.peer.address);
+    SHM_ASSERT(host != NULL); /* the library refuses other addresses */
+    start_stream(process, socket, host->node);
     tcp_send_request(process, socket);
     deliver_local(process);
     tcp_timer_run(process, socket);
@@ -593,14 +610,14 @@ static void keep_port(const struct process *process, const struct shm_socket *so
     struct kept_port *kept = kept_ports(process);
     struct shm_time_wait wait = shm_time_wait_of(socket, now_ns);
     if (socket->state == SOCKET_LISTENING) {
-        wait = process->shm->net.time_wait[socket->tcp.port];
+        wait = process->shm->net.time_wait[socket->inet.own.port];
         wait.until_ns +=
             wait.until_ns > process->shm->now_ns ? now_ns - process->shm->now_ns : -wait.until_ns;
     }
     for (uint32_t i = 0; i < KEPT_PORTS && wait.until_ns != 0; i++) {
-        if (kept[i].port == socket->tcp.port || kept[i].wait.until_ns <= now_ns) {
+        if (kept[i].port == socket->inet.own.port || kept[i].wait.until_ns <= now_ns) {
             kept[i] = wait.until_ns > kept[i].wait.until_ns
-                          ? (struct kept_port){socket->tcp.port, wait}
+                          ? (struct kept_port){socket->inet.own.port, wait}
                           : kept[i];
             return;
         }
@@ -614,7 +631,7 @@ static void on_process_exit(struct sq_env *env)
     for (uint32_t i = 1; process->shm != NULL && i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = socket_at(process, i);
         const struct stream *stream = tcp_stream(process, i);
-        if (socket->state == SOCKET_FREE || socket->family != AF_INET) {
+        if (socket->state == SOCKET_FREE || !shm_is_tcp(socket)) {
             continue;
         }
         if (socket->description != 0 &&
@@ -668,7 +685,7 @@ void tcp_describe(const void *data, size_t size, char *text, size_t room)
     }
     memcpy(&message, data, sizeof(message));
     if (message.kind == MESSAGE_OPEN) {
-        (void)snprintf(text, room, "%s %u", words[message.kind], message.word & (SHM_PORTS - 1));
+        (void)snprintf(text, room, "%s %u", words[message.kind], request_ends(&message).own.port);
     } else if (message.kind == MESSAGE_TAKEN) {
         (void)snprintf(text, room, "%s %u bytes", words[message.kind], message.word);
     } else if (message.kind == MESSAGE_DATA) {

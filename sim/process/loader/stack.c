@@ -52,6 +52,7 @@ struct tail {
 static void fill_vector(struct tail *tail, const struct image *program, uint64_t linker_base,
                         const char *name)
 {
+    const struct credentials credentials = RESIDENT->handoff.credentials;
     const Elf64_auxv_t vector[VECTOR_ENTRIES] = {
         {AT_SYSINFO_EHDR, {0}},
         {AT_MINSIGSTKSZ, {SIGNAL_STACK_BYTES}},
@@ -64,10 +65,10 @@ static void fill_vector(struct tail *tail, const struct image *program, uint64_t
         {AT_BASE, {linker_base}},
         {AT_FLAGS, {0}},
         {AT_ENTRY, {program->entry}},
-        {AT_UID, {SHM_USER}},
-        {AT_EUID, {SHM_USER}},
-        {AT_GID, {SHM_USER}},
-        {AT_EGID, {SHM_USER}},
+        {AT_UID, {credentials.user}},
+        {AT_EUID, {credentials.user}},
+        {AT_GID, {credentials.group}},
+        {AT_EGID, {credentials.group}},
         {AT_SECURE, {0}},
         {AT_RANDOM, {(uintptr_t)tail->random}},
         {AT_HWCAP2, {kernel_value(AT_HWCAP2)}},

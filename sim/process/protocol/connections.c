@@ -28,7 +28,7 @@ static struct connection *connect_at(struct process *process, const struct proto
         const uint32_t port = (uint32_t)env->options[OPTION_PORT].number;
         connection->protocol = protocol;
         connection->socket = tcp_open_client(process, port != 0 ? port : REDIS_PORT,
-                                             SHM_CLIENTS + index, connection);
+                                             shm_client_address(index), connection);
     }
     return connection->socket == SHM_SOCKETS ? NULL : connection;
 }

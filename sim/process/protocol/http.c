@@ -135,8 +135,9 @@ static struct http_link *take_link(struct process *process, struct http_client *
         client->links = unused;
     }
     disconnect(unused);
-    unused->connection.socket = tcp_open_client(
-        process, client->port, SHM_CLIENTS + client->opened++ % ADDRESSES, &unused->connection);
+    unused->connection.socket =
+        tcp_open_client(process, client->port, shm_client_address(client->opened++ % ADDRESSES),
+                        &unused->connection);
     return unused->connection.socket == SHM_SOCKETS ? NULL : unused;
 }
 

@@ -11,6 +11,7 @@
 #include "sim/process/shm/shm_compute.h"
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
+#include "sim/process/shm/shm_hosts.h"
 #include "sim/process/shm/shm_net.h"
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_task.h"
@@ -92,9 +93,6 @@ struct shm {
     uint32_t threads;    /* higher slots are free */
     uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
     uint32_t outbox_size;
-    uint32_t address;     /* IPv4 address of the node */
-    uint32_t first;       /* address of the first entry of `names` */
-    uint32_t nodes;       /* entries of `names` */
     uint32_t is_tracing;  /* report every call with RECORD_CALL */
     uint32_t is_sampling; /* squall may have sent SHM_SAMPLE_SIGNAL since it gave the turn */
     uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
@@ -108,28 +106,21 @@ struct shm {
     char loader[PROGRAM_PATH];
     char library[2 * PROGRAM_PATH]; /* its path for LD_PRELOAD */
     struct shm_assertion assertion;
-    int32_t host_errno;  /* a host call failed for lack of a resource; 0: none */
-    char names[1 << 18]; /* of all nodes in address order, each with its NUL; "": no program */
+    int32_t host_errno; /* a host call failed for lack of a resource; 0: none */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];
     struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
+    struct shm_hosts hosts;
     struct shm_files files;
     struct shm_net net;
 };
 
-/* The name of the node with this IPv4 address; NULL: no program has the address. */
-static inline const char *shm_node_name(const struct shm *shm, uint32_t address)
+/* The address of this node. */
+static inline struct shm_address shm_own_address(const struct shm *shm)
 {
-    const char *name = shm->names;
-    if (address - shm->first >= shm->nodes) {
-        return NULL;
-    }
-    for (uint32_t i = shm->first; i < address; i++) {
-        name += strlen(name) + 1;
-    }
-    return name[0] != '\0' ? name : NULL;
+    return shm_hosts_own(&shm->hosts)->address;
 }
 
 /* The word on which the process of a thread waits. */

@@ -4,12 +4,13 @@
 #ifndef SQUALL_MODELS_PROCESS_SHM_BASE_H
 #define SQUALL_MODELS_PROCESS_SHM_BASE_H
 
+#include "sim/host/fs/credentials.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
-#define SHM_PROCESSES 128   /* processes of a node, including zombies */
-#define SHM_USER      65534 /* the uid and gid of every program: `nobody` */
+#define SHM_PROCESSES 128 /* processes of a node, including zombies */
 #define SHM_THREADS   256
 #define SHM_NAME      256
 #define SHM_NEVER     INT64_MAX

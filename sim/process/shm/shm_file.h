@@ -43,6 +43,7 @@ struct shm_segment {
     int32_t id;    /* modulo SHM_SEGMENTS, it is the index of the entry */
     int32_t key;
     uint32_t mode; /* with SHM_DEST after IPC_RMID */
+    struct credentials owner;
     int32_t creator;
     int32_t last_user;
     uint64_t inode;

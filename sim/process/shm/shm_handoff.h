@@ -5,6 +5,7 @@
 #ifndef SQUALL_MODELS_PROCESS_SHM_HANDOFF_H
 #define SQUALL_MODELS_PROCESS_SHM_HANDOFF_H
 
+#include "sim/host/fs/credentials.h"
 #include "sim/process/shm/shm_layout.h"
 
 #include <stdbool.h>
@@ -44,8 +45,9 @@ struct handoff {
     int32_t program;      /* a descriptor of the ELF file, which the library closes */
     int32_t tid;          /* of the main thread, as the program sees it */
     uint32_t slot;        /* of the main thread */
-    bool is_exec;         /* the process has called execve(2); false: squall has started it */
-    bool is_filtered;     /* the seccomp filter is installed */
+    struct credentials credentials;
+    bool is_exec;     /* the process has called execve(2); false: squall has started it */
+    bool is_filtered; /* the seccomp filter is installed */
     bool is_hosted;
     bool unused;
 };

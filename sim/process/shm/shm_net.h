@@ -5,14 +5,13 @@
 #ifndef SQUALL_MODELS_PROCESS_SHM_NET_H
 #define SQUALL_MODELS_PROCESS_SHM_NET_H
 
+#include "sim/process/shm/shm_address.h"
 #include "sim/process/shm/shm_fd.h"
 
 #define SHM_SOCKETS      8192       /* sockets and pipes of a node; number 0 is the console */
 #define SHM_RING         (1U << 18) /* receive buffer of a TCP socket, in bytes */
 #define SHM_PAGE         4096
-#define SHM_PAGES        65536      /* for the unread data of all sockets and pipes of a node */
-#define SHM_NODES        0x0a000001 /* 10.0.0.1 is the first node */
-#define SHM_CLIENTS      0x0a800001 /* 10.128.0.1 is the first client */
+#define SHM_PAGES        65536 /* for the unread data of all sockets and pipes of a node */
 #define SHM_PORTS        65536
 #define SHM_UNIX_NAME    108
 #define SHM_TIME_WAIT_NS INT64_C(60000000000)
@@ -80,18 +79,20 @@ struct shm_socket_options {
     int64_t send_timeout_ns;
 };
 
-struct shm_tcp {
-    uint32_t phase; /* enum shm_connect_phase */
-    uint32_t address;
-    uint32_t port; /* 0: not bound */
-    uint32_t peer_address;
-    uint32_t peer_port;
-    uint32_t window;       /* bytes that it may send */
-    uint32_t taken;        /* bytes read since the last window update */
+/* The endpoints of an internet socket of any transport. */
+struct shm_inet {
+    struct shm_endpoint own; /* port 0: not bound */
+    struct shm_endpoint peer;
     bool is_address_bound; /* by bind(2), so it stays after a failed connection */
     bool is_port_bound;
     bool is_port_automatic; /* bound to port 0: it keeps the port for one listen or connect */
-    bool is_local;          /* the peer is on this node */
+};
+
+struct shm_tcp {
+    uint32_t phase;  /* enum shm_connect_phase */
+    uint32_t window; /* bytes that it may send */
+    uint32_t taken;  /* bytes read since the last window update */
+    bool is_local;   /* the peer is on this node */
     bool is_accepted;
     bool has_fin;      /* the peer has shut down its side */
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
@@ -102,14 +103,20 @@ struct shm_unix_name {
     char text[SHM_UNIX_NAME];
 };
 
+/* A process as a Unix socket reports it. */
+struct shm_identity {
+    int32_t pid; /* 0: there is none */
+    struct credentials credentials;
+};
+
 struct shm_unix {
     uint32_t peer;
-    uint32_t holders;  /* sockets whose peer it is; they keep it from being freed */
-    uint32_t messages; /* datagrams in its queue */
-    int32_t pid;       /* of the process that connected it or made it listen */
-    int32_t peer_pid;  /* for SO_PEERCRED; it outlasts the peer. 0: there is none */
-    uint64_t file;     /* inode number of its path; 0: it has none in the node's directory */
-    bool is_bound;     /* it owns the name; an accepted socket only shows it */
+    uint32_t holders;               /* sockets whose peer it is; they keep it from being freed */
+    uint32_t messages;              /* datagrams in its queue */
+    struct shm_identity owner;      /* the process that connected it or made it listen */
+    struct shm_identity peer_owner; /* for SO_PEERCRED; it outlasts the peer */
+    uint64_t file; /* inode number of its path; 0: it has none in the node's directory */
+    bool is_bound; /* it owns the name; an accepted socket only shows it */
     struct shm_unix_name name;
 };
 
@@ -124,8 +131,9 @@ struct shm_pipe {
 
 struct shm_socket {
     uint32_t state;       /* enum shm_socket_state */
-    uint32_t family;      /* AF_INET, AF_UNIX, or 0 for a pipe */
+    uint32_t family;      /* AF_INET, AF_UNIX, AF_NETLINK, or 0 for a pipe */
     uint32_t type;        /* SOCK_STREAM, SOCK_DGRAM or SOCK_SEQPACKET */
+    uint32_t transport;   /* IPPROTO_TCP; 0: it is no internet socket */
     uint32_t description; /* 0: not accepted yet. A pipe links more through state[0]. */
     int32_t error;        /* SO_ERROR */
     bool is_ended;        /* shut down for reading */
@@ -139,6 +147,7 @@ struct shm_socket {
     uint32_t messages;    /* calls of shm_put whose data is unread, for compute_requests */
     uint64_t inode;
     struct shm_queue queue;
+    struct shm_inet inet;
     union {
         struct shm_tcp tcp;
         struct shm_unix local;
@@ -147,10 +156,10 @@ struct shm_socket {
     struct shm_socket_options options;
 };
 
-/* The last connection in TIME_WAIT on one port. */
+/* The last connection in TIME_WAIT on one TCP port. */
 struct shm_time_wait {
     int64_t until_ns;
-    uint32_t address;
+    struct shm_address address;
     bool reuses_address;
     bool reuses_port;
 };

@@ -225,7 +225,7 @@ void shm_process_notify(struct shm *shm, const struct shm_process *process)
     signal.info.si_signo = number;
     signal.info.si_code = process->event;
     signal.info.si_pid = process->pid;
-    signal.info.si_uid = SHM_USER;
+    signal.info.si_uid = process->credentials.user;
     signal.info.si_status = process->event_status;
     post(shm, &signal);
 }

@@ -160,8 +160,8 @@ void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t si
         memcpy(room, (const uint8_t *)data + done, count);
         done += count;
     }
-    socket->is_held = shm->meter.is_on &&
-                      (index == 0 || (socket->family == AF_INET && shm_takes_requests(socket)));
+    socket->is_held =
+        shm->meter.is_on && (index == 0 || (shm_is_tcp(socket) && shm_takes_requests(socket)));
     if (!socket->is_held) {
         shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
     }
@@ -208,7 +208,7 @@ struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t n
     const bool waits =
         is_open ? !socket->tcp.has_fin && !shm_close_resets(socket) : socket->tcp.closed_first;
     return (struct shm_time_wait){.until_ns = waits ? now_ns + SHM_TIME_WAIT_NS : 0,
-                                  .address = socket->tcp.address,
+                                  .address = socket->inet.own.address,
                                   .reuses_address =
                                       socket->options.value[SOCKET_REUSE_ADDRESS] != 0,
                                   .reuses_port = socket->options.value[SOCKET_REUSE_PORT] != 0};

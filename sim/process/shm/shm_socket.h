@@ -43,16 +43,16 @@ static inline uint32_t shm_unread(const struct shm_socket *socket)
     return socket->queue.size;
 }
 
+static inline bool shm_is_tcp(const struct shm_socket *socket)
+{
+    return socket->transport == IPPROTO_TCP;
+}
+
 /* True if the data on this TCP socket consists of requests. A node's calls to itself, such as those
  * of a built-in HTTP gateway, are a part of another request. */
 static inline bool shm_takes_requests(const struct shm_socket *socket)
 {
     return socket->tcp.is_accepted && !socket->tcp.is_local;
-}
-
-static inline bool shm_is_loopback(uint32_t address)
-{
-    return address >> 24 == 127;
 }
 
 /* Allocates a zeroed socket in SOCKET_IDLE; 0: none is free. */

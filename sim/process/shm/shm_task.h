@@ -19,6 +19,9 @@
 #define SHM_SIGNALS       (SHM_SIGNAL_QUEUE + 32 * (SHM_THREADS + SHM_PROCESSES))
 #define SHM_SIGNAL_TIMERS 256
 
+/* The credentials of each process that squall starts. */
+#define SHM_NOBODY ((struct credentials){.user = 65534, .group = 65534})
+
 /* In a signal set, bit i is signal i + 1. */
 #define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal)-1))
 
@@ -107,6 +110,7 @@ struct shm_process {
     int32_t group;
     int32_t session;
     int32_t real_pid;
+    struct credentials credentials; /* fork(2) and execve(2) keep them */
     int32_t event;         /* CLD_EXITED or similar, until the parent has waited for it; 0: none */
     int32_t event_status;  /* the exit status or the signal */
     int32_t fatal_signal;  /* the next thread that runs ends the process; 0: none */

@@ -87,6 +87,7 @@ static const char *const *build_lists(const struct request *request,
                               .program = (int32_t)target->file,
                               .tid = own_process()->pid,
                               .slot = (uint32_t)self,
+                              .credentials = credentials_self(),
                               .is_exec = true,
                               .is_filtered = true};
     lists.count = 0;

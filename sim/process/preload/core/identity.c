@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Process ids, groups, sessions and credentials. Every program runs as the unprivileged user
- * SHM_USER, for every host user. */
+ * Process ids, groups, sessions and credentials. A process has one user id and one group id, which
+ * do not depend on the host's user. It is unprivileged, so it cannot change them. */
 #include "sim/process/preload/core/kernel.h"
 
 #include <linux/capability.h>
@@ -97,41 +97,75 @@ long sys_setsid(const long *arg)
 
 /* --------------------------------------------------------------------------------- credentials */
 
-long sys_get_user(const long *arg)
-{
-    (void)arg;
-    return SHM_USER;
-}
-
-long sys_get_three_users(const long *arg)
+static long get_three_ids(const long *arg, uint32_t id)
 {
     for (int i = 0; i < 3; i++) {
-        *POINTER(uint32_t, arg[i]) = SHM_USER;
+        *POINTER(uint32_t, arg[i]) = id;
     }
     return 0;
 }
 
-long sys_set_user(const long *arg)
+/* Checks the arguments of setuid(2), setreuid(2), setresuid(2) or their versions for groups. */
+static long set_ids(const long *arg, int count, uint32_t own)
 {
-    if ((int)arg[0] == -1) {
-        return -EINVAL;
-    }
-    return (int)arg[0] == SHM_USER ? 0 : -EPERM;
-}
-
-long sys_set_three_users(const long *arg)
-{
-    for (int i = 0; i < 3; i++) {
-        if ((int)arg[i] != -1 && (int)arg[i] != SHM_USER) {
+    for (int i = 0; i < count; i++) {
+        if ((int)arg[i] != -1 && (uint32_t)arg[i] != own) {
             return -EPERM;
         }
     }
-    return 0;
+    return count == 1 && (int)arg[0] == -1 ? -EINVAL : 0;
 }
 
-long sys_set_two_users(const long *arg)
+long sys_getuid(const long *arg)
 {
-    return sys_set_three_users((const long[]){arg[0], arg[1], -1});
+    (void)arg;
+    return credentials_self().user;
+}
+
+long sys_getresuid(const long *arg)
+{
+    return get_three_ids(arg, credentials_self().user);
+}
+
+long sys_setuid(const long *arg)
+{
+    return set_ids(arg, 1, credentials_self().user);
+}
+
+long sys_setreuid(const long *arg)
+{
+    return set_ids(arg, 2, credentials_self().user);
+}
+
+long sys_setresuid(const long *arg)
+{
+    return set_ids(arg, 3, credentials_self().user);
+}
+
+long sys_getgid(const long *arg)
+{
+    (void)arg;
+    return credentials_self().group;
+}
+
+long sys_getresgid(const long *arg)
+{
+    return get_three_ids(arg, credentials_self().group);
+}
+
+long sys_setgid(const long *arg)
+{
+    return set_ids(arg, 1, credentials_self().group);
+}
+
+long sys_setregid(const long *arg)
+{
+    return set_ids(arg, 2, credentials_self().group);
+}
+
+long sys_setresgid(const long *arg)
+{
+    return set_ids(arg, 3, credentials_self().group);
 }
 
 long sys_getgroups(const long *arg)

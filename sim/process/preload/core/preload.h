@@ -13,6 +13,7 @@
 
 #include "sim/process/loader/call.h"
 #include "sim/process/shm/shm_socket.h"
+#include "sim/process/shm/shm_text.h"
 #include "sim/process/shm/syscall_table.h"
 
 #include <errno.h>
@@ -124,6 +125,8 @@ static inline bool has_turn(void)
 void outbox_add(const struct shm_record *record, const void *data);
 /* Reports that the current call is refused, and returns -error. `argument` may be "". */
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error);
+/* Reports an absolute path of the host that the program read or looked up. */
+void outbox_input(const char *path, bool is_listed);
 /* Returns the result of a real call. If the host lacked a resource for it, squall ends the run
  * with a host error before it looks at anything else that the program did. */
 long host_checked(long result);
@@ -149,6 +152,11 @@ static inline uint32_t process_self(void)
 static inline int32_t task_pid(uint32_t process)
 {
     return shm->process[process].pid;
+}
+
+static inline struct credentials credentials_self(void)
+{
+    return shm->process[process_self()].credentials;
 }
 
 /* Sends a signal, such as SIGPIPE, to the calling thread. It is delivered when the call ends. */

@@ -226,11 +226,11 @@ struct shm_signal signal_from_self(uint32_t process, int number, int code)
     signal.info.si_signo = number;
     signal.info.si_code = code;
     signal.info.si_pid = own_process()->pid;
-    signal.info.si_uid = SHM_USER;
+    signal.info.si_uid = credentials_self().user;
     return signal;
 }
 
-static long send(const struct shm_signal *signal)
+static long send_signal(const struct shm_signal *signal)
 {
     const int number = signal->info.si_signo;
     if (signal->process == SHM_PROCESSES) {
@@ -246,7 +246,7 @@ void signal_raise(int signal)
 {
     struct shm_signal own = signal_from_self(process_self(), signal, SI_USER);
     own.thread = (uint32_t)self;
-    send(&own);
+    send_signal(&own);
 }
 
 long sys_kill(const long *arg)
@@ -256,14 +256,14 @@ long sys_kill(const long *arg)
     struct shm_signal signal = signal_from_self(SHM_PROCESSES, (int)arg[1], SI_USER);
     if (pid > 0) {
         signal.process = task_find_process(pid);
-        return pid == 1 ? -EPERM : send(&signal);
+        return pid == 1 ? -EPERM : send_signal(&signal);
     }
     long result = -ESRCH;
     for (signal.process = 0; signal.process < SHM_PROCESSES; signal.process++) {
         const struct shm_process *process = &shm->process[signal.process];
         const bool is_meant = pid == -1 ? process != own_process() : process->group == group;
         if (process->state != PROCESS_FREE && is_meant) {
-            result = send(&signal);
+            result = send_signal(&signal);
         }
     }
     return result;
@@ -280,7 +280,8 @@ static long send_to_thread(struct shm_signal signal, const int ids[2])
         return -ESRCH;
     }
     signal.process = shm->thread[signal.thread].process;
-    return ids[0] != 0 && shm->process[signal.process].pid != ids[0] ? -ESRCH : send(&signal);
+    return ids[0] != 0 && shm->process[signal.process].pid != ids[0] ? -ESRCH
+                                                                     : send_signal(&signal);
 }
 
 long sys_tkill(const long *arg)
@@ -307,7 +308,7 @@ long sys_sigqueueinfo(const long *arg)
     struct shm_signal signal = {pid > 0 ? task_find_process(pid) : SHM_PROCESSES, SHM_THREADS,
                                 *POINTER(const siginfo_t, arg[2])};
     signal.info.si_signo = (int)arg[1];
-    return is_forged(&signal.info, pid) ? -EPERM : send(&signal);
+    return is_forged(&signal.info, pid) ? -EPERM : send_signal(&signal);
 }
 
 long sys_tgsigqueueinfo(const long *arg)

@@ -70,7 +70,7 @@ long sys_sysinfo(const long *arg)
 long sys_uname(const long *arg)
 {
     struct utsname *name = POINTER(struct utsname, arg[0]);
-    const char *own = system_host_name();
+    const char *own = shm_hosts_name(&shm->hosts, shm_hosts_own(&shm->hosts));
     memset(name, 0, sizeof(*name));
     memcpy(name->sysname, "Linux", 6);
     memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));

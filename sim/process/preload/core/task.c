@@ -77,6 +77,7 @@ static void start_process(struct shm_process *child, const struct clone_args *re
                                   .pid = shm->last_id,
                                   .group = parent->group,
                                   .session = parent->session,
+                                  .credentials = parent->credentials,
                                   .exit_signal = (int32_t)request->exit_signal,
                                   .nice = parent->nice,
                                   .start_ns = shm->now_ns,

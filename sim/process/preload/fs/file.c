@@ -35,6 +35,7 @@ long file_call(const struct fs_call *call)
     struct shm_disk *disk = &shm->files.disk[self];
     const uint32_t number = shm->call;
     disk->call = *call;
+    disk->call.caller = credentials_self();
     copy_path(disk->path, call->path);
     copy_path(disk->other_path, call->other_path);
     outbox_add(&(struct shm_record){.kind = RECORD_DISK, .disk = {(uint32_t)self}}, NULL);

@@ -306,17 +306,28 @@ static uint64_t inode_of(const struct entry *entry)
     return shm_random(&state) >> 33 | 1;
 }
 
+/* A file can stay open after its process has ended. It then belongs to the caller. */
+static struct credentials owner_of(const struct entry *entry)
+{
+    if (entry->pid == 0) {
+        return (struct credentials){.user = 0};
+    }
+    const uint32_t process = task_find_process(entry->pid);
+    return process != SHM_PROCESSES ? shm->process[process].credentials : credentials_self();
+}
+
 /* As in Linux, the files of /proc appear empty. */
 static void fill_status(const struct entry *entry, struct stat *status)
 {
     const struct timespec boot = {shm->date_ns / NS_PER_S, 0};
+    const struct credentials owner = owner_of(entry);
     const bool has_size = path_begins(system_rows[entry->row].path, "/etc/");
     *status = (struct stat){.st_dev = SYSTEM_DEVICE,
                             .st_ino = inode_of(entry),
                             .st_nlink = 1,
                             .st_mode = is_directory(entry) ? S_IFDIR | 0555 : S_IFREG | 0444,
-                            .st_uid = entry->pid != 0 ? SHM_USER : 0,
-                            .st_gid = entry->pid != 0 ? SHM_USER : 0,
+                            .st_uid = owner.user,
+                            .st_gid = owner.group,
                             .st_size = has_size ? generate(entry, -1) : 0,
                             .st_blksize = SHM_PAGE,
                             .st_atim = boot,

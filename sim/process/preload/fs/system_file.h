@@ -50,8 +50,6 @@ extern const struct system_row system_rows[];
 void system_append(struct system_text *text, const char *data, size_t size);
 /* Writes /proc/PID/ with the real pid of a process, and returns the address of its NUL. */
 char *system_real_directory(uint32_t process, char *name);
-/* The name of this node. */
-const char *system_host_name(void);
 
 /* These take a PATH_HOST with a text. SYSTEM_NOT_MINE: the host serves the path, whose text may
  * have changed. */

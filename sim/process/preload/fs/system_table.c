@@ -52,33 +52,21 @@ static void pad(struct system_text *text, size_t size)
 
 /* ---------------------------------------------------------------------------------------- /etc */
 
-const char *system_host_name(void)
-{
-    const char *name = shm->names;
-    for (uint32_t i = 0; i < shm->address - shm->first && i < shm->nodes; i++) {
-        name += strlen(name) + 1;
-    }
-    return name;
-}
-
 static void write_host_name(struct system_text *text)
 {
-    put(text, system_host_name());
+    put(text, shm_hosts_name(&shm->hosts, shm_hosts_own(&shm->hosts)));
     put(text, "\n");
 }
 
 static void write_hosts(struct system_text *text)
 {
-    const char *name = shm->names;
-    put(text, "127.0.0.1\tlocalhost\n");
-    for (uint32_t i = 0; i < shm->nodes; i++, name += strlen(name) + 1) {
-        const uint32_t address = shm->first + i;
-        if (name[0] != '\0') {
-            PUT(text, "%.%.%.%\t", address >> 24, address >> 16 & 255, address >> 8 & 255,
-                address & 255);
-            put(text, name);
-            put(text, "\n");
-        }
+    for (uint32_t i = 0; i < shm->hosts.count; i++) {
+        char address[SHM_ADDRESS_TEXT];
+        shm_address_text(shm->hosts.host[i].address, address);
+        put(text, address);
+        put(text, "\t");
+        put(text, shm_hosts_name(&shm->hosts, &shm->hosts.host[i]));
+        put(text, "\n");
     }
 }
 
@@ -94,7 +82,7 @@ static void write_time_zone(struct system_text *text)
 
 static void write_machine_id(struct system_text *text)
 {
-    uint64_t state = shm->address;
+    uint64_t state = shm_address_to_ipv4(shm_own_address(shm));
     put_hex(text, shm_random(&state), 16);
     put_hex(text, shm_random(&state), 16);
     put(text, "\n");
@@ -318,7 +306,10 @@ static void write_status(struct system_text *text)
     put(text, state_of(text));
     PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
         text->number != 0 ? text->number : process->pid, parent_of(process));
-    put(text, "Uid:\t65534\t65534\t65534\t65534\nGid:\t65534\t65534\t65534\t65534\nGroups:\t\n");
+    const int64_t user = process->credentials.user;
+    const int64_t group = process->credentials.group;
+    PUT(text, "Uid:\t%\t%\t%\t%\n", user, user, user, user);
+    PUT(text, "Gid:\t%\t%\t%\t%\nGroups:\t\n", group, group, group, group);
     PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
         PROCESS_KIB, PROCESS_KIB, RESIDENT_KIB, RESIDENT_KIB);
     put_signals(text);

@@ -106,6 +106,7 @@ static long add_segment(const long *arg, uint32_t file, uint64_t inode)
                                             .id = id,
                                             .key = (key_t)arg[0],
                                             .mode = (uint32_t)arg[2] & 0777,
+                                            .owner = credentials_self(),
                                             .creator = own_process()->pid,
                                             .inode = inode,
                                             .size = (uint64_t)arg[1],
@@ -203,8 +204,8 @@ static void describe(const struct shm_segment *segment, struct shmid_ds *status)
     const uint64_t count = attachments(segment);
     memset(status, 0, sizeof(*status));
     status->shm_perm.__key = segment->key;
-    status->shm_perm.uid = status->shm_perm.cuid = SHM_USER;
-    status->shm_perm.gid = status->shm_perm.cgid = SHM_USER;
+    status->shm_perm.uid = status->shm_perm.cuid = segment->owner.user;
+    status->shm_perm.gid = status->shm_perm.cgid = segment->owner.group;
     status->shm_perm.mode = segment->mode;
     status->shm_segsz = segment->size;
     status->shm_atime = segment->attached_s;

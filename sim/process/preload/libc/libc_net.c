@@ -7,7 +7,6 @@
 #include <dlfcn.h>
 #include <netdb.h>
 #include <poll.h>
-#include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -122,23 +121,18 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
                     const struct addrinfo *restrict hints, struct addrinfo **restrict result)
 {
     __typeof__(&own_getaddrinfo) real = REAL_OF(own_getaddrinfo, "getaddrinfo");
-    char address[] = "10.000.000.000";
+    char address[SHM_ADDRESS_TEXT];
     struct addrinfo asked = hints != NULL ? *hints : (struct addrinfo){0};
     if (shm == NULL || name == NULL) {
         return real(name, service, hints, result);
     }
     asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
-    const char *node = shm->names;
-    for (uint32_t i = 0; i < shm->nodes; i++, node += strlen(node) + 1) {
-        if (node[0] != '\0' && strcmp(name, node) == 0) {
-            const uint32_t number = shm->first + i;
-            snprintf(address, sizeof(address), "10.%u.%u.%u", number >> 16 & 255, number >> 8 & 255,
-                     number & 255);
-            return real(address, service, &asked, result);
-        }
+    const struct shm_host *host = shm_hosts_find(&shm->hosts, name);
+    if (host != NULL) {
+        shm_address_text(host->address, address);
+        return real(address, service, &asked, result);
     }
-    const int error =
-        real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
+    const int error = real(name, service, &asked, result);
     if (error == EAI_NONAME) {
         const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
         outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);

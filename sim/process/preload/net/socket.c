@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The system calls on sockets. They copy addresses, check flags and compute deadlines, and leave
- * the rest to the address family. No call reaches a socket of the host. */
+ * the rest to the methods of the socket. No call reaches a socket of the host. */
 #include "sim/process/preload/net/socket.h"
 
 #include <fcntl.h>
@@ -15,13 +15,33 @@
 #define BACKLOG_MAX   4096 /* net.core.somaxconn */
 #define SOCKET_DEVICE 8
 
-static const struct socket_family *family_of(const struct shm_socket *socket)
+static const struct socket_kind {
+    uint32_t family;
+    uint32_t type;
+    uint32_t transport;
+    const struct socket_methods *methods;
+} kinds[] = {
+    {AF_INET, SOCK_STREAM, IPPROTO_TCP, &tcp_methods}, {AF_UNIX, SOCK_STREAM, 0, &unix_methods},
+    {AF_UNIX, SOCK_DGRAM, 0, &unix_methods},           {AF_UNIX, SOCK_SEQPACKET, 0, &unix_methods},
+    {AF_NETLINK, SOCK_DGRAM, 0, &netlink_methods},
+};
+
+/* NULL: squall does not simulate such sockets. */
+static const struct socket_kind *find_kind(uint32_t family, uint32_t type)
 {
-    if (socket->family == AF_NETLINK) {
-        return &netlink_family;
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if (kinds[i].family == family && kinds[i].type == type) {
+            return &kinds[i];
+        }
     }
-    SHM_ASSERT(socket->family == AF_INET || socket->family == AF_UNIX);
-    return socket->family == AF_INET ? &tcp_family : &unix_family;
+    return NULL;
+}
+
+static const struct socket_methods *methods_of(const struct shm_socket *socket)
+{
+    const struct socket_kind *kind = find_kind(socket->family, socket->type);
+    SHM_ASSERT(kind != NULL && socket->state != SOCKET_FREE);
+    return kind->methods;
 }
 
 static struct shm_description *description_of(const struct shm_socket *socket)
@@ -114,7 +134,7 @@ static long get_name(const long *arg, bool of_peer)
     struct socket_address address = {0};
     long error = 0;
     const struct shm_socket *socket = socket_get(arg[0], &error);
-    error = socket != NULL ? family_of(socket)->name(socket, of_peer, &address) : error;
+    error = socket != NULL ? methods_of(socket)->name(socket, of_peer, &address) : error;
     return error != 0 ? error
                       : copy_out(&address, POINTER(void, arg[1]), POINTER(socklen_t, arg[2]));
 }
@@ -131,32 +151,32 @@ long sys_getpeername(const long *arg)
 
 /* ------------------------------------------------------------------------------------ creation */
 
-/* Returns the type without its flags, or -errno. */
-static long check_kind(const long *arg)
+/* Finds the kind for the arguments of socket(2). Returns 0 or -errno. */
+static long check_kind(const long *arg, const struct socket_kind **kind)
 {
-    const int family = (int)arg[0];
-    const int type = (int)arg[1] & TYPE_MASK;
-    const int protocol = (int)arg[2];
+    const uint32_t family = (uint32_t)arg[0];
+    const uint32_t type = (uint32_t)arg[1] & TYPE_MASK;
+    const uint32_t protocol = (uint32_t)arg[2];
     if (((int)arg[1] & ~(TYPE_MASK | TYPE_FLAGS)) != 0 || type > SOCK_PACKET) {
         return -EINVAL;
     }
-    if (family == AF_UNIX) {
-        const bool is_known = type == SOCK_STREAM || type == SOCK_DGRAM || type == SOCK_SEQPACKET;
-        return protocol != 0 && protocol != PF_UNIX ? -EPROTONOSUPPORT
-               : type == SOCK_RAW                   ? SOCK_DGRAM
-               : is_known                           ? type
-                                                    : -ESOCKTNOSUPPORT;
+    if (family == AF_UNIX && protocol != 0 && protocol != PF_UNIX) {
+        return -EPROTONOSUPPORT;
     }
-    if (family == AF_NETLINK && protocol == NETLINK_ROUTE) {
-        return type == SOCK_RAW || type == SOCK_DGRAM ? SOCK_DGRAM : -ESOCKTNOSUPPORT;
+    if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE)) {
+        *kind = find_kind(family, type == SOCK_RAW ? SOCK_DGRAM : type);
+        return *kind != NULL ? 0 : -ESOCKTNOSUPPORT;
     }
-    if (family == AF_INET && type == SOCK_STREAM) {
-        return protocol == 0 || protocol == IPPROTO_TCP
-                   ? type
-                   : outbox_refuse(REFUSAL_UNSUPPORTED, "not TCP", EPROTONOSUPPORT);
+    *kind = family != AF_NETLINK ? find_kind(family, type) : NULL;
+    if (*kind == NULL) {
+        const char *text = family == AF_INET    ? "UDP or raw"
+                           : family == AF_INET6 ? "IPv6"
+                                                : "not IPv4";
+        return outbox_refuse(REFUSAL_UNSUPPORTED, text, EAFNOSUPPORT);
     }
-    const char *kind = family == AF_INET ? "UDP or raw" : family == AF_INET6 ? "IPv6" : "not IPv4";
-    return outbox_refuse(REFUSAL_UNSUPPORTED, kind, EAFNOSUPPORT);
+    return protocol == 0 || protocol == (*kind)->transport
+               ? 0
+               : outbox_refuse(REFUSAL_UNSUPPORTED, "not TCP", EPROTONOSUPPORT);
 }
 
 static long describe(uint32_t index, long flags)
@@ -171,11 +191,17 @@ static long describe(uint32_t index, long flags)
 
 long sys_socket(const long *arg)
 {
-    const long type = check_kind(arg);
-    const uint32_t index = type < 0 ? 0 : shm_socket_new(shm, (uint32_t)arg[0], (uint32_t)type);
-    if (index == 0) {
-        return type < 0 ? type : -ENFILE;
+    const struct socket_kind *kind = NULL;
+    const long error = check_kind(arg, &kind);
+    if (error != 0) {
+        return error;
     }
+    SHM_ASSERT(kind != NULL);
+    const uint32_t index = shm_socket_new(shm, kind->family, kind->type);
+    if (index == 0) {
+        return -ENFILE;
+    }
+    socket_at(index)->transport = kind->transport;
     socket_options_init(socket_at(index));
     const long file = describe(index, arg[1]);
     if (file < 0) {
@@ -220,7 +246,7 @@ long sys_bind(const long *arg)
     struct socket_address address;
     long error = 0;
     struct shm_socket *socket = get_with_address(arg, &address, &error);
-    return socket != NULL ? family_of(socket)->bind(socket, &address) : error;
+    return socket != NULL ? methods_of(socket)->bind(socket, &address) : error;
 }
 
 long sys_listen(const long *arg)
@@ -231,7 +257,7 @@ long sys_listen(const long *arg)
         return error;
     }
     socket->backlog_max = (uint32_t)arg[1] < BACKLOG_MAX ? (uint32_t)arg[1] : BACKLOG_MAX;
-    return family_of(socket)->listen(socket);
+    return methods_of(socket)->listen(socket);
 }
 
 long sys_connect(const long *arg)
@@ -243,7 +269,7 @@ long sys_connect(const long *arg)
         return error;
     }
     const int64_t until_ns = deadline_of(socket, socket->options.send_timeout_ns, 0);
-    return family_of(socket)->connect(socket, &address, until_ns);
+    return methods_of(socket)->connect(socket, &address, until_ns);
 }
 
 static long await_connection(const struct shm_socket *listener)
@@ -285,7 +311,7 @@ long sys_accept4(const long *arg)
     }
     if (arg[1] != 0) {
         struct socket_address address = {0};
-        family_of(socket)->name(socket, true, &address);
+        methods_of(socket)->name(socket, true, &address);
         error = copy_out(&address, POINTER(void, arg[1]), POINTER(socklen_t, arg[2]));
     }
     if (error != 0) {
@@ -307,7 +333,7 @@ long sys_shutdown(const long *arg)
         return error;
     }
     return (uint32_t)arg[1] > SHUT_RDWR ? -EINVAL
-                                        : family_of(socket)->shutdown(socket, (int)arg[1]);
+                                        : methods_of(socket)->shutdown(socket, (int)arg[1]);
 }
 
 /* ---------------------------------------------------------------------------- send and receive */
@@ -315,13 +341,13 @@ long sys_shutdown(const long *arg)
 static long send_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.send_timeout_ns, call->flags);
-    return family_of(socket)->send(socket, call);
+    return methods_of(socket)->send(socket, call);
 }
 
 static long receive_on(struct shm_socket *socket, struct socket_call *call)
 {
     call->until_ns = deadline_of(socket, socket->options.receive_timeout_ns, call->flags);
-    return family_of(socket)->receive(socket, call);
+    return methods_of(socket)->receive(socket, call);
 }
 
 /* Fills a call from a message, except for its address. */
@@ -374,9 +400,9 @@ static long receive_message(long file, struct msghdr *message, long flags)
         return error;
     }
     if ((flags & MSG_OOB) != 0) { /* no urgent data is ever pending */
-        const bool is_unconnected = socket->family == AF_INET ? socket->state == SOCKET_LISTENING
-                                                              : socket->type == SOCK_SEQPACKET &&
-                                                                    socket->state != SOCKET_OPEN;
+        const bool is_unconnected =
+            shm_is_tcp(socket) ? socket->state == SOCKET_LISTENING
+                               : socket->type == SOCK_SEQPACKET && socket->state != SOCKET_OPEN;
         return is_unconnected ? -ENOTCONN : socket->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
     }
     address.size = 0;
@@ -494,7 +520,7 @@ static long write_socket(struct shm_description *description, const struct fd_io
 static uint32_t poll_socket(struct shm_description *description)
 {
     const struct shm_socket *socket = socket_at(description->object);
-    return family_of(socket)->poll(socket);
+    return methods_of(socket)->poll(socket);
 }
 
 static long stat_socket(struct shm_description *description, struct stat *status)
@@ -513,7 +539,7 @@ static long ioctl_socket(struct shm_description *description, const long *arg)
     if (request == FIONREAD || request == SIOCOUTQ) {
         value = socket->state == SOCKET_LISTENING
                     ? -EINVAL
-                    : family_of(socket)->queued(socket, request == SIOCOUTQ);
+                    : methods_of(socket)->queued(socket, request == SIOCOUTQ);
     } else if (request == SIOCOUTQNSD) {
         value = socket->state == SOCKET_LISTENING ? -EINVAL : 0;
     } else if (request != SIOCATMARK) {
@@ -530,7 +556,7 @@ static void close_socket(struct shm_description *description)
     struct shm_socket *socket = socket_at(description->object);
     shm_wake(shm, socket->description); /* a Unix socket may wait for room in this one */
     socket->description = 0;
-    family_of(socket)->close(socket);
+    methods_of(socket)->close(socket);
 }
 
 const struct fd_ops socket_ops = {.read = read_socket,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What socket.c shares with the address families: socket_tcp.c and socket_unix.c. Functions return
+ * What socket.c shares with the implementations of TCP, Unix and netlink sockets. Functions return
  * a result or -errno. */
 #ifndef SQUALL_PRELOAD_SOCKET_H
 #define SQUALL_PRELOAD_SOCKET_H
@@ -33,7 +33,8 @@ struct socket_call {
     uint32_t result_flags; /* of a receive: MSG_TRUNC and MSG_CTRUNC */
 };
 
-struct socket_family {
+/* The operations of a kind of socket. socket.c selects them by family and type. */
+struct socket_methods {
     long (*bind)(struct shm_socket *socket, const struct socket_address *address);
     /* Makes the socket listen, unless it does. */
     long (*listen)(struct shm_socket *socket);
@@ -49,9 +50,9 @@ struct socket_family {
     long (*queued)(const struct shm_socket *socket, bool is_output);
     void (*close)(struct shm_socket *socket);
 };
-extern const struct socket_family tcp_family;
-extern const struct socket_family unix_family;
-extern const struct socket_family netlink_family;
+extern const struct socket_methods tcp_methods;
+extern const struct socket_methods unix_methods;
+extern const struct socket_methods netlink_methods;
 
 static inline struct shm_socket *socket_at(uint32_t index)
 {

@@ -39,12 +39,13 @@ static struct interface interface_at(int32_t index)
                                   .address = __builtin_bswap32(INADDR_LOOPBACK),
                                   .type = ARPHRD_LOOPBACK};
     }
+    const uint32_t own = shm_address_to_ipv4(shm_own_address(shm));
     struct interface ethernet = {.name = "eth0",
                                  .index = index,
                                  .flags = IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST,
                                  .mtu = 1500,
-                                 .address = __builtin_bswap32(shm->address),
-                                 .broadcast = __builtin_bswap32(shm->address | ~NETMASK),
+                                 .address = __builtin_bswap32(own),
+                                 .broadcast = __builtin_bswap32(own | ~NETMASK),
                                  .type = ARPHRD_ETHER,
                                  .hardware = {2}}; /* a locally administered address */
     memcpy(ethernet.hardware + 2, &ethernet.address, sizeof(ethernet.address));
@@ -245,16 +246,16 @@ static void close_netlink(struct shm_socket *socket)
     shm_socket_free(shm, socket_index(socket));
 }
 
-const struct socket_family netlink_family = {.bind = bind_netlink,
-                                             .listen = listen_netlink,
-                                             .connect = connect_netlink,
-                                             .name = name_netlink,
-                                             .shutdown = shutdown_netlink,
-                                             .send = send_netlink,
-                                             .receive = receive_netlink,
-                                             .poll = poll_netlink,
-                                             .queued = queued_netlink,
-                                             .close = close_netlink};
+const struct socket_methods netlink_methods = {.bind = bind_netlink,
+                                               .listen = listen_netlink,
+                                               .connect = connect_netlink,
+                                               .name = name_netlink,
+                                               .shutdown = shutdown_netlink,
+                                               .send = send_netlink,
+                                               .receive = receive_netlink,
+                                               .poll = poll_netlink,
+                                               .queued = queued_netlink,
+                                               .close = close_netlink};
 
 /* -------------------------------------------------------------------------------- netdevice(7) */
 

@@ -146,8 +146,7 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
     }
     const bool changes = socket->options.value[index] != value;
     socket->options.value[index] = value;
-    if (changes && socket->family == AF_INET && index >= SOCKET_KEEPALIVE &&
-        index <= SOCKET_SYN_RETRIES) {
+    if (changes && shm_is_tcp(socket) && index >= SOCKET_KEEPALIVE && index <= SOCKET_SYN_RETRIES) {
         tcp_options_changed(socket);
     }
     if (changes && (index == SOCKET_SEND_BUFFER || index == SOCKET_RECEIVE_LOW_WATER)) {
@@ -281,7 +280,7 @@ static long get_socket_level(struct shm_socket *socket, int name, union option_v
         value->integer = (int)socket->family;
         break;
     case SO_PROTOCOL:
-        value->integer = socket->family == AF_INET ? IPPROTO_TCP : 0;
+        value->integer = (int)socket->transport;
         break;
     case SO_ACCEPTCONN:
         value->integer = socket->state == SOCKET_LISTENING;

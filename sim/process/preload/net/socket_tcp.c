@@ -4,14 +4,13 @@
  * received data into the queue of the socket. The order of checks, and so each errno, follows
  * Linux's net/ipv4/af_inet.c and tcp.c. Only addresses of simulated nodes are reachable. Any other
  * is refused and reported. */
+#include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/socket.h"
 
 #include <sys/poll.h>
 
-#define PORT_FIRST 32768 /* net.ipv4.ip_local_port_range */
-#define PORT_COUNT 28232
-#define TAKEN_MIN  (SHM_RING / 4) /* bytes read between window updates */
-#define PART_MAX   (1U << 16)
+#define TAKEN_MIN (SHM_RING / 4) /* bytes read between window updates */
+#define PART_MAX  (1U << 16)
 
 /* Adds a record. A peer on the same node sees its effect before the call returns. */
 static void report(const struct shm_socket *socket, const struct shm_record *record)
@@ -36,107 +35,42 @@ void tcp_options_changed(const struct shm_socket *socket)
     }
 }
 
-/* --------------------------------------------------------------------------------------- ports */
+/* ----------------------------------------------------------------------------------- addresses */
 
-static bool overlaps(uint32_t address, uint32_t other)
+static bool may_bind(const struct shm_socket *socket, struct shm_address address)
 {
-    return address == INADDR_ANY || other == INADDR_ANY || address == other;
+    return shm_address_is_any(address) || shm_address_equals(address, shm_own_address(shm)) ||
+           shm_address_is_loopback(address) || shm_address_is_group(address) ||
+           socket->options.value[SOCKET_FREE_BIND] != 0;
 }
 
-/* A socket that failed to connect, or whose connection ended, has lost an automatic port. */
-static bool holds_port(const struct shm_socket *socket, uint32_t port)
+static long bind_tcp(struct shm_socket *socket, const struct socket_address *address)
 {
-    return socket->family == AF_INET && socket->tcp.port == port && socket->state != SOCKET_FREE &&
-           socket->state != SOCKET_CLOSED &&
-           (socket->state != SOCKET_IDLE || socket->tcp.is_port_bound);
-}
-
-/* `wanted` has the address and the options of the socket that wants the port. */
-static bool is_taken(const struct shm_socket *socket, uint32_t port, struct shm_time_wait wanted)
-{
-    const struct shm_time_wait *old = &shm->net.time_wait[port];
-    if (old->until_ns > shm->now_ns && overlaps(wanted.address, old->address) &&
-        !(wanted.reuses_address && old->reuses_address) &&
-        !(wanted.reuses_port && old->reuses_port)) {
-        return true;
-    }
-    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
-        const struct shm_socket *other = socket_at(i);
-        const int32_t *options = other->options.value;
-        if (other != socket && holds_port(other, port) &&
-            overlaps(wanted.address, other->tcp.address) &&
-            !(wanted.reuses_port && options[SOCKET_REUSE_PORT] != 0) &&
-            !(wanted.reuses_address && options[SOCKET_REUSE_ADDRESS] != 0 &&
-              other->state != SOCKET_LISTENING)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool conflicts(const struct shm_socket *socket, uint32_t address, uint32_t port)
-{
-    struct shm_time_wait wanted = shm_time_wait_of(socket, 0);
-    wanted.address = address;
-    return is_taken(socket, port, wanted);
-}
-
-/* Chooses an ephemeral port; 0: none is free. A connection may reuse a port in TIME_WAIT. */
-static uint32_t choose_port(const struct shm_socket *socket, bool is_for_connection)
-{
-    for (uint32_t i = 0; i < PORT_COUNT; i++) {
-        const uint32_t port = PORT_FIRST + shm->net.ports_chosen++ % PORT_COUNT;
-        if (is_for_connection) {
-            shm->net.time_wait[port].until_ns = 0;
-        }
-        if (!is_taken(socket, port, (struct shm_time_wait){.address = INADDR_ANY})) {
-            return port;
-        }
-    }
-    return 0;
-}
-
-static long bind_tcp(struct shm_socket *socket, const struct socket_address *wanted)
-{
-    const uint32_t address = ntohl(wanted->inet.sin_addr.s_addr);
-    uint32_t port = ntohs(wanted->inet.sin_port);
-    if (wanted->size < sizeof(wanted->inet)) {
+    const struct shm_endpoint wanted = shm_endpoint_from_sockaddr(&address->inet);
+    if (address->size < sizeof(address->inet)) {
         return -EINVAL;
     }
-    if (wanted->family != AF_INET && (wanted->family != AF_UNSPEC || address != INADDR_ANY)) {
+    if (address->family != AF_INET &&
+        (address->family != AF_UNSPEC || !shm_address_is_any(wanted.address))) {
         return -EAFNOSUPPORT;
     }
-    if (address != INADDR_ANY && address != shm->address && !shm_is_loopback(address) &&
-        !IN_MULTICAST(address) && address != INADDR_BROADCAST &&
-        socket->options.value[SOCKET_FREE_BIND] == 0) {
+    if (!may_bind(socket, wanted.address)) {
         return -EADDRNOTAVAIL;
     }
-    if (socket->state != SOCKET_IDLE || socket->tcp.is_port_bound) {
+    if (socket->state != SOCKET_IDLE || socket->inet.is_port_bound) {
         return -EINVAL;
     }
-    port = port == 0 ? choose_port(socket, false) : conflicts(socket, address, port) ? 0 : port;
-    if (port == 0) {
-        return -EADDRINUSE;
-    }
-    socket->tcp.address = address;
-    socket->tcp.port = port;
-    socket->tcp.is_address_bound = address != INADDR_ANY;
-    socket->tcp.is_port_bound = true;
-    socket->tcp.is_port_automatic = wanted->inet.sin_port == 0;
-    return 0;
+    return ports_bind(shm, socket, wanted) ? 0 : -EADDRINUSE;
 }
 
 static long listen_tcp(struct shm_socket *socket)
 {
-    struct shm_tcp *tcp = &socket->tcp;
-    if (socket->state != SOCKET_IDLE || tcp->phase != CONNECT_NONE) {
+    if (socket->state != SOCKET_IDLE || socket->tcp.phase != CONNECT_NONE) {
         return socket->state == SOCKET_LISTENING ? 0 : -EINVAL;
     }
-    tcp->port = tcp->is_port_bound ? tcp->port : choose_port(socket, false);
-    if (tcp->port == 0 || conflicts(socket, tcp->address, tcp->port)) {
+    if (!ports_listen(shm, socket)) {
         return -EADDRINUSE;
     }
-    tcp->is_port_bound = tcp->is_port_bound && !tcp->is_port_automatic;
     socket->state = SOCKET_LISTENING;
     socket->is_ended = socket->is_shut = false;
     report_kind(socket, RECORD_LISTEN);
@@ -145,86 +79,65 @@ static long listen_tcp(struct shm_socket *socket)
 
 static long name_tcp(const struct shm_socket *socket, bool of_peer, struct socket_address *address)
 {
-    const struct shm_tcp *tcp = &socket->tcp;
     address->size = sizeof(address->inet);
-    address->inet =
-        (struct sockaddr_in){.sin_family = AF_INET,
-                             .sin_port = htons((uint16_t)(of_peer ? tcp->peer_port : tcp->port)),
-                             .sin_addr = {htonl(of_peer ? tcp->peer_address : tcp->address)}};
+    address->inet = shm_endpoint_to_sockaddr(of_peer ? socket->inet.peer : socket->inet.own);
     return of_peer && socket->state != SOCKET_OPEN ? -ENOTCONN : 0;
 }
 
 /* --------------------------------------------------------------------------------- connections */
 
-static long refuse_address(uint32_t address, uint32_t port)
+static long refuse_endpoint(struct shm_endpoint endpoint)
 {
-    char text[32];
-    size_t at = sizeof(text) - 1;
-    text[at] = '\0';
-    for (uint32_t i = 0, part = port; i < 5; i++) {
-        do {
-            text[--at] = (char)('0' + part % 10);
-            part /= 10;
-        } while (part > 0);
-        if (i < 4) {
-            text[--at] = i == 0 ? ':' : '.';
-            part = address >> 8 * i & 255;
-        }
-    }
-    return outbox_refuse(REFUSAL_CONNECT, text + at, ENETUNREACH);
-}
-
-static bool is_node(uint32_t address)
-{
-    return shm_node_name(shm, address) != NULL;
+    char text[SHM_ENDPOINT_TEXT];
+    shm_endpoint_text(endpoint, text);
+    return outbox_refuse(REFUSAL_CONNECT, text, ENETUNREACH);
 }
 
 /* Makes the socket unconnected, so that it can connect or listen again. */
 static void disconnect(struct shm_socket *socket)
 {
-    const struct shm_tcp old = socket->tcp;
+    struct shm_inet *inet = &socket->inet;
     const bool was_active = socket->state == SOCKET_OPEN || socket->state == SOCKET_CONNECTING;
     report_kind(socket, RECORD_DISCONNECT);
     queue_read(&socket->queue, (struct queue_span){NULL, 0, socket->queue.size});
     socket->state = SOCKET_IDLE;
     socket->error = was_active ? ECONNRESET : socket->error;
     socket->is_ended = socket->is_shut = false;
-    socket->tcp = (struct shm_tcp){.address = old.is_address_bound ? old.address : INADDR_ANY,
-                                   .port = old.port,
-                                   .is_address_bound = old.is_address_bound,
-                                   .is_port_bound = old.is_port_bound,
-                                   .is_port_automatic = old.is_port_automatic};
+    socket->tcp = (struct shm_tcp){.phase = CONNECT_NONE};
+    inet->peer = (struct shm_endpoint){.port = 0};
+    if (!inet->is_address_bound) {
+        inet->own.address = shm_address_from_ipv4(INADDR_ANY);
+    }
     shm_notify(shm, socket->description, SHM_ALL_EVENTS);
 }
 
 static long start_connection(struct shm_socket *socket, const struct socket_address *to)
 {
+    const struct shm_address loopback = shm_address_from_ipv4(INADDR_LOOPBACK);
     struct shm_tcp *tcp = &socket->tcp;
-    uint32_t address = ntohl(to->inet.sin_addr.s_addr);
-    const uint32_t port = ntohs(to->inet.sin_port);
+    struct shm_inet *inet = &socket->inet;
+    struct shm_endpoint peer = shm_endpoint_from_sockaddr(&to->inet);
     if (to->size < sizeof(to->inet) || to->family != AF_INET) {
         return to->size < sizeof(to->inet) ? -EINVAL : -EAFNOSUPPORT;
     }
-    if (address == INADDR_ANY) {
-        address = tcp->is_address_bound ? tcp->address : INADDR_LOOPBACK;
+    if (shm_address_is_any(peer.address)) {
+        peer.address = inet->is_address_bound ? inet->own.address : loopback;
     }
-    const bool is_local = shm_is_loopback(address) || address == shm->address;
-    if (!is_local && shm_is_loopback(tcp->address)) {
+    const struct shm_host *host = shm_hosts_route(&shm->hosts, peer.address);
+    const bool is_local = host != NULL && host->node == shm_hosts_own(&shm->hosts)->node;
+    if (!is_local && shm_address_is_loopback(inet->own.address)) {
         return -EINVAL;
     }
-    if (!is_local && !is_node(address)) {
-        return refuse_address(address, port);
+    if (host == NULL) {
+        return refuse_endpoint(peer);
     }
-    tcp->port = tcp->is_port_bound ? tcp->port : choose_port(socket, true);
-    if (tcp->port == 0) {
+    if (!ports_connect(shm, socket)) {
         return -EADDRNOTAVAIL;
     }
-    if (!tcp->is_address_bound) {
-        tcp->address = shm_is_loopback(address) ? INADDR_LOOPBACK : shm->address;
+    if (!inet->is_address_bound) {
+        inet->own.address = shm_address_is_loopback(peer.address) ? loopback : shm_own_address(shm);
     }
-    tcp->is_port_bound = tcp->is_port_bound && !tcp->is_port_automatic;
-    tcp->peer_address = address;
-    tcp->peer_port = port;
+    inet->peer = peer;
     tcp->is_local = is_local;
     tcp->phase = CONNECT_STARTED;
     tcp->window = SHM_RING;
@@ -293,12 +206,10 @@ static long shutdown_tcp(struct shm_socket *socket, int how)
 
 static void close_tcp(struct shm_socket *socket)
 {
-    const struct shm_time_wait wait = shm_time_wait_of(socket, shm->now_ns);
+    SHM_ASSERT(socket->description == 0);
+    ports_close(shm, socket);
     if (socket->state == SOCKET_LISTENING) {
         report_kind(socket, RECORD_DISCONNECT);
-    }
-    if (wait.until_ns != 0) {
-        shm->net.time_wait[socket->tcp.port] = wait;
     }
     const struct shm_record record = {.kind = RECORD_CLOSE,
                                       .close = {socket_index(socket), socket->state}};
@@ -444,13 +355,13 @@ static long queued_tcp(const struct shm_socket *socket, bool is_output)
     return is_output ? 0 : shm_unread(socket);
 }
 
-const struct socket_family tcp_family = {.bind = bind_tcp,
-                                         .listen = listen_tcp,
-                                         .connect = connect_tcp,
-                                         .name = name_tcp,
-                                         .shutdown = shutdown_tcp,
-                                         .send = send_tcp,
-                                         .receive = receive_tcp,
-                                         .poll = poll_tcp,
-                                         .queued = queued_tcp,
-                                         .close = close_tcp};
+const struct socket_methods tcp_methods = {.bind = bind_tcp,
+                                           .listen = listen_tcp,
+                                           .connect = connect_tcp,
+                                           .name = name_tcp,
+                                           .shutdown = shutdown_tcp,
+                                           .send = send_tcp,
+                                           .receive = receive_tcp,
+                                           .poll = poll_tcp,
+                                           .queued = queued_tcp,
+                                           .close = close_tcp};

@@ -20,8 +20,8 @@
 
 /* The contents of a control page. */
 struct message {
-    uint32_t size; /* bytes of data that belong to it */
-    int32_t pid;
+    uint32_t size;             /* bytes of data that belong to it */
+    struct shm_identity owner; /* the process that sent it */
     struct shm_unix_name sender;
     uint32_t right_count;
     uint16_t rights[RIGHTS_MAX]; /* descriptions; the message holds a reference to each */
@@ -202,19 +202,31 @@ static long name_unix(const struct shm_socket *socket, bool of_peer, struct sock
 
 /* --------------------------------------------------------------------------------- connections */
 
+static struct shm_identity own_identity(void)
+{
+    return (struct shm_identity){task_pid(process_self()), credentials_self()};
+}
+
+static struct ucred ucred_of(struct shm_identity identity)
+{
+    SHM_ASSERT(identity.pid != 0);
+    return (struct ucred){identity.pid, identity.credentials.user, identity.credentials.group};
+}
+
 void unix_pair(struct shm_socket *first, struct shm_socket *second)
 {
     set_peer(first, second);
     set_peer(second, first);
     first->state = second->state = SOCKET_OPEN;
-    first->local.pid = second->local.pid = (int32_t)sys_getpid(NULL);
-    first->local.peer_pid = second->local.peer_pid = first->local.pid;
+    first->local.owner = first->local.peer_owner = own_identity();
+    second->local.owner = second->local.peer_owner = own_identity();
 }
 
 struct ucred unix_peer_credentials(const struct shm_socket *socket)
 {
-    return socket->local.peer_pid != 0 ? (struct ucred){socket->local.peer_pid, SHM_USER, SHM_USER}
-                                       : (struct ucred){0, (uid_t)-1, (gid_t)-1};
+    SHM_ASSERT(socket->family == AF_UNIX);
+    return socket->local.peer_owner.pid != 0 ? ucred_of(socket->local.peer_owner)
+                                             : (struct ucred){0, (uid_t)-1, (gid_t)-1};
 }
 
 static long listen_unix(struct shm_socket *socket)
@@ -226,7 +238,7 @@ static long listen_unix(struct shm_socket *socket)
         return -EINVAL;
     }
     socket->state = SOCKET_LISTENING;
-    socket->local.pid = socket->local.peer_pid = (int32_t)sys_getpid(NULL);
+    socket->local.owner = socket->local.peer_owner = own_identity();
     shm_wake(shm, socket->description);
     return 0;
 }
@@ -307,7 +319,7 @@ static long connect_unix(struct shm_socket *socket, const struct socket_address 
         listener->options.value[SOCKET_PASS_CREDENTIALS];
     unix_pair(socket, accepted);
     accepted->local.name = listener->local.name;
-    accepted->local.pid = socket->local.peer_pid = listener->local.pid;
+    accepted->local.owner = socket->local.peer_owner = listener->local.owner;
     shm_backlog_push(shm, listener, index);
     return 0;
 }
@@ -430,8 +442,8 @@ static void deliver_control(const struct shm_socket *socket, struct socket_call 
     int files[RIGHTS_MAX];
     size_t count = 0;
     if (socket->options.value[SOCKET_PASS_CREDENTIALS] != 0) {
-        const struct ucred sender = {message != NULL ? message->pid : peer_of(socket)->local.pid,
-                                     SHM_USER, SHM_USER};
+        const struct ucred sender =
+            ucred_of(message != NULL ? message->owner : peer_of(socket)->local.owner);
         add_control(call, SCM_CREDENTIALS, &sender, sizeof(sender));
     }
     if (message == NULL) {
@@ -560,7 +572,7 @@ static long send_unix(struct shm_socket *socket, const struct socket_call *call)
                                    : socket->type == SOCK_SEQPACKET && is_usable) {
         bind_for_credentials(socket);
     }
-    message.pid = (int32_t)sys_getpid(NULL);
+    message.owner = own_identity();
     message.sender = socket->local.name;
     return socket->type == SOCK_STREAM ? send_stream(socket, call, &message)
                                        : send_datagram(socket, call, &message);
@@ -733,13 +745,13 @@ static void close_unix(struct shm_socket *socket)
     close_one(socket, socket->queue.first != 0);
 }
 
-const struct socket_family unix_family = {.bind = bind_unix,
-                                          .listen = listen_unix,
-                                          .connect = connect_unix,
-                                          .name = name_unix,
-                                          .shutdown = shutdown_unix,
-                                          .send = send_unix,
-                                          .receive = receive_unix,
-                                          .poll = poll_unix,
-                                          .queued = queued_unix,
-                                          .close = close_unix};
+const struct socket_methods unix_methods = {.bind = bind_unix,
+                                            .listen = listen_unix,
+                                            .connect = connect_unix,
+                                            .name = name_unix,
+                                            .shutdown = shutdown_unix,
+                                            .send = send_unix,
+                                            .receive = receive_unix,
+                                            .poll = poll_unix,
+                                            .queued = queued_unix,
+                                            .close = close_unix};

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The table of names, addresses and nodes. It serves getaddrinfo(3), /etc/hosts, the host name and
+ * routing. It has `localhost`, and then each node that runs a program. */
+#ifndef SQUALL_PROCESS_SHM_HOSTS_H
+#define SQUALL_PROCESS_SHM_HOSTS_H
+
+#include "sim/process/shm/shm_address.h"
+
+#define SHM_NODES      0x0a000001 /* 10.0.0.1 is the first node */
+#define SHM_CLIENTS    0x0a800001 /* 10.128.0.1 is the first client */
+#define SHM_HOSTS      65536
+#define SHM_HOST_NAMES (1 << 18) /* bytes of all names */
+
+struct shm_host {
+    struct shm_address address;
+    uint32_t node;
+    uint32_t name; /* offset in `names` */
+};
+
+struct shm_hosts {
+    uint32_t count;
+    uint32_t names_size;
+    uint32_t own; /* the entry with the name and address of this node */
+    struct shm_host host[SHM_HOSTS];
+    char names[SHM_HOST_NAMES];
+};
+
+static inline struct shm_address shm_node_address(uint32_t node)
+{
+    SHM_ASSERT(node < SHM_CLIENTS - SHM_NODES);
+    return shm_address_from_ipv4(SHM_NODES + node);
+}
+
+/* The source address of a simulated client. */
+static inline struct shm_address shm_client_address(uint32_t client)
+{
+    return shm_address_from_ipv4(SHM_CLIENTS + client);
+}
+
+static inline bool shm_is_client_address(struct shm_address address)
+{
+    return shm_address_to_ipv4(address) >= SHM_CLIENTS && !shm_address_is_loopback(address);
+}
+
+/* Adds `localhost` to the zeroed table of a node. */
+void shm_hosts_init(struct shm_hosts *hosts, uint32_t own_node);
+/* Adds a node with its address. False: the table is full. */
+bool shm_hosts_add(struct shm_hosts *hosts, uint32_t node, const char *name);
+
+const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
+const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host *host);
+/* NULL: no host has the name. A later entry hides an earlier one. */
+const struct shm_host *shm_hosts_find(const struct shm_hosts *hosts, const char *name);
+/* The host that receives the packets for an address. Every loopback address leads to `localhost`.
+ * NULL: the address is unreachable. */
+const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address);
+
+#endif

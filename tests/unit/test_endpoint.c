@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The addresses and endpoints of programs, and the table of hosts. */
+#include "sim/process/shm/shm_hosts.h"
+#include "tests/unit/harness.h"
+
+#include <arpa/inet.h>
+#include <stdlib.h>
+
+static struct shm_address parse(const char *text)
+{
+    return shm_address_from_ipv4(ntohl(inet_addr(text)));
+}
+
+TEST(endpoint, agrees_with_libc)
+{
+    static const char *const texts[] = {"0.0.0.0", "10.0.1.200", "127.0.0.1", "255.255.255.255"};
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        struct sockaddr_in inet = {.sin_family = AF_INET, .sin_port = htons(0x1234)};
+        char text[SHM_ADDRESS_TEXT];
+        REQUIRE(inet_pton(AF_INET, texts[i], &inet.sin_addr) == 1);
+        const struct shm_endpoint endpoint = shm_endpoint_from_sockaddr(&inet);
+        const struct sockaddr_in back = shm_endpoint_to_sockaddr(endpoint);
+        CHECK_EQUAL(endpoint.port, 0x1234);
+        CHECK(memcmp(endpoint.address.bytes, &inet.sin_addr, sizeof(inet.sin_addr)) == 0);
+        CHECK(memcmp(&back, &inet, sizeof(inet)) == 0);
+        CHECK(shm_address_text(endpoint.address, text) == text + strlen(texts[i]));
+        CHECK(strcmp(text, texts[i]) == 0);
+    }
+}
+
+TEST(endpoint, the_longest_text_fills_its_buffer)
+{
+    char text[SHM_ENDPOINT_TEXT];
+    const struct shm_endpoint last = {parse("255.255.255.255"), 65535};
+    CHECK(shm_endpoint_text(last, text) == text + sizeof(text) - 1);
+    CHECK(strcmp(text, "255.255.255.255:65535") == 0);
+}
+
+TEST(endpoint, classes_of_addresses)
+{
+    const struct shm_address zeroed = {.family = AF_UNSPEC};
+    CHECK(shm_address_is_any(zeroed) && shm_address_is_any(parse("0.0.0.0")));
+    CHECK(!shm_address_is_any(parse("0.0.0.1")));
+    CHECK(shm_address_is_loopback(parse("127.9.0.2")) && !shm_address_is_loopback(zeroed));
+    CHECK(shm_address_is_group(parse("224.0.0.1")) &&
+          shm_address_is_group(parse("255.255.255.255")));
+    CHECK(!shm_address_is_group(parse("10.255.255.255")));
+    CHECK(shm_is_client_address(shm_client_address(0)));
+    CHECK(!shm_is_client_address(shm_node_address(0)) &&
+          !shm_is_client_address(parse("127.0.0.1")));
+    CHECK(shm_address_overlaps(zeroed, parse("10.0.0.1")));
+    CHECK(shm_address_overlaps(parse("10.0.0.1"), zeroed));
+    CHECK(shm_address_overlaps(parse("10.0.0.1"), shm_node_address(0)));
+    CHECK(!shm_address_overlaps(parse("10.0.0.1"), parse("10.0.0.2")));
+}
+
+TEST(endpoint, equality_covers_the_family_and_all_bytes)
+{
+    struct shm_address other = parse("10.0.0.1");
+    CHECK(shm_address_equals(parse("10.0.0.1"), other));
+    other.bytes[15] = 1;
+    CHECK(!shm_address_equals(parse("10.0.0.1"), other));
+    other.bytes[15] = 0;
+    other.family = AF_INET6;
+    CHECK(!shm_address_equals(parse("10.0.0.1"), other));
+}
+
+TEST(endpoint, names_and_routes_come_from_one_table)
+{
+    struct shm_hosts *hosts = calloc(1, sizeof(*hosts));
+    REQUIRE(hosts != NULL);
+    shm_hosts_init(hosts, 2);
+    CHECK(shm_hosts_add(hosts, 0, "db-1") && shm_hosts_add(hosts, 2, "db-10"));
+    const struct shm_host *own = shm_hosts_own(hosts);
+    const struct shm_host *local = shm_hosts_find(hosts, "localhost");
+    CHECK(strcmp(shm_hosts_name(hosts, own), "db-10") == 0);
+    CHECK(shm_address_equals(own->address, parse("10.0.0.3")));
+    CHECK(shm_hosts_find(hosts, "db-10") == own && shm_hosts_route(hosts, own->address) == own);
+    CHECK(shm_hosts_find(hosts, "db-1") == &hosts->host[1]);
+    CHECK(shm_hosts_route(hosts, parse("10.0.0.1")) == &hosts->host[1]);
+    CHECK(shm_hosts_find(hosts, "db") == NULL && shm_hosts_find(hosts, "") == NULL);
+    CHECK(shm_hosts_route(hosts, parse("10.0.0.2")) == NULL); /* node 1 runs no program */
+    CHECK(local != NULL && local->node == 2 &&
+          shm_address_equals(local->address, parse("127.0.0.1")));
+    CHECK(shm_hosts_route(hosts, parse("127.1.2.3")) == local);
+    free(hosts);
+}
+
+TEST(endpoint, a_full_table_refuses_a_host)
+{
+    static const char *const names[] = {"a", "a-name-of-20-letters"};
+    static const uint32_t counts[] = {SHM_HOSTS - 1, (SHM_HOST_NAMES - sizeof("localhost")) / 21};
+    for (size_t i = 0; i < 2; i++) {
+        struct shm_hosts *hosts = calloc(1, sizeof(*hosts));
+        uint32_t added = 0;
+        REQUIRE(hosts != NULL);
+        shm_hosts_init(hosts, 0);
+        while (shm_hosts_add(hosts, added, names[i])) {
+            added++;
+        }
+        CHECK_EQUAL(added, counts[i]);
+        free(hosts);
+    }
+}
