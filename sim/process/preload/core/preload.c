@@ -3,7 +3,7 @@
  * The start of the library. Its constructor runs before all others (-z initfirst), so the
  * constructors of the program's libraries are simulated too. libc is relocated by then, but not
  * initialized. For a hosted program (loader/loader.h), the library has an entry point instead. */
-#include "sim/process/preload/core/exec.h"
+#include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <link.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Calls that read metadata, of the node's files and of the host's. */
-#include "sim/process/preload/core/exec.h"
+#include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/fs/system_file.h"
 
 #include <dirent.h>

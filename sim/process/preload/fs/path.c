@@ -2,7 +2,7 @@
  *
  * Decides whether a path belongs to the node or to the host, and keeps the working directory and
  * the umask of each process. */
-#include "sim/process/preload/core/exec.h"
+#include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/fs/system_file.h"
 
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Replaces the program of a process. */
-#include "sim/process/preload/core/exec.h"
+#include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>

@@ -2,7 +2,7 @@
  *
  * The checks of execve(2) that come before the old program is given up. */
 #include "sim/process/shm/shm_handoff.h"
-#include "sim/process/preload/core/exec.h"
+#include "sim/process/preload/fs/exec.h"
 
 #include <elf.h>
 #include <fcntl.h>
