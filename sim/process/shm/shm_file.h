@@ -25,8 +25,8 @@ struct shm_disk {
 
 /* The working directory and umask of a process. */
 struct shm_directory {
-    uint32_t file;       /* a description of the file system */
-    uint32_t is_on_host; /* the host's kernel has the working directory, and `file` is FS_ROOT */
+    uint32_t mount; /* enum mount_id; 0: the process is still loading */
+    uint32_t file;  /* a description of the file system; FS_ROOT for a mount that has none */
     uint32_t umask;
 };
 

@@ -93,9 +93,6 @@ long fd_read(long file, void *data, size_t size, int64_t offset);
 long fd_write(long file, const void *data, size_t size, int64_t offset);
 /* Sets the size of `io` from its parts. Returns 0, or -errno if they are invalid. */
 long fd_io_measure(struct fd_io *io);
-/* open(2) of a FIFO, which may block. It takes over `node_file`, the FIFO's description in the file
- * system, also when it fails. */
-long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags);
 
 /* Copy between a flat buffer and the parts of `io`, starting `skip` bytes into the parts. They
  * return the number of bytes copied. */
@@ -142,6 +139,16 @@ void fd_exec(void);
 /* Closes all descriptors of a process that ended, or whose fork failed. Any process may call it,
  * and a second call has no effect. It does not block. */
 void fd_exit(uint32_t process);
+
+/* The state that a process has in a part of the library that core/ must not call by name. Each
+ * function is called after the one above with the same name, under the same rules. */
+struct task_ops {
+    void (*begin)(void);
+    void (*fork)(uint32_t parent, uint32_t child);
+    void (*exit)(uint32_t process);
+};
+/* The working directory, the umask and record locks. */
+extern const struct task_ops file_task_ops;
 
 /* The dispatcher brackets each system call with these. fd_call_end releases what fd_get took. */
 uint32_t fd_call_begin(void);

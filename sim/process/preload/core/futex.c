@@ -2,7 +2,7 @@
  *
  * futex(2) on top of the scheduler. The mutexes, condition variables, semaphores and joins of libc
  * are futexes, so they need no interposed symbols. */
-#include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <linux/futex.h>
@@ -17,7 +17,7 @@ static uint64_t key_of(long address, long operation)
     if ((operation & FUTEX_PRIVATE_FLAG) != 0) {
         return (uint64_t)address | (uint64_t)(process_self() + 1) << 48;
     }
-    const uint64_t key = file_mapping_key((uintptr_t)address);
+    const uint64_t key = mappings_key((uintptr_t)address);
     return key != 0 ? key : (uint64_t)address;
 }
 

@@ -204,6 +204,10 @@ bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 
 /* Prepares the main thread of a new program. */
 void task_begin(void);
+/* Gives the process the state that execve(2) leaves. The new program calls it first. */
+void task_finish_exec(void);
+/* Writes /proc/PID/ with the real pid of a process, and returns the address of its NUL. */
+char *task_real_directory(uint32_t process, char *name);
 /* Lets /proc/PID/cmdline show a title that the process has written over its arguments. */
 void task_publish_title(void);
 /* Frees the slot of a thread whose process continues, with the signals that were sent to it

@@ -3,7 +3,7 @@
  * The system calls that change the address space. loader/space.h chooses the addresses. These calls
  * take no virtual time, and do not count toward the end of a thread's turn. */
 #include "sim/process/preload/core/kernel.h"
-#include "sim/process/preload/fs/system_file.h"
+#include "sim/process/preload/core/mappings.h"
 
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -63,7 +63,7 @@ long sys_munmap(const long *arg)
 }
 
 /* Sets the address to 0 if it is in a private, writable mapping. */
-static bool find_private(const struct file_mapping *mapping, void *context)
+static bool find_private(const struct mapping *mapping, void *context)
 {
     uint64_t *address = context;
     const char *access = strchr(mapping->line, ' ') + 1;
@@ -80,7 +80,7 @@ static bool commits_too_much(const long *arg)
     if (arg[2] <= arg[1] || (uint64_t)arg[2] - (uint64_t)arg[1] <= SPACE_COMMIT_BYTES) {
         return false;
     }
-    file_visit_mappings(process_self(), find_private, &address);
+    mappings_visit(process_self(), find_private, &address);
     return address == 0;
 }
 

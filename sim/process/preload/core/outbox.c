@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Appends records to the outbox (shm.h), and reports refused calls and host errors. */
+ * Appends records to the outbox (shm.h), and reports refused calls, inputs and host errors. */
 #include "sim/process/preload/core/preload.h"
 
 void outbox_add(const struct shm_record *record, const void *data)
@@ -30,6 +30,17 @@ long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
                                     .refused = {.number = shm->call, .reason = (uint32_t)reason}},
                argument);
     return -error;
+}
+
+void outbox_input(const char *path, bool is_listed)
+{
+    if (!path_begins(path, "/proc/") && !path_begins(path, "/sys/") &&
+        !path_begins(path, "/dev/")) {
+        outbox_add(&(struct shm_record){.kind = RECORD_INPUT,
+                                        .size = (uint32_t)strlen(path) + 1,
+                                        .input = {is_listed}},
+                   path);
+    }
 }
 
 long host_checked(long result)

@@ -3,7 +3,7 @@
  * The start of the library. Its constructor runs before all others (-z initfirst), so the
  * constructors of the program's libraries are simulated too. libc is relocated by then, but not
  * initialized. For a hosted program (loader/loader.h), the library has an entry point instead. */
-#include "sim/process/preload/fs/exec.h"
+#include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <link.h>
@@ -46,7 +46,7 @@ static int report_library(struct dl_phdr_info *object, size_t size, void *contex
 {
     (void)size, (void)context;
     if (object->dlpi_name[0] == '/' && strstr(object->dlpi_name, "/squall-node.so") == NULL) {
-        host_report_input(object->dlpi_name, false);
+        outbox_input(object->dlpi_name, false);
     }
     if (strstr(object->dlpi_name, "/libc.so.6") != NULL) {
         patch_add_object(object->dlpi_addr, object->dlpi_phdr, object->dlpi_phnum);
@@ -113,12 +113,12 @@ __attribute__((noinline)) static bool join(char **variables)
     require(REAL(SYS_close, handoff->program) == 0, START_BUG);
     shm = map_shm();
     if (handoff->is_exec) {
-        exec_finish();
+        task_finish_exec();
     } else {
         scheduler_enter(handoff->slot);
         limits_begin();
         fd_begin();
-        file_begin();
+        file_task_ops.begin();
     }
     context_begin(vector);
     vdso_install(vector);

@@ -2,7 +2,7 @@
  *
  * The simulated machine as programs query it: one NUMA node and a fixed memory size. */
 #include "sim/process/preload/core/kernel.h"
-#include "sim/process/preload/fs/system_file.h"
+#include "sim/process/preload/core/sysinfo.h"
 
 #include <sys/resource.h>
 #include <sys/sysinfo.h>

@@ -2,7 +2,6 @@
  *
  * The library's view of syscalls.def: the handler of each call, and the classes of flags. */
 #include "sim/process/preload/core/fd.h"
-#include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
 #include <linux/falloc.h>

@@ -4,7 +4,6 @@
  * ids, which count up from SHM_FIRST_PID. A process always ends in one of its own threads, while
  * that has the turn, also when a signal kills it. */
 #include "sim/process/preload/core/fd.h"
-#include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <linux/sched.h>
@@ -41,6 +40,15 @@ uint32_t task_find_process(long id)
     return index;
 }
 
+char *task_real_directory(uint32_t process, char *name)
+{
+    if (process == process_self()) {
+        return stpcpy(name, "/proc/self/");
+    }
+    const uint64_t pid = (uint64_t)shm->process[process].real_pid;
+    return stpcpy(append_decimal(stpcpy(name, "/proc/"), pid), "/");
+}
+
 /* ---------------------------------------------------------------------------- the first thread */
 
 void task_begin(void)
@@ -53,6 +61,35 @@ void task_begin(void)
     }
     REAL(SYS_prctl, PR_GET_NAME, ARG(thread->name));
     memcpy(own_process()->name, thread->name, sizeof(thread->name));
+}
+
+void task_finish_exec(void)
+{
+    struct shm_process *process = own_process();
+    struct shm_thread *thread = thread_self();
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *other = &shm->thread[slot];
+        if (other->state != THREAD_FREE && other->process == process_self() && other != thread) {
+            task_free_thread(slot);
+        }
+    }
+    *thread = (struct shm_thread){.state = THREAD_READY,
+                                  .process = thread->process,
+                                  .tid = process->pid,
+                                  .has_signal = 1,
+                                  .is_stopped = thread->is_stopped,
+                                  .until_ns = SHM_NEVER,
+                                  .has_seen = NO_DESCRIPTORS,
+                                  .blocked = thread->blocked,
+                                  .cpu_ns = thread->cpu_ns,
+                                  .owed_ns = thread->owed_ns,
+                                  .counted_ns = thread->counted_ns};
+    signal_clear_handlers(process);
+    process->exit_signal = SIGCHLD;
+    process->has_executed = 1;
+    shm->events++; /* the parent may wait in vfork(2) */
+    timer_exec(process_self());
+    fd_exec();
 }
 
 /* Linux reads the command line from the stack that it has built, and not from the program's. */
@@ -90,7 +127,7 @@ static void start_process(struct shm_process *child, const struct clone_args *re
     memcpy(child->name, thread_self()->name, sizeof(child->name));
     stpcpy(child->program, parent->program);
     fd_fork(process_self(), index);
-    file_fork(process_self(), index);
+    file_task_ops.fork(process_self(), index);
 }
 
 static void start_thread(struct shm_thread *child, uint32_t process,
@@ -285,7 +322,7 @@ void task_end(int event, int status)
     }
     futex_exit(thread_self());
     fd_exit(index);
-    file_exit(index);
+    file_task_ops.exit(index);
     REAL(SYS_close_range, 0, UINT32_MAX);
     timer_exit_process(index);
     shm_signal_discard(shm, index, UINT64_MAX);

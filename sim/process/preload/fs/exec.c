@@ -187,7 +187,7 @@ long sys_execveat(const long *arg)
         if (!fd_is_open(arg[0])) {
             return -EBADF;
         }
-        char *end = path_append_number(stpcpy(name, "/dev/fd/"), (uint32_t)arg[0]);
+        char *end = append_decimal(stpcpy(name, "/dev/fd/"), (uint32_t)arg[0]);
         if ((size_t)(end - name) + length + 2 > sizeof(name)) {
             return -ENAMETOOLONG;
         }
@@ -196,36 +196,6 @@ long sys_execveat(const long *arg)
         request.flags = length > 0 ? request.flags : 0;
     }
     return execute(request);
-}
-
-/* ----------------------------------------------------------------------------- the new program */
-
-void exec_finish(void)
-{
-    struct shm_process *process = own_process();
-    struct shm_thread *thread = thread_self();
-    for (uint32_t slot = 0; slot < shm->threads; slot++) {
-        if (is_own_thread(slot) && slot != (uint32_t)self) {
-            task_free_thread(slot);
-        }
-    }
-    *thread = (struct shm_thread){.state = THREAD_READY,
-                                  .process = thread->process,
-                                  .tid = process->pid,
-                                  .has_signal = 1,
-                                  .is_stopped = thread->is_stopped,
-                                  .until_ns = SHM_NEVER,
-                                  .has_seen = NO_DESCRIPTORS,
-                                  .blocked = thread->blocked,
-                                  .cpu_ns = thread->cpu_ns,
-                                  .owed_ns = thread->owed_ns,
-                                  .counted_ns = thread->counted_ns};
-    signal_clear_handlers(process);
-    process->exit_signal = SIGCHLD;
-    process->has_executed = 1;
-    shm->events++; /* the parent may wait in vfork(2) */
-    timer_exec(process_self());
-    fd_exec();
 }
 
 const char *exec_link_target(const char *path)

@@ -24,8 +24,6 @@ struct exec_target {
  * may be AT_SYMLINK_NOFOLLOW. It may block. */
 long exec_find(const char *name, long flags, struct exec_target *target);
 
-/* Gives the process the state that execve(2) leaves. The new program calls it first. */
-void exec_finish(void);
 /* The target of a link such as /proc/self/exe. NULL: it is another path. */
 const char *exec_link_target(const char *path);
 

@@ -48,7 +48,6 @@ static const char *read_script_line(char line[EXEC_LINE], struct exec_target *ta
     return interpreter;
 }
 
-/* The loader takes the dynamic linker from the host. */
 static long check_linker(long file, const Elf64_Phdr *segment)
 {
     char path[PROGRAM_PATH];
@@ -57,11 +56,7 @@ static long check_linker(long file, const Elf64_Phdr *segment)
         path[segment->p_filesz - 1] != '\0') {
         return -ENOEXEC;
     }
-    if (path[0] != '/') {
-        return -ENOENT;
-    }
-    host_report_input(path, false);
-    return REAL(SYS_faccessat, AT_FDCWD, ARG(path), X_OK);
+    return path[0] == '/' ? path_check_linker(path) : -ENOENT;
 }
 
 static long check_elf(long file, const char *name, const struct stat *status)
@@ -101,38 +96,13 @@ static long check_elf(long file, const char *name, const struct stat *status)
     return has_contents || error != 0 ? error : -ENOEXEC;
 }
 
-/* The loader cannot read the simulated disk, so it gets a copy. Returns it or -errno. */
-static long copy_node_file(long file)
-{
-    char data[SHM_CHUNK];
-    const long copy = host_checked(REAL(SYS_memfd_create, ARG("program"), MFD_CLOEXEC));
-    long size = copy;
-    for (uint64_t at = 0; size >= 0 && (size = read_at(file, data, sizeof(data), at)) > 0;
-         at += (uint64_t)size) {
-        size = host_checked(REAL(SYS_write, copy, ARG(data), size));
-    }
-    if (size < 0) {
-        REAL(SYS_close, copy);
-    }
-    return size < 0 ? size : copy;
-}
-
 /* Returns a real descriptor with the contents of the file, or -errno. */
-static long hand_over(long file, char path[FS_PATH_SIZE])
+static long hand_over(long file, struct exec_target *target)
 {
-    const struct shm_description *description = fd_peek(file);
-    if (description == NULL) {
-        host_path_of(file, path);
-        if (!path_begins(path, "/memfd:")) {
-            host_report_input(path, false);
-        }
-        return REAL(SYS_fcntl, file, F_DUPFD_CLOEXEC, 0);
-    }
-    const long size = description->kind == FD_DISK ? path_name(description->object, path) : -EACCES;
-    if (size == -ENOENT) { /* fexecve(3) of a deleted file */
-        path[0] = '\0';
-    }
-    return size < 0 && size != -ENOENT ? size : copy_node_file(file);
+    struct path path;
+    const long error = path_of_descriptor(&path, file);
+    const struct fs_call call = {.op = FS_PATH, .data = target->path};
+    return error != 0 ? error : path_call(&path, MOUNT_LOAD, &call);
 }
 
 long exec_find(const char *name, long flags, struct exec_target *target)
@@ -148,7 +118,7 @@ long exec_find(const char *name, long flags, struct exec_target *target)
         long result = read_at(file, line, EXEC_LINE - 1, 0);
         if (result < 0 || !path_begins(line, "#!")) {
             result = result < 0 ? result : check_elf(file, name, &status);
-            target->file = result < 0 ? result : hand_over(file, target->path);
+            target->file = result < 0 ? result : hand_over(file, target);
             fd_close(file);
             return target->file < 0 ? target->file : 0;
         }

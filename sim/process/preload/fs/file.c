@@ -323,29 +323,20 @@ const struct fd_ops disk_file_ops = {.read = read_file,
 
 /* ---------------------------------------------------------------------------------------- open */
 
-static long open_outside(struct path *path, long flags)
+long file_adopt(uint32_t number, uint32_t flags)
 {
-    static const struct {
-        const char *path;
-        enum fd_kind kind;
-    } devices[] = {{"/dev/null", FD_EMPTY},
-                   {"/dev/zero", FD_ZERO},
-                   {"/dev/random", FD_RANDOM},
-                   {"/dev/urandom", FD_RANDOM}};
-    if (path->place == PATH_DESCRIPTOR) {
-        return fd_install(fd_peek(path->descriptor), (flags & O_CLOEXEC) != 0);
+    const struct stat *status = file_data();
+    SHM_ASSERT(number != mount_of_file(number)->root);
+    if (S_ISFIFO(status->st_mode) && (flags & O_PATH) == 0) {
+        return pipe_open_fifo(status, number, flags | LARGE_FILE);
     }
-    for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++) {
-        if (strcmp(path->text, devices[i].path) == 0) {
-            return fd_open(
-                &(struct shm_description){.kind = devices[i].kind, .flags = (uint32_t)flags});
-        }
+    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
+    const long file = fd_open(&(struct shm_description){
+        .kind = FD_DISK, .flags = kept, .object = number, .offset = OFFSET_UNKNOWN});
+    if (file < 0) {
+        file_notify(FS_CLOSE, number, process_self());
     }
-    if (strcmp(path->text, "/dev/sdk.jsonl") == 0) { /* sim/host/assertions.h */
-        return fd_open(
-            &(struct shm_description){.kind = FD_LOG, .flags = (uint32_t)flags, .state = {0, 1}});
-    }
-    return strcmp(path->text, "/dev/tty") == 0 ? -ENXIO : host_open(path, flags);
+    return file;
 }
 
 /* In a hosted program (loader/loader.h), libc.c cannot replace std::random_device. */
@@ -356,32 +347,13 @@ static void check_library(const char *name, long file)
     }
 }
 
-static long open_at(const long *arg)
-{
-    const uint32_t flags = (uint32_t)arg[2];
-    struct path path;
-    const long error = path_at(&path, arg[0], POINTER(const char, arg[1]), 0);
-    const struct fs_call call = {.op = FS_OPEN, .flags = flags, .mode = path_mode(arg[3])};
-    const long number = error != 0 ? error : path_call(&path, call);
-    if (number < 0) {
-        return number == FS_OUTSIDE ? open_outside(&path, flags) : number;
-    }
-    const struct stat *status = file_data();
-    if (S_ISFIFO(status->st_mode) && (flags & O_PATH) == 0) {
-        return pipe_open_fifo(status, (uint32_t)number, flags | LARGE_FILE);
-    }
-    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
-    const long file = fd_open(&(struct shm_description){
-        .kind = FD_DISK, .flags = kept, .object = (uint32_t)number, .offset = OFFSET_UNKNOWN});
-    if (file < 0) {
-        file_notify(FS_CLOSE, (uint32_t)number, process_self());
-    }
-    return file;
-}
-
 long sys_openat(const long *arg)
 {
-    const long file = open_at(arg);
+    struct path path;
+    const long error = path_at(&path, arg[0], POINTER(const char, arg[1]), 0);
+    const struct fs_call call = {
+        .op = FS_OPEN, .flags = (uint32_t)arg[2], .mode = path_mode(arg[3])};
+    const long file = error != 0 ? error : path_call(&path, MOUNT_OPEN, &call);
     check_library(POINTER(const char, arg[1]), file);
     return file;
 }

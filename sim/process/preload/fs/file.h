@@ -2,27 +2,18 @@
  *
  * Files and paths. The node's directory is a file system in squall (sim/host/fs/), and exists
  * nowhere on the host. So are /tmp and /dev/shm. Every other path names a system file
- * (system_file.h) or a file of the host, and is read-only. */
+ * (system_file.h) or a file of the host, and is read-only. mount.h has the table. */
 #ifndef SQUALL_PRELOAD_FILE_H
 #define SQUALL_PRELOAD_FILE_H
 
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/fs/mount.h"
 
-#define HOME      "/squall-node" /* the node's directory */
-#define HOST_DATE 946684800      /* of all files of the host: 2000-01-01 */
-
-/* Prepares the first process. It runs before the program, with the turn. */
-void file_begin(void);
-/* These are called with fd_fork and fd_exit (fd.h), under the same rules. */
-void file_fork(uint32_t parent, uint32_t child);
-void file_exit(uint32_t process);
+#define HOST_DATE 946684800 /* of all files of the host: 2000-01-01 */
 
 /* Create or find the file of a Unix socket. -EXDEV: the path is not on the simulated disk. */
 long file_make_socket(const char *text, uint64_t *inode);
 long file_find_socket(const char *text, uint64_t *inode);
-/* A key for the byte at this address that is the same in all processes, with bit 62 set. 0: the
- * address is not in a shared mapping of a file of the node. */
-uint64_t file_mapping_key(uintptr_t address);
 
 /* -------------------------------------------------------------------------------------- file.c */
 
@@ -51,81 +42,93 @@ struct shm_description *file_get(long file);
 /* The `fcntl` and `flush` of struct fd_ops, for files and FIFOs. They handle record locks. */
 long file_control(struct shm_description *description, const long *arg);
 void file_flush(struct shm_description *description, uint32_t process);
+/* Returns a descriptor for a description that FS_OPEN has just returned, or -errno. It takes over
+ * the description, also when it fails. */
+long file_adopt(uint32_t number, uint32_t flags);
 
-/* ----------------------------------------------------------------- file_status.c and file_map.c */
+/* ------------------------------------------------------------------------ file_map.c and pipe.c */
 
-/* Writes the target of the link in /proc/PID/fd, and returns its length or -errno. */
-long file_link_target(struct shm_description *description, char name[FS_PATH_SIZE]);
 /* mmap(2) of a description of the file system that has these status flags. */
 long file_map(uint32_t number, uint32_t flags, const long *arg);
+/* open(2) of a FIFO, which may block. It takes over `node_file`, the FIFO's description in the file
+ * system, also when it fails. */
+long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags);
 
-/* A line of /proc/PID/maps. */
-struct file_mapping {
-    uint64_t start;
-    uint64_t end;
-    uint64_t offset;
-    uint64_t inode; /* of a file of the node in a shared mapping; else 0 */
-    const char *line;
-    size_t device_at; /* the position of that column */
-    const char *name;
-};
-/* Visits the real mappings of a live process in the order of their addresses, until the function
- * returns false. It uses file_data. */
-void file_visit_mappings(uint32_t process, bool (*visit)(const struct file_mapping *, void *),
-                         void *context);
-
-/* -------------------------------------------------------------------------------------- path.c */
-
-enum path_place {
-    PATH_NODE,       /* `file` and `text` are the target of an fs_call */
-    PATH_HOST,       /* `text` is an absolute path, or NULL for the host's `descriptor` */
-    PATH_DESCRIPTOR, /* `descriptor` is a pipe, a socket or a device */
-};
+/* --------------------------------------------------------------------------------------- path.c */
 
 struct path {
-    enum path_place place;
-    uint32_t file;
-    long descriptor; /* if `text` is NULL */
+    const struct mount *mount;
+    const struct mount
+        *upper; /* a mount that has passed the path down, and may claim it; or NULL */
+    /* In a file system of squall, `file` and `text` are the target of an fs_call. Elsewhere, `text`
+     * is absolute. NULL: the path is `descriptor`, which may be AT_FDCWD. */
     const char *text;
-    bool is_in_tmp;    /* a PATH_HOST whose first name the node's /tmp lacks */
-    const char *given; /* for messages */
+    uint32_t file;
+    long descriptor;
+    bool is_descriptor; /* the system call takes a descriptor and no path */
+    const char *given;  /* for messages */
     char buffer[FS_PATH_SIZE];
 };
 
-/* Finds the file system that serves a path. An empty `text` stands for `directory` itself if
- * `flags` has AT_EMPTY_PATH. Both return 0 or -errno. */
+/* Finds the mount of a path. An empty `text` stands for `directory` itself if `flags` has
+ * AT_EMPTY_PATH. These three return 0 or -errno. */
 long path_at(struct path *path, long directory, const char *text, long flags);
 long path_of_descriptor(struct path *path, long descriptor);
-/* Makes the call with the path as its target. FS_OUTSIDE: the path is not in the node's directory,
- * and `path` says where it leads. */
-long path_call(struct path *path, struct fs_call call);
-/* The same for a call with two paths. It may also return FS_OTHER_OUTSIDE. */
-long path_call_pair(struct path *path, struct path *other, struct fs_call call);
-/* Writes the absolute path of a description, and returns its size with the NUL, or -errno. */
-long path_name(uint32_t file, char name[FS_PATH_SIZE]);
+/* For `descend`. The buffer of the path has the absolute path of a directory, which has this
+ * length. A negative length is returned unchanged. */
+long path_join(struct path *path, long length, const char *text);
+
+/* Calls an operation of the path's mount, and follows the path if it leads to another mount. */
+long path_call(struct path *path, enum mount_op op, const struct fs_call *call);
+/* The same for FS_LINK and FS_RENAME. */
+long path_call_pair(struct path *path, struct path *other, const struct fs_call *call);
+/* A handler calls this to let the mount below its own serve the call. */
+long path_call_below(struct path *path, enum mount_op op, const struct fs_call *call);
+/* MOUNT_LINKER for an absolute path. */
+long path_check_linker(const char *text);
+
+/* Points a path at the working directory of a process. */
+void path_of_directory(struct path *path, uint32_t process);
+/* Makes the mount of the path and this description the caller's working directory. It takes over
+ * the description. */
+void path_enter(const struct path *path, uint32_t file);
 /* Applies the umask. */
 uint32_t path_mode(long mode);
-/* Appends a decimal number and a NUL, and returns the address of the NUL. */
-char *path_append_number(char *at, uint64_t number);
 
-static inline bool path_begins(const char *path, const char *prefix)
+/* True for a path such as /proc/self/fd/3 or /dev/stdout that names a simulated descriptor. */
+static inline bool path_is_descriptor_link(const struct path *path)
 {
-    return strncmp(path, prefix, strlen(prefix)) == 0;
+    return path->text == NULL && path->given[0] != '\0';
 }
 
-/* --------------------------------------------------------------------------------- host_file.c */
+/* -------------------------------------------------------------------------------- file_status.c */
 
-/* Reports an absolute path of the host that the program read or looked up. */
-void host_report_input(const char *path, bool is_listed);
-/* Writes the path of a descriptor or of AT_FDCWD, and returns its length or -errno. */
-long host_path_of(long descriptor, char name[FS_PATH_SIZE]);
-/* These take a PATH_HOST, and keep the call out of the digest. */
-long host_open(struct path *path, long flags);
-long host_stat(struct path *path, long flags, struct stat *status);
+/* Turns the status of a file into that of the link in /proc that leads to it. */
+void file_show_link(struct stat *status);
+/* Copies the target of a link for MOUNT_READLINK. A negative `size` is returned unchanged. */
+long file_put_link(const struct fs_call *call, const char *target, long size);
+/* MOUNT_STATFS of a mount that is no file system of squall. */
+mount_handler file_statfs_fixed;
+
+/* -------------------------------------------------------------------------------- file_change.c */
+
+/* The errno with which a read-only mount refuses a change. */
+int file_refusal_of(const struct fs_call *call);
+/* MOUNT_SOCKET of a mount that holds no sockets. */
+mount_handler file_refuse_socket;
+
+/* ---------------------------------------------------------- mount_node.c and mount_descriptor.c */
+
+/* These write the target of a link in /proc/PID/fd, and return its length or -errno. */
+long node_link_target(uint32_t file, char name[FS_PATH_SIZE]);
+long descriptor_link_target(struct shm_description *description, char name[FS_PATH_SIZE]);
+
+/* ---------------------------------------------------------------------------------- host_file.c */
+
 /* getdents64(2), in the order of the names. */
 long host_list(long descriptor, char *data, size_t size);
-/* Refuses a change of a path outside the node, and returns -error. */
-long host_refuse_change(enum shm_refusal reason, const struct path *path, int error);
+/* MOUNT_CHANGE of a read-only mount. */
+mount_handler host_refuse_change;
 
 /* ------------------------------------------------------------------------------- host_python.c */
 

@@ -10,38 +10,28 @@
 
 #define US_PER_S 1000000
 
-static long change(long directory, long text, struct fs_call call, int refusal)
+int file_refusal_of(const struct fs_call *call)
+{
+    return call->op == FS_CHMOD || call->op == FS_CHOWN || call->op == FS_UTIME ? EPERM : EACCES;
+}
+
+static long change(long directory, long text, struct fs_call call)
 {
     struct path path;
     const long error = path_at(&path, directory, POINTER(const char, text), call.flags);
-    const long result = error != 0 ? error : path_call(&path, call);
-    if (result != FS_OUTSIDE) {
-        return result;
-    }
-    struct stat status;
-    if (call.op == FS_MAKE && path.place == PATH_HOST &&
-        (path.text == NULL || !python_is_cache(path.text)) &&
-        host_stat(&path, AT_SYMLINK_NOFOLLOW, &status) == 0) {
-        return -EEXIST;
-    }
-    return host_refuse_change(REFUSAL_CHANGE, &path, refusal);
+    return error != 0 ? error : path_call(&path, MOUNT_CHANGE, &call);
 }
 
 static long change_descriptor(long descriptor, struct fs_call call)
 {
     struct path path;
     const long error = path_of_descriptor(&path, descriptor);
-    const long result = error != 0 ? error : path_call(&path, call);
-    if (result != FS_OUTSIDE) {
-        return result;
-    }
-    /* The metadata of a pipe or socket has no effect. */
-    return path.place == PATH_DESCRIPTOR ? 0 : outbox_refuse(REFUSAL_CHANGE, "", EPERM);
+    return error != 0 ? error : path_call(&path, MOUNT_CHANGE, &call);
 }
 
 long sys_truncate(const long *arg)
 {
-    return change(AT_FDCWD, arg[0], (struct fs_call){.op = FS_TRUNCATE, .size = arg[1]}, EACCES);
+    return change(AT_FDCWD, arg[0], (struct fs_call){.op = FS_TRUNCATE, .size = arg[1]});
 }
 
 /* --------------------------------------------------------------------------------------- names */
@@ -49,7 +39,7 @@ long sys_truncate(const long *arg)
 long sys_mkdirat(const long *arg)
 {
     const struct fs_call call = {.op = FS_MAKE, .mode = S_IFDIR | path_mode(arg[2])};
-    return change(arg[0], arg[1], call, EACCES);
+    return change(arg[0], arg[1], call);
 }
 
 long sys_mkdir(const long *arg)
@@ -64,7 +54,7 @@ long sys_mknodat(const long *arg)
         return type == S_IFDIR ? -EPERM : -EINVAL;
     }
     const struct fs_call call = {.op = FS_MAKE, .mode = type | path_mode(arg[2])};
-    return change(arg[0], arg[1], call, EACCES);
+    return change(arg[0], arg[1], call);
 }
 
 long sys_mknod(const long *arg)
@@ -79,7 +69,7 @@ long sys_symlinkat(const long *arg)
     if (call.other_path != NULL && strnlen(call.other_path, FS_PATH_SIZE) == FS_PATH_SIZE) {
         return -ENAMETOOLONG;
     }
-    return change(arg[1], arg[2], call, EACCES);
+    return change(arg[1], arg[2], call);
 }
 
 long sys_symlink(const long *arg)
@@ -90,7 +80,7 @@ long sys_symlink(const long *arg)
 long sys_unlinkat(const long *arg)
 {
     const struct fs_call call = {.op = FS_REMOVE, .flags = (uint32_t)arg[2]};
-    return change(arg[0], arg[1], call, EACCES);
+    return change(arg[0], arg[1], call);
 }
 
 long sys_unlink(const long *arg)
@@ -111,17 +101,7 @@ static long change_pair(enum fs_op op, const long *arg)
     const struct fs_call call = {.op = op, .flags = (uint32_t)arg[4]};
     long result = path_at(&from, arg[0], POINTER(const char, arg[1]), op == FS_LINK ? arg[4] : 0);
     result = result != 0 ? result : path_at(&to, arg[2], POINTER(const char, arg[3]), 0);
-    if (result != 0) {
-        return result;
-    }
-    result = path_call_pair(&from, &to, call);
-    if (result == FS_OUTSIDE && op == FS_LINK && to.place == PATH_NODE) {
-        return -EXDEV;
-    }
-    if (result == FS_OUTSIDE || result == FS_OTHER_OUTSIDE) {
-        return outbox_refuse(REFUSAL_CHANGE, result == FS_OUTSIDE ? from.given : to.given, EACCES);
-    }
-    return result;
+    return result != 0 ? result : path_call_pair(&from, &to, &call);
 }
 
 long sys_renameat2(const long *arg)
@@ -151,13 +131,19 @@ long sys_link(const long *arg)
 
 /* -------------------------------------------------------------------------------- Unix sockets */
 
+long file_refuse_socket(struct path *path, const struct fs_call *call)
+{
+    (void)path, (void)call;
+    return -EXDEV;
+}
+
 long file_find_socket(const char *text, uint64_t *inode)
 {
     struct path path;
     long error = path_at(&path, AT_FDCWD, text, 0);
-    error = error != 0 ? error : path_call(&path, (struct fs_call){.op = FS_STAT});
+    error = error != 0 ? error : path_call(&path, MOUNT_SOCKET, &(struct fs_call){.op = FS_STAT});
     if (error != 0) {
-        return error == FS_OUTSIDE ? -EXDEV : error;
+        return error;
     }
     const struct stat *status = file_data();
     *inode = status->st_ino;
@@ -171,12 +157,12 @@ long file_make_socket(const char *text, uint64_t *inode)
     struct path path;
     const struct fs_call call = {.op = FS_MAKE, .mode = S_IFSOCK | path_mode(0777)};
     long error = path_at(&path, AT_FDCWD, text, 0);
-    error = error != 0 ? error : path_call(&path, call);
-    error = error != 0 ? error : path_call(&path, (struct fs_call){.op = FS_STAT});
+    error = error != 0 ? error : path_call(&path, MOUNT_SOCKET, &call);
+    error = error != 0 ? error : path_call(&path, MOUNT_SOCKET, &(struct fs_call){.op = FS_STAT});
     if (error == 0) {
         *inode = ((const struct stat *)file_data())->st_ino;
     }
-    return error == FS_OUTSIDE ? -EXDEV : error;
+    return error;
 }
 
 /* ---------------------------------------------------------------------------- modes and owners */
@@ -185,7 +171,7 @@ long sys_fchmodat2(const long *arg)
 {
     const struct fs_call call = {
         .op = FS_CHMOD, .mode = (uint32_t)arg[2], .flags = (uint32_t)arg[3]};
-    return change(arg[0], arg[1], call, EPERM);
+    return change(arg[0], arg[1], call);
 }
 
 long sys_fchmodat(const long *arg)
@@ -209,7 +195,7 @@ long sys_fchownat(const long *arg)
                                  .user = (uint32_t)arg[2],
                                  .group = (uint32_t)arg[3],
                                  .flags = (uint32_t)arg[4]};
-    return change(arg[0], arg[1], call, EPERM);
+    return change(arg[0], arg[1], call);
 }
 
 long sys_chown(const long *arg)
@@ -237,7 +223,7 @@ long sys_utimensat(const long *arg)
     const struct fs_call call = {.op = FS_UTIME, .flags = (uint32_t)arg[3]};
     memcpy(file_data(), arg[2] != 0 ? POINTER(const void, arg[2]) : now, sizeof(now));
     return arg[1] == 0 && (int)arg[0] != AT_FDCWD ? change_descriptor(arg[0], call)
-                                                  : change(arg[0], arg[1], call, EPERM);
+                                                  : change(arg[0], arg[1], call);
 }
 
 long sys_futimesat(const long *arg)

@@ -20,24 +20,11 @@
 
 /* ---------------------------------------------------------------------------------------- stat */
 
-static long stat_path(struct path *path, long flags, struct stat *status)
+void file_show_link(struct stat *status)
 {
-    const long error =
-        path_call(path, (struct fs_call){.op = FS_STAT, .flags = (uint32_t)flags & LOOKUP_FLAGS});
-    if (error == 0) {
-        memcpy(status, file_data(), sizeof(*status));
-    }
-    if (error != FS_OUTSIDE) {
-        return error;
-    }
-    return path->place == PATH_HOST ? host_stat(path, flags, status)
-                                    : fd_stat(fd_peek(path->descriptor), status);
-}
-
-/* True for a path such as /proc/self/fd/3 or /dev/stdout that names a simulated descriptor. */
-static bool is_descriptor_link(const struct path *path)
-{
-    return path->text == NULL && path->given[0] != '\0';
+    status->st_dev = SYSTEM_DEVICE;
+    status->st_ino = LINK_INODE;
+    status->st_mode = S_IFLNK | S_IRWXU;
 }
 
 long sys_newfstatat(const long *arg)
@@ -47,14 +34,11 @@ long sys_newfstatat(const long *arg)
     long error = ((uint32_t)arg[3] & ~(uint32_t)STAT_FLAGS) != 0
                      ? -EINVAL
                      : path_at(&path, arg[0], POINTER(const char, arg[1]), arg[3]);
-    error = error != 0 ? error : stat_path(&path, arg[3], status);
-    if (error == 0 && (arg[3] & AT_SYMLINK_NOFOLLOW) != 0 &&
-        (exec_link_target(path.given) != NULL ||
-         (is_descriptor_link(&path) &&
-          (path.place == PATH_NODE || status->st_dev == SYSTEM_DEVICE)))) {
-        status->st_dev = SYSTEM_DEVICE;
-        status->st_ino = LINK_INODE;
-        status->st_mode = S_IFLNK | S_IRWXU;
+    const struct fs_call call = {
+        .op = FS_STAT, .flags = (uint32_t)arg[3] & LOOKUP_FLAGS, .data = status};
+    error = error != 0 ? error : path_call(&path, MOUNT_STAT, &call);
+    if (error == 0 && (arg[3] & AT_SYMLINK_NOFOLLOW) != 0 && exec_link_target(path.given) != NULL) {
+        file_show_link(status);
     }
     return error;
 }
@@ -107,13 +91,13 @@ long sys_statx(const long *arg)
 }
 
 /* The free space and type of the host's file systems vary, so they are fixed. */
-static long stat_file_system(struct path *path, struct statfs *result)
+long file_statfs_fixed(struct path *path, const struct fs_call *call)
 {
-    struct stat status;
-    long error = path_call(path, (struct fs_call){.op = FS_STATFS});
+    struct stat status = {0};
+    struct statfs *result = call->data;
+    const long error =
+        path_call(path, MOUNT_STAT, &(struct fs_call){.op = FS_STAT, .data = &status});
     if (error == 0) {
-        memcpy(result, file_data(), sizeof(*result));
-    } else if (error == FS_OUTSIDE && (error = stat_path(path, 0, &status)) == 0) {
         *result = (struct statfs){.f_type = status.st_dev == SYSTEM_DEVICE ? PROC_SUPER_MAGIC
                                                                            : EXT4_SUPER_MAGIC,
                                   .f_bsize = SHM_PAGE,
@@ -127,6 +111,11 @@ static long stat_file_system(struct path *path, struct statfs *result)
                                   .f_flags = FLAGS_ARE_VALID | ST_RDONLY};
     }
     return error;
+}
+
+static long stat_file_system(struct path *path, struct statfs *result)
+{
+    return path_call(path, MOUNT_STATFS, &(struct fs_call){.op = FS_STATFS, .data = result});
 }
 
 long sys_statfs(const long *arg)
@@ -145,21 +134,6 @@ long sys_fstatfs(const long *arg)
 
 /* -------------------------------------------------------------------------------------- access */
 
-static long access_host(struct path *path, uint32_t mode, long flags)
-{
-    struct stat status;
-    const long error = host_stat(path, flags, &status);
-    if (error != 0 || ((mode & W_OK) != 0 && !S_ISCHR(status.st_mode))) {
-        return error != 0 ? error : -EACCES;
-    }
-    if (status.st_dev == SYSTEM_DEVICE) {
-        return (mode & ~status.st_mode & X_OK) != 0 ? -EACCES : 0;
-    }
-    return path->text == NULL || mode == F_OK
-               ? 0
-               : REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), mode);
-}
-
 long sys_faccessat2(const long *arg)
 {
     struct path path;
@@ -168,11 +142,7 @@ long sys_faccessat2(const long *arg)
     long error = ((uint32_t)arg[3] & ~(uint32_t)(LOOKUP_FLAGS | AT_EACCESS)) != 0
                      ? -EINVAL
                      : path_at(&path, arg[0], POINTER(const char, arg[1]), arg[3]);
-    error = error != 0 ? error : path_call(&path, call);
-    if (error != FS_OUTSIDE) {
-        return error;
-    }
-    return path.place == PATH_HOST ? access_host(&path, call.mode, call.flags) : 0;
+    return error != 0 ? error : path_call(&path, MOUNT_ACCESS, &call);
 }
 
 long sys_faccessat(const long *arg)
@@ -187,70 +157,42 @@ long sys_access(const long *arg)
 
 /* ------------------------------------------------------------------------------------ readlink */
 
-static long name_file(uint32_t file, char name[FS_PATH_SIZE])
+long file_put_link(const struct fs_call *call, const char *target, long size)
 {
-    const long size = path_name(file, name);
-    return size < 0 ? size : size - 1;
-}
-
-long file_link_target(struct shm_description *description, char name[FS_PATH_SIZE])
-{
-    struct stat status;
-    if (description->kind == FD_DISK) {
-        return name_file(description->object, name);
+    SHM_ASSERT(call->op == FS_READLINK && call->size > 0);
+    size = size < call->size ? size : call->size;
+    if (size > 0) {
+        memcpy(call->data, target, (size_t)size);
     }
-    if (description->kind == FD_SYSTEM) {
-        return system_path(description, name);
-    }
-    fd_stat(description, &status);
-    char *end = stpcpy(name, S_ISSOCK(status.st_mode)   ? "socket:["
-                             : S_ISFIFO(status.st_mode) ? "pipe:["
-                                                        : "anon_inode:[");
-    return stpcpy(path_append_number(end, status.st_ino), "]") - name;
+    return size;
 }
 
 long sys_readlinkat(const long *arg)
 {
     struct path path;
-    const long room = (int)arg[3] < FS_PATH_SIZE ? (int)arg[3] : FS_PATH_SIZE;
-    long size =
-        room <= 0 ? -EINVAL : path_at(&path, arg[0], POINTER(const char, arg[1]), AT_EMPTY_PATH);
-    if (size != 0) {
-        return size;
+    const struct fs_call call = {.op = FS_READLINK,
+                                 .data = POINTER(void, arg[2]),
+                                 .size = (int)arg[3] < FS_PATH_SIZE ? (int)arg[3] : FS_PATH_SIZE};
+    const long error = call.size <= 0
+                           ? -EINVAL
+                           : path_at(&path, arg[0], POINTER(const char, arg[1]), AT_EMPTY_PATH);
+    if (error != 0) {
+        return error;
     }
-    const char *target = file_data();
-    if (exec_link_target(path.given) != NULL) {
-        target = exec_link_target(path.given);
-        size = (long)strlen(target);
+    const char *program = exec_link_target(path.given);
+    if (program != NULL) {
         syscall_uncounted();
-    } else if (is_descriptor_link(&path)) {
-        size = path.place == PATH_NODE ? name_file(path.file, path.buffer)
-                                       : file_link_target(fd_peek(path.descriptor), path.buffer);
-        target = path.buffer;
-    } else if (strcmp(path.given, "/proc/self") == 0) {
-        size = path_append_number(path.buffer, (uint64_t)task_pid(process_self())) - path.buffer;
-        target = path.buffer;
-    } else {
-        path.text = path.text == NULL && path.place == PATH_NODE ? "" : path.text;
-        size = path_call(&path, (struct fs_call){.op = FS_READLINK, .size = room});
+        return file_put_link(&call, program, (long)strlen(program));
     }
-    if (size == FS_OUTSIDE && path.text != NULL) {
-        syscall_uncounted();
-        size = system_readlink(&path);
-        target = path.buffer;
+    if (path_is_descriptor_link(&path)) {
+        SHM_ASSERT(path.mount->ops->name != NULL);
+        return file_put_link(&call, path.buffer, path.mount->ops->name(&path, path.buffer));
     }
-    if (size == SYSTEM_NOT_MINE) {
-        host_report_input(path.text, false);
-        return REAL(SYS_readlinkat, AT_FDCWD, ARG(path.text), arg[2], room);
+    if (strcmp(path.given, "/proc/self") == 0) {
+        const char *end = append_decimal(path.buffer, (uint64_t)task_pid(process_self()));
+        return file_put_link(&call, path.buffer, end - path.buffer);
     }
-    if (size == FS_OUTSIDE) {
-        return REAL(SYS_readlinkat, path.descriptor, ARG(""), arg[2], room);
-    }
-    size = size < room ? size : room;
-    if (size > 0) {
-        memcpy(POINTER(char, arg[2]), target, (size_t)size);
-    }
-    return size;
+    return path_call(&path, MOUNT_READLINK, &call);
 }
 
 long sys_readlink(const long *arg)

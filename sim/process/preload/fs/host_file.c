@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Files of the host. A program may read them, and squall records which ones it depends on. Their
- * owners, times, inode numbers and order in a directory differ between machines, so they are
- * replaced. */
+ * The mount of the host's files. A program may read them, and squall records which ones it depends
+ * on. Their owners, times, inode numbers and order in a directory differ between machines, so they
+ * are replaced. Most calls on them stay out of the digest. */
 #include "sim/process/preload/core/kernel.h"
-#include "sim/process/preload/fs/system_file.h"
+#include "sim/process/preload/fs/file.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -18,22 +18,12 @@
 #define LISTING_BYTES (64L << 20) /* address space for the entries of one directory */
 #define ENTRY_MIN     24          /* bytes of the shortest entry */
 
-void host_report_input(const char *path, bool is_listed)
-{
-    if (!path_begins(path, "/proc/") && !path_begins(path, "/sys/") &&
-        !path_begins(path, "/dev/")) {
-        outbox_add(&(struct shm_record){.kind = RECORD_INPUT,
-                                        .size = (uint32_t)strlen(path) + 1,
-                                        .input = {is_listed}},
-                   path);
-    }
-}
-
-long host_path_of(long descriptor, char name[FS_PATH_SIZE])
+/* Writes the path of a descriptor or of AT_FDCWD, and returns its length or -errno. */
+static long path_of(long descriptor, char name[FS_PATH_SIZE])
 {
     char link[48] = "/proc/self/cwd";
     if ((int)descriptor != AT_FDCWD) {
-        path_append_number(stpcpy(link, "/proc/self/fd/"), (uint32_t)descriptor);
+        append_decimal(stpcpy(link, "/proc/self/fd/"), (uint32_t)descriptor);
     }
     const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(link), ARG(name), FS_PATH_SIZE - 1);
     name[length > 0 ? length : 0] = '\0';
@@ -41,13 +31,24 @@ long host_path_of(long descriptor, char name[FS_PATH_SIZE])
 }
 
 /* Python tries to write its caches wherever it runs, and does without them. */
-long host_refuse_change(enum shm_refusal reason, const struct path *path, int error)
+static long refuse(enum shm_refusal reason, const struct path *path, int error)
 {
     if (path->text != NULL && python_is_cache(path->text)) {
         syscall_uncounted();
         return -error;
     }
     return outbox_refuse(reason, path->given, error);
+}
+
+long host_refuse_change(struct path *path, const struct fs_call *call)
+{
+    struct stat status;
+    const struct fs_call look = {.op = FS_STAT, .flags = AT_SYMLINK_NOFOLLOW, .data = &status};
+    if (call->op == FS_MAKE && (path->text == NULL || !python_is_cache(path->text)) &&
+        path_call(path, MOUNT_STAT, &look) == 0) {
+        return -EEXIST;
+    }
+    return refuse(REFUSAL_CHANGE, path, file_refusal_of(call));
 }
 
 /* Devices have their numbers in Linux, whatever path leads to them. */
@@ -83,23 +84,21 @@ static long open_readable(const struct path *path, long flags)
         REAL(SYS_close, file);
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
-    host_report_input(path->text, has_content && S_ISDIR(status.st_mode));
+    outbox_input(path->text, has_content && S_ISDIR(status.st_mode));
     if (has_content) {
         python_redate(path->text, file, flags);
     }
     return file;
 }
 
-long host_open(struct path *path, long flags)
+static long open_host(struct path *path, const struct fs_call *call)
 {
-    const long system = system_open(path, flags);
-    if (system == SYSTEM_NOT_MINE && (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
-        return host_refuse_change(REFUSAL_WRITE, path, EACCES);
+    SHM_ASSERT(path->text != NULL);
+    if ((call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
+        return refuse(REFUSAL_WRITE, path, EACCES);
     }
     syscall_uncounted();
-    return system != SYSTEM_NOT_MINE      ? system
-           : python_is_hidden(path->text) ? -ENOENT
-                                          : open_readable(path, flags);
+    return python_is_hidden(path->text) ? -ENOENT : open_readable(path, call->flags);
 }
 
 /* ---------------------------------------------------------------------------------------- stat */
@@ -157,27 +156,99 @@ static void normalize(struct stat *status)
     status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
 }
 
-long host_stat(struct path *path, long flags, struct stat *status)
+static long stat_host(struct path *path, const struct fs_call *call)
 {
-    long error = path->text != NULL ? system_stat(path, flags, status) : SYSTEM_NOT_MINE;
+    struct stat *status = call->data;
+    long error = 0;
     syscall_uncounted();
-    if (error != SYSTEM_NOT_MINE) {
-        return error;
-    }
     if (path->text == NULL) {
         error = REAL(SYS_newfstatat, path->descriptor, ARG(""), ARG(status), AT_EMPTY_PATH);
     } else if (python_is_hidden(path->text)) {
         error = -ENOENT;
     } else {
         error = REAL(SYS_newfstatat, AT_FDCWD, ARG(path->text), ARG(status),
-                     flags & AT_SYMLINK_NOFOLLOW);
-        host_report_input(path->text, false);
+                     call->flags & AT_SYMLINK_NOFOLLOW);
+        outbox_input(path->text, false);
     }
     if (error == 0) {
         normalize(status);
     }
     return error;
 }
+
+/* ----------------------------------------------------------------------------- other operations */
+
+static long access_host(struct path *path, const struct fs_call *call)
+{
+    struct stat status = {0};
+    const long error = stat_host(path, &(struct fs_call){.flags = call->flags, .data = &status});
+    if (error != 0 || ((call->mode & W_OK) != 0 && !S_ISCHR(status.st_mode))) {
+        return error != 0 ? error : -EACCES;
+    }
+    return path->text == NULL || call->mode == F_OK
+               ? 0
+               : REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), call->mode);
+}
+
+static long readlink_host(struct path *path, const struct fs_call *call)
+{
+    if (path->text == NULL) {
+        return REAL(SYS_readlinkat, path->descriptor, ARG(""), ARG(call->data), call->size);
+    }
+    syscall_uncounted();
+    outbox_input(path->text, false);
+    return REAL(SYS_readlinkat, AT_FDCWD, ARG(path->text), ARG(call->data), call->size);
+}
+
+/* The host's kernel keeps this working directory. */
+static long enter_host(struct path *path, const struct fs_call *call)
+{
+    (void)call;
+    if (path->text != NULL) {
+        outbox_input(path->text, false);
+    }
+    const long error =
+        path->text != NULL ? REAL(SYS_chdir, ARG(path->text)) : REAL(SYS_fchdir, path->descriptor);
+    if (error == 0) {
+        path_enter(path, FS_ROOT);
+    }
+    return error;
+}
+
+static long load_host(struct path *path, const struct fs_call *call)
+{
+    SHM_ASSERT(path->is_descriptor);
+    path_of(path->descriptor, call->data);
+    if (!path_begins(call->data, "/memfd:")) {
+        outbox_input(call->data, false);
+    }
+    return REAL(SYS_fcntl, path->descriptor, F_DUPFD_CLOEXEC, 0);
+}
+
+static long check_linker(struct path *path, const struct fs_call *call)
+{
+    (void)call;
+    outbox_input(path->text, false);
+    return REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), X_OK);
+}
+
+static long descend_host(struct path *path, const char *text)
+{
+    SHM_ASSERT(path->text == NULL);
+    return path_join(path, path_of(path->descriptor, path->buffer), text);
+}
+
+const struct mount_ops host_mount_ops = {.handler = {[MOUNT_OPEN] = open_host,
+                                                     [MOUNT_STAT] = stat_host,
+                                                     [MOUNT_STATFS] = file_statfs_fixed,
+                                                     [MOUNT_ACCESS] = access_host,
+                                                     [MOUNT_READLINK] = readlink_host,
+                                                     [MOUNT_ENTER] = enter_host,
+                                                     [MOUNT_CHANGE] = host_refuse_change,
+                                                     [MOUNT_SOCKET] = file_refuse_socket,
+                                                     [MOUNT_LOAD] = load_host,
+                                                     [MOUNT_LINKER] = check_linker},
+                                         .descend = descend_host};
 
 /* ------------------------------------------------------------------------------------- listing */
 

@@ -1,55 +1,60 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decides whether a path belongs to the node or to the host, and keeps the working directory and
- * the umask of each process. */
+ * Resolves paths to mounts (mount.h) and calls their operations. It also keeps the working
+ * directory and the umask of each process. */
 #include "sim/process/preload/fs/exec.h"
-#include "sim/process/preload/fs/system_file.h"
 
 #include <fcntl.h>
-#include <unistd.h>
 
-#define HOME_ALIAS                                                                                 \
-    4095            /* /proc/self/fd/4095 is the node's directory too; scenarios may name it       \
-                     */
-#define HOPS_MAX 40 /* times that one lookup may leave and reenter the node's directory */
+#define HOME_ALIAS 4095 /* /proc/self/fd/4095 is the node's directory too, for scenarios */
+#define HOPS_MAX   40   /* times that one lookup may leave and reenter a mount */
 
-static const char *const mount_points[FS_MOUNTS] = {
-    [FS_MOUNT_DISK] = HOME, [FS_MOUNT_TMP] = "/tmp", [FS_MOUNT_SHM] = "/dev/shm"};
+/* ----------------------------------------------------------------------- the state of a process */
 
 static struct shm_directory *own_directory(void)
 {
     return &shm->files.directory[process_self()];
 }
 
-void file_begin(void)
+static void begin_process(void)
 {
-    *own_directory() = (struct shm_directory){.file = FS_ROOT, .umask = 022};
+    *own_directory() = (struct shm_directory){.mount = MOUNT_HOME, .file = FS_ROOT, .umask = 022};
 }
 
-void file_fork(uint32_t parent, uint32_t child)
+static void fork_process(uint32_t parent, uint32_t child)
 {
+    SHM_ASSERT(shm->files.directory[child].file == FS_ROOT); /* its last process has closed it */
     shm->files.directory[child] = shm->files.directory[parent];
     if (shm->files.directory[child].file != FS_ROOT) {
         file_notify(FS_HOLD, shm->files.directory[child].file, child);
     }
 }
 
-static void set_directory(uint32_t process, uint32_t file, bool is_on_host)
+static void set_directory(uint32_t process, const struct mount *mount, uint32_t file)
 {
     struct shm_directory *directory = &shm->files.directory[process];
+    SHM_ASSERT(file == FS_ROOT || mount == mount_of_file(file));
     if (directory->file != FS_ROOT) {
         file_notify(FS_CLOSE, directory->file, process);
     }
+    directory->mount = (uint32_t)(mount - mounts);
     directory->file = file;
-    directory->is_on_host = is_on_host;
 }
 
-void file_exit(uint32_t process)
+static void exit_process(uint32_t process)
 {
-    set_directory(process, FS_ROOT, false);
+    set_directory(process, &mounts[MOUNT_HOME], FS_ROOT);
     if (shm->files.has_record_locks != 0) {
         file_notify(FS_EXIT, FS_ROOT, process);
     }
+}
+
+const struct task_ops file_task_ops = {
+    .begin = begin_process, .fork = fork_process, .exit = exit_process};
+
+void path_enter(const struct path *path, uint32_t file)
+{
+    set_directory(process_self(), path->mount, file);
 }
 
 uint32_t path_mode(long mode)
@@ -57,60 +62,31 @@ uint32_t path_mode(long mode)
     return (uint32_t)mode & 07777 & ~own_directory()->umask;
 }
 
-char *path_append_number(char *at, uint64_t number)
-{
-    char *end = at + 1;
-    for (uint64_t rest = number / 10; rest > 0; rest /= 10) {
-        end++;
-    }
-    *end = '\0';
-    for (char *digit = end; digit > at; number /= 10) {
-        *--digit = (char)('0' + number % 10);
-    }
-    return end;
-}
-
-/* -------------------------------------------------------------------------------------- lookup */
-
-/* Skips slashes, and components that are a dot. */
-static const char *skip_separators(const char *at)
-{
-    while (at[0] == '/' || (at[0] == '.' && at[1] == '/')) {
-        at++;
-    }
-    return at;
-}
-
-/* What follows the component `name` at the start of a path; NULL: it starts otherwise. */
-static const char *after(const char *at, const char *name)
-{
-    const size_t length = strlen(name);
-    at = at != NULL ? skip_separators(at) : NULL;
-    return at != NULL && strncmp(at, name, length) == 0 && (at[length] == '/' || at[length] == '\0')
-               ? at + length
-               : NULL;
-}
+/* --------------------------------------------------------------------------------------- lookup */
 
 /* Reads a path such as /dev/fd/3/name or /dev/stdout. Returns what follows the descriptor. */
 static const char *after_descriptor(const char *text, long *descriptor)
 {
     static const char *const streams[] = {"stdin", "stdout", "stderr"};
-    const char *devices = after(text, "dev");
-    const char *own = after(after(text, "proc"), "self");
+    const char *devices = mount_after(text, "dev");
+    const char *own = mount_after(text, "proc/self");
+    if (devices == NULL && own == NULL) {
+        return NULL;
+    }
     for (*descriptor = 0; *descriptor < 3; ++*descriptor) {
-        if (after(devices, streams[*descriptor]) != NULL) {
-            return after(devices, streams[*descriptor]);
+        if (mount_after(devices, streams[*descriptor]) != NULL) {
+            return mount_after(devices, streams[*descriptor]);
         }
     }
-    if (after(own, "cwd") != NULL) {
+    if (mount_after(own, "cwd") != NULL) {
         *descriptor = AT_FDCWD;
-        return after(own, "cwd");
+        return mount_after(own, "cwd");
     }
-    const char *first = after(devices != NULL ? devices : own, "fd");
+    const char *first = mount_after(devices != NULL ? devices : own, "fd");
     if (first == NULL) {
         return NULL;
     }
-    first = skip_separators(first);
+    first = mount_skip_separators(first);
     const char *at = first;
     for (*descriptor = 0; *at >= '0' && *at <= '9' && *descriptor < SHM_FILES; at++) {
         *descriptor = *descriptor * 10 + (*at - '0');
@@ -118,29 +94,32 @@ static const char *after_descriptor(const char *text, long *descriptor)
     return at > first && (*at == '/' || *at == '\0') ? at : NULL;
 }
 
-static void set_node(struct path *path, uint32_t file, const char *rest)
+void path_of_directory(struct path *path, uint32_t process)
 {
-    rest = skip_separators(rest);
-    path->place = PATH_NODE;
-    path->file = file;
-    path->text = rest[0] != '\0' ? rest : ".";
+    const struct shm_directory *directory = &shm->files.directory[process];
+    SHM_ASSERT(directory->mount < MOUNTS);
+    path->mount = &mounts[directory->mount != 0 ? directory->mount : MOUNT_HOME];
+    path->upper = NULL;
+    path->text = NULL;
+    path->file = directory->file;
+    path->descriptor = AT_FDCWD;
 }
 
 /* Sets `path` to a descriptor or to AT_FDCWD. One without a description is not checked. */
 static void set_descriptor(struct path *path, long descriptor)
 {
-    const bool is_cwd = (int)descriptor == AT_FDCWD;
-    const struct shm_description *description = is_cwd ? NULL : fd_peek(descriptor);
-    path->descriptor = (int)descriptor;
-    path->text = NULL;
-    path->is_in_tmp = false;
-    if (description == NULL) {
-        path->place = is_cwd && own_directory()->is_on_host == 0 ? PATH_NODE : PATH_HOST;
-        path->file = own_directory()->file;
-    } else {
-        path->place = file_number(description) != FS_ROOT ? PATH_NODE : PATH_DESCRIPTOR;
-        path->file = file_number(description);
+    if ((int)descriptor == AT_FDCWD) {
+        path_of_directory(path, process_self());
+        return;
     }
+    const struct shm_description *description = fd_peek(descriptor);
+    path->upper = NULL;
+    path->text = NULL;
+    path->descriptor = (int)descriptor;
+    path->file = description != NULL ? file_number(description) : FS_ROOT;
+    path->mount = description == NULL     ? &mounts[MOUNT_ROOT]
+                  : path->file != FS_ROOT ? mount_of_file(path->file)
+                                          : &mounts[MOUNT_DESCRIPTORS];
 }
 
 /* Replaces /proc/PID, with the pid that the program sees, by /proc/self/. */
@@ -148,77 +127,41 @@ static const char *replace_own_pid(struct path *path, const char *text)
 {
     static const char own[] = "/proc/self/";
     char pid[24];
-    path_append_number(pid, (uint64_t)task_pid(process_self()));
-    const char *rest = after(after(text, "proc"), pid);
+    append_decimal(pid, (uint64_t)task_pid(process_self()));
+    const char *rest = mount_after(mount_after(text, "proc"), pid);
     if (rest == NULL || strlen(rest) + sizeof(own) > FS_PATH_SIZE) {
         return text;
     }
-    rest = skip_separators(rest);
+    rest = mount_skip_separators(rest);
     memmove(path->buffer + strlen(own), rest, strlen(rest) + 1);
     return memcpy(path->buffer, own, strlen(own));
 }
 
-/* Writes "/tmp/NAME" for the first name in `rest`. */
-static void name_in_tmp(const char *rest, char name[SHM_NAME + sizeof("/tmp/")])
+/* Gives an absolute path to the topmost mount that accepts it. */
+static void set_mount(struct path *path, const char *text)
 {
-    rest = skip_separators(rest);
-    const size_t length = strcspn(rest, "/");
-    *(char *)mempcpy(stpcpy(name, "/tmp/"), rest, length < SHM_NAME ? length : SHM_NAME) = '\0';
-}
-
-/* Scenarios and programs may be in the host's /tmp. Its entries therefore stay readable, unless the
- * node's /tmp has the same name. */
-static bool is_in_own_tmp(const char *rest)
-{
-    char name[SHM_NAME + sizeof("/tmp/")];
-    name_in_tmp(rest, name);
-    if (strcmp(name, "/tmp/") == 0) {
-        syscall_uncounted(); /* as for any other ancestor of the scenario's directory */
-        return true;
-    }
-    return file_call(&(struct fs_call){.op = FS_ACCESS,
-                                       .file = fs_root_of(FS_MOUNT_TMP),
-                                       .path = name + strlen("/tmp/"),
-                                       .mode = F_OK,
-                                       .flags = AT_SYMLINK_NOFOLLOW}) != -ENOENT;
-}
-
-/* A change in /tmp goes to the node, unless it is in a directory of the host. */
-static void prepare_change(struct path *path)
-{
-    char name[SHM_NAME + sizeof("/tmp/")];
-    struct stat status;
-    if (path->place == PATH_HOST && path->is_in_tmp) {
-        const char *rest = after(path->text, "tmp");
-        name_in_tmp(rest, name);
-        if (REAL(SYS_stat, ARG(name), ARG(&status)) != 0 || !S_ISDIR(status.st_mode)) {
-            set_node(path, fs_root_of(FS_MOUNT_TMP), rest);
-        }
+    path->upper = NULL;
+    path->text = text;
+    path->mount = mount_find(text, NULL);
+    while (path->mount->ops->look_up != NULL &&
+           !path->mount->ops->look_up(path, mount_rest(path->mount, text))) {
+        SHM_ASSERT(path->upper == NULL && path->mount->ops->claim != NULL);
+        path->upper = path->mount;
+        path->mount = mount_find(text, path->upper);
     }
 }
 
-static bool changes_target(const struct fs_call *call)
+/* Follows a link in /proc/self/fd or /dev/fd. `rest` is what follows it in the path. */
+static long follow_descriptor(struct path *path, const char *rest)
 {
-    return call->op == FS_OPEN
-               ? (call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0
-               : call->op == FS_CHMOD || call->op == FS_CHOWN || call->op == FS_UTIME ||
-                     (fs_may_block(call->op) && call->op != FS_LINK);
-}
-
-/* True if the path is in a file system of the node. */
-static bool set_mount(struct path *path, const char *text)
-{
-    const char *const rests[FS_MOUNTS] = {[FS_MOUNT_DISK] = after(text, &HOME[1]),
-                                          [FS_MOUNT_TMP] = after(text, "tmp"),
-                                          [FS_MOUNT_SHM] = after(after(text, "dev"), "shm")};
-    path->is_in_tmp = rests[FS_MOUNT_TMP] != NULL && !is_in_own_tmp(rests[FS_MOUNT_TMP]);
-    for (uint32_t mount = 0; mount < FS_MOUNTS && !path->is_in_tmp; mount++) {
-        if (rests[mount] != NULL) {
-            set_node(path, fs_root_of(mount), rests[mount]);
-            return true;
-        }
+    if (rest[0] == '\0') {
+        return 0;
     }
-    return false;
+    if (path->mount->ops->look_up == NULL) {
+        return -ENOTDIR;
+    }
+    rest = mount_skip_separators(rest);
+    return path->mount->ops->descend(path, rest[0] != '\0' ? rest : ".");
 }
 
 static long set_absolute(struct path *path, const char *text)
@@ -226,34 +169,29 @@ static long set_absolute(struct path *path, const char *text)
     long descriptor = 0;
     const char *program = exec_link_target(text);
     text = program != NULL ? program : replace_own_pid(path, text);
-    if (set_mount(path, text)) {
-        return 0;
-    }
     const char *rest = after_descriptor(text, &descriptor);
     if (rest != NULL && descriptor == HOME_ALIAS && !fd_is_open(descriptor)) {
-        set_node(path, FS_ROOT, rest);
+        path->mount = &mounts[MOUNT_HOME];
+        path->upper = NULL;
+        path->mount->ops->look_up(path, rest);
         return 0;
     }
     if (rest != NULL) {
         set_descriptor(path, descriptor);
-        if (path->place == PATH_NODE && rest[0] != '\0') {
-            set_node(path, path->file, rest);
-        }
-        if (path->place != PATH_HOST) {
-            return path->place == PATH_DESCRIPTOR && rest[0] != '\0' ? -ENOTDIR : 0;
+        if (path->mount->ops->name != NULL) { /* otherwise the host's /proc has the right link */
+            return follow_descriptor(path, rest);
         }
     }
-    path->place = PATH_HOST;
-    path->text = text;
+    set_mount(path, text);
     return 0;
 }
 
 long path_of_descriptor(struct path *path, long descriptor)
 {
     path->given = "";
+    path->is_descriptor = true;
     set_descriptor(path, descriptor);
-    return (int)descriptor < 0 || (path->place == PATH_HOST && !fd_is_open(descriptor)) ? -EBADF
-                                                                                        : 0;
+    return (int)descriptor < 0 || !fd_is_open(descriptor) ? -EBADF : 0;
 }
 
 long path_at(struct path *path, long directory, const char *text, long flags)
@@ -263,6 +201,7 @@ long path_at(struct path *path, long directory, const char *text, long flags)
         return -EFAULT;
     }
     path->given = text != NULL ? text : "";
+    path->is_descriptor = false;
     const size_t length = strnlen(path->given, FS_PATH_SIZE);
     if (length == FS_PATH_SIZE || (length == 0 && !may_be_empty)) {
         return length == 0 ? -ENOENT : -ENAMETOOLONG;
@@ -271,130 +210,142 @@ long path_at(struct path *path, long directory, const char *text, long flags)
         return set_absolute(path, text);
     }
     set_descriptor(path, directory);
-    if (length == 0) {
-        return 0;
-    }
-    const bool is_system = path->place == PATH_DESCRIPTOR && fd_peek(directory)->kind == FD_SYSTEM;
-    if (path->place != PATH_HOST && !is_system) {
-        path->text = text;
-        return path->place == PATH_NODE ? 0 : -ENOTDIR;
-    }
-    const long start = is_system ? system_path(fd_peek(directory), path->buffer)
-                                 : host_path_of(directory, path->buffer);
-    if (start < 0 || (size_t)start + length + 2 > FS_PATH_SIZE) {
-        return start < 0 ? start : -ENAMETOOLONG;
+    return length == 0 ? 0 : path->mount->ops->descend(path, text);
+}
+
+long path_join(struct path *path, long length, const char *text)
+{
+    const size_t size = strlen(text) + 1;
+    if (length < 0 || (size_t)length + size + 1 > FS_PATH_SIZE) {
+        return length < 0 ? length : -ENAMETOOLONG;
     }
     if (path->buffer[0] != '/') {
         return -ENOTDIR;
     }
-    path->buffer[start] = '/';
-    memcpy(path->buffer + start + (start > 1 ? 1 : 0), text, length + 1);
+    path->buffer[length] = '/';
+    memcpy(path->buffer + length + (length > 1 ? 1 : 0), text, size);
     return set_absolute(path, path->buffer);
 }
 
-long path_call_pair(struct path *path, struct path *other, struct fs_call call)
+/* ---------------------------------------------------------------------------------------- calls */
+
+static bool changes_target(const struct fs_call *call)
+{
+    return call->op == FS_OPEN
+               ? (call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0
+               : call->op == FS_CHMOD || call->op == FS_CHOWN || call->op == FS_UTIME ||
+                     (fs_may_block(call->op) && call->op != FS_LINK);
+}
+
+/* Offers a path that is about to change to the mount that has passed it down. */
+static void offer_upper(struct path *path)
+{
+    if (path->upper != NULL) {
+        path->upper->ops->claim(path, mount_rest(path->upper, path->text));
+    }
+}
+
+/* Continues a lookup after FS_OUTSIDE or FS_OTHER_OUTSIDE. */
+static long leave_mount(struct path *path)
+{
+    memcpy(path->buffer, shm->files.disk[self].rest, FS_PATH_SIZE);
+    SHM_ASSERT(path->buffer[0] == '/');
+    return set_absolute(path, path->buffer);
+}
+
+long path_call_below(struct path *path, enum mount_op op, const struct fs_call *call)
+{
+    SHM_ASSERT(path->text != NULL);
+    do {
+        path->mount = mount_find(path->text, path->mount);
+    } while (path->mount->ops->handler[op] == NULL);
+    return path->mount->ops->handler[op](path, call);
+}
+
+static long call_mount(struct path *path, enum mount_op op, const struct fs_call *call)
+{
+    mount_handler *handler = path->mount->ops->handler[op];
+    return handler != NULL ? handler(path, call) : path_call_below(path, op, call);
+}
+
+long path_call(struct path *path, enum mount_op op, const struct fs_call *call)
 {
     for (uint32_t hop = 0; hop < HOPS_MAX; hop++) {
-        if (changes_target(&call)) {
-            prepare_change(path);
+        if (changes_target(call)) {
+            offer_upper(path);
         }
-        if (other != NULL) {
-            prepare_change(other);
-        }
-        if (path->place != PATH_NODE || (other != NULL && other->place != PATH_NODE)) {
-            return path->place != PATH_NODE ? FS_OUTSIDE : FS_OTHER_OUTSIDE;
-        }
-        call.file = path->file;
-        call.path = path->text;
-        if (other != NULL) {
-            call.other_file = other->file;
-            call.other_path = other->text;
-        }
-        const long result = file_call(&call);
-        struct path *left = result == FS_OUTSIDE ? path : result == FS_OTHER_OUTSIDE ? other : NULL;
-        if (left == NULL) {
-            return result;
-        }
-        memcpy(left->buffer, shm->files.disk[self].rest, FS_PATH_SIZE);
-        const long error = set_absolute(left, left->buffer);
-        if (error != 0) {
-            return error;
+        const long result = call_mount(path, op, call);
+        const long error = result == FS_OUTSIDE ? leave_mount(path) : 0;
+        if (result != FS_OUTSIDE || error != 0) {
+            return error != 0 ? error : result;
         }
     }
     return -ELOOP;
 }
 
-long path_call(struct path *path, struct fs_call call)
+long path_call_pair(struct path *path, struct path *other, const struct fs_call *call)
 {
-    return path_call_pair(path, NULL, call);
+    SHM_ASSERT(call->op == FS_LINK || call->op == FS_RENAME);
+    for (uint32_t hop = 0; hop < HOPS_MAX; hop++) {
+        if (changes_target(call)) {
+            offer_upper(path);
+        }
+        offer_upper(other);
+        const bool may_change = path->mount->ops->change_pair != NULL;
+        const bool may_change_other = other->mount->ops->change_pair != NULL;
+        if (!may_change && may_change_other && call->op == FS_LINK) {
+            return -EXDEV;
+        }
+        if (!may_change || !may_change_other) {
+            return outbox_refuse(REFUSAL_CHANGE, may_change ? other->given : path->given, EACCES);
+        }
+        const long result = path->mount->ops->change_pair(path, other, call);
+        struct path *left = result == FS_OUTSIDE ? path : result == FS_OTHER_OUTSIDE ? other : NULL;
+        const long error = left != NULL ? leave_mount(left) : 0;
+        if (left == NULL || error != 0) {
+            return error != 0 ? error : result;
+        }
+    }
+    return -ELOOP;
 }
 
-long path_name(uint32_t file, char name[FS_PATH_SIZE])
+/* The loader opens the linker before the library runs, so links and look_up do not apply. */
+long path_check_linker(const char *text)
 {
-    const char *mount_point = mount_points[file >> FS_MOUNT_SHIFT];
-    const size_t start = strlen(mount_point);
-    const long size = file_call(
-        &(struct fs_call){.op = FS_PATH, .file = file, .size = (int64_t)(FS_PATH_SIZE - start)});
-    if (size < 0) {
-        return size == -ERANGE ? -ENAMETOOLONG : size;
-    }
-    memcpy(name, mount_point, start + 1);
-    if (size == sizeof("/")) {
-        return (long)start + 1;
-    }
-    memcpy(name + start, file_data(), (size_t)size);
-    return (long)start + size;
+    struct path path = {.mount = mount_find(text, NULL), .text = text, .given = text};
+    return call_mount(&path, MOUNT_LINKER, &(struct fs_call){.op = FS_ACCESS});
 }
 
-/* ----------------------------------------------------------------------- the working directory */
-
-static long enter(struct path *path)
-{
-    long result = path_call(path, (struct fs_call){.op = FS_ENTER});
-    const bool is_on_host = result == FS_OUTSIDE;
-    if (is_on_host && path->place == PATH_DESCRIPTOR) {
-        return -ENOTDIR;
-    }
-    if (is_on_host && path->text != NULL) {
-        host_report_input(path->text, false);
-        result = REAL(SYS_chdir, ARG(path->text));
-    } else if (is_on_host) {
-        result = REAL(SYS_fchdir, path->descriptor);
-    }
-    if (result < 0) {
-        return result;
-    }
-    set_directory(process_self(), is_on_host ? FS_ROOT : (uint32_t)result, is_on_host);
-    return 0;
-}
+/* ------------------------------------------------------------------------ the working directory */
 
 long sys_chdir(const long *arg)
 {
     struct path path;
     const long error = path_at(&path, AT_FDCWD, POINTER(const char, arg[0]), 0);
-    return error != 0 ? error : enter(&path);
+    return error != 0 ? error : path_call(&path, MOUNT_ENTER, &(struct fs_call){.op = FS_ENTER});
 }
 
 long sys_fchdir(const long *arg)
 {
     struct path path;
     const long error = path_of_descriptor(&path, arg[0]);
-    return error != 0 ? error : enter(&path);
+    return error != 0 ? error : path_call(&path, MOUNT_ENTER, &(struct fs_call){.op = FS_ENTER});
 }
 
 long sys_getcwd(const long *arg)
 {
-    char name[FS_PATH_SIZE];
-    if (own_directory()->is_on_host != 0) {
+    struct path path;
+    path_of_directory(&path, process_self());
+    if (path.mount->ops->name == NULL) {
         syscall_uncounted();
         return REAL(SYS_getcwd, arg[0], arg[1]);
     }
-    const long size = path_name(own_directory()->file, name);
-    if (size < 0 || (size_t)size > (size_t)arg[1]) {
-        return size < 0 ? size : -ERANGE;
+    const long length = path.mount->ops->name(&path, path.buffer);
+    if (length < 0 || (size_t)length >= (size_t)arg[1]) {
+        return length < 0 ? length : -ERANGE;
     }
-    memcpy(POINTER(char, arg[0]), name, (size_t)size);
-    return size;
+    memcpy(POINTER(char, arg[0]), path.buffer, (size_t)length + 1);
+    return length + 1;
 }
 
 long sys_umask(const long *arg)

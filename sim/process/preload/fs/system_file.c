@@ -9,8 +9,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#define NAME_SIZE      128 /* a longer path is no system file */
-#define DESCRIPTOR_GAP 64  /* a listing ends after this many closed descriptors */
+#define NAME_SIZE      MOUNT_NAME_SIZE /* a longer path is no system file */
+#define NOT_MINE       (-4097L) /* the mount below serves the path, whose text may have changed */
+#define DESCRIPTOR_GAP 64       /* a listing ends after this many closed descriptors */
 #define NUMBER_MAX     100000000
 #define NUMBER_BITS    32 /* a position in a directory is a row and a number */
 
@@ -43,15 +44,6 @@ static struct entry entry_of(const struct shm_description *description)
     return entry;
 }
 
-char *system_real_directory(uint32_t process, char *name)
-{
-    if (process == process_self()) {
-        return stpcpy(name, "/proc/self/");
-    }
-    const uint64_t pid = (uint64_t)shm->process[process].real_pid;
-    return stpcpy(path_append_number(stpcpy(name, "/proc/"), pid), "/");
-}
-
 /* ----------------------------------------------------------------------------------- wildcards */
 
 static bool has_descriptor(uint32_t process, int32_t file)
@@ -60,7 +52,7 @@ static bool has_descriptor(uint32_t process, int32_t file)
     if (shm->process[process].state != PROCESS_LIVE || file >= SHM_FILES) {
         return false;
     }
-    path_append_number(stpcpy(system_real_directory(process, name), "fd/"), (uint64_t)file);
+    append_decimal(stpcpy(task_real_directory(process, name), "fd/"), (uint64_t)file);
     return shm->net.fd.descriptor[process][file].description != 0 ||
            REAL(SYS_readlinkat, AT_FDCWD, ARG(name), ARG(name), 1) > 0;
 }
@@ -107,7 +99,7 @@ static char *expand(const struct entry *entry, size_t start, char *name)
     for (size_t i = start; i < entry->length; i++) {
         if (is_wildcard(pattern[i])) {
             const int32_t value = pattern[i] == ANY_PROCESS ? entry->pid : entry->number;
-            name = path_append_number(name, (uint64_t)value);
+            name = append_decimal(name, (uint64_t)value);
         } else {
             *name++ = pattern[i];
         }
@@ -123,28 +115,6 @@ long system_path(const struct shm_description *description, char name[FS_PATH_SI
 }
 
 /* -------------------------------------------------------------------------------------- lookup */
-
-/* Removes `.`, `..` and repeated slashes. A path that is too long is cut. */
-static void simplify(const char *text, char name[NAME_SIZE])
-{
-    size_t length = 0;
-    for (text += strspn(text, "/"); *text != '\0'; text += strspn(text, "/")) {
-        const size_t size = strcspn(text, "/");
-        if (length + size + 2 > NAME_SIZE) {
-            break;
-        }
-        if (size == 2 && text[0] == '.' && text[1] == '.') {
-            while (length > 0 && name[--length] != '/') {
-            }
-        } else if (size != 1 || text[0] != '.') {
-            name[length] = '/';
-            memcpy(name + length + 1, text, size);
-            length += size + 1;
-        }
-        text += size;
-    }
-    name[length] = '\0';
-}
 
 /* Reads the value of a wildcard into the entry. Returns what follows it, or NULL. */
 static const char *read_value(char wildcard, const char *at, struct entry *entry)
@@ -196,18 +166,18 @@ static long redirect(struct path *path, const struct entry *entry)
         return -ENOENT;
     }
     if (process != process_self()) {
-        expand(entry, strlen("/proc/#/"), system_real_directory(process, path->buffer));
+        expand(entry, strlen("/proc/#/"), task_real_directory(process, path->buffer));
         path->text = path->buffer;
     }
     task_publish_title();
-    return SYSTEM_NOT_MINE;
+    return NOT_MINE;
 }
 
-/* Returns 0, -errno or SYSTEM_NOT_MINE. The length of the entry is 0 if no row has the path. */
+/* Returns 0, -errno or NOT_MINE. The length of the entry is 0 if no row has the path. */
 static long look_up(struct path *path, struct entry *entry)
 {
     char name[NAME_SIZE] = "";
-    simplify(path->text, name);
+    mount_simplify(path->text, name);
     if (strcmp(name, "/dev/fd") == 0) {
         stpcpy(name, "/proc/self/fd");
     }
@@ -230,7 +200,7 @@ static long look_up(struct path *path, struct entry *entry)
         return redirect(path, entry);
     }
     *entry = (struct entry){0};
-    return is_kernel ? -ENOENT : SYSTEM_NOT_MINE;
+    return is_kernel ? -ENOENT : NOT_MINE;
 }
 
 /* ------------------------------------------------------------------------------------ contents */
@@ -359,12 +329,17 @@ static long seek_system(struct shm_description *description, int64_t offset, int
 const struct fd_ops system_file_ops = {
     .read = read_system, .seek = seek_system, .stat = stat_system};
 
-/* ------------------------------------------------------------------------------- calls on paths */
+/* ------------------------------------------------------------------------------------ the mount */
 
-long system_open(struct path *path, long flags)
+static long open_system(struct path *path, const struct fs_call *call)
 {
     struct entry entry;
+    const uint32_t flags = call->flags;
     const long error = look_up(path, &entry);
+    if (error == NOT_MINE) {
+        return path_call_below(path, MOUNT_OPEN, call);
+    }
+    syscall_uncounted();
     if (error == -ENOENT && entry.length == 0) {
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
@@ -374,18 +349,19 @@ long system_open(struct path *path, long flags)
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0) {
         return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
     }
-    struct shm_description initial = {.kind = FD_SYSTEM, .flags = (uint32_t)flags};
+    struct shm_description initial = {.kind = FD_SYSTEM, .flags = flags};
     const long closes = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
     memcpy(initial.state, &entry, sizeof(entry));
     return fd_adopt(host_checked(REAL(SYS_memfd_create, ARG("system"), closes)), &initial);
 }
 
-long system_stat(struct path *path, long flags, struct stat *status)
+static long stat_entry(struct path *path, uint32_t flags, struct stat *status)
 {
     struct entry entry;
     const bool is_link =
         (flags & AT_SYMLINK_NOFOLLOW) != 0 && strcmp(path->text, "/proc/self") == 0;
     const long error = look_up(path, &entry);
+    syscall_uncounted();
     if (error == 0) {
         fill_status(&entry, status);
         status->st_mode = is_link ? S_IFLNK | 0777 : status->st_mode;
@@ -393,25 +369,59 @@ long system_stat(struct path *path, long flags, struct stat *status)
     return error;
 }
 
-long system_readlink(struct path *path)
+static long stat_path(struct path *path, const struct fs_call *call)
+{
+    const long error = stat_entry(path, call->flags, call->data);
+    return error == NOT_MINE ? path_call_below(path, MOUNT_STAT, call) : error;
+}
+
+static long access_system(struct path *path, const struct fs_call *call)
+{
+    struct stat status = {0};
+    const long error = stat_entry(path, call->flags, &status);
+    if (error != 0) {
+        return error == NOT_MINE ? path_call_below(path, MOUNT_ACCESS, call) : error;
+    }
+    return (call->mode & W_OK) != 0 || (call->mode & ~status.st_mode & X_OK) != 0 ? -EACCES : 0;
+}
+
+/* Writes the target to the buffer of the path, and returns its length. */
+static long read_link(struct path *path)
 {
     struct entry entry;
     const long error = look_up(path, &entry);
-    if (error != SYSTEM_NOT_MINE || entry.length == 0) {
+    if (error != NOT_MINE || entry.length == 0) {
         return error == 0 ? -EINVAL : error;
     }
     const uint32_t process = task_find_process(entry.pid);
     const char *pattern = system_rows[entry.row].path;
-    const struct shm_directory *directory = &shm->files.directory[process];
-    if (strcmp(pattern, "/proc/#/cwd") == 0 && directory->is_on_host == 0) {
-        const long size = path_name(directory->file, path->buffer);
-        return size < 0 ? size : size - 1;
+    if (strcmp(pattern, "/proc/#/cwd") == 0) {
+        struct path directory;
+        path_of_directory(&directory, process);
+        const struct mount_ops *ops = directory.mount->ops;
+        return ops->name != NULL ? ops->name(&directory, path->buffer) : error;
     }
     const uint32_t index = pattern[entry.length - 1] == ANY_DESCRIPTOR
                                ? shm->net.fd.descriptor[process][entry.number].description
                                : 0;
-    return index != 0 ? file_link_target(&shm->net.fd.description[index], path->buffer) : error;
+    return index != 0 ? descriptor_link_target(&shm->net.fd.description[index], path->buffer)
+                      : error;
 }
+
+static long readlink_system(struct path *path, const struct fs_call *call)
+{
+    syscall_uncounted();
+    const long size = read_link(path);
+    return size == NOT_MINE ? path_call_below(path, MOUNT_READLINK, call)
+                            : file_put_link(call, path->buffer, size);
+}
+
+const struct mount_ops system_mount_ops = {.handler = {[MOUNT_OPEN] = open_system,
+                                                       [MOUNT_STAT] = stat_path,
+                                                       [MOUNT_STATFS] = file_statfs_fixed,
+                                                       [MOUNT_ACCESS] = access_system,
+                                                       [MOUNT_READLINK] = readlink_system,
+                                                       [MOUNT_CHANGE] = host_refuse_change}};
 
 /* ------------------------------------------------------------------------------------- listing */
 

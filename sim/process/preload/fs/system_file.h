@@ -8,11 +8,7 @@
 
 #include "sim/process/preload/fs/file.h"
 
-#define SYSTEM_MEMORY   (INT64_C(4) << 30) /* bytes; half of them are free */
-#define SYSTEM_TICK_NS  (NS_PER_S / 100)
-#define SYSTEM_RELEASE  "6.1.0"
-#define SYSTEM_DEVICE   0x16
-#define SYSTEM_NOT_MINE (-4097L)
+#define SYSTEM_DEVICE 0x16
 
 /* The content of a file while it is generated. */
 struct system_text {
@@ -48,15 +44,6 @@ struct system_row {
 extern const struct system_row system_rows[];
 
 void system_append(struct system_text *text, const char *data, size_t size);
-/* Writes /proc/PID/ with the real pid of a process, and returns the address of its NUL. */
-char *system_real_directory(uint32_t process, char *name);
-
-/* These take a PATH_HOST with a text. SYSTEM_NOT_MINE: the host serves the path, whose text may
- * have changed. */
-long system_open(struct path *path, long flags);
-long system_stat(struct path *path, long flags, struct stat *status);
-/* Writes the target to the buffer of the path, and returns its length. */
-long system_readlink(struct path *path);
 
 /* These take a description of the kind FD_SYSTEM. The first returns the length of the path. */
 long system_path(const struct shm_description *description, char name[FS_PATH_SIZE]);

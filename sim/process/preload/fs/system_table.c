@@ -4,6 +4,8 @@
  * machine as the system calls do (sysinfo.c). Memory use is not simulated, so it has fixed values.
  */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/system_file.h"
 
 #include <fcntl.h>
@@ -28,7 +30,7 @@ static void put_numbers(struct system_text *text, const char *format, const int6
         if (*format == '%') {
             const uint64_t number = (uint64_t)*numbers;
             digits[0] = '-';
-            path_append_number(digits + (*numbers < 0), *numbers < 0 ? 0 - number : number);
+            append_decimal(digits + (*numbers < 0), *numbers < 0 ? 0 - number : number);
             numbers++;
         }
         put(text, digits);
@@ -189,19 +191,41 @@ static void write_loadavg(struct system_text *text)
     PUT(text, "0.00 0.00 0.00 1/% %\n", count_threads(SHM_PROCESSES), shm->last_id);
 }
 
-static const char mounts[] = "/dev/sda2 / ext4 ro 0 0\n"
-                             "proc /proc proc ro 0 0\n"
-                             "sysfs /sys sysfs ro 0 0\n"
-                             "/dev/sda1 " HOME " ext4 rw,noatime 0 0\n"
-                             "tmpfs /tmp tmpfs rw,noatime 0 0\n"
-                             "tmpfs /dev/shm tmpfs rw,noatime 0 0\n";
+static void put_words(struct system_text *text, const char *const *words)
+{
+    while (*words != NULL) {
+        put(text, *words++);
+    }
+}
 
-static const char mountinfo[] = "1 1 8:2 / / ro - ext4 /dev/sda2 ro\n"
-                                "2 1 0:22 / /proc ro - proc proc ro\n"
-                                "3 1 0:22 / /sys ro - sysfs sysfs ro\n"
-                                "4 1 8:1 / " HOME " rw,noatime - ext4 /dev/sda1 rw\n"
-                                "5 1 0:33 / /tmp rw,noatime - tmpfs tmpfs rw\n"
-                                "6 1 0:34 / /dev/shm rw,noatime - tmpfs tmpfs rw\n";
+static const char *options_of(const struct mount *mount)
+{
+    return mount->is_writable ? "rw,noatime" : "ro";
+}
+
+static void write_mounts(struct system_text *text)
+{
+    for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
+        if (mount->type != NULL) {
+            put_words(text, (const char *[]){mount->source, " ", mount->point, " ", mount->type,
+                                             " ", options_of(mount), " 0 0\n", NULL});
+        }
+    }
+}
+
+static void write_mountinfo(struct system_text *text)
+{
+    int64_t id = 0;
+    for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
+        if (mount->type != NULL) {
+            PUT(text, "% 1 ", ++id);
+            put_words(text,
+                      (const char *[]){mount->device, " / ", mount->point, " ", options_of(mount),
+                                       " - ", mount->type, " ", mount->source,
+                                       mount->is_writable ? " rw\n" : " ro\n", NULL});
+        }
+    }
+}
 
 /* Traffic is not counted. */
 static const char interfaces[] =
@@ -360,7 +384,7 @@ static void write_vector(struct system_text *text)
 }
 
 /* Leaves out the mappings of squall and of the kernel, and the host's device and inode numbers. */
-static bool put_mapping(const struct file_mapping *mapping, void *context)
+static bool put_mapping(const struct mapping *mapping, void *context)
 {
     struct system_text *text = context;
     if ((mapping->start < OWN_START || mapping->start >= OWN_END) && mapping->name[0] != '[') {
@@ -377,7 +401,7 @@ static bool put_mapping(const struct file_mapping *mapping, void *context)
 static void write_maps(struct system_text *text)
 {
     if (shm->process[text->process].state == PROCESS_LIVE) {
-        file_visit_mappings(text->process, put_mapping, text);
+        mappings_visit(text->process, put_mapping, text);
     }
 }
 
@@ -404,7 +428,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/etc/hosts", write_hosts),
     WRITTEN("/etc/localtime", write_time_zone),
     WRITTEN("/etc/machine-id", write_machine_id),
-    TEXT("/etc/mtab", mounts),
+    WRITTEN("/etc/mtab", write_mounts),
     TEXT("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
                                "protocols: files\nservices: files\n"),
     TEXT("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n"
@@ -421,8 +445,8 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/fd/&", SYSTEM_LINK),
     WRITTEN("/proc/#/limits", write_limits),
     WRITTEN("/proc/#/maps", write_maps),
-    TEXT("/proc/#/mountinfo", mountinfo),
-    TEXT("/proc/#/mounts", mounts),
+    WRITTEN("/proc/#/mountinfo", write_mountinfo),
+    WRITTEN("/proc/#/mounts", write_mounts),
     TEXT("/proc/#/net/dev", interfaces),
     TEXT("/proc/#/oom_score_adj", "0\n"),
     WRITTEN("/proc/#/stat", write_stat),
@@ -435,7 +459,7 @@ const struct system_row system_rows[] = {
     TEXT("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
     WRITTEN("/proc/loadavg", write_loadavg),
     WRITTEN("/proc/meminfo", write_meminfo),
-    TEXT("/proc/mounts", mounts),
+    WRITTEN("/proc/mounts", write_mounts),
     TEXT("/proc/net/dev", interfaces),
     WRITTEN("/proc/stat", write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),

@@ -5,6 +5,7 @@
  * the count follows fork(2), execve(2), munmap(2) and exits. */
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/mappings.h"
 
 #include <fcntl.h>
 #include <sys/shm.h>
@@ -23,7 +24,7 @@ static int64_t date_s(void)
     return (shm->date_ns + shm->now_ns) / NS_PER_S;
 }
 
-static bool count_mapping(const struct file_mapping *mapping, void *context)
+static bool count_mapping(const struct mapping *mapping, void *context)
 {
     struct search *search = context;
     search->count += mapping->inode == search->inode;
@@ -35,7 +36,7 @@ static uint64_t attachments(const struct shm_segment *segment)
     struct search search = {.inode = segment->inode};
     for (uint32_t process = 0; process < SHM_PROCESSES; process++) {
         if (shm->process[process].state == PROCESS_LIVE) {
-            file_visit_mappings(process, count_mapping, &search);
+            mappings_visit(process, count_mapping, &search);
         }
     }
     return search.count;
@@ -171,7 +172,7 @@ long sys_shmat(const long *arg)
     return result == -EEXIST ? -EINVAL : result;
 }
 
-static bool find_start(const struct file_mapping *mapping, void *context)
+static bool find_start(const struct mapping *mapping, void *context)
 {
     struct search *search = context;
     if (mapping->start == search->address && mapping->offset == 0) {
@@ -183,7 +184,7 @@ static bool find_start(const struct file_mapping *mapping, void *context)
 long sys_shmdt(const long *arg)
 {
     struct search search = {.address = (uint64_t)arg[0]};
-    file_visit_mappings(process_self(), find_start, &search);
+    mappings_visit(process_self(), find_start, &search);
     for (uint32_t i = 0; i < SHM_SEGMENTS; i++) {
         struct shm_segment *segment = &shm->files.segment[i];
         if (segment->file != 0 && segment->inode == search.inode) {

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads /proc/PID/maps. A mapped file of the node is a memfd whose name has its inode number. */
+#include "sim/process/preload/core/mappings.h"
+
+#include "sim/process/preload/core/kernel.h"
+
+#include <fcntl.h>
+
+#define KEY_BIT     (UINT64_C(1) << 62)
+#define OFFSET_BITS 34   /* a file has at most 16 GiB */
+#define LINE_SIZE   1024 /* a longer line is cut */
+
+static const char *read_number(const char *at, uint64_t base, uint64_t *number)
+{
+    for (*number = 0; (*at >= '0' && *at <= '9') || (base == 16 && *at >= 'a' && *at <= 'f');
+         at++) {
+        *number = *number * base + (uint64_t)(*at <= '9' ? *at - '0' : *at - 'a' + 10);
+    }
+    return at;
+}
+
+static const char *next_column(const char *at)
+{
+    at += strcspn(at, " ");
+    return at + strspn(at, " ");
+}
+
+/* A line reads "START-END rw-s OFFSET DEVICE INODE NAME". */
+static struct mapping parse_line(const char *line)
+{
+    static const char prefix[] = "/memfd:" FS_WINDOW_NAME;
+    struct mapping mapping = {.line = line};
+    const char *at = read_number(read_number(line, 16, &mapping.start) + 1, 16, &mapping.end);
+    const char *device = read_number(at + strlen(" rw-s "), 16, &mapping.offset) + 1;
+    mapping.device_at = (size_t)(device - line);
+    mapping.name = next_column(next_column(device));
+    if (at[strlen(" rw-")] == 's' && path_begins(mapping.name, prefix)) {
+        read_number(mapping.name + strlen(prefix), 10, &mapping.inode);
+    }
+    return mapping;
+}
+
+void mappings_visit(uint32_t process, bool (*visit)(const struct mapping *, void *), void *context)
+{
+    char line[LINE_SIZE];
+    size_t length = 0;
+    bool continues = true;
+    const char *data = (const char *)shm->files.disk[self].data;
+    SHM_ASSERT(shm->process[process].state == PROCESS_LIVE);
+    stpcpy(task_real_directory(process, line), "maps");
+    const long file = REAL(SYS_openat, AT_FDCWD, ARG(line), O_RDONLY);
+    long size = file;
+    while (size >= 0 && continues && (size = REAL(SYS_read, file, ARG(data), SHM_CHUNK)) > 0) {
+        for (long i = 0; i < size && continues; i++) {
+            if (data[i] == '\n') {
+                line[length] = '\0';
+                length = 0;
+                const struct mapping mapping = parse_line(line);
+                continues = visit(&mapping, context);
+            } else if (length + 1 < sizeof(line)) {
+                line[length++] = data[i];
+            }
+        }
+    }
+    REAL(SYS_close, file);
+    if (size < 0) {
+        shm->host_errno = (int32_t)-size;
+    }
+}
+
+/* `found->end` is the address at which the search starts. */
+static bool keep_first(const struct mapping *mapping, void *context)
+{
+    struct mapping *found = context;
+    if (mapping->inode != 0 && mapping->end > found->end) {
+        *found = *mapping;
+    }
+    return found->inode == 0;
+}
+
+bool mappings_find_shared(uint64_t address, struct mapping *mapping)
+{
+    *mapping = (struct mapping){.end = address};
+    mappings_visit(process_self(), keep_first, mapping);
+    return mapping->inode != 0;
+}
+
+uint64_t mappings_key(uintptr_t address)
+{
+    struct mapping mapping;
+    if (shm->files.has_shared_mappings == 0 || !mappings_find_shared(address, &mapping) ||
+        mapping.start > address) {
+        return 0;
+    }
+    return KEY_BIT | mapping.inode << OFFSET_BITS | (mapping.offset + address - mapping.start);
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The real memory mappings of the node's processes, from the host's /proc/PID/maps. */
+#ifndef SQUALL_PRELOAD_MAPPINGS_H
+#define SQUALL_PRELOAD_MAPPINGS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* A line of /proc/PID/maps. */
+struct mapping {
+    uint64_t start;
+    uint64_t end;
+    uint64_t offset;
+    uint64_t inode; /* of a file of the node in a shared mapping; else 0 */
+    const char *line;
+    size_t device_at; /* the position of that column */
+    const char *name;
+};
+/* Visits the real mappings of a live process in the order of their addresses, until the function
+ * returns false. It overwrites the `data` of the thread's struct shm_disk. */
+void mappings_visit(uint32_t process, bool (*visit)(const struct mapping *, void *), void *context);
+/* Finds the caller's first shared mapping of a file of the node that ends after the address. */
+bool mappings_find_shared(uint64_t address, struct mapping *mapping);
+/* A key for the byte at this address that is the same in all processes, with bit 62 set. 0: the
+ * address is not in a shared mapping of a file of the node. */
+uint64_t mappings_key(uintptr_t address);
+
+#endif
