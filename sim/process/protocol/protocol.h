@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The interface between the model and its client protocols. A protocol turns the requests of the
- * simulated clients into bytes for the program, and the program's output into replies. It is one
- * file that defines a struct protocol_ops, and its rows in protocols.def.
+ * simulated clients into bytes for the program, and the program's output into replies. It
+ * defines a struct protocol_ops, and has rows in protocols.def.
  *
  * A crash abandons the node in the middle of a call. A protocol therefore allocates from env->mem,
  * which the crash frees. */

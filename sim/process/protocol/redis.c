@@ -1,43 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * RESP, the protocol of Redis. A request becomes one or more commands on a client connection,
- * and responses arrive in order. Key 7 is `k7`, and its list is `l7`. Steps that must be atomic
- * run as one Lua script. With the option `wait`, WAIT follows each write. If too few replicas
- * acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
- *
- * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
- * precedes a read in the same write to the socket, and a replica's response is discarded. A GET
- * omits ROLE while the node is known to be a primary (struct role_cache). */
-#include "sim/process/protocol/protocol.h"
-#include "sim/process/deploy/roles.h"
-#include "sim/process/shm/shm_socket.h"
-#include "sim/process/host/tcp.h"
+ * Checks the responses of Redis and turns them into replies. redis.h describes the protocol. */
+#include "sim/process/protocol/redis.h"
 
-#include <inttypes.h>
+#include "sim/process/deploy/roles.h"
+#include "sim/process/protocol/resp.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TEXT_SIZE 4096
-#define WAIT_SIZE 64
-#define NS_PER_MS 1000000
-#define VALUE_MAX (1U << 20)
-#define ITEMS_MAX 65536
-#define BULK_MAX  (INT64_C(1) << 31) /* of a bulk string or an array */
-#define SHOWN_MAX 80                 /* bytes of a response in a message */
-
-enum expected {
-    EXPECT_VALUE, /* a bulk string or nil */
-    EXPECT_DONE,
-    EXPECT_STEP_DONE,
-    EXPECT_ROLE,
-    EXPECT_COPIES, /* the replica count from WAIT */
-    EXPECT_STEPS,  /* the script's results, in the format of squall.h */
-    EXPECT_PLACE,  /* the length of a list */
-    EXPECT_SUM,
-    EXPECT_ITEMS,
-    EXPECT_ITEM,
-    EXPECT_WORDS, /* the response to a `tell`, which is only logged */
-};
+#define SHOWN_MAX 80 /* bytes of a response in a message */
 
 /* The command and its valid response, for the check and the message of process.replies. */
 static const struct {
@@ -57,29 +29,6 @@ static const struct {
     [EXPECT_ITEM] = {"GET or LPOP", '$', "a number in a bulk string, or nil"},
 };
 
-/* A command that awaits its response. */
-struct awaited {
-    struct pending pending;
-    enum expected expected;
-    bool is_followed;    /* the next command, a WAIT or a read, completes the request */
-    uint32_t steps;      /* EXPECT_STEPS */
-    const char *command; /* EXPECT_WORDS: the command from the option `tell` */
-    uint64_t epoch;      /* in which a ROLE, or a GET without ROLE, was sent; otherwise 0 */
-    uint64_t key;        /* EXPECT_VALUE */
-};
-
-/* Data commands do not change the role of a node. Anything else that happens on the node may, and
- * starts a new epoch: a timer, a disk response, a signal, data from a peer or a new connection.
- * The response to ROLE is valid for the epoch in which ROLE was sent. If the epoch ends before a
- * GET without ROLE has its response, that response is discarded and the read is repeated. */
-struct role_cache {
-    uint64_t epoch;
-    uint64_t primary_epoch; /* the latest in which the node was a primary; 0: none */
-    uint64_t activity;      /* tcp_activity when the epoch began */
-    uint32_t turns;         /* process->turns after the latest request or the start of the epoch */
-    bool is_serving;        /* the program is running because of a request */
-};
-
 /* The state of a connection: what a command leaves for the next one of its request. */
 struct connection_state {
     enum sq_status role; /* not SQ_OK: the status of the read after ROLE */
@@ -89,31 +38,6 @@ struct connection_state {
     size_t result_size;
 };
 
-/* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
- * The first pass checks all preconditions, and the second applies the steps. */
-static const char script[] =
-    "local n=#ARGV/4 local v={} local out={} "
-    "local function get(k) if v[k]==nil then "
-    "v[k]=string.match(redis.call('GET','k'..k) or '','^%-?%d+') or false end return v[k] end "
-    "for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
-    "if s=='2' then v[k]=a elseif s=='3' then "
-    "if (get(k) or '0')~=b then return redis.error_reply('-PRECONDITION') end v[k]=a "
-    "elseif s=='4' then local x=tonumber(get(k) or '0')+tonumber(a) "
-    "if b=='1' and x<0 then return redis.error_reply('-PRECONDITION') end "
-    "v[k]=string.format('%.0f',x) end end "
-    "v={} for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
-    "local r={} local l='l'..k "
-    "if s=='1' then local x=get(k) if x then r={x} end "
-    "elseif s=='2' or s=='3' then redis.call('SET','k'..k,a) v[k]=a "
-    "elseif s=='4' then v[k]=string.format('%.0f',tonumber(get(k) or '0')+tonumber(a)) "
-    "redis.call('SET','k'..k,v[k]) "
-    "elseif s=='5' then r={tostring(redis.call('RPUSH',l,a)-1)} "
-    "elseif s=='6' then r=redis.call('LRANGE',l,a,b=='0' and -1 or tonumber(a)+tonumber(b)-1) "
-    "elseif s=='7' then local x=redis.call('LPOP',l) if x then r={x} end "
-    "elseif s=='8' then if not redis.call('LPOS',l,a) then redis.call('RPUSH',l,a) end "
-    "elseif s=='10' then r={tostring(redis.call('INCR','id'))} end "
-    "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
-
 static void answer(struct process *process, const struct awaited *awaited, enum sq_status status,
                    const struct sq_buffer *result)
 {
@@ -122,411 +46,7 @@ static void answer(struct process *process, const struct awaited *awaited, enum 
                      result->size);
 }
 
-/* -------------------------------------------------------------------------------------- epochs */
-
-static struct role_cache *role_cache_of(const struct process *process)
-{
-    return process->protocol_state;
-}
-
-static void redis_start(struct process *process)
-{
-    process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct role_cache));
-    *role_cache_of(process) = (struct role_cache){.epoch = 1};
-}
-
-/* Redis may notice an expired FAILOVER timeout while it serves a request. It then connects to its
- * new primary, so connections count at any time. */
-static uint64_t current_epoch(const struct process *process)
-{
-    struct role_cache *cache = role_cache_of(process);
-    const uint64_t activity = tcp_activity(process);
-    if ((cache->turns != process->turns && !cache->is_serving) || cache->activity != activity) {
-        cache->epoch++;
-        cache->activity = activity;
-        cache->turns = process->turns;
-    }
-    return cache->epoch;
-}
-
-/* Starts a new epoch if the program will also run for a deadline that has passed. */
-static void check_deadline(const struct process *process)
-{
-    if (process->timer != 0 && process->timer_at <= process->env->clock->monotonic(process->env)) {
-        role_cache_of(process)->epoch++;
-    }
-}
-
-/* ------------------------------------------------------------------------------------ requests */
-
-/* The destination of the commands of one request. */
-struct writing {
-    struct process *process;
-    struct connection *connection;
-    struct sq_reply_to reply_to;
-};
-
-static bool put(const struct writing *writing, const char *data, size_t size)
-{
-    return connection_send(writing->process, writing->connection, data, size);
-}
-
-static struct awaited *expect(const struct writing *writing, enum expected expected,
-                              bool is_followed)
-{
-    struct sq_env *env = writing->process->env;
-    struct awaited *awaited = env->mem->alloc(env, sizeof(*awaited));
-    *awaited = (struct awaited){.pending = {.reply_to = writing->reply_to,
-                                            .owes_reply = expected != EXPECT_WORDS && !is_followed},
-                                .expected = expected,
-                                .is_followed = is_followed};
-    connection_push(writing->connection, &awaited->pending);
-    return awaited;
-}
-
-/* Writes the digits without a NUL, and returns their end. snprintf is too slow for SET and GET. */
-static char *append_number(char *at, uint64_t number)
-{
-    size_t count = 1;
-    for (uint64_t rest = number; rest >= 10; rest /= 10) {
-        count++;
-    }
-    for (size_t i = count; i-- > 0; number /= 10) {
-        at[i] = (char)('0' + number % 10);
-    }
-    return at + count;
-}
-
-/* Writes a bulk string: the prefix, the number, and `padding` bytes that start with a space. */
-static char *append_bulk(char *at, const char *prefix, uint64_t number, uint32_t padding)
-{
-    char head[32];
-    const size_t length = (size_t)(append_number(stpcpy(head, prefix), number) - head);
-    *at++ = '$';
-    at = stpcpy(append_number(at, length + padding), "\r\n");
-    at = mempcpy(at, head, length);
-    if (padding > 0) {
-        *at = ' ';
-        memset(at + 1, 'x', padding - 1);
-    }
-    return stpcpy(at + padding, "\r\n");
-}
-
-static bool is_write(uint32_t kind)
-{
-    return kind != SQ_STEP_READ && kind != SQ_STEP_LIST;
-}
-
-/* Encodes one step as a plain Redis command. Returns 0 if it needs the script. */
-static int write_step(const struct sq_step *step, char *text, enum expected *expected)
-{
-    const uint64_t key = step->key;
-    const int64_t last = step->other == 0 ? -1 : (int64_t)(step->value + step->other - 1);
-    switch (step->kind) {
-    case SQ_STEP_READ:
-        *expected = EXPECT_ITEM;
-        return snprintf(text, TEXT_SIZE, "GET k%" PRIu64 "\r\n", key);
-    case SQ_STEP_WRITE:
-        *expected = EXPECT_STEP_DONE;
-        return snprintf(text, TEXT_SIZE, "SET k%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
-    case SQ_STEP_ADD:
-        *expected = EXPECT_SUM;
-        return step->other != 0 ? 0
-                                : snprintf(text, TEXT_SIZE, "INCRBY k%" PRIu64 " %" PRId64 "\r\n",
-                                           key, (int64_t)step->value);
-    case SQ_STEP_APPEND:
-        *expected = EXPECT_PLACE;
-        return snprintf(text, TEXT_SIZE, "RPUSH l%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
-    case SQ_STEP_LIST:
-        *expected = EXPECT_ITEMS;
-        return snprintf(text, TEXT_SIZE, "LRANGE l%" PRIu64 " %" PRIu64 " %" PRId64 "\r\n", key,
-                        step->value, last);
-    case SQ_STEP_TAKE:
-        *expected = EXPECT_ITEM;
-        return snprintf(text, TEXT_SIZE, "LPOP l%" PRIu64 "\r\n", key);
-    default:
-        return 0;
-    }
-}
-
-static int add_word(char *text, int at, uint64_t word, bool is_signed)
-{
-    char digits[24];
-    const int length = is_signed ? snprintf(digits, sizeof(digits), "%" PRId64, (int64_t)word)
-                                 : snprintf(digits, sizeof(digits), "%" PRIu64, word);
-    return at + snprintf(text + at, 64, "$%d\r\n%s\r\n", length, digits);
-}
-
-static bool changes(const void *data, uint32_t kind, uint32_t steps)
-{
-    bool has_write = kind == SQ_KV_UPDATE;
-    for (uint32_t i = 0; i < steps; i++) {
-        has_write = has_write || is_write(sq_steps_at(data, i).kind);
-    }
-    return has_write;
-}
-
-static int write_script(const void *data, uint32_t count, char *text, size_t room)
-{
-    /* Without the flag, Redis rejects the script wherever it rejects writes. */
-    const char *head = changes(data, SQ_KV_STEPS, count) ? "#!lua\n" : "#!lua flags=no-writes\n";
-    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s%s\r\n$1\r\n0\r\n", 3 + 4 * count,
-                      strlen(head) + sizeof(script) - 1, head, script);
-    for (uint32_t i = 0; i < count; i++) {
-        const struct sq_step step = sq_steps_at(data, i);
-        at = add_word(text, at, step.kind, false);
-        at = add_word(text, at, step.key, false);
-        at = add_word(text, at, step.value, step.kind == SQ_STEP_ADD);
-        at = add_word(text, at, step.other, false);
-    }
-    return at;
-}
-
-/* Sends a read, after ROLE if only a primary may serve it. */
-static bool put_read(const struct writing *writing, const char *data, size_t size)
-{
-    static const char role[] = "*1\r\n$4\r\nROLE\r\n";
-    const bool reads_any = writing->process->env->options[OPTION_READS].number == 1;
-    if (!reads_any) {
-        if (sizeof(role) + size > connection_room(writing->process, writing->connection)) {
-            return false;
-        }
-        /* A real client sends no ROLE, so cpuPerRequest must not count it. */
-        shm_put_part(writing->process->shm, writing->connection->socket, role, sizeof(role) - 1);
-        expect(writing, EXPECT_ROLE, true)->epoch = current_epoch(writing->process);
-    }
-    return put(writing, data, size);
-}
-
-static bool send_steps(const struct writing *writing, const struct sq_request *request,
-                       uint32_t count, bool waits)
-{
-    static char text[sizeof(script) + SQ_STEPS_MAX * 128UL + 256];
-    const struct sq_step first = sq_steps_at(request->data, 0);
-    enum expected expected = EXPECT_STEPS;
-    int length = count == 1 ? write_step(&first, text, &expected) : 0;
-    if (length == 0) {
-        expected = EXPECT_STEPS;
-        length = write_script(request->data, count, text, sizeof(text));
-    }
-    if (changes(request->data, SQ_KV_STEPS, count) ? !put(writing, text, (size_t)length)
-                                                   : !put_read(writing, text, (size_t)length)) {
-        return false;
-    }
-    expect(writing, expected, waits)->steps = count;
-    return true;
-}
-
-static bool send_get(const struct writing *writing, uint64_t key)
-{
-    char text[32];
-    const char *end = stpcpy(append_number(stpcpy(text, "GET k"), key), "\r\n");
-    const size_t length = (size_t)(end - text);
-    const uint64_t epoch = current_epoch(writing->process);
-    const bool is_primary = role_cache_of(writing->process)->primary_epoch == epoch;
-    if (is_primary ? !put(writing, text, length) : !put_read(writing, text, length)) {
-        return false;
-    }
-    struct awaited *awaited = expect(writing, EXPECT_VALUE, false);
-    awaited->epoch = is_primary ? epoch : 0;
-    awaited->key = key;
-    return true;
-}
-
-static bool send_plain(const struct writing *writing, const struct sq_kv_request *asked, bool waits)
-{
-    static char text[VALUE_MAX + 128];
-    if (asked->kind == SQ_KV_READ) {
-        return send_get(writing, asked->key);
-    }
-    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), "k", asked->key, 0);
-    end =
-        append_bulk(end, "", asked->value, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
-    const size_t size = (size_t)(end - text);
-    if (size + WAIT_SIZE > connection_room(writing->process, writing->connection)) {
-        return false;
-    }
-    put(writing, text, size);
-    expect(writing, EXPECT_DONE, waits);
-    return true;
-}
-
-static void send_wait(const struct writing *writing)
-{
-    const struct sq_value *values = writing->process->env->options;
-    char text[WAIT_SIZE];
-    const int length =
-        snprintf(text, sizeof(text), "WAIT %" PRId64 " %" PRId64 "\r\n", values[OPTION_WAIT].number,
-                 values[OPTION_WAIT_TIMEOUT].number / NS_PER_MS);
-    put(writing, text, (size_t)length);
-    expect(writing, EXPECT_COPIES, false);
-}
-
-static void send_request(struct process *process, const struct sq_request *request)
-{
-    struct sq_env *env = process->env;
-    struct sq_kv_request asked = {.kind = 0};
-    const uint32_t steps = sq_steps_count(request->data, request->size, &asked);
-    const bool is_known = steps > 0 ? sq_steps_at(request->data, 0).kind <= SQ_STEP_ID
-                                    : sq_kv_decode(request->data, request->size, &asked);
-    struct writing writing = {.process = process, .reply_to = request->reply_to};
-    enum sq_status status = is_known ? SQ_E_REFUSED : SQ_E_NOT_SUPPORTED;
-    if (is_known) {
-        writing.connection = connection_for_session(process, &protocol_redis, asked.session);
-    }
-    if (writing.connection != NULL) {
-        const bool waits =
-            env->options[OPTION_WAIT].number > 0 && changes(request->data, asked.kind, steps);
-        const bool is_sent = steps > 0 ? send_steps(&writing, request, steps, waits)
-                                       : send_plain(&writing, &asked, waits);
-        if (is_sent && waits) {
-            send_wait(&writing);
-        }
-        status = is_sent ? SQ_OK : SQ_E_OVERLOADED;
-    }
-    if (status != SQ_OK) {
-        env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
-    }
-}
-
-/* Runs the program itself, to tell the effects of the request from all other activity. */
-static void redis_request(struct process *process, const struct sq_request *request)
-{
-    struct role_cache *cache = role_cache_of(process);
-    const bool was_serving = cache->is_serving;
-    current_epoch(process);
-    check_deadline(process);
-    cache->is_serving = true;
-    send_request(process, request);
-    run_until_idle(process);
-    cache->turns = process->turns;
-    cache->is_serving = was_serving;
-}
-
-static void redis_tell(struct process *process, int64_t which)
-{
-    struct sq_env *env = process->env;
-    const struct sq_value *commands = &env->options[OPTION_TELL];
-    const char *command = commands->text;
-    struct writing writing = {.process = process};
-    if (which < 1 || which > commands->number) {
-        env->trace->refuse(env);
-        return;
-    }
-    for (int64_t i = 1; i < which; i++) {
-        command += strlen(command) + 1;
-    }
-    writing.connection = connection_for_signals(process, &protocol_redis);
-    if (writing.connection == NULL || !put(&writing, command, strlen(command))) {
-        env->trace->refuse(env);
-        return;
-    }
-    put(&writing, "\r\n", 2);
-    expect(&writing, EXPECT_WORDS, false)->command = command;
-}
-
-/* ----------------------------------------------------------------------------------- responses */
-
-/* A RESP value: its first line and, for a bulk string, the data. */
-struct answer {
-    char kind;        /* + - : $ *, or 0 if the bytes are not RESP */
-    const char *text; /* the line or the bulk string */
-    size_t size;
-    int64_t number;        /* for the kinds : $ * */
-    const char *raw;       /* the whole response */
-    size_t raw_size;       /* 0: it is incomplete */
-    bool has_only_numbers; /* in an array */
-};
-
-/* Parses the value at `data`, without the elements of an array. Bytes that are not RESP have no
- * known end, so they extend to the end of the data. */
-static struct answer read_answer(const char *data, size_t size)
-{
-    const struct answer incomplete = {.raw_size = 0};
-    const struct answer invalid = {.text = data, .size = size, .raw = data, .raw_size = size};
-    if (size > 0 && (data[0] == '\0' || strchr("+-:$*", data[0]) == NULL)) {
-        return invalid;
-    }
-    const char *end = memchr(data, '\n', size);
-    if (end == NULL) {
-        return incomplete;
-    }
-    if (end[-1] != '\r') {
-        return invalid;
-    }
-    const size_t line = (size_t)(end - data) + 1;
-    struct answer answer = {
-        .kind = data[0], .text = data + 1, .size = line - 3, .raw = data, .raw_size = line};
-    if (answer.kind == '+' || answer.kind == '-') {
-        return answer;
-    }
-    char *rest = NULL;
-    answer.number = strtoll(answer.text, &rest, 10);
-    if (answer.size == 0 || rest != end - 1 ||
-        (answer.kind != ':' && (answer.number < -1 || answer.number > BULK_MAX))) {
-        return invalid;
-    }
-    if (answer.kind != '$' || answer.number < 0) {
-        return answer;
-    }
-    answer.text = data + line;
-    answer.size = (size_t)answer.number;
-    answer.raw_size = line + answer.size + 2;
-    if (answer.raw_size > size) {
-        return incomplete;
-    }
-    return memcmp(answer.text + answer.size, "\r\n", 2) == 0 ? answer : invalid;
-}
-
-/* True for a bulk string as SET or INCRBY leave it. */
-static bool is_number(const struct answer *answer)
-{
-    if (answer->kind != '$' || answer->number <= 0) {
-        return false;
-    }
-    const size_t sign = answer->text[0] == '-' ? 1 : 0;
-    const size_t length = sign + strspn(answer->text + sign, "0123456789");
-    return length > sign && (length == answer->size || answer->text[length] == ' ');
-}
-
-/* Also parses the elements of an array, nested ones too, and stores their numbers in `words`. */
-static struct answer read_all(const char *data, size_t size, uint64_t *words)
-{
-    struct answer answer = read_answer(data, size);
-    int64_t count = answer.kind == '*' ? answer.number : 0;
-    answer.has_only_numbers = count >= 0;
-    for (int64_t i = 0; i < count; i++) {
-        const struct answer item = read_answer(data + answer.raw_size, size - answer.raw_size);
-        if (item.raw_size == 0) {
-            return item;
-        }
-        answer.raw_size += item.raw_size;
-        if (item.kind == 0) {
-            answer.kind = 0;
-            break;
-        }
-        count += item.kind == '*' && item.number > 0 ? item.number : 0;
-        answer.has_only_numbers = answer.has_only_numbers && is_number(&item);
-        if (i < ITEMS_MAX) {
-            words[i] = strtoull(item.text, NULL, 10);
-        }
-    }
-    return answer;
-}
-
-static bool is_text(const struct answer *answer, const char *text)
-{
-    return answer->size == strlen(text) && memcmp(answer->text, text, answer->size) == 0;
-}
-
-/* The first element of an array. */
-static struct answer first_of(const struct answer *array)
-{
-    const size_t line = array->size + 3;
-    return read_answer(array->raw + line, array->raw_size - line);
-}
-
-static bool has_all_steps(const struct answer *answer, const uint64_t *words, uint32_t steps)
+static bool has_all_steps(const struct resp_value *answer, const uint64_t *words, uint32_t steps)
 {
     const uint64_t count = (uint64_t)answer->number;
     uint64_t at = 0;
@@ -540,7 +60,8 @@ static bool has_all_steps(const struct answer *answer, const uint64_t *words, ui
 }
 
 /* True if the command can have this response, which is not an error. */
-static bool fits(const struct awaited *awaited, const struct answer *answer, const uint64_t *words)
+static bool fits(const struct awaited *awaited, const struct resp_value *answer,
+                 const uint64_t *words)
 {
     if (answer->kind != expectations[awaited->expected].kind) {
         return false;
@@ -548,19 +69,19 @@ static bool fits(const struct awaited *awaited, const struct answer *answer, con
     switch (awaited->expected) {
     case EXPECT_VALUE:
     case EXPECT_ITEM:
-        return answer->number < 0 || is_number(answer);
+        return answer->number < 0 || resp_is_number(answer);
     case EXPECT_DONE:
     case EXPECT_STEP_DONE:
-        return is_text(answer, "OK");
+        return resp_is_text(answer, "OK");
     case EXPECT_ROLE:
-        return first_of(answer).kind == '$';
+        return resp_first_of(answer).kind == '$';
     case EXPECT_COPIES:
         return answer->number >= 0;
     case EXPECT_PLACE:
         return answer->number >= 1;
     case EXPECT_STEPS:
         return answer->has_only_numbers &&
-               (answer->number > ITEMS_MAX || has_all_steps(answer, words, awaited->steps));
+               (answer->number > RESP_ITEMS_MAX || has_all_steps(answer, words, awaited->steps));
     case EXPECT_ITEMS:
         return answer->has_only_numbers;
     case EXPECT_SUM:
@@ -572,7 +93,7 @@ static bool fits(const struct awaited *awaited, const struct answer *answer, con
 
 /* Violates process.replies. `awaited` is NULL if no command awaits a response. */
 static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
-                            const struct answer *answer)
+                            const struct resp_value *answer)
 {
     char shown[4 * SHOWN_MAX + 1] = "";
     char text[512];
@@ -600,7 +121,7 @@ static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
 }
 
 /* Maps the error code of a response to a status. */
-static enum sq_status status_of(const struct answer *answer)
+static enum sq_status status_of(const struct resp_value *answer)
 {
     static const struct {
         const char *word;
@@ -621,7 +142,7 @@ static enum sq_status status_of(const struct answer *answer)
 
 /* Encodes the reply to a request with steps: the word count, then for each step its result count
  * and results. */
-static size_t write_results(const struct awaited *awaited, const struct answer *answer,
+static size_t write_results(const struct awaited *awaited, const struct resp_value *answer,
                             const uint64_t *words, uint64_t *out)
 {
     uint64_t count = 0;
@@ -677,7 +198,8 @@ static void redis_read_log(struct process *process, const char *line)
 }
 
 /* Reports an error that has no status in squall, or any error of a `tell`. */
-static void note_error(struct process *process, const struct answer *answered, const char *command)
+static void note_error(struct process *process, const struct resp_value *answered,
+                       const char *command)
 {
     struct sq_env *env = process->env;
     const int size = (int)(answered->size < 180 ? answered->size : 180);
@@ -707,7 +229,7 @@ static struct connection_state *connection_state_of(struct sq_env *env,
 
 /* Checks the invariant process.replies, and returns the status that the response alone implies. */
 static enum sq_status check_answer(struct process *process, const struct awaited *awaited,
-                                   const struct answer *answered, const uint64_t *words)
+                                   const struct resp_value *answered, const uint64_t *words)
 {
     struct sq_env *env = process->env;
     if (answered->kind == '-') {
@@ -726,12 +248,12 @@ static enum sq_status check_answer(struct process *process, const struct awaited
     }
     env->trace->always(env, true, "process.replies", NULL);
     if (awaited->expected == EXPECT_ROLE) {
-        const struct answer role = first_of(answered);
-        const bool is_primary = is_text(&role, "master");
-        role_cache_of(process)->primary_epoch = is_primary ? awaited->epoch : 0;
+        const struct resp_value role = resp_first_of(answered);
+        const bool is_primary = resp_is_text(&role, "master");
+        redis_role_cache_of(process)->primary_epoch = is_primary ? awaited->epoch : 0;
         return is_primary ? SQ_OK : SQ_E_NOT_LEADER;
     }
-    if (answered->kind == '*' && answered->number > ITEMS_MAX) {
+    if (answered->kind == '*' && answered->number > RESP_ITEMS_MAX) {
         env->trace->note(env, SQ_NOTE_SERVER_ERROR, "too-long",
                          "a reply has more than 65536 elements, the most that squall can check");
         return SQ_E_CRASH;
@@ -740,10 +262,10 @@ static enum sq_status check_answer(struct process *process, const struct awaited
 }
 
 static void on_answer(struct process *process, struct connection_state *last,
-                      const struct awaited *awaited, const struct answer *answered,
+                      const struct awaited *awaited, const struct resp_value *answered,
                       const uint64_t *words)
 {
-    static uint64_t out[ITEMS_MAX + 2];
+    static uint64_t out[RESP_ITEMS_MAX + 2];
     struct sq_env *env = process->env;
     last->is_for_tell = awaited->expected == EXPECT_WORDS;
     enum sq_status status =
@@ -792,14 +314,14 @@ static void on_answer(struct process *process, struct connection_state *last,
 
 /* True if the command is a GET without ROLE that a replica may have served. It is sent again. */
 static bool repeats_read(struct process *process, struct connection *connection,
-                         const struct awaited *awaited, const struct answer *answered)
+                         const struct awaited *awaited, const struct resp_value *answered)
 {
     const struct writing writing = {process, connection, awaited->pending.reply_to};
     if (awaited->expected != EXPECT_VALUE || awaited->epoch == 0 ||
-        awaited->epoch == current_epoch(process) || !fits(awaited, answered, NULL)) {
+        awaited->epoch == redis_current_epoch(process) || !fits(awaited, answered, NULL)) {
         return false;
     }
-    if (!send_get(&writing, awaited->key)) {
+    if (!redis_send_get(&writing, awaited->key)) {
         answer(process, awaited, SQ_E_OVERLOADED, &(struct sq_buffer){NULL, 0});
     }
     return true;
@@ -808,12 +330,12 @@ static bool repeats_read(struct process *process, struct connection *connection,
 static size_t redis_receive(struct process *process, struct connection *connection,
                             const char *data, size_t size)
 {
-    static uint64_t words[ITEMS_MAX];
+    static uint64_t words[RESP_ITEMS_MAX];
     struct sq_env *env = process->env;
     struct connection_state *last = connection_state_of(env, connection);
     size_t used = 0;
     for (;;) {
-        const struct answer answered = read_all(data + used, size - used, words);
+        const struct resp_value answered = resp_read(data + used, size - used, words);
         if (answered.raw_size == 0) {
             return used;
         }

@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Turns the requests of simulated clients into Redis commands, and keeps the epochs of the role
+ * cache. */
+#include "sim/process/host/tcp.h"
+#include "sim/process/protocol/redis.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define TEXT_SIZE 4096
+#define WAIT_SIZE 64
+#define NS_PER_MS 1000000
+#define VALUE_MAX (1U << 20)
+
+/* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
+ * The first pass checks all preconditions, and the second applies the steps. */
+static const char script[] =
+    "local n=#ARGV/4 local v={} local out={} "
+    "local function get(k) if v[k]==nil then "
+    "v[k]=string.match(redis.call('GET','k'..k) or '','^%-?%d+') or false end return v[k] end "
+    "for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
+    "if s=='2' then v[k]=a elseif s=='3' then "
+    "if (get(k) or '0')~=b then return redis.error_reply('-PRECONDITION') end v[k]=a "
+    "elseif s=='4' then local x=tonumber(get(k) or '0')+tonumber(a) "
+    "if b=='1' and x<0 then return redis.error_reply('-PRECONDITION') end "
+    "v[k]=string.format('%.0f',x) end end "
+    "v={} for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
+    "local r={} local l='l'..k "
+    "if s=='1' then local x=get(k) if x then r={x} end "
+    "elseif s=='2' or s=='3' then redis.call('SET','k'..k,a) v[k]=a "
+    "elseif s=='4' then v[k]=string.format('%.0f',tonumber(get(k) or '0')+tonumber(a)) "
+    "redis.call('SET','k'..k,v[k]) "
+    "elseif s=='5' then r={tostring(redis.call('RPUSH',l,a)-1)} "
+    "elseif s=='6' then r=redis.call('LRANGE',l,a,b=='0' and -1 or tonumber(a)+tonumber(b)-1) "
+    "elseif s=='7' then local x=redis.call('LPOP',l) if x then r={x} end "
+    "elseif s=='8' then if not redis.call('LPOS',l,a) then redis.call('RPUSH',l,a) end "
+    "elseif s=='10' then r={tostring(redis.call('INCR','id'))} end "
+    "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
+
+/* -------------------------------------------------------------------------------------- epochs */
+
+void redis_start(struct process *process)
+{
+    process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct role_cache));
+    *redis_role_cache_of(process) = (struct role_cache){.epoch = 1};
+}
+
+/* Redis may notice an expired FAILOVER timeout while it serves a request. It then connects to its
+ * new primary, so connections count at any time. */
+uint64_t redis_current_epoch(const struct process *process)
+{
+    struct role_cache *cache = redis_role_cache_of(process);
+    const uint64_t activity = tcp_activity(process);
+    if ((cache->turns != process->turns && !cache->is_serving) || cache->activity != activity) {
+        cache->epoch++;
+        cache->activity = activity;
+        cache->turns = process->turns;
+    }
+    return cache->epoch;
+}
+
+/* Starts a new epoch if the program will also run for a deadline that has passed. */
+static void check_deadline(const struct process *process)
+{
+    if (process->timer != 0 && process->timer_at <= process->env->clock->monotonic(process->env)) {
+        redis_role_cache_of(process)->epoch++;
+    }
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+static bool put(const struct writing *writing, const char *data, size_t size)
+{
+    return connection_send(writing->process, writing->connection, data, size);
+}
+
+static struct awaited *expect(const struct writing *writing, enum expected expected,
+                              bool is_followed)
+{
+    struct sq_env *env = writing->process->env;
+    struct awaited *awaited = env->mem->alloc(env, sizeof(*awaited));
+    *awaited = (struct awaited){.pending = {.reply_to = writing->reply_to,
+                                            .owes_reply = expected != EXPECT_WORDS && !is_followed},
+                                .expected = expected,
+                                .is_followed = is_followed};
+    connection_push(writing->connection, &awaited->pending);
+    return awaited;
+}
+
+/* Writes the digits without a NUL, and returns their end. snprintf is too slow for SET and GET. */
+static char *append_number(char *at, uint64_t number)
+{
+    size_t count = 1;
+    for (uint64_t rest = number; rest >= 10; rest /= 10) {
+        count++;
+    }
+    for (size_t i = count; i-- > 0; number /= 10) {
+        at[i] = (char)('0' + number % 10);
+    }
+    return at + count;
+}
+
+/* Writes a bulk string: the prefix, the number, and `padding` bytes that start with a space. */
+static char *append_bulk(char *at, const char *prefix, uint64_t number, uint32_t padding)
+{
+    char head[32];
+    const size_t length = (size_t)(append_number(stpcpy(head, prefix), number) - head);
+    *at++ = '$';
+    at = stpcpy(append_number(at, length + padding), "\r\n");
+    at = mempcpy(at, head, length);
+    if (padding > 0) {
+        *at = ' ';
+        memset(at + 1, 'x', padding - 1);
+    }
+    return stpcpy(at + padding, "\r\n");
+}
+
+static bool is_write(uint32_t kind)
+{
+    return kind != SQ_STEP_READ && kind != SQ_STEP_LIST;
+}
+
+/* Encodes one step as a plain Redis command. Returns 0 if it needs the script. */
+static int write_step(const struct sq_step *step, char *text, enum expected *expected)
+{
+    const uint64_t key = step->key;
+    const int64_t last = step->other == 0 ? -1 : (int64_t)(step->value + step->other - 1);
+    switch (step->kind) {
+    case SQ_STEP_READ:
+        *expected = EXPECT_ITEM;
+        return snprintf(text, TEXT_SIZE, "GET k%" PRIu64 "\r\n", key);
+    case SQ_STEP_WRITE:
+        *expected = EXPECT_STEP_DONE;
+        return snprintf(text, TEXT_SIZE, "SET k%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
+    case SQ_STEP_ADD:
+        *expected = EXPECT_SUM;
+        return step->other != 0 ? 0
+                                : snprintf(text, TEXT_SIZE, "INCRBY k%" PRIu64 " %" PRId64 "\r\n",
+                                           key, (int64_t)step->value);
+    case SQ_STEP_APPEND:
+        *expected = EXPECT_PLACE;
+        return snprintf(text, TEXT_SIZE, "RPUSH l%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
+    case SQ_STEP_LIST:
+        *expected = EXPECT_ITEMS;
+        return snprintf(text, TEXT_SIZE, "LRANGE l%" PRIu64 " %" PRIu64 " %" PRId64 "\r\n", key,
+                        step->value, last);
+    case SQ_STEP_TAKE:
+        *expected = EXPECT_ITEM;
+        return snprintf(text, TEXT_SIZE, "LPOP l%" PRIu64 "\r\n", key);
+    default:
+        return 0;
+    }
+}
+
+static int add_word(char *text, int at, uint64_t word, bool is_signed)
+{
+    char digits[24];
+    const int length = is_signed ? snprintf(digits, sizeof(digits), "%" PRId64, (int64_t)word)
+                                 : snprintf(digits, sizeof(digits), "%" PRIu64, word);
+    return at + snprintf(text + at, 64, "$%d\r\n%s\r\n", length, digits);
+}
+
+static bool changes(const void *data, uint32_t kind, uint32_t steps)
+{
+    bool has_write = kind == SQ_KV_UPDATE;
+    for (uint32_t i = 0; i < steps; i++) {
+        has_write = has_write || is_write(sq_steps_at(data, i).kind);
+    }
+    return has_write;
+}
+
+static int write_script(const void *data, uint32_t count, char *text, size_t room)
+{
+    /* Without the flag, Redis rejects the script wherever it rejects writes. */
+    const char *head = changes(data, SQ_KV_STEPS, count) ? "#!lua\n" : "#!lua flags=no-writes\n";
+    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s%s\r\n$1\r\n0\r\n", 3 + 4 * count,
+                      strlen(head) + sizeof(script) - 1, head, script);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sq_step step = sq_steps_at(data, i);
+        at = add_word(text, at, step.kind, false);
+        at = add_word(text, at, step.key, false);
+        at = add_word(text, at, step.value, step.kind == SQ_STEP_ADD);
+        at = add_word(text, at, step.other, false);
+    }
+    return at;
+}
+
+/* Sends a read, after ROLE if only a primary may serve it. */
+static bool put_read(const struct writing *writing, const char *data, size_t size)
+{
+    static const char role[] = "*1\r\n$4\r\nROLE\r\n";
+    const bool reads_any = writing->process->env->options[OPTION_READS].number == 1;
+    if (!reads_any) {
+        if (sizeof(role) + size > connection_room(writing->process, writing->connection)) {
+            return false;
+        }
+        /* A real client sends no ROLE, so cpuPerRequest must not count it. */
+        shm_put_part(writing->process->shm, writing->connection->socket, role, sizeof(role) - 1);
+        expect(writing, EXPECT_ROLE, true)->epoch = redis_current_epoch(writing->process);
+    }
+    return put(writing, data, size);
+}
+
+static bool send_steps(const struct writing *writing, const struct sq_request *request,
+                       uint32_t count, bool waits)
+{
+    static char text[sizeof(script) + SQ_STEPS_MAX * 128UL + 256];
+    const struct sq_step first = sq_steps_at(request->data, 0);
+    enum expected expected = EXPECT_STEPS;
+    int length = count == 1 ? write_step(&first, text, &expected) : 0;
+    if (length == 0) {
+        expected = EXPECT_STEPS;
+        length = write_script(request->data, count, text, sizeof(text));
+    }
+    if (changes(request->data, SQ_KV_STEPS, count) ? !put(writing, text, (size_t)length)
+                                                   : !put_read(writing, text, (size_t)length)) {
+        return false;
+    }
+    expect(writing, expected, waits)->steps = count;
+    return true;
+}
+
+bool redis_send_get(const struct writing *writing, uint64_t key)
+{
+    char text[32];
+    const char *end = stpcpy(append_number(stpcpy(text, "GET k"), key), "\r\n");
+    const size_t length = (size_t)(end - text);
+    const uint64_t epoch = redis_current_epoch(writing->process);
+    const bool is_primary = redis_role_cache_of(writing->process)->primary_epoch == epoch;
+    if (is_primary ? !put(writing, text, length) : !put_read(writing, text, length)) {
+        return false;
+    }
+    struct awaited *awaited = expect(writing, EXPECT_VALUE, false);
+    awaited->epoch = is_primary ? epoch : 0;
+    awaited->key = key;
+    return true;
+}
+
+static bool send_plain(const struct writing *writing, const struct sq_kv_request *asked, bool waits)
+{
+    static char text[VALUE_MAX + 128];
+    if (asked->kind == SQ_KV_READ) {
+        return redis_send_get(writing, asked->key);
+    }
+    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), "k", asked->key, 0);
+    end =
+        append_bulk(end, "", asked->value, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
+    const size_t size = (size_t)(end - text);
+    if (size + WAIT_SIZE > connection_room(writing->process, writing->connection)) {
+        return false;
+    }
+    put(writing, text, size);
+    expect(writing, EXPECT_DONE, waits);
+    return true;
+}
+
+static void send_wait(const struct writing *writing)
+{
+    const struct sq_value *values = writing->process->env->options;
+    char text[WAIT_SIZE];
+    const int length =
+        snprintf(text, sizeof(text), "WAIT %" PRId64 " %" PRId64 "\r\n", values[OPTION_WAIT].number,
+                 values[OPTION_WAIT_TIMEOUT].number / NS_PER_MS);
+    put(writing, text, (size_t)length);
+    expect(writing, EXPECT_COPIES, false);
+}
+
+static void send_request(struct process *process, const struct sq_request *request)
+{
+    struct sq_env *env = process->env;
+    struct sq_kv_request asked = {.kind = 0};
+    const uint32_t steps = sq_steps_count(request->data, request->size, &asked);
+    const bool is_known = steps > 0 ? sq_steps_at(request->data, 0).kind <= SQ_STEP_ID
+                                    : sq_kv_decode(request->data, request->size, &asked);
+    struct writing writing = {.process = process, .reply_to = request->reply_to};
+    enum sq_status status = is_known ? SQ_E_REFUSED : SQ_E_NOT_SUPPORTED;
+    if (is_known) {
+        writing.connection = connection_for_session(process, &protocol_redis, asked.session);
+    }
+    if (writing.connection != NULL) {
+        const bool waits =
+            env->options[OPTION_WAIT].number > 0 && changes(request->data, asked.kind, steps);
+        const bool is_sent = steps > 0 ? send_steps(&writing, request, steps, waits)
+                                       : send_plain(&writing, &asked, waits);
+        if (is_sent && waits) {
+            send_wait(&writing);
+        }
+        status = is_sent ? SQ_OK : SQ_E_OVERLOADED;
+    }
+    if (status != SQ_OK) {
+        env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
+    }
+}
+
+/* Runs the program itself, to tell the effects of the request from all other activity. */
+void redis_request(struct process *process, const struct sq_request *request)
+{
+    struct role_cache *cache = redis_role_cache_of(process);
+    const bool was_serving = cache->is_serving;
+    redis_current_epoch(process);
+    check_deadline(process);
+    cache->is_serving = true;
+    send_request(process, request);
+    run_until_idle(process);
+    cache->turns = process->turns;
+    cache->is_serving = was_serving;
+}
+
+void redis_tell(struct process *process, int64_t which)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *commands = &env->options[OPTION_TELL];
+    const char *command = commands->text;
+    struct writing writing = {.process = process};
+    if (which < 1 || which > commands->number) {
+        env->trace->refuse(env);
+        return;
+    }
+    for (int64_t i = 1; i < which; i++) {
+        command += strlen(command) + 1;
+    }
+    writing.connection = connection_for_signals(process, &protocol_redis);
+    if (writing.connection == NULL || !put(&writing, command, strlen(command))) {
+        env->trace->refuse(env);
+        return;
+    }
+    put(&writing, "\r\n", 2);
+    expect(&writing, EXPECT_WORDS, false)->command = command;
+}
