@@ -62,6 +62,7 @@ static const struct fs_lock *find_conflict(const struct fs *fs, const struct fs_
 /* Releases what the owner holds of the range. A lock may be split in two. */
 static void release_range(struct fs *fs, const struct fs_lock *range)
 {
+    ASSERT(range->first >= 0 && range->first <= range->last);
     for (uint32_t i = fs->locks.count; i > 0; i--) {
         const struct fs_lock old = *lock_at(&fs->locks, i - 1);
         if (!is_same_family(&old, range) || old.owner != range->owner || !overlaps(&old, range)) {
@@ -93,6 +94,7 @@ static void acquire(struct fs *fs, struct fs_lock wanted)
             remove_at(&fs->locks, i - 1);
         }
     }
+    ASSERT(wanted.first <= wanted.last);
     vec_append(&fs->locks, &wanted);
 }
 
@@ -164,6 +166,7 @@ static void describe(const struct fs_lock *conflict, struct flock *range)
 /* True if the holder of `conflict` waits, directly or through others, for a lock of `owner`. */
 static bool is_deadlock(const struct fs *fs, uint64_t owner, const struct fs_lock *conflict)
 {
+    ASSERT(conflict->owner != owner);
     for (uint32_t step = 0; conflict != NULL && step <= DEADLOCK_STEPS; step++) {
         if (conflict->owner == owner) {
             return true;

@@ -21,6 +21,7 @@ struct walk {
 /* The lookup continues outside, at "/" and the rest of the path. */
 static int leave(const struct walk *walk)
 {
+    ASSERT(walk->fs->options.is_below_root && walk->call->rest != NULL);
     const char *rest = walk->at + strspn(walk->at, "/");
     if (snprintf(walk->call->rest, FS_PATH_SIZE, "/%s", rest) >= FS_PATH_SIZE) {
         return -ENAMETOOLONG;
@@ -41,6 +42,7 @@ static int restart(struct walk *walk)
 
 static int follow(struct walk *walk, const struct disk_inode *link)
 {
+    ASSERT(S_ISLNK(link->attributes.mode));
     char *path = walk->fs->path;
     const size_t rest = strlen(walk->at) + 1;
     if (++walk->links > LINKS_MAX) {
@@ -64,6 +66,7 @@ static int step(struct walk *walk, struct fs_place *place)
 {
     const struct fs *fs = walk->fs;
     const size_t length = strcspn(walk->at, "/");
+    ASSERT(length > 0);
     if (!fs_may(walk->call, walk->directory, X_OK)) {
         return -EACCES;
     }

@@ -34,6 +34,7 @@ static void require(const void *mapped)
 
 static void show(const struct fs_view *view)
 {
+    ASSERT(view->file->inode->window != NULL);
     require(mmap(view->start, view->size, view->protection,
                  MAP_FIXED | MAP_NORESERVE | (view->is_shared ? MAP_SHARED : MAP_PRIVATE),
                  view->file->inode->window->memory, view->offset));
@@ -41,6 +42,7 @@ static void show(const struct fs_view *view)
 
 static void hide(void *start, size_t size)
 {
+    ASSERT((uintptr_t)start % page_bytes() == 0 && size % page_bytes() == 0);
     require(mmap(start, size, PROT_READ | PROT_WRITE,
                  MAP_FIXED | MAP_NORESERVE | MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
 }

@@ -40,6 +40,8 @@ static void serve(struct process *process, uint32_t thread)
     struct shm_disk *disk = &process->shm->files.disk[thread];
     struct fs_call call = disk->call;
     const bool is_staged = call.op == FS_WRITE && call.size > SHM_CHUNK;
+    SHM_ASSERT(is_staged ? process->staged[thread] != NULL
+                         : call.op != FS_READ || call.size <= SHM_CHUNK);
     call.path = call.path != NULL ? disk->path : NULL;
     call.other_path = call.other_path != NULL ? disk->other_path : NULL;
     call.rest = disk->rest;
@@ -64,6 +66,7 @@ static void answer(struct sq_env *env, void *argument)
     struct shm_thread *thread = argument;
     struct process *process = process_of(env);
     const struct shm_disk *disk = &process->shm->files.disk[thread - process->shm->thread];
+    SHM_ASSERT(thread->awaits_disk != 0);
     reference(env, &disk->call, FS_CLOSE);
     if (thread->state == THREAD_FREE && disk->call.op == FS_OPEN && disk->result > 0) {
         fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = (uint32_t)disk->result});

@@ -60,6 +60,7 @@ static const char *split_line(char *line, char **argument)
 
 static void add_front(struct executable *program, const char *word)
 {
+    SHM_ASSERT(program->word_count < WORDS_MAX);
     for (uint32_t i = program->word_count; i > 0; i--) {
         memcpy(program->words[i], program->words[i - 1], PATH_SIZE);
     }

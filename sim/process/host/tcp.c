@@ -108,6 +108,7 @@ static uint32_t find_socket(struct process *process, uint64_t id)
 static void transmit(struct process *process, const struct stream *route,
                      const struct message *message, struct sq_buffer data)
 {
+    SHM_ASSERT(data.size == 0 || message->kind == MESSAGE_DATA);
     struct streams *streams = process->streams;
     if (route->peer != process->env->self) {
         kernel_send(process->env, route->peer, route->tcp,
@@ -184,6 +185,7 @@ void tcp_send_request(struct process *process, uint32_t socket)
 void tcp_send_probe(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_NODE);
     send_once(process, stream->peer,
               (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
 }
@@ -193,6 +195,7 @@ static void fail(struct process *process, uint32_t socket, int error)
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
+    SHM_ASSERT(stream->kind != STREAM_NONE);
     process->streams->changes++;
     kernel_abort(stream->tcp);
     stream->kind = STREAM_NONE;
@@ -295,6 +298,7 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
 
 static void open_window(struct process *process, struct shm_socket *own, uint32_t size)
 {
+    SHM_ASSERT(shm_is_tcp(own));
     if (own->tcp.window == 0 && size > 0) {
         shm_notify(process->shm, own->description, POLLOUT | POLLWRNORM);
     }
@@ -374,6 +378,7 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_NODE && message->number == stream->received);
     stream->received++;
     if (message->kind == MESSAGE_OPENED) {
         stream->peer_id = message->from;
@@ -524,6 +529,8 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
         process->hooks->on_console(process, data, record->size);
         return;
     }
+    SHM_ASSERT(shm_is_tcp(socket_at(process, socket)) &&
+               socket_at(process, socket)->state != SOCKET_FREE);
     struct stream *stream = tcp_stream(process, socket);
     switch ((enum shm_net_record)record->kind) {
     case RECORD_CONNECT:

@@ -33,6 +33,7 @@ static int64_t earlier(int64_t one, int64_t other)
 /* When TCP_USER_TIMEOUT ends a wait that began at this time. */
 static int64_t limit_from(const struct timers *timers, int64_t since_ns)
 {
+    SHM_ASSERT(timers->limit_ns >= 0);
     return timers->limit_ns > 0 ? since_ns + timers->limit_ns : SHM_NEVER;
 }
 
@@ -76,6 +77,7 @@ static int64_t run_connecting(const struct timers *timers)
 /* The interval doubles, because it equals the time for which the buffer has been full. */
 static int64_t next_window_probe(const struct stream *stream)
 {
+    SHM_ASSERT(stream->is_full);
     const int64_t last_ns = stream->probe_ns > stream->full_ns ? stream->probe_ns : stream->full_ns;
     return last_ns + earlier(last_ns - stream->full_ns + INTERVAL_NS_MIN, INTERVAL_NS_MAX);
 }
@@ -99,6 +101,7 @@ static int64_t run_keepalive(const struct timers *timers)
     const struct stream *stream = timers->stream;
     const int64_t idle_ns = timers->options[SOCKET_KEEPALIVE_IDLE_S] * NS_PER_S;
     const int64_t interval_ns = timers->options[SOCKET_KEEPALIVE_INTERVAL_S] * NS_PER_S;
+    SHM_ASSERT(idle_ns > 0 && interval_ns > 0);
     const int64_t due_ns =
         stream->probes == 0 ? stream->active_ns + idle_ns : stream->probe_ns + interval_ns;
     if (timers->now_ns < due_ns) {

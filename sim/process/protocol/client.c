@@ -99,6 +99,7 @@ static void finish(struct process *process, struct job *job, enum sq_status stat
 {
     struct sq_env *env = process->env;
     const struct client_results *results = &client_of(process)->results;
+    SHM_ASSERT(status != SQ_OK || results->count > 0);
     env->call->reply(env, job->reply_to, status, SQ_NODE_NONE, results->words,
                      status == SQ_OK ? results->count * sizeof(uint64_t) : 0);
     env->mem->free(env, job);
@@ -106,6 +107,7 @@ static void finish(struct process *process, struct job *job, enum sq_status stat
 
 static void kill_copy(struct process *process, struct copy *copy)
 {
+    SHM_ASSERT(copy->pid > 0);
     copy->state = COPY_KILLED;
     launch_signal(process, -copy->pid, SIGKILL);
     launch_signal(process, copy->pid, SIGKILL); /* it may have left its process group */
@@ -163,6 +165,7 @@ static void describe_stderr(const struct copy *copy, char *text, size_t room)
 static void note_error(struct process *process, const char *error, const char *text)
 {
     struct client *client = client_of(process);
+    SHM_ASSERT(client->error_count <= ERROR_KINDS);
     char kind[ERROR_SIZE];
     size_t size = 0;
     for (const char *at = error; *at != '\0' && size + 1 < sizeof(kind);) {
@@ -200,6 +203,7 @@ static enum sq_status status_of(bool is_definite, const char *error)
 static enum sq_status read_failure(struct process *process, const struct copy *copy,
                                    bool is_definite)
 {
+    SHM_ASSERT(copy->state == COPY_BUSY && copy->job != NULL);
     const struct client_request *request = &copy->job->request;
     const char *error = json_find(copy->line, "error");
     const char *type = is_definite ? "fail" : "info";
@@ -232,6 +236,7 @@ static enum sq_status read_failure(struct process *process, const struct copy *c
 /* Returns NULL, or what is wrong with the line apart from its value. */
 static const char *check_line(const struct client *client, const struct copy *copy)
 {
+    SHM_ASSERT((copy->job != NULL) == (copy->state == COPY_BUSY));
     const char *line = copy->line + strspn(copy->line, " \t");
     const char *type = json_find(line, "type");
     uint64_t id = 0;
@@ -302,6 +307,7 @@ static struct copy *choose_copy(struct client *client, const struct client_reque
 
 static void start_job(struct process *process, struct copy *copy, struct job *job)
 {
+    SHM_ASSERT(copy->state == COPY_FREE && copy->job == NULL);
     struct client *client = client_of(process);
     const sq_time now = now_of(process);
     char line[CLIENT_REQUEST_SIZE];
@@ -460,6 +466,7 @@ static void abandon_job(struct process *process, struct copy *copy, enum sq_stat
 static void on_copy_exit(struct process *process, void *context, int status)
 {
     struct copy *copy = context;
+    SHM_ASSERT(copy->state != COPY_DOWN && copy->pid > 0);
     if (copy->state != COPY_KILLED && copy->has_input) {
         copy->exits++;
         report_exit(process, copy, status);
@@ -477,6 +484,7 @@ static void on_copy_exit(struct process *process, void *context, int status)
 
 static void start_copy(struct process *process, struct copy *copy)
 {
+    SHM_ASSERT(copy->state == COPY_DOWN && copy->job == NULL);
     char variable[32];
     (void)snprintf(variable, sizeof(variable), "SQUALL_COPY=%u", copy->number);
     copy->pid = launch_spawn(process, &(struct spawn_options){
@@ -501,6 +509,7 @@ static void start_copy(struct process *process, struct copy *copy)
 
 static void kill_stuck(struct process *process, struct copy *copy)
 {
+    SHM_ASSERT(copy->state == COPY_BUSY);
     process->env->trace->log(process->env, "copy %u is stuck and is killed", copy->number);
     process->env->trace->note(process->env, SQ_NOTE_SERVER_ERROR, "stuck client",
                               "a copy of the client did not respond within 'stuckTimeout' and was "
@@ -610,6 +619,7 @@ static void client_request(struct process *process, const struct sq_request *req
         finish(process, job, SQ_E_NOT_SUPPORTED);
         return;
     }
+    SHM_ASSERT(*client->end == NULL);
     *client->end = job;
     dispatch(process);
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/json.h"
 #include "sim/host/program_load.h"
+#include "sim/process/shm/shm_base.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -32,6 +33,7 @@ struct client_operation {
 
 __attribute__((format(printf, 2, 3))) static void put(struct line *line, const char *format, ...)
 {
+    SHM_ASSERT(line->length < CLIENT_REQUEST_SIZE);
     const size_t room = CLIENT_REQUEST_SIZE - line->length;
     va_list arguments;
     va_start(arguments, format);
@@ -115,6 +117,7 @@ static void write_transaction(struct line *line, const struct client_request *re
 
 static void add(struct client_results *results, uint64_t word)
 {
+    SHM_ASSERT(results->count <= results->capacity);
     if (results->count == results->capacity) {
         struct sq_env *env = results->env;
         results->capacity = 2 * results->capacity + 64;
@@ -502,6 +505,7 @@ bool client_request_decode(struct sq_env *env, const struct sq_request *from,
 size_t client_request_write(const struct client_request *request, uint64_t id,
                             char line[CLIENT_REQUEST_SIZE])
 {
+    SHM_ASSERT(request->operation != NULL && request->step_count > 0);
     struct line out = {line, 0};
     put(&out, "{\"id\":%" PRIu64 ",\"f\":\"%s\"", id, request->operation->name);
     request->operation->write(&out, request);
@@ -515,6 +519,7 @@ const char *client_response_read(const struct client_request *request, const cha
     results->count = 0;
     add(results, 0);
     const char *wrong = request->operation->read(results, request, json_find(response, "value"));
+    SHM_ASSERT(wrong != NULL || results->count > 1);
     results->words[0] = results->count - 1;
     if (request->is_plain) { /* the reply is only the value that was read */
         results->words[0] = results->count == 3 ? results->words[2] : 0;

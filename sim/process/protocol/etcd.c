@@ -97,6 +97,7 @@ bool etcd_check(struct etcd *etcd, const char *path, const char *text)
 
 void etcd_add_results(struct etcd *etcd, const void *words, size_t count)
 {
+    SHM_ASSERT(etcd->results.size % sizeof(uint64_t) == 0 && (words != NULL || count == 0));
     const uint64_t head = count;
     if (etcd->results.size == 0) {
         http_buffer_extend(etcd->env, &etcd->results, sizeof(struct sq_kv_reply));
@@ -120,6 +121,7 @@ void etcd_reply(struct etcd *etcd, struct sq_reply_to reply_to, enum sq_status s
 /* The reply to a plain request is only the result of its step, or 0. */
 static void reply_plain(const struct etcd_call *call)
 {
+    SHM_ASSERT(call->is_plain && call->step_count == 1);
     struct etcd *etcd = call->etcd;
     uint64_t words[3] = {0};
     SHM_ASSERT(etcd->results.size <= sizeof(words));
@@ -151,6 +153,7 @@ static void finish(struct etcd_call *call, enum sq_status status)
 
 static void on_response(struct http_call *http, enum http_event event, const char *text)
 {
+    SHM_ASSERT(event != HTTP_EVENT_LINE && http->link == NULL);
     struct etcd_call *call = (struct etcd_call *)http;
     const char *path = call->path;
     enum sq_status status = SQ_E_CRASH;
@@ -167,6 +170,7 @@ static void on_response(struct http_call *http, enum http_event event, const cha
 enum sq_status etcd_post(struct etcd_call *call,
                          enum sq_status (*on_result)(struct etcd_call *, const char *))
 {
+    SHM_ASSERT(call->path != NULL);
     struct etcd *etcd = call->etcd;
     call->on_result = on_result;
     call->posts++;
@@ -195,6 +199,7 @@ static bool is_among(const struct sq_step *steps, uint32_t count, uint32_t first
 
 static enum sq_status start(struct etcd_call *call)
 {
+    SHM_ASSERT(call->posts == 0 && call->etcd->body.size == 0);
     const struct sq_step *steps = call->steps;
     const uint32_t count = call->step_count;
     if (is_among(steps, count, SQ_STEP_READ, SQ_STEP_ID)) {
@@ -293,6 +298,7 @@ static void etcd_timer(struct process *process, uint64_t tag)
         return;
     }
     if (etcd->status_call.link == NULL) {
+        SHM_ASSERT(etcd->body.size == 0);
         etcd_write(etcd, "{}");
         http_post(process, &etcd->client, &etcd->status_call, STATUS_PATH, &etcd->body);
         etcd->body.size = 0;

@@ -87,6 +87,7 @@ void etcd_write_consistency(struct etcd *etcd)
 
 void etcd_begin(struct etcd_call *call, enum etcd_operation operation, struct etcd_key key)
 {
+    SHM_ASSERT(call->is_transaction == (call->etcd->body.size > 0));
     if (call->is_transaction) {
         etcd_write(call->etcd, "{\"%s\":", operations[operation].request);
     } else {
@@ -104,6 +105,7 @@ void etcd_end(struct etcd_call *call)
 
 void etcd_begin_transaction(struct etcd_call *call)
 {
+    SHM_ASSERT(call->etcd->body.size == 0);
     call->is_transaction = true;
     call->path = "/v3/kv/txn";
     etcd_write(call->etcd, "{\"compare\":[");
@@ -163,6 +165,7 @@ static const char *read_bytes(struct etcd *etcd, const char *object, const char 
     const int size = b64_pton(text + length + 1, (unsigned char *)text, length + 1);
     etcd_expect(etcd, size >= 0, "a key or value is not base64");
     plain->size = size < 0 ? 0 : (size_t)size;
+    SHM_ASSERT(plain->size <= length);
     text[plain->size] = '\0';
     return text;
 }
@@ -226,6 +229,7 @@ const char *etcd_read_pair(struct etcd *etcd, const char *range, struct etcd_key
 
 struct etcd_responses etcd_responses_of(struct etcd_call *call, const char *result, uint32_t count)
 {
+    SHM_ASSERT(call->is_transaction || count == 1);
     etcd_read_revision(call->etcd, result);
     if (!call->is_transaction) {
         return (struct etcd_responses){call, result};

@@ -46,6 +46,7 @@ static struct copy *copy_of(struct copies *copies, const struct sq_step *step)
             return &copies->copy[i];
         }
     }
+    SHM_ASSERT(copies->count < SQ_STEPS_MAX);
     copies->copy[copies->count] = (struct copy){.key = key_of(step)};
     return &copies->copy[copies->count++];
 }
@@ -68,6 +69,7 @@ static void copies_release(struct copies *copies, struct sq_env *env)
 
 static uint64_t *items_of(const struct copy *copy)
 {
+    SHM_ASSERT(copy->items.size % WORD == 0);
     return (uint64_t *)(void *)copy->items.data;
 }
 
@@ -117,10 +119,12 @@ static void apply_to_list(struct etcd *etcd, struct copy *copy, const struct sq_
 /* Adds the step's results to the reply. False: its precondition does not hold. */
 static bool apply(struct etcd *etcd, struct copy *copy, const struct sq_step *step)
 {
+    SHM_ASSERT(is_same(copy->key, key_of(step)));
     if (copy->key.space == ETCD_LISTS) {
         apply_to_list(etcd, copy, step);
         return true;
     }
+    SHM_ASSERT(copy->items.size <= WORD);
     const uint64_t old = copy->items.size > 0 ? items_of(copy)[0] : 0;
     if (step->kind == SQ_STEP_READ) {
         etcd_add_results(etcd, &old, copy->items.size > 0 ? 1 : 0);
@@ -137,6 +141,7 @@ static bool apply(struct etcd *etcd, struct copy *copy, const struct sq_step *st
 
 static void read_copy(struct etcd *etcd, struct copy *copy, const char *range)
 {
+    SHM_ASSERT(copy->items.size == 0 && !copy->is_changed);
     const char *pair = etcd_read_pair(etcd, range, copy->key);
     copy->revision = etcd_read_number(etcd, pair, "mod_revision");
     if (copy->key.space == ETCD_LISTS) {
@@ -153,6 +158,7 @@ static enum sq_status on_copies(struct etcd_call *call, const char *result);
 
 static void write_ranges(struct etcd_call *call)
 {
+    SHM_ASSERT(call->is_transaction);
     struct copies copies;
     copies_init(&copies, call);
     for (uint32_t i = 0; i < copies.count; i++) {
@@ -164,6 +170,7 @@ static void write_ranges(struct etcd_call *call)
 /* The results were computed before the write, and wait in call->results. */
 static enum sq_status on_written(struct etcd_call *call, const char *result)
 {
+    SHM_ASSERT(call->put_count > 0);
     if (!json_is_true(json_find(result, "succeeded"))) {
         return on_copies(call, result);
     }
@@ -177,6 +184,7 @@ static enum sq_status on_written(struct etcd_call *call, const char *result)
 
 static enum sq_status write_copies(struct etcd_call *call, const struct copies *copies)
 {
+    SHM_ASSERT(call->posts <= POSTS_MAX);
     struct etcd *etcd = call->etcd;
     if (call->posts == POSTS_MAX || etcd->env->clock->monotonic(etcd->env) > call->http.deadline) {
         return SQ_E_CONFLICT;
@@ -299,6 +307,7 @@ static void write_comparison(struct etcd *etcd, const struct sq_step *step)
 
 static void write_operation(struct etcd_call *call, const struct sq_step *step, bool only_reads)
 {
+    SHM_ASSERT(is_read(step) || !only_reads);
     struct etcd *etcd = call->etcd;
     etcd_begin(call, is_read(step) ? ETCD_RANGE : ETCD_PUT, key_of(step));
     if (!is_read(step)) {

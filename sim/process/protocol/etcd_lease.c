@@ -28,6 +28,7 @@ static enum sq_status on_renewed(struct etcd_call *call, const char *result)
 
 static enum sq_status on_locked(struct etcd_call *call, const char *result)
 {
+    SHM_ASSERT(call->is_transaction && call->steps[0].kind == SQ_STEP_LOCK);
     struct etcd *etcd = call->etcd;
     const struct sq_step *step = &call->steps[0];
     const bool is_new = json_is_true(json_find(result, "succeeded"));
@@ -65,6 +66,7 @@ static enum sq_status post_lock(struct etcd_call *call, const struct sq_step *st
 
 static enum sq_status on_swapped(struct etcd_call *call, const char *result)
 {
+    SHM_ASSERT(call->is_transaction == (call->steps[0].other != 0));
     struct etcd *etcd = call->etcd;
     const bool is_done = !call->is_transaction || json_is_true(json_find(result, "succeeded"));
     struct etcd_responses responses = etcd_responses_of(call, result, is_done ? 1 : 0);
@@ -100,6 +102,7 @@ static enum sq_status post_swap(struct etcd_call *call, const struct sq_step *st
 
 enum sq_status etcd_lease_start(struct etcd_call *call)
 {
+    SHM_ASSERT(call->step_count == 1);
     const struct sq_step *step = &call->steps[0];
     if (step->kind == SQ_STEP_LOCK || step->kind == SQ_STEP_SWAP) {
         return step->kind == SQ_STEP_LOCK ? post_lock(call, step) : post_swap(call, step);

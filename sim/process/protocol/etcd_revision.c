@@ -5,6 +5,7 @@
 
 static enum etcd_operation operation_of(const struct sq_step *step)
 {
+    SHM_ASSERT(step->kind != SQ_STEP_COMPACT);
     return step->kind == SQ_STEP_PUT      ? ETCD_PUT
            : step->kind == SQ_STEP_DELETE ? ETCD_DELETE
                                           : ETCD_RANGE;

@@ -28,6 +28,7 @@ struct etcd_watch {
 /* The second step, if any, is a progress request, which has no results. */
 static void reply(struct etcd *etcd, struct sq_reply_to reply_to, uint32_t step_count)
 {
+    SHM_ASSERT(step_count == 1 || step_count == 2);
     for (uint32_t i = 1; i < step_count; i++) {
         etcd_add_results(etcd, NULL, 0);
     }
@@ -46,6 +47,7 @@ static void end_stream(struct etcd_watch *watch, enum sq_status status)
 
 static void add_event(struct etcd_watch *watch, struct sq_watch_event event)
 {
+    SHM_ASSERT(watch->events.size % EVENT_SIZE == 0);
     http_buffer_add(watch->etcd->env, &watch->events, &event, EVENT_SIZE);
 }
 
@@ -106,6 +108,7 @@ static void on_event(struct http_call *call, enum http_event event, const char *
         watch->events.size = size;
         end_stream(watch, status == SQ_OK ? SQ_E_UNAVAILABLE : status);
     } else if (created_at > 0) {
+        SHM_ASSERT(watch->owes_reply);
         watch->owes_reply = false;
         etcd_add_results(etcd, &created_at, 1);
         reply(etcd, watch->reply_to, watch->step_count);
@@ -122,6 +125,7 @@ static void drop(struct etcd_watch **place)
     struct sq_env *env = watch->etcd->env;
     *place = watch->next;
     end_stream(watch, SQ_E_UNAVAILABLE);
+    SHM_ASSERT(watch->http.link == NULL && !watch->owes_reply);
     env->mem->free(env, watch->events.data);
     env->mem->free(env, watch);
 }
@@ -151,6 +155,7 @@ static void request_progress(struct etcd_watch *watch)
 
 static void open_watch(struct etcd_watch *watch, const struct sq_step *step)
 {
+    SHM_ASSERT(watch->owes_reply && watch->etcd->body.size == 0);
     struct etcd *etcd = watch->etcd;
     const struct etcd_key key = {ETCD_REVISIONED, step->key == SQ_KEY_ALL ? 0 : step->key};
     etcd_write(etcd, "{\"create_request\":{\"progress_notify\":true");

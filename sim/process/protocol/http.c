@@ -82,6 +82,7 @@ static void end_call(struct http_link *link, enum http_event event)
 {
     struct http_call *call = link->call;
     if (call != NULL) {
+        SHM_ASSERT(call->link == link);
         link->call = NULL;
         call->link = NULL;
         raise_event(link, call, event, link->body.size > 0 ? link->body.data : "");
@@ -198,6 +199,7 @@ void http_continue(struct http_call *call, const char *data, size_t size)
 
 void http_set_reading(struct http_call *call, bool is_reading)
 {
+    SHM_ASSERT(call->is_stream);
     struct http_link *link = call->link;
     if (link != NULL && is_open(link)) {
         tcp_set_client_reading(link->process, link->connection.socket, is_reading);
@@ -207,6 +209,7 @@ void http_set_reading(struct http_call *call, bool is_reading)
 void http_cancel(struct http_call *call)
 {
     if (call->link != NULL) {
+        SHM_ASSERT(call->link->call == call);
         disconnect(call->link);
         call->link->call = NULL;
         call->link = NULL;
@@ -295,6 +298,7 @@ size_t http_receive(struct process *process, struct connection *connection, cons
 /* A response without a length ends with its connection. */
 void http_closed(struct process *process, struct connection *connection)
 {
+    SHM_ASSERT(connection->socket == SHM_SOCKETS);
     struct http_link *link = (struct http_link *)connection;
     (void)process;
     if (link->call != NULL) {

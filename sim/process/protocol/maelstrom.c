@@ -47,6 +47,7 @@ static enum workload workload_of(const struct process *process)
 
 static uint32_t step_count(const struct asked *asked)
 {
+    SHM_ASSERT(asked->steps <= SQ_STEPS_MAX);
     return asked->steps == 0 ? 1 : asked->steps;
 }
 
@@ -81,6 +82,7 @@ static void write_line(struct process *process, const char *line, size_t size)
 /* The number of this process's client, starting at 1. */
 static uint32_t own_client(const struct sq_env *env)
 {
+    SHM_ASSERT(env->self - env->group_first < env->group_size);
     return env->self - env->group_first + 1 + (env->incarnation - 1) * env->group_size;
 }
 
@@ -99,6 +101,7 @@ static void write_message(struct process *process, uint64_t id, const char *body
 /* Maelstrom nodes know only their own group. */
 static const char *member_name(const struct sq_env *env, uint32_t index)
 {
+    SHM_ASSERT(index < env->group_size);
     return program_node_name(env, env->group_first + index);
 }
 
@@ -134,6 +137,7 @@ static int add_names(const struct process *process, char *text, size_t room, sq_
 
 static void maelstrom_start(struct process *process)
 {
+    SHM_ASSERT(process->protocol_state == NULL);
     struct sq_env *env = process->env;
     struct maelstrom *maelstrom = env->mem->alloc(env, sizeof(*maelstrom));
     *maelstrom = (struct maelstrom){.ids = TOPOLOGY_ID};
@@ -284,6 +288,7 @@ static bool send_request(struct process *process, struct asked *asked)
 {
     static char body[BODY_SIZE];
     struct maelstrom *maelstrom = maelstrom_of(process);
+    SHM_ASSERT(maelstrom->is_ready && asked->id > TOPOLOGY_ID);
     if (write_request(process, asked, body) == 0) {
         return false;
     }
@@ -361,6 +366,7 @@ static void add_value(struct results *results, const char *value)
 static void add_records(struct results *results, const struct log_read *read,
                         const struct sq_step *step)
 {
+    SHM_ASSERT(step->value >= read->first_position);
     const size_t at = results->count;
     const uint64_t first = step->value - read->first_position;
     add(results, 0);
@@ -484,6 +490,7 @@ static bool check_reply(struct process *process, const struct asked *asked, cons
     char text[512] = "";
     request[0] = '{';
     const int length = 1 + write_request(process, asked, request + 1);
+    SHM_ASSERT(length > 1 && (size_t)length + 2 <= sizeof(request));
     memcpy(request + length, "}", 2);
     bool reads_lists = false;
     for (uint32_t i = 0; i < asked->steps; i++) {
@@ -646,6 +653,7 @@ static size_t maelstrom_receive(struct process *process, struct connection *conn
         maelstrom->room = 2 * (maelstrom->size + size) + 4096;
         maelstrom->line = env->mem->realloc(env, maelstrom->line, maelstrom->room);
     }
+    SHM_ASSERT(maelstrom->size + size < maelstrom->room);
     for (size_t i = 0; i < size; i++) {
         if (data[i] != '\n') {
             maelstrom->line[maelstrom->size++] = data[i];

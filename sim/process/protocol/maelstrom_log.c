@@ -40,6 +40,7 @@ static struct log *log_of(struct process *process, uint64_t key)
 
 static void append(struct sq_env *env, struct records *records, struct record record)
 {
+    SHM_ASSERT(records->count <= records->capacity);
     if (records->count == records->capacity) {
         records->capacity = 2 * records->capacity + 16;
         records->items = env->mem->realloc(env, records->items, records->capacity * sizeof(record));
@@ -124,6 +125,7 @@ bool maelstrom_log_polled(struct process *process, const struct sq_step *step,
 {
     struct sq_env *env = process->env;
     struct log *log = log_of(process, step->key);
+    SHM_ASSERT(read->first_position + read->records.count <= log->polled.count);
     char key[24];
     (void)snprintf(key, sizeof(key), "%" PRIu64, step->key);
     const char *first = json_first(json_find(json_find(reply, "msgs"), key));

@@ -43,6 +43,7 @@ static const char *step_mismatch(const char *sent, const char *got, bool reads_l
 {
     const char *function = json_first(sent);
     const char *key = next_item(function);
+    SHM_ASSERT(function != NULL && key != NULL);
     const char *got_function = json_first(got);
     const char *got_key = next_item(got_function);
     const char *got_value = next_item(got_key);
@@ -83,6 +84,7 @@ static const char *transaction_mismatch(const char *request, const char *reply, 
 /* The request has {"offsets":{"KEY":OFFSET}}. The reply may omit a key without records. */
 static const char *poll_mismatch(const char *request, const char *reply)
 {
+    SHM_ASSERT(json_find(request, "offsets") != NULL);
     const char *name = json_find(request, "offsets") + 2;
     const char *messages = json_find(reply, "msgs");
     char key[24];
@@ -130,6 +132,7 @@ const char *maelstrom_reply_mismatch(enum workload workload, bool reads_lists, c
                                      const char *reply)
 {
     const char *type = json_find(request, "type");
+    SHM_ASSERT(type != NULL && *type == '"');
     char expected[32];
     (void)snprintf(expected, sizeof(expected), "%.*s_ok", (int)json_length(type) - 2, type + 1);
     if (!json_is(json_find(reply, "type"), expected)) {

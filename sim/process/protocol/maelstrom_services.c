@@ -70,6 +70,7 @@ static uint64_t encode(const char *value)
 
 static int decode(uint64_t word, char *text, size_t room)
 {
+    SHM_ASSERT(word != 0);
     if (word % 2 == 0) {
         return snprintf(text, room, "%" PRIu64, word / 2 - 1);
     }
@@ -108,6 +109,7 @@ static void answer_error(struct sq_env *env, struct service_call *call, enum sq_
 #undef NUMBER
 #undef NAME
     char body[128];
+    SHM_ASSERT(status != SQ_OK);
     if (is_silent(status)) {
         env->mem->free(env, call);
         return;
@@ -123,6 +125,7 @@ static void send_step(struct sq_env *env, struct service_call *call, enum sq_ste
 /* Handles a failed `cas`. `word` is the current value; 0: the key does not exist. */
 static void look_why(struct sq_env *env, struct service_call *call, uint64_t word)
 {
+    SHM_ASSERT(call->is_cas && call->tries < TRIES_MAX);
     if (word != 0 && word != call->from) {
         answer_error(env, call, SQ_E_PRECONDITION);
     } else if (word == 0 && !call->creates) {
@@ -171,6 +174,7 @@ static void ask_store(struct sq_env *env, struct sq_step step,
                                         const void *data, size_t size),
                       struct service_call *call)
 {
+    SHM_ASSERT(env->options[OPTION_SERVICES].text[0] != '\0');
     const struct {
         struct sq_kv_request request;
         struct sq_step step;

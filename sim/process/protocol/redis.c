@@ -41,6 +41,7 @@ struct connection_state {
 static void answer(struct process *process, const struct awaited *awaited, enum sq_status status,
                    const struct sq_buffer *result)
 {
+    SHM_ASSERT(awaited->pending.owes_reply);
     struct sq_env *env = process->env;
     env->call->reply(env, awaited->pending.reply_to, status, SQ_NODE_NONE, result->data,
                      result->size);
@@ -63,6 +64,7 @@ static bool has_all_steps(const struct resp_value *answer, const uint64_t *words
 static bool fits(const struct awaited *awaited, const struct resp_value *answer,
                  const uint64_t *words)
 {
+    SHM_ASSERT(awaited->expected < EXPECT_WORDS);
     if (answer->kind != expectations[awaited->expected].kind) {
         return false;
     }
@@ -145,6 +147,7 @@ static enum sq_status status_of(const struct resp_value *answer)
 static size_t write_results(const struct awaited *awaited, const struct resp_value *answer,
                             const uint64_t *words, uint64_t *out)
 {
+    SHM_ASSERT(answer->kind != '*' || (answer->number >= 0 && answer->number <= RESP_ITEMS_MAX));
     uint64_t count = 0;
     switch (awaited->expected) {
     case EXPECT_STEPS:
@@ -339,6 +342,7 @@ static size_t redis_receive(struct process *process, struct connection *connecti
         if (answered.raw_size == 0) {
             return used;
         }
+        SHM_ASSERT(answered.raw_size <= size - used);
         used += answered.raw_size;
         if (connection->first != NULL) {
             struct awaited *awaited = (struct awaited *)connection_pop(connection);

@@ -42,6 +42,7 @@ static const char script[] =
 
 void redis_start(struct process *process)
 {
+    SHM_ASSERT(process->protocol_state == NULL);
     process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct role_cache));
     *redis_role_cache_of(process) = (struct role_cache){.epoch = 1};
 }
@@ -51,6 +52,7 @@ void redis_start(struct process *process)
 uint64_t redis_current_epoch(const struct process *process)
 {
     struct role_cache *cache = redis_role_cache_of(process);
+    SHM_ASSERT(cache->primary_epoch <= cache->epoch);
     const uint64_t activity = tcp_activity(process);
     if ((cache->turns != process->turns && !cache->is_serving) || cache->activity != activity) {
         cache->epoch++;
@@ -78,6 +80,7 @@ static bool put(const struct writing *writing, const char *data, size_t size)
 static struct awaited *expect(const struct writing *writing, enum expected expected,
                               bool is_followed)
 {
+    SHM_ASSERT(writing->connection->socket != SHM_SOCKETS);
     struct sq_env *env = writing->process->env;
     struct awaited *awaited = env->mem->alloc(env, sizeof(*awaited));
     *awaited = (struct awaited){.pending = {.reply_to = writing->reply_to,
@@ -106,6 +109,7 @@ static char *append_bulk(char *at, const char *prefix, uint64_t number, uint32_t
 {
     char head[32];
     const size_t length = (size_t)(append_number(stpcpy(head, prefix), number) - head);
+    SHM_ASSERT(length < sizeof(head) && padding <= VALUE_MAX);
     *at++ = '$';
     at = stpcpy(append_number(at, length + padding), "\r\n");
     at = mempcpy(at, head, length);
@@ -183,6 +187,7 @@ static int write_script(const void *data, uint32_t count, char *text, size_t roo
         at = add_word(text, at, step.value, step.kind == SQ_STEP_ADD);
         at = add_word(text, at, step.other, false);
     }
+    SHM_ASSERT((size_t)at < room);
     return at;
 }
 
@@ -205,6 +210,7 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
 static bool send_steps(const struct writing *writing, const struct sq_request *request,
                        uint32_t count, bool waits)
 {
+    SHM_ASSERT(count > 0 && count <= SQ_STEPS_MAX);
     static char text[sizeof(script) + SQ_STEPS_MAX * 128UL + 256];
     const struct sq_step first = sq_steps_at(request->data, 0);
     enum expected expected = EXPECT_STEPS;
@@ -262,6 +268,7 @@ static void send_wait(const struct writing *writing)
     const int length =
         snprintf(text, sizeof(text), "WAIT %" PRId64 " %" PRId64 "\r\n", values[OPTION_WAIT].number,
                  values[OPTION_WAIT_TIMEOUT].number / NS_PER_MS);
+    SHM_ASSERT((size_t)length < sizeof(text));
     put(writing, text, (size_t)length);
     expect(writing, EXPECT_COPIES, false);
 }

@@ -90,6 +90,7 @@ bool resp_is_text(const struct resp_value *value, const char *text)
 
 struct resp_value resp_first_of(const struct resp_value *array)
 {
+    SHM_ASSERT(array->kind == '*' && array->raw_size >= array->size + 3);
     const size_t line = array->size + 3;
     return read_value(array->raw + line, array->raw_size - line);
 }

@@ -32,6 +32,7 @@ static bool is_member(const struct shm_thread *thread, uint32_t process)
 
 static void remove_signal(struct shm *shm, uint32_t index)
 {
+    SHM_ASSERT(index < shm->signals);
     shm->signals--;
     memmove(&shm->signal[index], &shm->signal[index + 1],
             (shm->signals - index) * sizeof(shm->signal[0]));
@@ -58,6 +59,7 @@ uint64_t shm_signal_pending(const struct shm *shm, uint32_t slot)
 /* Linux takes the thread's own signals first, and the lowest number among them. */
 bool shm_signal_take(struct shm *shm, uint32_t slot, uint64_t signals, siginfo_t *info)
 {
+    SHM_ASSERT(slot < shm->threads);
     const uint32_t process = shm->thread[slot].process;
     const uint32_t owner = (pending_for(shm, process, slot) & signals) != 0 ? slot : SHM_THREADS;
     const int number = __builtin_ffsl((long)(pending_for(shm, process, owner) & signals));
@@ -138,6 +140,7 @@ void shm_signal_retarget(struct shm *shm, uint32_t process)
 /* Returns true if the signal is new or was merged with a pending one. */
 static bool enqueue(struct shm *shm, const struct shm_signal *signal)
 {
+    SHM_ASSERT(shm->process[signal->process].state == PROCESS_LIVE);
     const int number = signal->info.si_signo;
     const bool is_pending =
         (pending_for(shm, signal->process, signal->thread) & SIGNAL_BIT(number)) != 0;
@@ -167,6 +170,7 @@ static void set_stopped(struct shm *shm, struct shm_process *process, bool is_st
 /* No thread of the process runs program code again. */
 static void doom(struct shm *shm, struct shm_process *process, int signal)
 {
+    SHM_ASSERT(process->fatal_signal == 0 && signal != 0);
     process->fatal_signal = signal;
     set_stopped(shm, process, false);
     for (uint32_t i = 0; i < shm->threads; i++) {
@@ -211,6 +215,7 @@ void shm_process_notify(struct shm *shm, const struct shm_process *process)
     if (process->parent == SHM_PROCESSES) {
         return;
     }
+    SHM_ASSERT(shm->process[process->parent].state == PROCESS_LIVE);
     const struct shm_action *action = &shm->process[process->parent].action[SIGCHLD];
     const bool has_ended = process->state != PROCESS_LIVE;
     const int number = has_ended ? process->exit_signal : SIGCHLD;
@@ -232,6 +237,7 @@ void shm_process_notify(struct shm *shm, const struct shm_process *process)
 
 void shm_process_stop(struct shm *shm, struct shm_process *process, int signal)
 {
+    SHM_ASSERT(process->state == PROCESS_LIVE);
     if (!process->is_stopped) {
         set_stopped(shm, process, true);
         process->event = CLD_STOPPED;
@@ -286,6 +292,7 @@ static siginfo_t *pending_signal_of(struct shm *shm, const struct shm_signal_tim
 
 static void expire(struct shm *shm, struct shm_signal_timer *timer, int64_t now_ns)
 {
+    SHM_ASSERT(timer->interval_ns >= 0 && timer->next_ns != SHM_NEVER);
     const int64_t missed =
         timer->interval_ns > 0 ? (now_ns - timer->next_ns) / timer->interval_ns : 0;
     if (timer->interval_ns == 0 ||

@@ -28,6 +28,7 @@ void shm_list_ready(struct shm *shm, uint32_t interest)
     struct shm_fd *fd = &shm->net.fd;
     struct shm_interest *entry = &fd->interest[interest];
     uint64_t *list = fd->description[entry->epoll].state;
+    SHM_ASSERT(fd->description[entry->epoll].kind == FD_EPOLL);
     if (entry->is_listed != 0) {
         return;
     }
@@ -63,6 +64,7 @@ void shm_notify(struct shm *shm, uint32_t description, uint32_t events)
 
 uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind)
 {
+    SHM_ASSERT((queue->first == 0) == (queue->pages == 0));
     struct shm_net *net = &shm->net;
     uint32_t index = net->page_free;
     if (index != 0) {
@@ -89,9 +91,11 @@ void shm_queue_pop(struct shm *shm, struct shm_queue *queue)
     const uint32_t index = queue->first;
     SHM_ASSERT(index != 0 && index < SHM_PAGES);
     struct shm_page *page = &shm->net.page[index];
+    SHM_ASSERT(page->start <= page->end && page->end - page->start <= queue->size);
     queue->first = page->next;
     queue->size -= page->end - page->start;
     queue->pages--;
+    SHM_ASSERT(queue->first != 0 || (queue->size == 0 && queue->pages == 0));
     page->next = shm->net.page_free;
     shm->net.page_free = index;
 }
@@ -126,6 +130,7 @@ uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type)
         return 0;
     }
     struct shm_socket *socket = &net->socket[index];
+    SHM_ASSERT(socket->state == SOCKET_FREE);
     memset(socket, 0, sizeof(*socket));
     socket->state = SOCKET_IDLE;
     socket->family = family;
@@ -139,6 +144,7 @@ void shm_socket_free(struct shm *shm, uint32_t index)
     SHM_ASSERT(index != 0 && index < SHM_SOCKETS);
     struct shm_socket *socket = &shm->net.socket[index];
     SHM_ASSERT(socket->state != SOCKET_FREE);
+    SHM_ASSERT(socket->backlog_count == 0);
     while (socket->queue.first != 0) {
         shm_queue_pop(shm, &socket->queue);
     }
@@ -175,6 +181,7 @@ void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 
 void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index)
 {
+    SHM_ASSERT(listener->state == SOCKET_LISTENING && shm->net.socket[index].description == 0);
     shm->net.socket[index].next = 0;
     if (listener->backlog_count++ == 0) {
         listener->backlog_first = index;
@@ -191,6 +198,7 @@ uint32_t shm_backlog_pop(struct shm *shm, struct shm_socket *listener)
         return 0;
     }
     const uint32_t index = listener->backlog_first;
+    SHM_ASSERT(index != 0 && shm->net.socket[index].state != SOCKET_FREE);
     listener->backlog_first = shm->net.socket[index].next;
     listener->backlog_count--;
     return index;
@@ -198,12 +206,14 @@ uint32_t shm_backlog_pop(struct shm *shm, struct shm_socket *listener)
 
 bool shm_close_resets(const struct shm_socket *socket)
 {
+    SHM_ASSERT(shm_is_tcp(socket));
     return shm_unread(socket) > 0 ||
            (socket->options.lingers != 0 && socket->options.linger_s == 0);
 }
 
 struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t now_ns)
 {
+    SHM_ASSERT(shm_is_tcp(socket));
     const bool is_open = socket->state == SOCKET_OPEN;
     const bool waits =
         is_open ? !socket->tcp.has_fin && !shm_close_resets(socket) : socket->tcp.closed_first;

@@ -57,6 +57,7 @@ static struct shm_record record_of(const struct shm_description *description)
     if (description->state[0] == 0) {
         return (struct shm_record){.kind = RECORD_SEND, .send = {.socket = 0}};
     }
+    SHM_ASSERT(description->state[1] == 1 || description->state[1] == 2);
     return (struct shm_record){.kind = RECORD_OUTPUT,
                                .output = {.writer = writer,
                                           .spawned_pid = (int32_t)description->state[0],
@@ -134,6 +135,7 @@ const struct fd_ops log_ops = {
 
 static long read_console(struct shm_description *description, const struct fd_io *io)
 {
+    SHM_ASSERT((description->flags & O_ACCMODE) == O_RDONLY);
     struct shm_socket *socket = &shm->net.socket[description->object];
     struct shm_queue *queue = &socket->queue;
     while (queue->size == 0 && io->size > 0 && !socket->is_ended) {

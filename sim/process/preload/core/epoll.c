@@ -22,6 +22,7 @@ static struct shm_interest *interest_at(uint64_t index)
 
 static uint32_t events_of(const struct shm_interest *interest)
 {
+    SHM_ASSERT(interest->epoll != 0);
     return fd_poll(&shm->net.fd.description[interest->target]) & interest->events;
 }
 
@@ -31,6 +32,7 @@ static void unlist(struct shm_description *epoll, uint32_t index)
 {
     struct shm_interest *interest = interest_at(index);
     uint32_t before = 0;
+    SHM_ASSERT(interest->epoll == fd_index(epoll));
     if (interest->is_listed == 0) {
         return;
     }
@@ -46,6 +48,7 @@ static void unlist(struct shm_description *epoll, uint32_t index)
     if (epoll->state[EPOLL_LAST] == index) {
         epoll->state[EPOLL_LAST] = before;
     }
+    SHM_ASSERT((epoll->state[EPOLL_FIRST] == 0) == (epoll->state[EPOLL_LAST] == 0));
     interest->is_listed = 0;
 }
 
@@ -62,6 +65,7 @@ static uint32_t poll_epoll(struct shm_description *epoll)
 
 static long collect(struct shm_description *epoll, struct epoll_event *events, int room)
 {
+    SHM_ASSERT(epoll->kind == FD_EPOLL && room > 0);
     const uint64_t last = epoll->state[EPOLL_LAST];
     long count = 0;
     for (uint32_t index = 0; count < room && index != last && epoll->state[EPOLL_FIRST] != 0;) {
@@ -90,6 +94,7 @@ static void remove_interest(uint32_t index)
     struct shm_fd *fd = &shm->net.fd;
     struct shm_interest *interest = interest_at(index);
     uint32_t *link = &fd->description[interest->target].watchers;
+    SHM_ASSERT(interest->epoll != 0 && *link != 0);
     unlist(&fd->description[interest->epoll], index);
     while (*link != index) {
         link = &interest_at(*link)->next_watcher;
@@ -130,6 +135,7 @@ static uint32_t add_interest(const struct shm_description *epoll, struct shm_des
     } else {
         return 0;
     }
+    SHM_ASSERT(interest_at(index)->epoll == 0);
     *interest_at(index) = (struct shm_interest){.epoll = fd_index(epoll),
                                                 .target = fd_index(target),
                                                 .file = file,
@@ -153,6 +159,7 @@ static uint32_t find_interest(const struct shm_description *epoll,
  * NOLINTNEXTLINE(misc-no-recursion): the depth is limited */
 static bool would_loop(const struct shm_description *epoll, uint32_t target, int depth)
 {
+    SHM_ASSERT(depth <= NESTING_MAX && epoll->kind == FD_EPOLL);
     for (uint32_t i = epoll->watchers; i != 0; i = interest_at(i)->next_watcher) {
         const uint32_t outer = interest_at(i)->epoll;
         if (outer == target || depth == NESTING_MAX ||
@@ -166,6 +173,7 @@ static bool would_loop(const struct shm_description *epoll, uint32_t target, int
 static long set_interest(struct shm_description *epoll, struct shm_description *target,
                          const long *arg)
 {
+    SHM_ASSERT(epoll != target && fd_ops_of(target)->poll != NULL);
     const struct epoll_event event = *POINTER(const struct epoll_event, arg[3]);
     const bool adds = (int)arg[1] == EPOLL_CTL_ADD;
     uint32_t index = find_interest(epoll, target, (int)arg[2]);

@@ -24,6 +24,7 @@ static long read_counter(struct shm_description *description, const struct fd_io
         error = fd_wait(description, fd_deadline(description, io));
     }
     const uint64_t value = description->state[IS_SEMAPHORE] != 0 ? 1 : *counter;
+    SHM_ASSERT(value > 0 && value <= *counter);
     *counter -= value;
     fd_notify(description, POLLOUT);
     return (long)fd_io_scatter(io, 0, &value, sizeof(value));
@@ -45,6 +46,7 @@ static long add_value(struct shm_description *description, const struct fd_io *i
         error = fd_wait(description, fd_deadline(description, io));
     }
     *counter += value;
+    SHM_ASSERT(*counter < UINT64_MAX);
     fd_notify(description, POLLIN);
     return sizeof(value);
 }

@@ -36,6 +36,7 @@ uint32_t fd_index(const struct shm_description *description)
 
 static struct shm_description *new_description(const struct shm_description *initial)
 {
+    SHM_ASSERT(initial->kind != FD_FREE && initial->kind < FD_KIND_COUNT);
     struct shm_fd *fd = &shm->net.fd;
     uint32_t index = fd->description_free;
     if (index != 0) {
@@ -45,6 +46,7 @@ static struct shm_description *new_description(const struct shm_description *ini
     } else {
         return NULL;
     }
+    SHM_ASSERT(fd->description[index].kind == FD_FREE);
     fd->description[index] =
         (struct shm_description){.kind = initial->kind,
                                  .flags = initial->flags & ~(uint32_t)OPEN_ONLY_FLAGS,
@@ -71,6 +73,7 @@ void fd_unref(struct shm_description *description)
     if (ops->close != NULL) {
         ops->close(description);
     }
+    SHM_ASSERT(description->references == 0 && description->watchers == 0);
     description->kind = FD_FREE;
     description->object = shm->net.fd.description_free;
     shm->net.fd.description_free = fd_index(description);
@@ -123,6 +126,7 @@ struct shm_description *fd_get(long file)
     if (description == NULL) {
         return NULL;
     }
+    SHM_ASSERT(description->references > 0);
     for (uint32_t i = 0; i < held->count; i++) {
         if (held->description[i] == fd_index(description)) {
             return description;
@@ -253,6 +257,7 @@ static void begin_output(long file, bool is_captured)
 
 void fd_begin(void)
 {
+    SHM_ASSERT(shm->net.fd.descriptor_end[process_self()] == 0);
     const struct shm_process *process = &shm->process[process_self()];
     const uint32_t input = process->streams.input;
     const bool has_console = shm->has_console != 0 && process->pid == SHM_FIRST_PID;
@@ -275,6 +280,7 @@ void fd_fork(uint32_t parent, uint32_t child)
 {
     struct shm_fd *fd = &shm->net.fd;
     SHM_ASSERT(fd->descriptor_end[child] == 0);
+    SHM_ASSERT(fd->descriptor_end[parent] <= SHM_FILES);
     fd->descriptor_end[child] = fd->descriptor_end[parent];
     for (uint32_t file = 0; file < fd->descriptor_end[parent]; file++) {
         const struct shm_descriptor descriptor = fd->descriptor[parent][file];
@@ -377,6 +383,7 @@ static long set_cloexec(long file, bool is_cloexec)
  * and work without the signal. */
 static long set_status(struct shm_description *description, uint32_t mask, uint32_t flags)
 {
+    SHM_ASSERT((mask & ~(uint32_t)STATUS_FLAGS) == 0);
     const bool can_be_direct = description->kind == FD_DISK || description->kind == FD_PIPE;
     if ((mask & flags & O_DIRECT) != 0 && !can_be_direct) {
         return -EINVAL;

@@ -17,6 +17,7 @@ long sys_getppid(const long *arg)
 {
     const uint32_t parent = own_process()->parent;
     (void)arg;
+    SHM_ASSERT(parent == SHM_PROCESSES || shm->process[parent].state == PROCESS_LIVE);
     return parent == SHM_PROCESSES ? 1 : shm->process[parent].pid;
 }
 
@@ -108,6 +109,7 @@ static long get_three_ids(const long *arg, uint32_t id)
 /* Checks the arguments of setuid(2), setreuid(2), setresuid(2) or their versions for groups. */
 static long set_ids(const long *arg, int count, uint32_t own)
 {
+    SHM_ASSERT(own != UINT32_MAX);
     for (int i = 0; i < count; i++) {
         if ((int)arg[i] != -1 && (uint32_t)arg[i] != own) {
             return -EPERM;

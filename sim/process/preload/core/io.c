@@ -13,6 +13,7 @@
 
 size_t fd_io_gather(const struct fd_io *io, size_t skip, void *data, size_t size)
 {
+    SHM_ASSERT(io->count >= 0 && io->count <= IOV_MAX);
     size_t done = 0;
     for (int i = 0; i < io->count && done < size; i++) {
         const size_t length = io->parts[i].iov_len;
@@ -28,6 +29,7 @@ size_t fd_io_gather(const struct fd_io *io, size_t skip, void *data, size_t size
 
 size_t fd_io_scatter(const struct fd_io *io, size_t skip, const void *data, size_t size)
 {
+    SHM_ASSERT(io->count >= 0 && io->count <= IOV_MAX);
     size_t done = 0;
     for (int i = 0; i < io->count && done < size; i++) {
         const size_t length = io->parts[i].iov_len;
@@ -232,6 +234,7 @@ static long send_file(const long *arg, int64_t at)
         if (sent <= 0) {
             return done > 0 ? (long)done : sent != -EISDIR ? sent : size > 0 ? -EINVAL : 0;
         }
+        SHM_ASSERT(sent <= got && (size_t)got <= wanted);
         done += (size_t)sent;
         if (sent < got || fd_peek(arg[0]) != output) {
             break;

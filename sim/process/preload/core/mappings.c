@@ -33,6 +33,7 @@ static struct mapping parse_line(const char *line)
     struct mapping mapping = {.line = line};
     const char *at = read_number(read_number(line, 16, &mapping.start) + 1, 16, &mapping.end);
     const char *device = read_number(at + strlen(" rw-s "), 16, &mapping.offset) + 1;
+    SHM_ASSERT(mapping.start < mapping.end);
     mapping.device_at = (size_t)(device - line);
     mapping.name = next_column(next_column(device));
     if (at[strlen(" rw-")] == 's' && path_begins(mapping.name, prefix)) {

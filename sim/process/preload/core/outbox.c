@@ -25,6 +25,7 @@ void outbox_add(const struct shm_record *record, const void *data)
 
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
 {
+    SHM_ASSERT(reason < REFUSAL_COUNT && error >= 0);
     outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
                                     .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
                                     .refused = {.number = shm->call, .reason = (uint32_t)reason}},

@@ -16,6 +16,7 @@
 
 void fd_notify(const struct shm_description *description, uint32_t events)
 {
+    SHM_ASSERT(description->kind != FD_FREE);
     shm_notify(shm, fd_index(description), events);
 }
 
@@ -31,6 +32,7 @@ void fd_notify_kind(enum fd_kind kind, uint32_t events)
 static long block(uint64_t descriptions, int64_t until_ns, bool awaits_signalfd)
 {
     struct shm_fd *fd = &shm->net.fd;
+    SHM_ASSERT(fd->waits[self] == 0);
     fd->held[self].process = process_self();
     fd->waits[self] = descriptions;
     thread_self()->was_woken = 0;
@@ -42,6 +44,7 @@ static long block(uint64_t descriptions, int64_t until_ns, bool awaits_signalfd)
 
 long fd_wait(const struct shm_description *description, int64_t until_ns)
 {
+    SHM_ASSERT(description->references > 0);
     if (until_ns <= shm->now_ns) {
         return -EAGAIN;
     }

@@ -5,6 +5,7 @@
 
 size_t queue_write(struct shm_queue *queue, struct queue_span span)
 {
+    SHM_ASSERT(span.io != NULL && span.start + span.size <= span.io->size);
     size_t done = 0;
     while (done < span.size) {
         uint8_t *room = NULL;
@@ -21,6 +22,7 @@ size_t queue_write(struct shm_queue *queue, struct queue_span span)
 static uint32_t copy_page(uint32_t index, const struct queue_span *span, size_t done)
 {
     const struct shm_page *page = &shm->net.page[index];
+    SHM_ASSERT(page->kind != PAGE_CONTROL && page->start <= page->end && page->end <= SHM_PAGE);
     const uint32_t unread = page->end - page->start;
     const uint32_t count = span->size - done < unread ? (uint32_t)(span->size - done) : unread;
     if (span->io != NULL) {
@@ -51,6 +53,7 @@ size_t queue_read(struct shm_queue *queue, struct queue_span span)
             break;
         }
         const uint32_t count = copy_page(queue->first, &span, done);
+        SHM_ASSERT(count <= queue->size);
         done += count;
         page->start += count;
         queue->size -= count;

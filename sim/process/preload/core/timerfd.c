@@ -20,6 +20,7 @@ enum {
 
 static struct shm_timer *timer_of(const struct shm_description *description)
 {
+    SHM_ASSERT(shm->net.fd.timer[description->object].description == fd_index(description));
     return &shm->net.fd.timer[description->object];
 }
 
@@ -31,6 +32,7 @@ static long open_entry(struct shm_description initial, struct shm_timer timer)
     }
     const long file = initial.object < SHM_TIMERS ? fd_open(&initial) : -ENFILE;
     if (file >= 0) {
+        SHM_ASSERT(fd->timer[initial.object].description == 0);
         timer.description = fd_index(fd_peek(file));
         timer.next_ns = SHM_NEVER;
         fd->timer[initial.object] = timer;
@@ -42,6 +44,7 @@ static long open_entry(struct shm_description initial, struct shm_timer timer)
 
 static void close_entry(struct shm_description *description)
 {
+    SHM_ASSERT(description->kind != FD_SIGNAL || shm->net.fd.signalfds > 0);
     *timer_of(description) = (struct shm_timer){.next_ns = SHM_NEVER};
     shm->net.fd.signalfds -= description->kind == FD_SIGNAL ? 1 : 0;
 }
@@ -84,6 +87,7 @@ int64_t timerfd_next(void)
 
 static long await_readable(struct shm_description *description, const struct fd_io *io)
 {
+    SHM_ASSERT(description->kind == FD_TIMER || description->kind == FD_SIGNAL);
     long error = 0;
     for (timerfd_update(); fd_poll(description) == 0; timerfd_update()) {
         if (error != 0 || fd_deadline(description, io) == 0) {
@@ -104,6 +108,7 @@ static struct timespec timespec_of(int64_t ns)
 /* Expirations since the last read. */
 static int64_t expirations_of(const struct shm_timer *timer)
 {
+    SHM_ASSERT(timer->interval_ns >= 0);
     const int64_t expiry_ns = expiry_of(timer);
     if (expiry_ns > shm->now_ns) {
         return 0;

@@ -29,6 +29,7 @@ static long read_at(long file, void *data, size_t size, uint64_t offset)
 /* Adds the words of "#!INTERPRETER [ARGUMENT]". Returns the interpreter, or NULL. */
 static const char *read_script_line(char line[EXEC_LINE], struct exec_target *target)
 {
+    SHM_ASSERT(target->word_count + 2 <= sizeof(target->words) / sizeof(target->words[0]));
     char *end = line + strcspn(line, "\n");
     const bool is_cut = end == line + EXEC_LINE - 1;
     char *interpreter = line + 2 + strspn(line + 2, " \t");
@@ -61,6 +62,7 @@ static long check_linker(long file, const Elf64_Phdr *segment)
 
 static long check_elf(long file, const char *name, const struct stat *status)
 {
+    SHM_ASSERT(S_ISREG(status->st_mode));
     Elf64_Ehdr header;
     Elf64_Phdr segments[PROGRAM_SEGMENTS];
     if (read_at(file, &header, sizeof(header), 0) != sizeof(header) ||

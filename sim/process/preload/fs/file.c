@@ -32,6 +32,7 @@ static void copy_path(char *to, const char *from)
 
 long file_call(const struct fs_call *call)
 {
+    SHM_ASSERT(thread_self()->awaits_disk == 0);
     struct shm_disk *disk = &shm->files.disk[self];
     const uint32_t number = shm->call;
     disk->call = *call;
@@ -63,6 +64,7 @@ static void wake_lock_waiters(void)
 
 void file_notify(enum fs_op op, uint32_t file, uint32_t process)
 {
+    SHM_ASSERT(!fs_may_block(op));
     const struct shm_record_notice notice = {
         .op = op, .file = file, .pid = task_pid(process), .thread = (uint32_t)self};
     outbox_add(&(struct shm_record){.kind = RECORD_DISK_NOTICE, .notice = notice}, NULL);
@@ -82,6 +84,7 @@ static void count_move(struct shm_description *description, int edge)
 {
     if (description->kind == FD_DISK) {
         description->state[edge]++;
+        SHM_ASSERT(description->state[MOVES_ENDED] <= description->state[MOVES_BEGUN]);
         description->offset = OFFSET_UNKNOWN;
     }
 }
@@ -142,6 +145,7 @@ static long read_file(struct shm_description *description, const struct fd_io *i
                                      .offset = offset_after(io, done),
                                      .size = (int64_t)size};
         got = file_call_moving(description, &call);
+        SHM_ASSERT(got <= call.size);
         done += got > 0 ? fd_io_scatter(io, done, file_data(), (size_t)got) : 0;
     } while (got == SHM_CHUNK && done < io->size);
     return done > 0 ? (long)done : got;
@@ -150,6 +154,7 @@ static long read_file(struct shm_description *description, const struct fd_io *i
 /* Hands the data of one write to squall. */
 static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
 {
+    SHM_ASSERT(size <= SHM_STAGE_MAX && skip + size <= io->size);
     for (uint32_t at = 0; at < size; at += SHM_CHUNK) {
         const uint32_t part = size - at < SHM_CHUNK ? size - at : SHM_CHUNK;
         fd_io_gather(io, skip + at, file_data(), part);
@@ -179,6 +184,7 @@ static long write_file(struct shm_description *description, const struct fd_io *
                                      .offset = offset_after(io, done),
                                      .size = (int64_t)size};
         wrote = file_call_moving(description, &call);
+        SHM_ASSERT(wrote <= call.size);
         done += wrote > 0 ? (size_t)wrote : 0;
     } while (wrote == SHM_STAGE_MAX && done < io->size);
     return done > 0 ? (long)done : wrote;
@@ -247,6 +253,7 @@ long sys_copy_file_range(const long *arg)
 static long lock(struct shm_description *description, const struct fs_call *call,
                  const struct flock *range, bool waits)
 {
+    SHM_ASSERT(call->op == (range != NULL ? FS_LOCK : FS_FLOCK));
     for (;;) {
         if (range != NULL) {
             memcpy(file_data(), range, sizeof(*range));
@@ -309,6 +316,7 @@ void file_flush(struct shm_description *description, uint32_t process)
 
 static void close_file(struct shm_description *description)
 {
+    SHM_ASSERT(description->object != mount_of_file(description->object)->root);
     file_notify(FS_CLOSE, description->object, process_self());
 }
 

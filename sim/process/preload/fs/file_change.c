@@ -24,6 +24,7 @@ static long change(long directory, long text, struct fs_call call)
 
 static long change_descriptor(long descriptor, struct fs_call call)
 {
+    SHM_ASSERT(call.op == FS_CHMOD || call.op == FS_CHOWN || call.op == FS_UTIME);
     struct path path;
     const long error = path_of_descriptor(&path, descriptor);
     return error != 0 ? error : path_call(&path, MOUNT_CHANGE, &call);

@@ -11,6 +11,7 @@
 
 long file_map(uint32_t number, uint32_t flags, const long *arg)
 {
+    SHM_ASSERT(number != mount_of_file(number)->root);
     const struct fs_call call = {.op = FS_MAP,
                                  .file = number,
                                  .flags = (uint32_t)arg[3],

@@ -93,6 +93,7 @@ long sys_statx(const long *arg)
 /* The free space and type of the host's file systems vary, so they are fixed. */
 long file_statfs_fixed(struct path *path, const struct fs_call *call)
 {
+    SHM_ASSERT(!path->mount->is_writable);
     struct stat status = {0};
     struct statfs *result = call->data;
     const long error =
@@ -215,6 +216,7 @@ long sys_getdents64(const long *arg)
         const struct fs_call call = {.op = FS_LIST, .file = description->object, .size = room};
         size = file_call_moving(description, &call);
     }
+    SHM_ASSERT(size <= (long)room);
     if (size > 0) {
         memcpy(POINTER(char, arg[1]), file_data(), (size_t)size);
     }

@@ -42,6 +42,7 @@ static long refuse(enum shm_refusal reason, const struct path *path, int error)
 
 long host_refuse_change(struct path *path, const struct fs_call *call)
 {
+    SHM_ASSERT(!path->mount->is_writable);
     struct stat status;
     const struct fs_call look = {.op = FS_STAT, .flags = AT_SYMLINK_NOFOLLOW, .data = &status};
     if (call->op == FS_MAKE && (path->text == NULL || !python_is_cache(path->text)) &&
@@ -72,6 +73,7 @@ static bool is_of_kernel(const struct path *path, long file, const struct stat *
 
 static long open_readable(const struct path *path, long flags)
 {
+    SHM_ASSERT((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0);
     struct stat status;
     const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(path->text), flags));
     const bool has_content =
@@ -123,6 +125,7 @@ static uint64_t number_of(const struct stat *status)
             shm->files.host_inodes++;
         }
         if (entry->device == device && entry->inode == inode) {
+            SHM_ASSERT(entry->number >= 2);
             return entry->number;
         }
     }
@@ -227,6 +230,7 @@ static long load_host(struct path *path, const struct fs_call *call)
 
 static long check_linker(struct path *path, const struct fs_call *call)
 {
+    SHM_ASSERT(path->text[0] == '/');
     (void)call;
     outbox_input(path->text, false);
     return REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), X_OK);
@@ -273,6 +277,7 @@ static long read_listing(long descriptor, struct listing *listing)
         size += got;
     }
     for (uint32_t at = 0; at < size; at += entry_at(listing, at)->d_reclen) {
+        SHM_ASSERT(listing->count < LISTING_BYTES / ENTRY_MIN);
         listing->order[listing->count++] = at;
     }
     return got;

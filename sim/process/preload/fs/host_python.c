@@ -46,6 +46,7 @@ static bool is_current(const char *path, const struct cache_header *header)
     char source[FS_PATH_SIZE];
     struct stat status;
     const char *directory = find_directory(path);
+    SHM_ASSERT(directory != NULL);
     const char *name = directory + strlen(CACHE_DIRECTORY);
     char *end = mempcpy(source, path, (size_t)(directory - path));
     stpcpy(mempcpy(end, name, strcspn(name, ".")), ".py");

@@ -5,6 +5,7 @@
 
 static long open_device(struct path *path, const struct fs_call *call)
 {
+    SHM_ASSERT(path->text != NULL);
     static const struct {
         const char *path;
         enum fd_kind kind;

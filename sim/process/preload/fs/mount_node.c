@@ -133,6 +133,7 @@ static long descend_node(struct path *path, const char *text)
 
 static bool look_up_node(struct path *path, const char *rest)
 {
+    SHM_ASSERT(path->mount->is_writable);
     rest = mount_skip_separators(rest);
     path->file = path->mount->root;
     path->text = rest[0] != '\0' ? rest : ".";
@@ -172,6 +173,7 @@ static bool look_up_overlay(struct path *path, const char *rest)
 /* A change goes to the overlay, unless it is in a directory of the host. */
 static void claim_overlay(struct path *path, const char *rest)
 {
+    SHM_ASSERT(path->upper != NULL && !path->mount->is_writable);
     char text[POINT_SIZE + SHM_NAME + 1];
     struct stat status;
     first_name(path->upper, rest, text);

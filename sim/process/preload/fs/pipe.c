@@ -24,6 +24,8 @@ enum {
 
 static struct shm_socket *pipe_of(const struct shm_description *description)
 {
+    SHM_ASSERT(description->kind == FD_PIPE &&
+               shm->net.socket[description->object].state != SOCKET_FREE);
     return &shm->net.socket[description->object];
 }
 
@@ -39,6 +41,7 @@ static bool writes(const struct shm_description *description)
 
 static bool is_full(const struct shm_socket *pipe)
 {
+    SHM_ASSERT(pipe->family == 0 && pipe->pipe.pages_max > 0);
     return pipe->queue.pages >= pipe->pipe.pages_max;
 }
 
@@ -46,6 +49,7 @@ static void notify_ends(const struct shm_socket *pipe, uint32_t events)
 {
     for (uint64_t i = pipe->description; i != 0; i = shm->net.fd.description[i].state[NEXT_END]) {
         const struct shm_description *end = &shm->net.fd.description[i];
+        SHM_ASSERT(end->kind == FD_PIPE && pipe_of(end) == pipe);
         if (((events & POLLIN) != 0 && reads(end)) || ((events & POLLOUT) != 0 && writes(end))) {
             fd_notify(end, events);
         }
@@ -57,6 +61,7 @@ static void notify_ends(const struct shm_socket *pipe, uint32_t events)
 /* Returns 0 when the pipe has data or no writer, else -errno. */
 static long await_data(const struct shm_description *description, int64_t until_ns)
 {
+    SHM_ASSERT(reads(description));
     const struct shm_socket *pipe = pipe_of(description);
     long error = 0;
     while (pipe->queue.size == 0 && pipe->pipe.writers > 0) {
@@ -71,6 +76,7 @@ static long await_data(const struct shm_description *description, int64_t until_
 /* Returns 0 when the pipe has a free page, else -errno. */
 static long await_room(const struct shm_description *description, int64_t until_ns)
 {
+    SHM_ASSERT(writes(description));
     const struct shm_socket *pipe = pipe_of(description);
     long error = 0;
     while (pipe->pipe.readers > 0 && is_full(pipe)) {
@@ -200,9 +206,12 @@ static void close_pipe(struct shm_description *description)
         uint64_t *next = &shm->net.fd.description[i].state[NEXT_END];
         *next = *next == index ? description->state[NEXT_END] : *next;
     }
+    SHM_ASSERT((!reads(description) || pipe->pipe.readers > 0) &&
+               (!writes(description) || pipe->pipe.writers > 0));
     pipe->pipe.readers -= reads(description) ? 1 : 0;
     pipe->pipe.writers -= writes(description) ? 1 : 0;
     if (pipe->description == 0) {
+        SHM_ASSERT(pipe->pipe.readers == 0 && pipe->pipe.writers == 0);
         shm_socket_free(shm, description->object);
     } else if (pipe->pipe.readers == 0 || pipe->pipe.writers == 0) {
         notify_ends(pipe, SHM_ALL_EVENTS);
@@ -314,6 +323,7 @@ static long open_fifo_end(uint64_t inode, uint32_t flags)
 
 long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags)
 {
+    SHM_ASSERT(S_ISFIFO(status->st_mode) && node_file != FS_ROOT);
     const long mode = flags & O_ACCMODE;
     const bool blocks = (flags & O_NONBLOCK) == 0;
     /* Each mount has its own inode numbers. */
@@ -367,6 +377,7 @@ static long move_page(const long *arg, struct shm_socket *input)
 /* Moves pages between pipes. A page keeps its kind, and no later write joins a partial one. */
 static long move_pages(struct shm_socket *input, struct shm_socket *output, size_t size)
 {
+    SHM_ASSERT(input != output);
     size_t done = 0;
     while (done < size && input->queue.first != 0 && !is_full(output)) {
         const uint32_t source = input->queue.first;

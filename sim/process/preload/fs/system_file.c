@@ -39,6 +39,7 @@ static bool is_wildcard(char character)
 
 static struct entry entry_of(const struct shm_description *description)
 {
+    SHM_ASSERT(description->kind == FD_SYSTEM);
     struct entry entry;
     memcpy(&entry, description->state, sizeof(entry));
     return entry;
@@ -48,6 +49,7 @@ static struct entry entry_of(const struct shm_description *description)
 
 static bool has_descriptor(uint32_t process, int32_t file)
 {
+    SHM_ASSERT(process < SHM_PROCESSES && file >= 0);
     char name[NAME_SIZE];
     if (shm->process[process].state != PROCESS_LIVE || file >= SHM_FILES) {
         return false;
@@ -71,6 +73,7 @@ static int32_t next_descriptor(uint32_t process, int32_t first)
 /* The lowest value of a wildcard from `first` on, or -1. */
 static int32_t next_value(char wildcard, const struct entry *entry, int32_t first)
 {
+    SHM_ASSERT(is_wildcard(wildcard) && first >= 0);
     const uint32_t process = task_find_process(entry->pid);
     int32_t next = -1;
     if (wildcard == ANY_CPU) {
@@ -96,6 +99,7 @@ static int32_t next_value(char wildcard, const struct entry *entry, int32_t firs
 static char *expand(const struct entry *entry, size_t start, char *name)
 {
     const char *pattern = system_rows[entry->row].path;
+    SHM_ASSERT(start <= entry->length && entry->length <= strlen(pattern));
     for (size_t i = start; i < entry->length; i++) {
         if (is_wildcard(pattern[i])) {
             const int32_t value = pattern[i] == ANY_PROCESS ? entry->pid : entry->number;
@@ -162,6 +166,7 @@ static bool values_exist(const struct entry *entry)
 static long redirect(struct path *path, const struct entry *entry)
 {
     const uint32_t process = task_find_process(entry->pid);
+    SHM_ASSERT(process != SHM_PROCESSES);
     if (shm->process[process].state != PROCESS_LIVE) {
         return -ENOENT;
     }
@@ -176,6 +181,7 @@ static long redirect(struct path *path, const struct entry *entry)
 /* Returns 0, -errno or NOT_MINE. The length of the entry is 0 if no row has the path. */
 static long look_up(struct path *path, struct entry *entry)
 {
+    SHM_ASSERT(path->mount->ops == &system_mount_ops && path->text != NULL);
     char name[NAME_SIZE] = "";
     mount_simplify(path->text, name);
     if (strcmp(name, "/dev/fd") == 0) {
@@ -207,6 +213,7 @@ static long look_up(struct path *path, struct entry *entry)
 
 static void flush(struct system_text *text)
 {
+    SHM_ASSERT(text->buffered <= text->size);
     if (text->file >= 0) {
         host_checked(REAL(SYS_pwrite64, text->file, ARG(text->buffer), (long)text->buffered,
                           (long)(text->size - text->buffered)));
@@ -234,6 +241,7 @@ static long generate(const struct entry *entry, long file)
     if (!values_exist(entry)) {
         return -ESRCH;
     }
+    SHM_ASSERT((row->content != NULL) != (row->write != NULL));
     if (row->content != NULL) {
         system_append(&text, row->content, strlen(row->content));
     } else {
@@ -428,6 +436,7 @@ const struct mount_ops system_mount_ops = {.handler = {[MOUNT_OPEN] = open_syste
 /* True if the row is the first of those that share a name in the directory. */
 static bool find_child(const struct entry *directory, uint16_t row, struct entry *child)
 {
+    SHM_ASSERT(is_directory(directory));
     const char *path = system_rows[row].path;
     const size_t start = directory->length;
     if (strncmp(path, system_rows[directory->row].path, start + 1) != 0 ||
@@ -447,6 +456,7 @@ static size_t write_record(const struct entry *child, size_t start, int64_t posi
     const size_t head_size = offsetof(struct dirent64, d_name);
     char name[NAME_SIZE];
     const size_t length = (size_t)(expand(child, start, name) - name);
+    SHM_ASSERT(length > 0 && length < NAME_SIZE);
     const struct dirent64 head = {.d_ino = inode_of(child),
                                   .d_off = position,
                                   .d_reclen = (uint16_t)((head_size + length + 8) & ~7U),

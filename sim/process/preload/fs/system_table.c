@@ -39,6 +39,7 @@ static void put_numbers(struct system_text *text, const char *format, const int6
 
 static void put_hex(struct system_text *text, uint64_t value, int digits)
 {
+    SHM_ASSERT(digits <= 16);
     while (digits-- > 0) {
         system_append(text, &"0123456789abcdef"[value >> digits * 4 & 15], 1);
     }
@@ -116,6 +117,7 @@ static void write_uuid(struct system_text *text)
 
 static void write_cpus(struct system_text *text)
 {
+    SHM_ASSERT(shm->files.cpus > 0);
     PUT(text, shm->files.cpus > 1 ? "0-%\n" : "%\n", shm->files.cpus - 1);
 }
 
@@ -241,6 +243,7 @@ static const char interfaces[] =
 static const struct shm_thread *thread_of(const struct system_text *text)
 {
     SHM_ASSERT(shm != NULL);
+    SHM_ASSERT(text->number == 0 || task_find_thread(text->number) != SHM_THREADS);
     return text->number != 0 ? &shm->thread[task_find_thread(text->number)] : NULL;
 }
 
@@ -276,6 +279,7 @@ static int64_t parent_of(const struct shm_process *process)
 
 static void write_stat(struct system_text *text)
 {
+    SHM_ASSERT(text->process < SHM_PROCESSES);
     const struct shm_process *process = &shm->process[text->process];
     const struct shm_thread *thread = thread_of(text);
     PUT(text, "% (", thread != NULL ? thread->tid : process->pid);
@@ -321,6 +325,7 @@ static void put_signals(struct system_text *text)
 
 static void write_status(struct system_text *text)
 {
+    SHM_ASSERT(text->process < SHM_PROCESSES);
     const struct shm_process *process = &shm->process[text->process];
     put(text, "Name:\t");
     put_command(text);
@@ -353,6 +358,7 @@ static void put_limit(struct system_text *text, uint64_t limit)
 
 static void write_limits(struct system_text *text)
 {
+    SHM_ASSERT(text->process < SHM_PROCESSES);
     static const char *const names[SHM_LIMITS][2] = {
         {"cpu time", "seconds"},    {"file size", "bytes"},      {"data size", "bytes"},
         {"stack size", "bytes"},    {"core file size", "bytes"}, {"resident set", "bytes"},

@@ -33,6 +33,7 @@ static bool count_mapping(const struct mapping *mapping, void *context)
 
 static uint64_t attachments(const struct shm_segment *segment)
 {
+    SHM_ASSERT(segment->file != 0 && segment->inode != 0);
     struct search search = {.inode = segment->inode};
     for (uint32_t process = 0; process < SHM_PROCESSES; process++) {
         if (shm->process[process].state == PROCESS_LIVE) {
@@ -58,6 +59,7 @@ static struct shm_segment *segment_of(long id)
 {
     struct shm_segment *segment = &shm->files.segment[(uint32_t)id % SHM_SEGMENTS];
     collect();
+    SHM_ASSERT(segment->file == 0 || segment->id % SHM_SEGMENTS == segment - shm->files.segment);
     return segment->file != 0 && segment->id == (int32_t)id ? segment : NULL;
 }
 
@@ -66,6 +68,7 @@ static struct shm_segment *segment_of(long id)
 /* Other threads run during the calls, so the file is made before the table is searched. */
 static long new_file(uint64_t size, uint64_t *inode)
 {
+    SHM_ASSERT(size > 0 && size <= SEGMENT_BYTES_MAX);
     const long file = file_call(&(struct fs_call){.op = FS_OPEN,
                                                   .file = fs_root_of(FS_MOUNT_SHM),
                                                   .path = ".",
@@ -98,6 +101,7 @@ static long find_key(const long *arg)
 
 static long add_segment(const long *arg, uint32_t file, uint64_t inode)
 {
+    SHM_ASSERT(mount_of_file(file) == &mounts[MOUNT_SHM]);
     collect();
     for (uint32_t tries = 0; tries < SHM_SEGMENTS; tries++) {
         const int32_t id = (int32_t)(shm->files.segments_made++ & INT32_MAX);

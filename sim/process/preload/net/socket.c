@@ -63,6 +63,7 @@ long socket_wait(const struct shm_socket *socket, int64_t until_ns)
 
 long socket_take_error(struct shm_socket *socket)
 {
+    SHM_ASSERT(socket->error >= 0);
     const long error = -socket->error;
     socket->error = 0;
     return error;
@@ -79,6 +80,7 @@ long socket_broken_pipe(const struct socket_call *call)
 size_t socket_receive_target(const struct shm_socket *socket, const struct socket_call *call)
 {
     const size_t low_water = (size_t)socket->options.value[SOCKET_RECEIVE_LOW_WATER];
+    SHM_ASSERT(low_water >= 1 && low_water <= INT_MAX);
     const size_t size = call->io.size;
     const size_t target = (call->flags & MSG_WAITALL) != 0 || size < low_water ? size : low_water;
     return target > 0 ? target : 1;
@@ -115,6 +117,7 @@ static long copy_in(struct socket_address *address, const void *data, int size)
 
 static long copy_out(const struct socket_address *address, void *data, socklen_t *size)
 {
+    SHM_ASSERT(address->size <= sizeof(address->storage));
     if (size == NULL || (int)*size < 0) {
         return size == NULL ? -EFAULT : -EINVAL;
     }
@@ -181,6 +184,7 @@ static long check_kind(const long *arg, const struct socket_kind **kind)
 
 static long describe(uint32_t index, long flags)
 {
+    SHM_ASSERT(socket_at(index)->state != SOCKET_FREE && socket_at(index)->description == 0);
     const long file = fd_open(&(struct shm_description){
         .kind = FD_SOCKET, .flags = O_RDWR | ((uint32_t)flags & TYPE_FLAGS), .object = index});
     if (file >= 0) {
@@ -305,6 +309,7 @@ long sys_accept4(const long *arg)
         return file;
     }
     const struct shm_socket *socket = socket_at(shm_backlog_pop(shm, listener));
+    SHM_ASSERT(socket->description == fd_index(fd_peek(file)));
     compute_add(COST_CONNECTION, 1);
     if (listener->family == AF_UNIX) {
         shm_wake(shm, listener->description); /* a connect may wait for room */
@@ -411,6 +416,7 @@ static long receive_message(long file, struct msghdr *message, long flags)
     if (got < 0) {
         return got;
     }
+    SHM_ASSERT(call.control_used <= call.control_size);
     message->msg_controllen = call.control_used;
     message->msg_flags = (int)(call.result_flags | (call.flags & MSG_CMSG_CLOEXEC));
     error = call.address != NULL ? copy_out(&address, message->msg_name, &message->msg_namelen) : 0;
@@ -554,6 +560,7 @@ static long ioctl_socket(struct shm_description *description, const long *arg)
 static void close_socket(struct shm_description *description)
 {
     struct shm_socket *socket = socket_at(description->object);
+    SHM_ASSERT(socket->description == fd_index(description));
     shm_wake(shm, socket->description); /* a Unix socket may wait for room in this one */
     socket->description = 0;
     methods_of(socket)->close(socket);

@@ -31,6 +31,7 @@ struct interface {
 
 static struct interface interface_at(int32_t index)
 {
+    SHM_ASSERT(index >= 1 && index <= INTERFACES);
     if (index == 1) {
         return (struct interface){.name = "lo",
                                   .index = index,
@@ -72,6 +73,7 @@ static void append(struct response *response, const void *data, size_t size)
 
 static void add_message(struct response *response, uint16_t type, const void *body, size_t size)
 {
+    SHM_ASSERT(response->size == NLMSG_ALIGN(response->size));
     response->start = response->size;
     response->size += sizeof(response->header);
     response->header.nlmsg_type = type;
@@ -81,6 +83,7 @@ static void add_message(struct response *response, uint16_t type, const void *bo
 
 static void add_attribute(struct response *response, uint16_t type, const void *data, size_t size)
 {
+    SHM_ASSERT(response->size > response->start);
     append(response, &(struct rtattr){(uint16_t)RTA_LENGTH(size), type}, sizeof(struct rtattr));
     append(response, data, size);
 }
@@ -243,6 +246,7 @@ static long queued_netlink(const struct shm_socket *socket, bool is_output)
 
 static void close_netlink(struct shm_socket *socket)
 {
+    SHM_ASSERT(socket->description == 0);
     shm_socket_free(shm, socket_index(socket));
 }
 

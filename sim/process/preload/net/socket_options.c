@@ -144,6 +144,7 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
         value = value < 0 ? option->max : value < option->min ? option->min : value;
         break;
     }
+    SHM_ASSERT(value >= option->min);
     const bool changes = socket->options.value[index] != value;
     socket->options.value[index] = value;
     if (changes && shm_is_tcp(socket) && index >= SOCKET_KEEPALIVE && index <= SOCKET_SYN_RETRIES) {
@@ -169,6 +170,7 @@ static long set_timeout(int64_t *timeout_ns, const void *data, size_t size)
     const struct timespec exact = {time.tv_sec, time.tv_usec * NS_PER_US};
     *timeout_ns = time.tv_sec < 0 ? -1 : time_add(0, &exact);
     *timeout_ns = *timeout_ns == SHM_NEVER ? 0 : *timeout_ns;
+    SHM_ASSERT(*timeout_ns >= -1);
     return 0;
 }
 
@@ -334,6 +336,7 @@ long sys_getsockopt(const long *arg)
     if (size < 0) {
         return size;
     }
+    SHM_ASSERT((size_t)size <= sizeof(value));
     *room = *room < size ? *room : (socklen_t)size;
     if (*room > 0 && arg[3] == 0) {
         return -EFAULT;

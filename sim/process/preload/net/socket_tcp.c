@@ -15,6 +15,7 @@
 /* Adds a record. A peer on the same node sees its effect before the call returns. */
 static void report(const struct shm_socket *socket, const struct shm_record *record)
 {
+    SHM_ASSERT(shm_is_tcp(socket));
     const bool is_urgent = socket->tcp.is_local || record->kind == RECORD_DISCONNECT;
     SHM_ASSERT(record->net.socket == socket_index(socket));
     outbox_add(record, NULL);
@@ -99,6 +100,7 @@ static void disconnect(struct shm_socket *socket)
     struct shm_inet *inet = &socket->inet;
     const bool was_active = socket->state == SOCKET_OPEN || socket->state == SOCKET_CONNECTING;
     report_kind(socket, RECORD_DISCONNECT);
+    SHM_ASSERT(socket->backlog_count == 0);
     queue_read(&socket->queue, (struct queue_span){NULL, 0, socket->queue.size});
     socket->state = SOCKET_IDLE;
     socket->error = was_active ? ECONNRESET : socket->error;
@@ -113,6 +115,7 @@ static void disconnect(struct shm_socket *socket)
 
 static long start_connection(struct shm_socket *socket, const struct socket_address *to)
 {
+    SHM_ASSERT(socket->state == SOCKET_IDLE && socket->tcp.phase == CONNECT_NONE);
     const struct shm_address loopback = shm_address_from_ipv4(INADDR_LOOPBACK);
     struct shm_tcp *tcp = &socket->tcp;
     struct shm_inet *inet = &socket->inet;
@@ -183,6 +186,7 @@ static long connect_tcp(struct shm_socket *socket, const struct socket_address *
 
 static long shutdown_tcp(struct shm_socket *socket, int how)
 {
+    SHM_ASSERT(how == SHUT_RD || how == SHUT_WR || how == SHUT_RDWR);
     struct shm_tcp *tcp = &socket->tcp;
     if (socket->state == SOCKET_CONNECTING || socket->state == SOCKET_LISTENING) {
         if (socket->state == SOCKET_CONNECTING || how != SHUT_WR) {
@@ -241,6 +245,7 @@ static long await_window(const struct shm_socket *socket, const struct socket_ca
 /* Sends adjacent bytes from `done` on, and returns their number. */
 static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, size_t done)
 {
+    SHM_ASSERT(socket->state == SOCKET_OPEN && socket->tcp.window > 0 && done < io->size);
     const struct iovec *part = io->parts;
     size_t skip = done;
     while (skip >= part->iov_len) {
@@ -280,6 +285,7 @@ static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
 /* Copies what has arrived, and returns the total of the call. */
 static size_t take(struct shm_socket *socket, const struct socket_call *call, size_t done)
 {
+    SHM_ASSERT(done <= call->io.size && socket->tcp.taken < TAKEN_MIN);
     const struct fd_io *io = (call->flags & MSG_TRUNC) != 0 ? NULL : &call->io;
     if ((call->flags & MSG_PEEK) != 0) {
         uint32_t page = socket->queue.first;

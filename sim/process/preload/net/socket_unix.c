@@ -30,6 +30,7 @@ _Static_assert(sizeof(struct message) <= SHM_PAGE, "a message fits in a page");
 
 static struct shm_socket *peer_of(const struct shm_socket *socket)
 {
+    SHM_ASSERT(socket->family == AF_UNIX);
     return socket->local.peer != 0 ? socket_at(socket->local.peer) : NULL;
 }
 
@@ -44,6 +45,7 @@ static struct message *message_at(uint32_t page)
 static void release(struct shm_socket *socket)
 {
     if (socket->state == SOCKET_CLOSED && socket->local.holders == 0) {
+        SHM_ASSERT(socket->local.peer == 0 && socket->description == 0);
         shm_socket_free(shm, socket_index(socket));
     }
 }
@@ -58,6 +60,7 @@ static void drop_holder(struct shm_socket *socket)
 /* `peer` may be NULL. */
 static void set_peer(struct shm_socket *socket, struct shm_socket *peer)
 {
+    SHM_ASSERT(peer == NULL || (peer->state != SOCKET_FREE && peer->type == socket->type));
     struct shm_socket *old = peer_of(socket);
     socket->local.peer = peer != NULL ? socket_index(peer) : 0;
     if (peer != NULL) {
@@ -87,6 +90,7 @@ static long parse_name(const struct socket_address *address, struct shm_unix_nam
 
 static void show_name(const struct shm_unix_name *name, struct socket_address *address)
 {
+    SHM_ASSERT(name->size <= SHM_UNIX_NAME);
     const bool is_path = name->size > 0 && name->text[0] != '\0';
     memset(address, 0, sizeof(*address));
     address->family = AF_UNIX;
@@ -215,6 +219,7 @@ static struct ucred ucred_of(struct shm_identity identity)
 
 void unix_pair(struct shm_socket *first, struct shm_socket *second)
 {
+    SHM_ASSERT(first != second && first->state == SOCKET_IDLE && second->state == SOCKET_IDLE);
     set_peer(first, second);
     set_peer(second, first);
     first->state = second->state = SOCKET_OPEN;
@@ -249,6 +254,7 @@ static void discard_queue(struct shm_socket *socket);
  * peer learns of the loss. `target` may be NULL. */
 static void change_peer(struct shm_socket *socket, struct shm_socket *target)
 {
+    SHM_ASSERT(socket->type == SOCK_DGRAM);
     struct shm_socket *old = peer_of(socket);
     const bool loses_data = old != NULL && old != target && socket->queue.first != 0;
     if (loses_data && old != socket && old->state != SOCKET_CLOSED && peer_of(old) == socket) {
@@ -383,6 +389,7 @@ static void notify_senders(const struct shm_socket *receiver)
 
 static void drop_rights(struct message *message)
 {
+    SHM_ASSERT(message->right_count <= RIGHTS_MAX);
     while (message->right_count > 0) {
         fd_unref(&shm->net.fd.description[message->rights[--message->right_count]]);
     }
@@ -424,6 +431,7 @@ static long parse_control(const struct socket_call *call, struct message *messag
 /* Appends one control message, truncated to the room that is left. */
 static void add_control(struct socket_call *call, int type, const void *data, size_t size)
 {
+    SHM_ASSERT(call->control_used <= call->control_size);
     const size_t room = call->control_size - call->control_used;
     const size_t length = CMSG_LEN(size) < room ? CMSG_LEN(size) : room;
     const struct cmsghdr header = {.cmsg_len = length, .cmsg_level = SOL_SOCKET, .cmsg_type = type};
@@ -470,6 +478,8 @@ static void deliver_control(const struct shm_socket *socket, struct socket_call 
 static void enqueue(struct shm_socket *receiver, const struct message *message,
                     struct queue_span span)
 {
+    SHM_ASSERT(receiver->state != SOCKET_FREE &&
+               (message != NULL || receiver->type == SOCK_STREAM));
     const uint32_t page = message != NULL ? shm_queue_grow(shm, &receiver->queue, PAGE_CONTROL) : 0;
     if (page != 0) {
         *message_at(page) = *message;
@@ -596,6 +606,7 @@ static size_t copy_data(struct shm_socket *socket, const struct socket_call *cal
 static size_t take_message(struct shm_socket *socket, struct socket_call *call, uint32_t page,
                            size_t done)
 {
+    SHM_ASSERT(message_at(page) != NULL && socket->local.messages > 0);
     struct message message = *message_at(page);
     const bool consumes = (call->flags & MSG_PEEK) == 0;
     const size_t size = call->io.size - done < message.size ? call->io.size - done : message.size;
@@ -625,6 +636,7 @@ static size_t take_message(struct shm_socket *socket, struct socket_call *call, 
 
 static long receive_stream(struct shm_socket *socket, struct socket_call *call)
 {
+    SHM_ASSERT(socket->state == SOCKET_OPEN && peer_of(socket) != NULL);
     const bool peeks = (call->flags & MSG_PEEK) != 0;
     const size_t target = peeks ? 1 : socket_receive_target(socket, call);
     size_t done = 0;
@@ -723,6 +735,7 @@ static void discard_queue(struct shm_socket *socket)
 /* Closes a socket that does not listen. With `resets`, its peer gets ECONNRESET. */
 static void close_one(struct shm_socket *socket, bool resets)
 {
+    SHM_ASSERT(socket->state != SOCKET_CLOSED && socket->backlog_count == 0);
     struct shm_socket *peer = peer_of(socket);
     socket->state = SOCKET_CLOSED;
     socket->local.is_bound = false;
