@@ -123,7 +123,9 @@ class CommandItem(pytest.Item):
             return super().repr_failure(excinfo, style)
         log = plan_of(self.config).records.path(self.name, '.log')
         lines = log.read_text(errors='replace').splitlines()[-LOG_LINES:]
-        return '\n'.join([*lines, f'(the whole output is in {os.path.relpath(log)})', *excinfo.value.args[:LOG_LINES]])
+        shown = {line.partition(': ')[0] for line in lines}
+        others = [failure for failure in excinfo.value.args if failure.partition(': ')[0] not in shown]
+        return '\n'.join([*lines, *others[:LOG_LINES], f'(the whole output is in {os.path.relpath(log)})'])
 
     def reportinfo(self):
         return self.path, 0, self.name

@@ -8,13 +8,16 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/lib.sh
 version=14
 
-# The plugin headers of earlier releases are kept as they were.
-mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' ':!tests/plugins/version-*' | xargs ls 2>/dev/null)
+# The files of exempt.txt and the plugin headers of earlier releases are kept as they are.
+mapfile -t files < <(git ls-files -co --exclude-standard '*.c' '*.h' ':!tests/plugins/version-*' |
+    grep -vxFf tests/tidy/exempt.txt | xargs ls 2>/dev/null)
 if [ "${1:-}" = fix ]; then
     exec "$(command -v "clang-format-$version" || echo clang-format)" -i "${files[@]}"
 elif command -v "clang-format-$version" >/dev/null; then
-    places=$("clang-format-$version" --dry-run "${files[@]}" 2>&1 | awk -F: '/^[^ ]+:[0-9]+:[0-9]+: / && !seen[$1]++ { print $1 ":" $2 }') &&
-        [ -z "$places" ] && good
+    report=$("clang-format-$version" --dry-run -Werror "${files[@]}" 2>&1)
+    status=$?
+    places=$(awk -F: '/^[^ ]+:[0-9]+:[0-9]+: / && !seen[$1]++ { print $1 ":" $2 }' <<<"$report")
+    if [ $status -eq 0 ]; then good; elif [ -z "$places" ]; then bad "clang-format failed: $report"; fi
     for place in $places; do
         bad "$place is not formatted. Run \`make format\`"
     done
