@@ -11,6 +11,7 @@
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -31,11 +32,6 @@ struct caught_up {
     bool is_away[NODE_SET_MAX];
 };
 
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 static void begin(struct check *check)
 {
     memset(check->state, 0, sizeof(struct caught_up));
@@ -54,15 +50,15 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
         return;
     }
     if (seen->what == SQ_SEE_COMMIT) {
-        group->committed = larger(group->committed, seen->a);
+        group->committed = max_u64(group->committed, seen->a);
         group->voters = seen->c != 0 ? state->voters[seen->node] : group->voters;
         return;
     }
-    *applied = larger(*applied, seen->a);
+    *applied = max_u64(*applied, seen->a);
     if (seen->what == SQ_SEE_APPLY) {
-        group->applied = larger(group->applied, seen->a);
-        group->committed = larger(group->committed, seen->a);
-        group->wanted = seen->a <= group->asked ? larger(group->wanted, seen->a) : group->wanted;
+        group->applied = max_u64(group->applied, seen->a);
+        group->committed = max_u64(group->committed, seen->a);
+        group->wanted = seen->a <= group->asked ? max_u64(group->wanted, seen->a) : group->wanted;
     }
 }
 

@@ -9,11 +9,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-
-static int64_t longer_of(int64_t left_ns, int64_t right_ns)
-{
-    return left_ns > right_ns ? left_ns : right_ns;
-}
+#include "sim/base/order.h"
 
 /* Candidates at about one in `wanted_ns`, of what comes by itself once in `mean_ns` over a share
  * out of 2^32. */
@@ -52,7 +48,7 @@ struct force_plan force_plan_of(const struct spec_fleet *spec)
     }
     for (uint32_t k = 0; spec->groups[k].count > 0; k++) {
         const struct spec_fleet_groups *groups = &spec->groups[k];
-        const int64_t repair_ns = longer_of(dist_mean(&spec->repair), dist_mean(&groups->repair));
+        const int64_t repair_ns = max_i64(dist_mean(&spec->repair), dist_mean(&groups->repair));
         if (groups->life.kind == DIST_EXPONENTIAL) {
             const int64_t each_ns = dist_mean(&groups->life) / groups->count;
             plan_groups(&plan, FORCE_GROUP + k, each_ns, RNG_ALWAYS, repair_ns);

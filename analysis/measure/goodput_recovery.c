@@ -14,6 +14,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
+#include "sim/base/order.h"
 
 #include <inttypes.h>
 
@@ -49,16 +50,6 @@ struct search {
 
 /* ---------------------------------------------------------------------------------------- loads */
 
-static int64_t least(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-static int64_t most(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* When the last load ends, at the latest with the run. */
 static int64_t load_end(const struct metrics *metrics)
 {
@@ -66,7 +57,7 @@ static int64_t load_end(const struct metrics *metrics)
     int64_t last_ns = spec->load_count == 0 ? metrics->end_ns : 0;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         if (metrics_is_here(metrics, i)) {
-            last_ns = most(last_ns, least(spec_load_end(&spec->loads[i]), metrics->end_ns));
+            last_ns = max_i64(last_ns, min_i64(spec_load_end(&spec->loads[i]), metrics->end_ns));
         }
     }
     return last_ns;
@@ -77,8 +68,8 @@ static int64_t load_end(const struct metrics *metrics)
 static wide line_users(int64_t start_ns, const struct spec_stage *stage, uint32_t users,
                        int64_t from_ns, int64_t until_ns)
 {
-    const int64_t low_ns = most(from_ns - start_ns, 0);
-    const int64_t high_ns = least(until_ns - start_ns, stage->duration_ns);
+    const int64_t low_ns = max_i64(from_ns - start_ns, 0);
+    const int64_t high_ns = min_i64(until_ns - start_ns, stage->duration_ns);
     if (low_ns >= high_ns) {
         return 0;
     }
@@ -90,8 +81,8 @@ static wide line_users(int64_t start_ns, const struct spec_stage *stage, uint32_
 /* How long the users of the load act in [from_ns, until_ns), all together, twice. */
 static wide users_of(const struct spec_load *load, int64_t from_ns, int64_t until_ns)
 {
-    const int64_t end_ns = least(until_ns, spec_load_end(load)) - load->start_ns;
-    const int64_t begin_ns = most(from_ns - load->start_ns, 0);
+    const int64_t end_ns = min_i64(until_ns, spec_load_end(load)) - load->start_ns;
+    const int64_t begin_ns = max_i64(from_ns - load->start_ns, 0);
     const struct spec_stage steady = {.duration_ns = INT64_MAX / 4, .target_per_1000s = load->vus};
     if (load->executor == SPEC_CONSTANT_VUS) {
         return line_users(0, &steady, load->vus, begin_ns, end_ns);
@@ -185,7 +176,7 @@ static bool is_short(const struct search *search, const struct span *span)
 static bool is_lost(struct search *search, int64_t at, int64_t *since)
 {
     struct span *span = &search->lost;
-    roll(search->metrics, span, at, most(span->until, at + search->length));
+    roll(search->metrics, span, at, max_i64(span->until, at + search->length));
     while (span->sum.judged < EVIDENCE_MIN && span->until < search->last) {
         roll(search->metrics, span, at, span->until + 1);
     }
@@ -221,9 +212,9 @@ static struct fault_span span_of_faults(const struct metrics *metrics)
         const bool is_endless = *(const bool *)vec_at(&metrics->endless, i);
         const bool is_active = fault->end_ns == INT64_MAX;
         span.is_over = span.is_over && (!is_active || is_endless);
-        span.first_start = least(span.first_start, fault->start_ns);
+        span.first_start = min_i64(span.first_start, fault->start_ns);
         span.last_end =
-            most(span.last_end, is_active || is_endless ? fault->start_ns : fault->end_ns);
+            max_i64(span.last_end, is_active || is_endless ? fault->start_ns : fault->end_ns);
     }
     return span;
 }
@@ -237,7 +228,7 @@ static uint32_t per_mille(uint64_t part, uint64_t whole)
 /* The smaller one of the two shares that count. */
 static uint32_t answered_of(const struct metrics_sum *sum, uint64_t asked)
 {
-    return (uint32_t)least(per_mille(sum->ok, asked), per_mille(sum->good, sum->judged));
+    return (uint32_t)min_i64(per_mille(sum->ok, asked), per_mille(sum->good, sum->judged));
 }
 
 /* Returns from when goodput has recovered permanently, or -1. */
@@ -254,7 +245,7 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
             if (at + search->length <= soon || at == first) {
                 const uint32_t share =
                     answered_of(&search->back.sum, expected(search, &search->back));
-                comeback->best_per_mille = (uint32_t)most(comeback->best_per_mille, share);
+                comeback->best_per_mille = (uint32_t)max_i64(comeback->best_per_mille, share);
             }
         } else if (is_lost(search, at, &since)) {
             if (comeback->losses == 0) {
@@ -262,9 +253,9 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
                 comeback->lost_after_ns = since * window_ns - comeback->ends_ns;
             }
             comeback->losses += comeback->losses == 0 || since - begin >= search->length ? 1 : 0;
-            longest = most(longest, since - begin);
+            longest = max_i64(longest, since - begin);
             begin = -1;
-            at = most(at, since - 1);
+            at = max_i64(at, since - 1);
         }
     }
     if (begin < 0 || search->last - begin < longest) {

@@ -11,6 +11,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/base/order.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -191,11 +192,6 @@ const char *beside_limit(const struct predict_request *request, enum beside_line
 /* ------------------------------------------------------------------------------- what must be run
  */
 
-static double least(double left, double right)
-{
-    return left < right ? left : right;
-}
-
 /* How long after such a trigger it is back, with a margin. */
 static double wait_after(const struct predict_request *request, double load_per_s,
                          struct fluid_trigger trigger, double otherwise_s)
@@ -204,7 +200,7 @@ static double wait_after(const struct predict_request *request, double load_per_
     struct fluid_run run =
         fluid_through(&request->system, load_per_s, trigger, request->budget_burst);
     double back_s = run.end == FLUID_RECOVERED ? fmax(run.late_until_s, run.empty_at_s) : 0;
-    return least(MARGIN * back_s + otherwise_s, TIMES_MOST * timeout_s);
+    return min_double(MARGIN * back_s + otherwise_s, TIMES_MOST * timeout_s);
 }
 
 static double freeze_at(const struct predict_request *request, double load_per_s, double times)

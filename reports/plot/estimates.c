@@ -9,6 +9,7 @@
 
 #include "analysis/fleet/estimate_store.h"
 #include "sim/base/base.h"
+#include "sim/base/vec.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -147,13 +148,6 @@ static const char *short_name(const char *path)
     return strncmp(path, prefix, strlen(prefix)) == 0 ? path + strlen(prefix) : path;
 }
 
-static int compare_positions(const void *left, const void *right)
-{
-    const double a = *(const double *)left;
-    const double b = *(const double *)right;
-    return a < b ? -1 : a > b;
-}
-
 static void list_machines(struct loading *loading, struct fleet_axis *axis)
 {
     struct arena *arena = &loading->data->arena;
@@ -167,7 +161,7 @@ static void list_machines(struct loading *loading, struct fleet_axis *axis)
             axis->positions[axis->count++] = loading->machines[c];
         }
     }
-    sort_stable(axis->positions, axis->count, sizeof(*axis->positions), compare_positions);
+    sort_stable(axis->positions, axis->count, sizeof(*axis->positions), compare_doubles);
     for (uint32_t i = 0; i < axis->count; i++) {
         axis->labels[i] = arena_printf(arena, "%.0f", axis->positions[i]);
     }

@@ -6,6 +6,7 @@
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/base/order.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -30,11 +31,6 @@ struct block {
     uint32_t end;
     size_t name_width;
 };
-
-static size_t larger(size_t left, size_t right)
-{
-    return left > right ? left : right;
-}
 
 static struct column *column_at(const struct layout *layout, uint32_t index)
 {
@@ -102,14 +98,14 @@ static size_t measure(struct layout *layout, bool has_phrases)
     size_t total = INDENT - GAP;
     for (uint32_t i = 0; i < layout->columns.count; i++) {
         struct column *column = column_at(layout, i);
-        column->width = larger(wrap_columns(column->upper), wrap_columns(column->lower));
+        column->width = max_u64(wrap_columns(column->upper), wrap_columns(column->lower));
         if (column->kind == LAYOUT_PHRASE) {
-            column->width = larger(column->width, strlen(SEE_BELOW));
+            column->width = max_u64(column->width, strlen(SEE_BELOW));
         }
-        column->width = i == 0 ? larger(column->width, GAP) - GAP : column->width;
+        column->width = i == 0 ? max_u64(column->width, GAP) - GAP : column->width;
         for (uint32_t row = 0; row < layout->notes.count; row++) {
             if (has_phrases || column->kind != LAYOUT_PHRASE) {
-                column->width = larger(column->width, wrap_columns(value_at(layout, row, i)));
+                column->width = max_u64(column->width, wrap_columns(value_at(layout, row, i)));
             }
         }
         total += GAP + column->width;
@@ -123,7 +119,7 @@ static void split_title(struct arena *arena, struct column *column)
     const char *title = column->title;
     size_t best = strlen(title);
     for (const char *at = strchr(title, ' '); at != NULL; at = strchr(at + 1, ' ')) {
-        const size_t width = larger((size_t)(at - title), strlen(at + 1));
+        const size_t width = max_u64((size_t)(at - title), strlen(at + 1));
         if (width < best) {
             best = width;
             column->upper = arena_printf(arena, "%.*s", (int)(at - title), title);
@@ -150,8 +146,8 @@ static void fit(struct layout *layout)
 static struct block block_from(const struct layout *layout, uint32_t first)
 {
     const struct column *names = column_at(layout, 0);
-    const size_t heading = larger(wrap_columns(names->title), GAP) - GAP;
-    const size_t least = larger(heading, names->width < NAME_WIDTH ? names->width : NAME_WIDTH);
+    const size_t heading = max_u64(wrap_columns(names->title), GAP) - GAP;
+    const size_t least = max_u64(heading, names->width < NAME_WIDTH ? names->width : NAME_WIDTH);
     struct block block = {.first = first, .end = first};
     size_t used = INDENT;
     while (block.end < layout->columns.count &&

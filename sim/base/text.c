@@ -9,6 +9,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/order.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -193,11 +194,6 @@ void text_add_escaped(struct text *text, const char *string, const struct text_e
     }
 }
 
-static uint32_t smaller(uint32_t left, uint32_t right)
-{
-    return left < right ? left : right;
-}
-
 /* One row of the table of distances: `rows[0]` is filled from the row before and the row before
  * that. */
 static void distance_row(uint32_t *const rows[3], const char *left, size_t at, const char *right)
@@ -205,11 +201,11 @@ static void distance_row(uint32_t *const rows[3], const char *left, size_t at, c
     rows[0][0] = (uint32_t)at;
     for (size_t to = 1; right[to - 1] != '\0'; to++) {
         uint32_t cost = left[at - 1] == right[to - 1] ? 0 : 1;
-        uint32_t best = smaller(rows[1][to] + 1, rows[0][to - 1] + 1);
-        best = smaller(best, rows[1][to - 1] + cost);
+        uint32_t best = (uint32_t)min_u64(rows[1][to] + 1, rows[0][to - 1] + 1);
+        best = (uint32_t)min_u64(best, rows[1][to - 1] + cost);
         bool is_swap =
             at > 1 && to > 1 && left[at - 1] == right[to - 2] && left[at - 2] == right[to - 1];
-        rows[0][to] = is_swap ? smaller(best, rows[2][to - 2] + 1) : best;
+        rows[0][to] = is_swap ? min_u64(best, rows[2][to - 2] + 1) : best;
     }
 }
 
@@ -241,7 +237,7 @@ uint32_t text_distance(const char *left, const char *right, uint32_t limit)
         rows[0] = oldest;
         distance_row(rows, left, at, right);
     }
-    uint32_t distance = smaller(rows[0][right_length], limit + 1);
+    uint32_t distance = (uint32_t)min_u64(rows[0][right_length], limit + 1);
     free(table);
     return distance;
 }
@@ -311,7 +307,7 @@ const char *text_nearest(const char *word, const char *const *candidates, uint32
             return candidates[index];
         }
     }
-    uint32_t limit = (uint32_t)smaller((uint32_t)strnlen(word, 1024), 1024) / 3;
+    uint32_t limit = (uint32_t)min_u64((uint32_t)strnlen(word, 1024), 1024) / 3;
     if (limit == 0) {
         limit = 1; /* one slip is forgiven in short words too */
     }

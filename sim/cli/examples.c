@@ -7,6 +7,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/open.h"
 #include "sim/input/about.h"
+#include "sim/base/order.h"
 
 #include <dirent.h>
 #include <string.h>
@@ -80,11 +81,6 @@ struct example example_read(const char *path, struct arena *arena)
     return example;
 }
 
-static int compare_paths(const void *left, const void *right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
-}
-
 /* Recursive, to DEPTH_MAX. */
 static void read_directory(const char *directory, uint32_t depth, struct vec *examples,
                            struct arena *arena)
@@ -102,7 +98,7 @@ static void read_directory(const char *directory, uint32_t depth, struct vec *ex
         }
     }
     closedir(stream);
-    vec_sort(&paths, compare_paths);
+    vec_sort(&paths, compare_strings);
     for (uint32_t i = 0; i < paths.count; i++) {
         const char *path = *(char **)vec_at(&paths, i);
         struct stat status;

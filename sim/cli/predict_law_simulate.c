@@ -109,13 +109,6 @@ static bool simulate_queue_bound(const double *values, struct text *text, struct
 
 /* --------------------------------------------------------------------------------------- erlang */
 
-static int compare_times(const void *left, const void *right)
-{
-    const sq_time a = *(const sq_time *)left;
-    const sq_time b = *(const sq_time *)right;
-    return a < b ? -1 : a > b;
-}
-
 struct waiting {
     double share;     /* of arrivals that find all servers busy */
     double sojourn_s; /* mean */
@@ -131,7 +124,7 @@ static struct waiting observe(const struct stand *stand, uint32_t servers)
         const struct sq_operation *operation = vec_at(operations, i);
         vec_append(&ends, &operation->completed);
     }
-    sort_stable(ends.items, ends.count, sizeof(sq_time), compare_times);
+    sort_stable(ends.items, ends.count, sizeof(sq_time), compare_i64);
     uint32_t ended = 0;
     uint32_t counted = 0;
     for (uint32_t i = 0; i < operations->count; i++) {

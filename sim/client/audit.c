@@ -24,6 +24,7 @@
 #include "sim/core/world.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
+#include "sim/base/vec.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,7 +43,7 @@ struct audit_load {
     uint32_t index;
     struct spec_client policy;
     struct stub **stubs; /* by group that the load calls; NULL: none of its keys was read yet */
-    struct vec keys; /* uint64_t */
+    struct vec keys;     /* uint64_t */
     uint32_t next;
     uint32_t running;
     uint32_t watching; /* operations of watchers in flight, and 1 for their timer */
@@ -69,9 +70,12 @@ struct audit {
 /* Workloads of steps are there to be judged, by whatever check. */
 bool audit_is_wanted(const struct run_spec *spec)
 {
-    static const char *const wanting[] = {"no-lost-acked-write", "linearizable",
-                                          "strict-serializable", "convergence",
-                                          "sound-by-type",       "confluence",
+    static const char *const wanting[] = {"no-lost-acked-write",
+                                          "linearizable",
+                                          "strict-serializable",
+                                          "convergence",
+                                          "sound-by-type",
+                                          "confluence",
                                           "revisions"};
     bool has_steps = false;
     for (uint32_t i = 0; i < spec->load_count; i++) {
@@ -91,13 +95,6 @@ bool audit_is_wanted(const struct run_spec *spec)
         }
     }
     return false;
-}
-
-static int compare_keys(const void *left, const void *right)
-{
-    uint64_t a = *(const uint64_t *)left;
-    uint64_t b = *(const uint64_t *)right;
-    return a < b ? -1 : a > b;
 }
 
 static void add_key(struct audit *audit, struct map *seen, uint32_t load, uint64_t key)
@@ -145,7 +142,7 @@ static void collect_keys(struct audit *audit)
     }
     map_release(&seen);
     for (uint32_t i = 0; i < audit->load_count; i++) {
-        vec_sort(&audit->loads[i].keys, compare_keys);
+        vec_sort(&audit->loads[i].keys, compare_u64);
     }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/spec/coordination.h"
+#include "sim/base/order.h"
 
 #include <stdlib.h>
 
@@ -66,11 +67,6 @@ void watchers_free(struct watchers *watchers)
         map_release(&watchers->changed);
         free(watchers);
     }
-}
-
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
 }
 
 static uint64_t last_change(const struct watchers *watchers, uint64_t key)
@@ -150,19 +146,19 @@ static void note_revisions(struct watchers *watchers, const struct sq_operation 
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct sq_step *step = &operation->steps[i];
         if (step->kind == SQ_STEP_COMPACT) {
-            watchers->compacted = larger(watchers->compacted, step->value);
+            watchers->compacted = max_u64(watchers->compacted, step->value);
             continue;
         }
         const uint64_t revision = spec_results(operation, i)[0];
-        watchers->latest = larger(watchers->latest, revision);
+        watchers->latest = max_u64(watchers->latest, revision);
         if (!spec_has_changed(operation, i)) {
             continue;
         }
-        map_put(&watchers->changed, step->key, larger(last_change(watchers, step->key), revision));
+        map_put(&watchers->changed, step->key, max_u64(last_change(watchers, step->key), revision));
         map_put(&watchers->changed, SQ_KEY_ALL,
-                larger(last_change(watchers, SQ_KEY_ALL), revision));
+                max_u64(last_change(watchers, SQ_KEY_ALL), revision));
         if (step->kind == SQ_STEP_DELETE) {
-            watchers->deleted = larger(watchers->deleted, revision);
+            watchers->deleted = max_u64(watchers->deleted, revision);
         }
     }
 }
@@ -260,7 +256,7 @@ static void note_events(const struct watchers *watchers, struct watcher *watcher
             watcher->is_up_to_date = watcher->is_final;
             return;
         }
-        watcher->next = larger(watcher->next, event.revision + 1);
+        watcher->next = max_u64(watcher->next, event.revision + 1);
         may_continue = event.kind != SQ_EVENT_PROGRESS;
     }
     const bool is_behind = watcher->next <= last_change(watchers, watcher->key);

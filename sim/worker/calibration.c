@@ -10,6 +10,7 @@
 #include "sim/worker/capacity.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/setup.h"
+#include "sim/base/order.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -37,11 +38,6 @@ struct progress {
     int64_t own_ns;
     double busiest_ns; /* the native CPU time of the busiest node */
 };
-
-static double larger(double one, double other)
-{
-    return one > other ? one : other;
-}
 
 const struct spec_load *calibration_load(const struct run_spec *spec)
 {
@@ -117,7 +113,7 @@ static struct progress progress_of(const struct trial *trial)
         const double kernel_ns = calibration_price(&totals, trial->calibration->kernel_ns);
         progress.requests += totals.count[COST_REQUEST];
         progress.own_ns += totals.own_ns;
-        progress.busiest_ns = larger(progress.busiest_ns, (double)totals.own_ns + kernel_ns);
+        progress.busiest_ns = max_double(progress.busiest_ns, (double)totals.own_ns + kernel_ns);
     }
     return progress;
 }
@@ -191,7 +187,7 @@ static bool check_results(const struct trial *trial, int64_t duration_ns, struct
             calibration_add(&sum, &calibration->nodes[i].windows[index], 1);
         }
         const double ns = (double)sum.own_ns + calibration_price(&sum, calibration->kernel_ns);
-        calibration->utilization = larger(calibration->utilization, ns / (double)duration_ns);
+        calibration->utilization = max_double(calibration->utilization, ns / (double)duration_ns);
     }
     if (operations == 0 || calibration->failed * 100 > operations * FAILED_PERCENT) {
         return err_set(err, ERR_INPUT,

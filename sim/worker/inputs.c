@@ -13,6 +13,7 @@
 #include "sim/worker/catalog.h"
 #include "sim/worker/code_hash.h"
 #include "sim/worker/cpu_features.h"
+#include "sim/base/order.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -146,11 +147,6 @@ void inputs_add(struct inputs *inputs, const struct vec *paths)
     }
 }
 
-static int compare_texts(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
-
 void inputs_finish(struct inputs *inputs, struct run_result *result)
 {
     const char *paths = inputs->paths.items;
@@ -162,7 +158,7 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
     for (const char *at = paths; at < paths + inputs->paths.count; at += strlen(at) + 1) {
         vec_append(&sorted, &at);
     }
-    vec_sort(&sorted, compare_texts);
+    vec_sort(&sorted, compare_strings);
     const char *const *entries = sorted.items;
     for (uint32_t i = 0; i < sorted.count; i++) {
         if (i == 0 || strcmp(entries[i - 1], entries[i]) != 0) {

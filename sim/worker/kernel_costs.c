@@ -53,15 +53,9 @@ static void check(struct bench *bench, bool is_fine)
     }
 }
 
-static int compare(const void *left, const void *right)
-{
-    const double difference = *(const double *)left - *(const double *)right;
-    return (difference > 0) - (difference < 0);
-}
-
 static double median(double *values, uint32_t count)
 {
-    sort_stable(values, count, sizeof(*values), compare);
+    sort_stable(values, count, sizeof(*values), compare_doubles);
     return values[count / 2];
 }
 
