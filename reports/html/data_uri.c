@@ -4,9 +4,10 @@
 #include "reports/html/data_uri.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 
 #include <errno.h>
-#include <stdint.h>
+#include <resolv.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,25 +15,13 @@
 
 void base64_add(struct text *out, const unsigned char *bytes, size_t size)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     ASSERT(bytes != NULL || size == 0);
-    for (size_t i = 0; i < size; i += 3) {
-        const size_t count = size - i < 3 ? size - i : 3;
-        const uint32_t word = (uint32_t)bytes[i] << 16 |
-                              (count > 1 ? (uint32_t)bytes[i + 1] << 8 : 0) |
-                              (count > 2 ? (uint32_t)bytes[i + 2] : 0);
-        char four[4];
-        four[0] = digits[word >> 18];
-        four[1] = digits[word >> 12 & 63];
-        four[2] = '=';
-        four[3] = '=';
-        if (count > 1) {
-            four[2] = digits[word >> 6 & 63];
-        }
-        if (count > 2) {
-            four[3] = digits[word & 63];
-        }
-        text_add_bytes(out, four, sizeof(four));
+    for (size_t at = 0; at < size; at += PIECE) {
+        char encoded[PIECE / 3 * 4 + 1];
+        const int length =
+            b64_ntop(bytes + at, min_u64(size - at, PIECE), encoded, sizeof(encoded));
+        ASSERT(length > 0);
+        text_add_bytes(out, encoded, (size_t)length);
     }
 }
 
