@@ -20,6 +20,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/program.h"
+#include "analysis/window_sum.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -185,38 +186,21 @@ static const struct result_window *window_at(const struct series *series, int64_
                                                         (size_t)index * series->stride);
 }
 
-struct sum {
-    uint64_t judged;
-    uint64_t good;
-    uint64_t attempts;
-    uint64_t judged_attempts;
-    uint64_t ok;
-    uint64_t timeouts;
-    uint64_t unwanted;
-};
-
-static struct sum sum_of(const struct series *series, int64_t from, int64_t until)
+static struct window_sum sum_of(const struct series *series, int64_t from, int64_t until)
 {
-    struct sum sum = {0};
+    struct window_sum sum = {0};
     for (int64_t i = from; i < until && i < series->count; i++) {
-        const struct result_window *window = window_at(series, i);
-        sum.judged += window->judged;
-        sum.good += window->good;
-        sum.attempts += window->attempts;
-        sum.judged_attempts += window->judged_attempts;
-        sum.ok += window->ok;
-        sum.timeouts += window->timeouts;
-        sum.unwanted += window->unwanted;
+        window_sum_add(&sum, window_at(series, i));
     }
     return sum;
 }
 
-static bool is_good(const struct spec_metastability *asked, const struct sum *sum)
+static bool is_good(const struct spec_metastability *asked, const struct window_sum *sum)
 {
     return (wide)sum->good * (wide)MILLION >= (wide)sum->judged * (uint64_t)asked->ratio_millionths;
 }
 
-static bool is_healthy(const struct spec_metastability *asked, const struct sum *sum)
+static bool is_healthy(const struct spec_metastability *asked, const struct window_sum *sum)
 {
     bool is_quiet = (wide)sum->timeouts << 32 <= (wide)asked->timeouts_max * sum->attempts;
     return sum->judged > 0 && is_good(asked, sum) && is_quiet;
@@ -234,7 +218,7 @@ static bool is_well_at_end(const struct spec_metastability *asked, const struct 
 {
     int64_t from = series->count - windows_of(series, asked->within_ns);
     int64_t first = windows_of(series, since_ns);
-    struct sum sum = sum_of(series, from > first ? from : first, series->count);
+    struct window_sum sum = sum_of(series, from > first ? from : first, series->count);
     return sum.judged > 0 && is_good(asked, &sum);
 }
 
@@ -246,7 +230,7 @@ static int64_t find_healthy(const struct spec_metastability *asked, const struct
     int64_t last = until_ns / series->window_ns;
     last = last < series->count ? last : series->count;
     for (int64_t at = windows_of(series, since_ns); at + span <= last; at++) {
-        struct sum sum = sum_of(series, at, at + span);
+        struct window_sum sum = sum_of(series, at, at + span);
         if (is_healthy(asked, &sum)) {
             return at * series->window_ns;
         }
@@ -303,8 +287,8 @@ static struct trigger trigger_of(const struct run_spec *spec, const struct run_r
 
 /* The control arm over the same time as the windows of `series` from `from` on. A probe arm can
  * outlast the control arm. It is then compared with an equally long span at the control's end. */
-static struct sum sum_of_control(const struct series *control, const struct series *series,
-                                 int64_t from)
+static struct window_sum sum_of_control(const struct series *control, const struct series *series,
+                                        int64_t from)
 {
     const int64_t until = windows_of(control, series->count * series->window_ns);
     const int64_t excess = until > control->count ? until - control->count : 0;
@@ -319,16 +303,16 @@ static bool is_stuck(const struct spec_metastability *asked, const struct series
     int64_t from = series->count - span;
     int64_t first = windows_of(series, since_ns);
     from = from > first ? from : first;
-    struct sum own = sum_of(series, from, series->count);
-    struct sum other = sum_of_control(control, series, from);
+    struct window_sum own = sum_of(series, from, series->count);
+    struct window_sum other = sum_of_control(control, series, from);
     return own.judged > 0 && (wide)own.good * 2 * other.judged < (wide)other.good * own.judged;
 }
 
 static void count(struct result_arm *arm, const struct series *series, const struct series *control)
 {
     int64_t from = windows_of(series, arm->since_ns);
-    struct sum sum = sum_of(series, from, series->count);
-    struct sum other = sum_of_control(control, series, from);
+    struct window_sum sum = sum_of(series, from, series->count);
+    struct window_sum other = sum_of_control(control, series, from);
     arm->offered = sum.judged;
     arm->good = sum.good;
     arm->attempts = sum.judged_attempts;
@@ -343,7 +327,7 @@ static void judge_control(const struct run_spec *spec, const struct series *seri
                           struct result_arm *arm)
 {
     arm->since_ns = spec->warmup_ns;
-    struct sum sum = sum_of(series, windows_of(series, arm->since_ns), series->count);
+    struct window_sum sum = sum_of(series, windows_of(series, arm->since_ns), series->count);
     bool is_held = sum.judged > 0 && is_good(&spec->metastability, &sum) &&
                    is_well_at_end(&spec->metastability, series, arm->since_ns);
     arm->outcome = is_held ? ARM_HELD : ARM_FAILED;
@@ -354,7 +338,7 @@ static bool has_moment(const struct spec_metastability *asked, const struct seri
                        int64_t from_ns)
 {
     for (int64_t i = windows_of(series, from_ns); i < series->count; i++) {
-        struct sum sum = sum_of(series, i, i + 1);
+        struct window_sum sum = sum_of(series, i, i + 1);
         if (sum.judged > 0 && is_good(asked, &sum)) {
             return true;
         }
@@ -371,7 +355,7 @@ static void judge_failed_probe(const struct run_spec *spec, const struct series 
     const struct spec_metastability *asked = &spec->metastability;
     int64_t end = windows_of(series, arm->since_ns);
     bool is_moment = asked->probe == SPEC_PROBE_RESTART;
-    struct sum last = sum_of(series, end - windows_of(series, asked->hold_ns), end);
+    struct window_sum last = sum_of(series, end - windows_of(series, asked->hold_ns), end);
     if (!is_moment && last.unwanted > 0) {
         arm->outcome = ARM_DRAINING;
     } else if (has_moment(asked, series, spec->limit_ns)) {

@@ -386,15 +386,12 @@ void metrics_on_fault(struct metrics *metrics, const struct sq_fault_event *faul
 bool metrics_are_served(const struct metrics *metrics, int64_t from_ns, int64_t until_ns,
                         int64_t millionths)
 {
-    uint64_t offered = 0;
-    uint64_t good = 0;
+    struct metrics_sum sum = {0};
     const int64_t first = from_ns > 0 ? (from_ns + metrics->window_ns - 1) / metrics->window_ns : 0;
     for (int64_t i = first; i < until_ns / metrics->window_ns && i < metrics->windows.count; i++) {
-        const struct series_window *window = vec_at(&metrics->windows, (uint32_t)i);
-        offered += window->offered;
-        good += window->good;
+        metrics_sum_add(metrics, i, &sum);
     }
-    return offered > 0 && good * 1000000 >= offered * (uint64_t)millionths;
+    return sum.asked > 0 && sum.good * 1000000 >= sum.asked * (uint64_t)millionths;
 }
 
 /* -------------------------------------------------------------------------------------- the end */

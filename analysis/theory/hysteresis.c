@@ -13,6 +13,7 @@
 #include "analysis/result.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "analysis/window_sum.h"
 
 #include <math.h>
 
@@ -45,14 +46,6 @@ int64_t hysteresis_end_ns(const struct hysteresis_ramp *ramp)
 
 /* ------------------------------------------------------------------------------------ measuring */
 
-struct sums {
-    uint64_t offered;
-    uint64_t judged;
-    uint64_t good;
-    uint64_t attempts;
-    int64_t duration_ns;
-};
-
 /* Mean, variance and lag-1 correlation of the operations in flight. */
 static void measure_in_flight(const struct result_window *windows, uint32_t count,
                               struct hysteresis_step *step)
@@ -81,13 +74,9 @@ static void measure_in_flight(const struct result_window *windows, uint32_t coun
 static void measure_step(const struct result_window *windows, uint32_t count,
                          struct hysteresis_step *step)
 {
-    struct sums sums = {0};
+    struct window_sum sums = {0};
     for (uint32_t i = 0; i < count; i++) {
-        sums.offered += windows[i].offered;
-        sums.judged += windows[i].judged;
-        sums.good += windows[i].good;
-        sums.attempts += windows[i].attempts;
-        sums.duration_ns += windows[i].duration_ns;
+        window_sum_add(&sums, &windows[i]);
     }
     double seconds = (double)sums.duration_ns / (double)NS_PER_S;
     step->windows = count;

@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "analysis/window_sum.h"
 
 #include <string.h>
 
@@ -35,10 +36,7 @@ struct picture {
 
 /* What a column adds up. */
 struct sums {
-    double seconds;
-    double offered;
-    double ok;
-    double attempts;
+    struct window_sum total;
     double waiting;
     double latency_ms; /* p99 of its worst window; below 0: no request succeeded */
 };
@@ -46,18 +44,16 @@ struct sums {
 static void add_window(struct sums *sums, const struct result_window *window)
 {
     const double latency_ms = (double)window->p99_ns / 1e6;
-    sums->seconds += (double)window->duration_ns / 1e9;
-    sums->offered += window->offered;
-    sums->ok += window->ok;
-    sums->attempts += window->attempts;
+    window_sum_add(&sums->total, window);
     sums->waiting = window->in_flight > sums->waiting ? window->in_flight : sums->waiting;
     sums->latency_ms = latency_ms > sums->latency_ms ? latency_ms : sums->latency_ms;
 }
 
 static void keep(struct picture *picture, double *values, uint32_t column, const struct sums *sums)
 {
-    const double rates[MEASURES] = {[GOODPUT] = sums->ok / sums->seconds,
-                                    [SENDS] = sums->attempts / sums->seconds,
+    const double seconds = (double)sums->total.duration_ns / 1e9;
+    const double rates[MEASURES] = {[GOODPUT] = (double)sums->total.ok / seconds,
+                                    [SENDS] = (double)sums->total.attempts / seconds,
                                     [WAITING] = sums->waiting,
                                     [LATENCY] = sums->latency_ms};
     for (enum measure measure = 0; measure < MEASURES; measure++) {
@@ -66,7 +62,7 @@ static void keep(struct picture *picture, double *values, uint32_t column, const
             rates[measure] > picture->most[measure] ? rates[measure] : picture->most[measure];
     }
     /* What is asked and not answered well is the space above goodput. */
-    const double offered = sums->offered / sums->seconds;
+    const double offered = (double)sums->total.offered / seconds;
     picture->most[GOODPUT] = offered > picture->most[GOODPUT] ? offered : picture->most[GOODPUT];
 }
 
@@ -81,10 +77,10 @@ static void measure_course(struct picture *picture, const struct run_result *res
                (double)((const struct result_window *)vec_at(windows, next))->t_ns < end_ns) {
             add_window(&sums, vec_at(windows, next++));
         }
-        if (sums.seconds <= 0 && next > 0) {
+        if (sums.total.duration_ns <= 0 && next > 0) {
             add_window(&sums, vec_at(windows, next - 1));
         }
-        if (sums.seconds > 0) {
+        if (sums.total.duration_ns > 0) {
             keep(picture, values, column, &sums);
         }
     }

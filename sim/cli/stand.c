@@ -11,6 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
+#include "analysis/window_sum.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -244,24 +245,14 @@ bool stand_run_as_is(struct stand *stand, uint64_t seed)
 
 /* --------------------------------------------------------------------------------- its series */
 
-struct sums {
-    uint64_t offered;
-    uint64_t judged;
-    uint64_t good;
-    uint64_t attempts;
-};
-
-static struct sums sums_of(const struct stand *stand, double from_s, double until_s)
+static struct window_sum sums_of(const struct stand *stand, double from_s, double until_s)
 {
-    struct sums sums = {0};
+    struct window_sum sums = {0};
     for (uint32_t i = 0; i < stand->result.windows.count; i++) {
         const struct result_window *window = vec_at(&stand->result.windows, i);
         double at_s = (double)window->t_ns / NS_IN_A_S;
         if (at_s >= from_s && at_s < until_s) {
-            sums.offered += window->offered;
-            sums.judged += window->judged;
-            sums.good += window->good;
-            sums.attempts += window->attempts;
+            window_sum_add(&sums, window);
         }
     }
     return sums;
@@ -269,13 +260,13 @@ static struct sums sums_of(const struct stand *stand, double from_s, double unti
 
 double stand_goodput(const struct stand *stand, double from_s, double until_s)
 {
-    struct sums sums = sums_of(stand, from_s, until_s);
+    struct window_sum sums = sums_of(stand, from_s, until_s);
     return sums.judged > 0 ? (double)sums.good / (double)sums.judged : __builtin_nan("");
 }
 
 double stand_sends(const struct stand *stand, double from_s, double until_s)
 {
-    struct sums sums = sums_of(stand, from_s, until_s);
+    struct window_sum sums = sums_of(stand, from_s, until_s);
     return sums.offered > 0 ? (double)sums.attempts / (double)sums.offered : __builtin_nan("");
 }
 
