@@ -359,10 +359,7 @@ static bool load_kept(struct report_data *data, struct err *err)
     for (uint32_t i = 0; i < data->cell_count; i++) {
         struct report_cell *cell = &data->cells[i];
         struct keeping keeping = {.data = data};
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)cell->cell_id);
-        const char *parameters[] = {id};
-        if (!results_query(data->results, sql, parameters, 1, on_kept, &keeping, err)) {
+        if (!results_query_id(data->results, sql, cell->cell_id, on_kept, &keeping, err)) {
             return false;
         }
         cell->kept = arena_alloc_array(&data->arena, keeping.count, sizeof(*cell->kept));

@@ -127,31 +127,29 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct spec_
                     struct decompose_report *report, struct err *err)
 {
     struct loader loader = {.report = report};
-    char id[24];
     int64_t has_table = 0;
     memset(report, 0, sizeof(*report));
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id};
     if (!results_query_integer(results, "SELECT count(*) FROM sqlite_master WHERE name='episode'",
                                0, &has_table, err) ||
         has_table == 0 ||
-        !results_query(results,
-                       "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%'), count(*) FROM "
-                       "episode JOIN run USING(run_id) WHERE cell_id=CAST(?1 AS INTEGER)",
-                       parameters, 1, look_for_leader, &loader, err) ||
+        !results_query_id(
+            results,
+            "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%'), count(*) FROM "
+            "episode JOIN run USING(run_id) WHERE cell_id=CAST(?1 AS INTEGER)",
+            cell_id, look_for_leader, &loader, err) ||
         loader.rows == 0 ||
-        !results_query(results,
-                       "SELECT DISTINCT seed FROM run JOIN episode USING(run_id) WHERE "
-                       "cell_id=CAST(?1 AS INTEGER) ORDER BY seed",
-                       parameters, 1, on_seed, &loader, err) ||
+        !results_query_id(results,
+                          "SELECT DISTINCT seed FROM run JOIN episode USING(run_id) WHERE "
+                          "cell_id=CAST(?1 AS INTEGER) ORDER BY seed",
+                          cell_id, on_seed, &loader, err) ||
         !decompose_fleet_mean(fleet, 0, report->has_leader, loader.seeds, loader.seed_count,
                               &report->fleet, err) ||
-        !results_query(
+        !results_query_id(
             results,
             "SELECT class, number, struck, recovered, outage_ns, e.up_ns, steady_ns, "
             "steady_down_ns, seed, e.recovery_ns FROM episode e JOIN run USING(run_id) WHERE "
             "cell_id=CAST(?1 AS INTEGER) ORDER BY run_id, ord",
-            parameters, 1, on_row, &loader, err)) {
+            cell_id, on_row, &loader, err)) {
         return false;
     }
     decompose_combine(&report->fleet, report->sums, &report->steady,

@@ -234,11 +234,8 @@ static bool compare_estimates(struct comparing *comparing, uint32_t left, uint32
     static const char list[] = "SELECT service, confidence FROM fleet_service WHERE "
                                "cell_id=CAST(?1 AS INTEGER) ORDER BY ord, service";
     struct services services = {.count = 0};
-    char id[24];
-    const char *parameters[] = {id};
-    snprintf(id, sizeof(id), "%lld", (long long)comparing->cells[left].cell_id);
-    bool is_fine = results_query(comparing->results, list, parameters, 1, on_service, &services,
-                                 comparing->err);
+    bool is_fine = results_query_id(comparing->results, list, comparing->cells[left].cell_id,
+                                    on_service, &services, comparing->err);
     for (uint32_t i = 0; i < services.count && is_fine; i++) {
         services.pairs[i].left = left;
         services.pairs[i].right = right;

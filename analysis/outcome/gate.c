@@ -77,16 +77,13 @@ bool gate_judge(struct results *results, const struct run_spec *spec, int64_t ce
                 const struct asked_seeds *seeds, struct gate_outcome *outcome, struct err *err)
 {
     struct gate_loader loader = {.seeds = seeds};
-    char id[24];
-    const char *const parameters[] = {id};
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     vec_init(&loader.runs, sizeof(struct gate_run), UINT32_MAX);
-    const bool is_fine = results_query(results,
-                                       "SELECT r.seed, m.verdict, a.outcome FROM run r JOIN "
-                                       "metastability m USING(run_id) LEFT JOIN arm a ON "
-                                       "a.run_id=r.run_id AND a.arm='doubled' WHERE "
-                                       "r.cell_id=CAST(?1 AS INTEGER)",
-                                       parameters, 1, on_row, &loader, err);
+    const bool is_fine = results_query_id(results,
+                                          "SELECT r.seed, m.verdict, a.outcome FROM run r JOIN "
+                                          "metastability m USING(run_id) LEFT JOIN arm a ON "
+                                          "a.run_id=r.run_id AND a.arm='doubled' WHERE "
+                                          "r.cell_id=CAST(?1 AS INTEGER)",
+                                          cell_id, on_row, &loader, err);
     vec_sort(&loader.runs, compare_runs);
     const struct sprt test = gate_test(spec);
     *outcome = take(&test, &loader.runs);

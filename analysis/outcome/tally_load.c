@@ -17,9 +17,6 @@ bool tally_load(struct results *results, int64_t cell_id, struct tally *tally, s
         "SELECT m.verdict, d.outcome, count(*) FROM run r LEFT JOIN metastability m USING(run_id) "
         "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
         "WHERE r.cell_id=CAST(?1 AS INTEGER) GROUP BY 1, 2";
-    char id[24];
     ASSERT(tally != NULL);
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *const parameters[] = {id};
-    return results_query(results, sql, parameters, 1, on_runs, tally, err);
+    return results_query_id(results, sql, cell_id, on_runs, tally, err);
 }

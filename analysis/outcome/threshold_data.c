@@ -112,14 +112,11 @@ static bool take_bin(void *context, const struct results_row *row)
 bool threshold_data_load_times(struct threshold_data *data, struct results *results,
                                int64_t cell_id, struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id};
     threshold_data_clear(data);
-    return results_query(results,
-                         "SELECT lo, n, metric FROM hist WHERE cell_id=CAST(?1 AS INTEGER) AND "
-                         "metric IN('latency','visibility') AND phase=''",
-                         parameters, 1, take_bin, data, err);
+    return results_query_id(results,
+                            "SELECT lo, n, metric FROM hist WHERE cell_id=CAST(?1 AS INTEGER) AND "
+                            "metric IN('latency','visibility') AND phase=''",
+                            cell_id, take_bin, data, err);
 }
 
 bool threshold_data_load(struct threshold_data *data, struct results *results, int64_t cell_id,

@@ -185,6 +185,16 @@ bool results_query(struct results *results, const char *sql, const char *const *
            conclude(results, question, parameters, parameter_count, on_row, context, err);
 }
 
+bool results_query_id(struct results *results, const char *sql, int64_t id,
+                      bool (*on_row)(void *context, const struct results_row *row), void *context,
+                      struct err *err)
+{
+    char text[24];
+    (void)snprintf(text, sizeof(text), "%lld", (long long)id);
+    const char *const parameters[] = {text};
+    return results_query(results, sql, parameters, 1, on_row, context, err);
+}
+
 bool results_query_runs(struct results *results, const char *sql, const char *const *parameters,
                         uint32_t parameter_count,
                         bool (*on_row)(void *context, const struct results_row *row), void *context,

@@ -337,8 +337,12 @@ bool results_query(struct results *results, const char *sql, const char *const *
                    uint32_t parameter_count,
                    bool (*on_row)(void *context, const struct results_row *row), void *context,
                    struct err *err);
-/* The same for questions that have a row for each run: numbers have no text there, which would
- * cost more than all else. */
+/* The same for a query whose only parameter is the id of a cell or run. The id is bound as text. */
+bool results_query_id(struct results *results, const char *sql, int64_t id,
+                      bool (*on_row)(void *context, const struct results_row *row), void *context,
+                      struct err *err);
+/* As results_query, for questions that have a row for each run: numbers have no text there, which
+ * would cost more than all else. */
 bool results_query_runs(struct results *results, const char *sql, const char *const *parameters,
                         uint32_t parameter_count,
                         bool (*on_row)(void *context, const struct results_row *row), void *context,

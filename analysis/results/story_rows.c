@@ -51,17 +51,15 @@ static bool on_moment(void *context, const struct results_row *row)
 bool results_read_story(struct results *results, int64_t run_id, struct vec *moments,
                         struct err *err)
 {
-    char text[24];
-    const char *const id = text;
     vec_clear(moments);
     if (!store_has_table(results, "story")) {
         return true; /* of an older squall */
     }
-    (void)snprintf(text, sizeof(text), "%" PRId64, run_id);
-    return results_query(results,
-                         "SELECT kind, start_ns, end_ns, who, whom, marked, text FROM story WHERE "
-                         "run_id=CAST(?1 AS INTEGER) ORDER BY ord",
-                         &id, 1, on_moment, moments, err);
+    return results_query_id(
+        results,
+        "SELECT kind, start_ns, end_ns, who, whom, marked, text FROM story WHERE "
+        "run_id=CAST(?1 AS INTEGER) ORDER BY ord",
+        run_id, on_moment, moments, err);
 }
 
 bool results_has_story(struct results *results, int64_t run_id)

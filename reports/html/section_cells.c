@@ -43,14 +43,12 @@ static const char *interval_of_one(struct page *page, const struct report_cell *
     struct windows windows = {.cycles = 0};
     struct arena *arena = page->arena;
     const char *text = NULL;
-    char id[24];
-    const char *parameters[] = {id};
     if (cell->share.runs != 1 || cell->kept_count != 1) {
         return NULL;
     }
-    snprintf(id, sizeof(id), "%lld", (long long)cell->kept[0].run_id);
     vec_init(&windows.down, sizeof(double), REPORT_WINDOWS_MAX);
-    if (results_query(page->data->results, sql, parameters, 1, on_window, &windows, NULL)) {
+    if (results_query_id(page->data->results, sql, cell->kept[0].run_id, on_window, &windows,
+                         NULL)) {
         const struct batch_means batches =
             batch_means(windows.down.items, windows.down.count, BATCHES, windows.cycles, .95);
         const double half = (batches.mean.interval.high - batches.mean.interval.low) / 2;

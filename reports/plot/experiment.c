@@ -154,6 +154,17 @@ const struct report_point *report_experiment_point(const struct report_experimen
     return NULL;
 }
 
+bool report_experiment_has_values(const struct report_experiment *experiment, const char *series)
+{
+    const struct report_point *point;
+    for (uint32_t i = 0; (point = report_experiment_point(experiment, series, i)) != NULL; i++) {
+        if (!isnan(point->y)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---------------------------------------------------------------------------------------- runs */
 
 struct counting {

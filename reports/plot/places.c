@@ -87,10 +87,7 @@ static bool load_costs(struct places_row *row, struct report_data *data, struct 
         "(SELECT avg(value) FROM seen WHERE name LIKE 'counter{name:client.lost-writes%count'), "
         "(SELECT avg(value) FROM seen WHERE name='conflicts'), "
         "(SELECT avg(value)/1e6 FROM seen WHERE name LIKE 'gauge{name:nodes.agreed-after-us%max')";
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)row->cell->cell_id);
-    const char *parameters[] = {id};
-    return results_query(data->results, sql, parameters, 1, on_costs, row->costs, err);
+    return results_query_id(data->results, sql, row->cell->cell_id, on_costs, row->costs, err);
 }
 
 /* Each bin lasts until the next one begins, unless no response arrived for a long time. */
@@ -115,10 +112,9 @@ static bool load_names(struct loading *loading, struct err *err)
 {
     static const char sql[] = "SELECT DISTINCT name FROM gauge WHERE run_id=CAST(?1 AS INTEGER) "
                               "AND name LIKE '" PREFIX "%' ORDER BY name";
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)loading->places->rows[loading->row].run->run_id);
-    const char *parameters[] = {id};
-    return results_query(loading->data->results, sql, parameters, 1, on_place, loading, err);
+    return results_query_id(loading->data->results, sql,
+                            loading->places->rows[loading->row].run->run_id, on_place, loading,
+                            err);
 }
 
 static void choose_rows(struct places *places, struct report_data *data)

@@ -79,11 +79,8 @@ static bool load(struct curves *curves, struct report_data *data, struct err *er
     *curves = (struct curves){.lowest_bytes = INFINITY};
     for (uint32_t i = 0; i < data->cell_count && curves->count < POINTS_MAX; i++) {
         struct point *point = &curves->points[curves->count];
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)data->cells[i].cell_id);
-        const char *parameters[] = {id};
         *point = (struct point){.cell = &data->cells[i], .mean_s = NAN};
-        if (!results_query(data->results, sql, parameters, 1, on_row, point, err)) {
+        if (!results_query_id(data->results, sql, data->cells[i].cell_id, on_row, point, err)) {
             return false;
         }
         point->series = isnan(point->mean_s) ? UINT32_MAX : series_of(curves, point->cell->series);

@@ -84,10 +84,7 @@ static bool load_arms(struct arms_figure *of, struct err *err)
         "SELECT a.arm, a.outcome, a.since_ns/1e9, a.recovery_ns/1e9, a.looked_ns/1e9,"
         " 1.0*a.good/nullif(a.offered,0), a.amplification, m.verdict FROM arm a JOIN metastability "
         "m USING(run_id) WHERE a.run_id=?1 ORDER BY instr('control trigger doubled probe', a.arm)";
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)of->run->run_id);
-    const char *const parameters[] = {id};
-    return results_query(of->context->data->results, sql, parameters, 1, on_arm, of, err);
+    return results_query_id(of->context->data->results, sql, of->run->run_id, on_arm, of, err);
 }
 
 static bool on_bin(void *context, const struct results_row *row)
@@ -147,11 +144,9 @@ static bool on_integer(void *context, const struct results_row *row)
 
 static bool ask_run(const struct arms_figure *of, const char *sql, int64_t *value, struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)of->run->run_id);
-    const char *const parameters[] = {id};
     *value = 0;
-    return results_query(of->context->data->results, sql, parameters, 1, on_integer, value, err);
+    return results_query_id(of->context->data->results, sql, of->run->run_id, on_integer, value,
+                            err);
 }
 
 /* Begin of the relief, and the bin: whole windows, so many that BINS_MAX cut the longest arm. */

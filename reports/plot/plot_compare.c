@@ -405,13 +405,10 @@ static bool keep_harvest(struct report_data *data, struct arms *arms, struct err
     for (uint32_t i = 0; i < count; i++) {
         struct arm *arm = &arms->items[i];
         bool has_any = false;
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)arm->run->run_id);
-        const char *parameters[] = {id};
-        is_fine = is_fine && results_query(data->results,
-                                           "SELECT 1 FROM metric WHERE "
-                                           "run_id=CAST(?1 AS INTEGER) AND name='harvest'",
-                                           parameters, 1, on_shown, &has_any, err);
+        is_fine = is_fine && results_query_id(data->results,
+                                              "SELECT 1 FROM metric WHERE "
+                                              "run_id=CAST(?1 AS INTEGER) AND name='harvest'",
+                                              arm->run->run_id, on_shown, &has_any, err);
         if (has_any) {
             arms->items[arms->count++] = *arm;
         } else {

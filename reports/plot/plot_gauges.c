@@ -153,13 +153,10 @@ static bool write_lines(struct sheet *sheet, struct report_data *data, struct er
         " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
         " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS "')"
         " ORDER BY name, node, kind, t_ns";
-    char run_id[24];
-    snprintf(run_id, sizeof(run_id), "%lld", (long long)sheet->run->run_id);
-    const char *parameters[] = {run_id};
     text_init(&sheet->csv);
     sheet->is_fine = true;
     sheet->err = err;
-    bool is_fine = results_query(data->results, sql, parameters, 1, on_window, sheet, err);
+    bool is_fine = results_query_id(data->results, sql, sheet->run->run_id, on_window, sheet, err);
     end_line(sheet);
     text_release(&sheet->csv);
     return is_fine && sheet->is_fine;

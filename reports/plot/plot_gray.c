@@ -55,11 +55,8 @@ static bool load(struct plot_context *context, struct sheet *sheet, struct err *
         " AND 'gray_up_up_s' WHERE r.cell_id = CAST(?1 AS INTEGER)";
     struct report_data *data = context->data;
     for (uint32_t i = 0; i < data->cell_count; i++) {
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)data->cells[i].cell_id);
-        const char *parameters[] = {id};
         struct table table = {.cell = &data->cells[i]};
-        if (!results_query(data->results, sql, parameters, 1, on_sums, &table, err)) {
+        if (!results_query_id(data->results, sql, data->cells[i].cell_id, on_sums, &table, err)) {
             return false;
         }
         if (table.sum > 0 && sheet->count < TABLES_MAX) {

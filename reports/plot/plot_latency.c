@@ -58,19 +58,17 @@ static bool write_spectrum(struct plot_context *context, const struct figure *fi
     static const char sql[] =
         "SELECT lo, max(hi), sum(n) FROM hist WHERE cell_id = ?1 AND metric = 'latency'"
         " AND n > 0 GROUP BY lo ORDER BY lo";
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell->cell_id);
-    const char *parameters[] = {id};
     *spectrum = (struct spectrum){.low_ms = INFINITY, .is_counting = true};
     text_init(&spectrum->csv);
     text_add(&spectrum->csv, "one_over_one_minus_p,latency_ms,percentile\n");
-    bool is_fine = results_query(context->data->results, sql, parameters, 1, on_bin, spectrum, err);
+    bool is_fine =
+        results_query_id(context->data->results, sql, cell->cell_id, on_bin, spectrum, err);
     spectrum->is_counting = false;
     if (is_fine && spectrum->count > 0) {
         char suffix[24];
         snprintf(suffix, sizeof(suffix), "-%u", number);
         is_fine =
-            results_query(context->data->results, sql, parameters, 1, on_bin, spectrum, err) &&
+            results_query_id(context->data->results, sql, cell->cell_id, on_bin, spectrum, err) &&
             figure_write_csv(figure, suffix, &spectrum->csv, err);
     }
     text_release(&spectrum->csv);

@@ -240,18 +240,6 @@ static uint32_t add_capacity(struct map_figure *map, struct figure *figure, uint
     return y + 60;
 }
 
-static bool has_values(const struct map_figure *map, const char *series)
-{
-    const struct report_point *point;
-    for (uint32_t i = 0; (point = report_experiment_point(&map->experiment, series, i)) != NULL;
-         i++) {
-        if (!isnan(point->y)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void add_legend(struct map_figure *map, struct figure *figure)
 {
     uint32_t y = TOP - STRIP - 18;
@@ -264,11 +252,11 @@ static void add_legend(struct map_figure *map, struct figure *figure)
     }
     y = add_stroke(figure, y + 10, "linewidth 3 linecolor rgb '#000000'",
                    "50% of runs do not recover");
-    if (has_values(map, "predicted-tipping")) {
+    if (report_experiment_has_values(&map->experiment, "predicted-tipping")) {
         y = add_stroke(figure, y, "linewidth 2 dashtype (10,5) linecolor rgb '" THEORY "'",
                        "predicted tipping point");
     }
-    if (has_values(map, "predicted-tipping-service")) {
+    if (report_experiment_has_values(&map->experiment, "predicted-tipping-service")) {
         y = add_stroke(figure, y, "linewidth 1.5 dashtype (2,3) linecolor rgb '" THEORY "'",
                        "same, minus one service time");
     }
@@ -379,7 +367,7 @@ static const char *caption_of(struct map_figure *map)
                          "had the same outcome for every seed. "
                        : "",
         plot_theory_text(map->context->data, map->experiment.theory,
-                         has_values(map, "predicted-tipping")));
+                         report_experiment_has_values(&map->experiment, "predicted-tipping")));
 }
 
 static bool draw(struct map_figure *map, struct err *err)

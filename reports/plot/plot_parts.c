@@ -86,17 +86,14 @@ static bool load(struct bars *bars, struct report_data *data, struct err *err)
 {
     for (uint32_t i = 0; i < data->cell_count; i++) {
         struct bar bar = {.cell = &data->cells[i], .agrees = NAN};
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)bar.cell->cell_id);
-        const char *parameters[] = {id};
-        if (!results_query(data->results,
-                           "SELECT name, value FROM model_value WHERE model='decomposition' AND "
-                           "cell_id=CAST(?1 AS INTEGER) ORDER BY name",
-                           parameters, 1, on_value, &bar, err) ||
-            !results_query(data->results,
-                           "SELECT value FROM model_value WHERE model='validation' AND "
-                           "name='agrees' AND cell_id=CAST(?1 AS INTEGER)",
-                           parameters, 1, on_agrees, &bar, err)) {
+        if (!results_query_id(data->results,
+                              "SELECT name, value FROM model_value WHERE model='decomposition' AND "
+                              "cell_id=CAST(?1 AS INTEGER) ORDER BY name",
+                              bar.cell->cell_id, on_value, &bar, err) ||
+            !results_query_id(data->results,
+                              "SELECT value FROM model_value WHERE model='validation' AND "
+                              "name='agrees' AND cell_id=CAST(?1 AS INTEGER)",
+                              bar.cell->cell_id, on_agrees, &bar, err)) {
             return false;
         }
         if (!(bar.positive > 0)) {

@@ -141,18 +141,6 @@ static bool write_rows(struct tip_figure *tip, const struct figure *figure, stru
 /* ----------------------------------------------------------------------------------- the picture
  */
 
-static bool has_theory(const struct tip_figure *tip, const char *series)
-{
-    const struct report_point *point;
-    for (uint32_t i = 0; (point = report_experiment_point(&tip->experiment, series, i)) != NULL;
-         i++) {
-        if (!isnan(point->y)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static uint32_t add_stroke(struct figure *figure, uint32_t y, const char *style, const char *text)
 {
     text_printf(&figure->script,
@@ -180,10 +168,10 @@ static void add_vertical(struct tip_figure *tip, struct figure *figure, const ch
 
 static void add_theory_legend(struct tip_figure *tip, struct figure *figure, uint32_t y)
 {
-    if (has_theory(tip, "predicted-tipping")) {
+    if (report_experiment_has_values(&tip->experiment, "predicted-tipping")) {
         y = add_stroke(figure, y, STYLE_THEORY, "predicted tipping point");
     }
-    if (has_theory(tip, "predicted-tipping-service")) {
+    if (report_experiment_has_values(&tip->experiment, "predicted-tipping-service")) {
         add_stroke(figure, y, STYLE_SERVICE, "same, minus one service time");
     }
 }
@@ -265,7 +253,7 @@ static const char *caption_of(struct tip_figure *tip)
         sizes->values[0], sizes->values[sizes->count - 1], sizes->count - 1, tip->found_count,
         tip->seed_count,
         plot_theory_text(tip->context->data, tip->experiment.theory,
-                         has_theory(tip, "predicted-tipping")));
+                         report_experiment_has_values(&tip->experiment, "predicted-tipping")));
 }
 
 static bool draw(struct tip_figure *tip, struct err *err)

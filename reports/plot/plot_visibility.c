@@ -70,18 +70,15 @@ static bool write_curve(struct plot_context *context, const struct figure *figur
     static const char sql[] =
         "SELECT lo, max(hi), sum(n) FROM hist WHERE cell_id = ?1 AND metric = 'visibility'"
         " AND n > 0 GROUP BY lo ORDER BY lo";
-    char id[24];
     char suffix[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell->cell_id);
     snprintf(suffix, sizeof(suffix), "-%u", number);
-    const char *parameters[] = {id};
     *curve = (struct curve){.low_ms = INFINITY, .level_ms = NAN, .is_counting = true};
     text_init(&curve->csv);
     text_add(&curve->csv, "after_ms,still_stale_percent\n");
-    bool is_fine = results_query(context->data->results, sql, parameters, 1, on_bin, curve, err);
+    bool is_fine = results_query_id(context->data->results, sql, cell->cell_id, on_bin, curve, err);
     curve->is_counting = false;
     if (is_fine && curve->count > 0) {
-        is_fine = results_query(context->data->results, sql, parameters, 1, on_bin, curve, err);
+        is_fine = results_query_id(context->data->results, sql, cell->cell_id, on_bin, curve, err);
     }
     if (is_fine && isfinite(curve->low_ms)) {
         is_fine = figure_write_csv(figure, suffix, &curve->csv, err);

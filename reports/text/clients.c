@@ -34,11 +34,8 @@ static bool take_values(void *context, const struct results_row *row)
 static bool ask(struct results *results, const char *sql, int64_t cell_id, struct values *values,
                 struct err *err)
 {
-    char id[24];
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    const char *parameters[] = {id};
     *values = (struct values){0};
-    return results_query(results, sql, parameters, 1, take_values, values, err);
+    return results_query_id(results, sql, cell_id, take_values, values, err);
 }
 
 static void add_share(struct layout *layout, double value)

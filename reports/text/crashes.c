@@ -60,10 +60,7 @@ bool crashes_read(struct results *results, const struct outcome *outcome, struct
         "WHEN reason LIKE 'crash:%' THEN 3 ELSE 1 END AS bad "
         "FROM run WHERE cell_id=CAST(?1 AS INTEGER) AND faults>0)";
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        char id[24];
-        snprintf(id, sizeof(id), "%lld", (long long)outcome->cells[i].id);
-        const char *parameters[] = {id};
-        if (!results_query(results, sql, parameters, 1, on_row, &crashes[i], err)) {
+        if (!results_query_id(results, sql, outcome->cells[i].id, on_row, &crashes[i], err)) {
             return false;
         }
     }

@@ -73,11 +73,8 @@ static bool print_verdicts(struct results *results, const struct outcome *outcom
     layout_column(&rows.layout, LAYOUT_NUMBER, "wasted work");
     layout_column(&rows.layout, LAYOUT_WORD, "recovery time");
     for (uint32_t i = 0; i < outcome->cell_count && is_fine; i++) {
-        char id[24];
-        const char *const parameters[] = {id};
-        snprintf(id, sizeof(id), "%lld", (long long)outcome->cells[i].id);
         rows.cell = &outcome->cells[i];
-        is_fine = results_query(results, sql, parameters, 1, on_verdict, &rows, err);
+        is_fine = results_query_id(results, sql, outcome->cells[i].id, on_verdict, &rows, err);
     }
     layout_finish(&rows.layout, out);
     return is_fine;

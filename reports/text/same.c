@@ -86,13 +86,10 @@ static bool on_witness(void *context, const struct results_row *row)
 static bool find_witness(struct results *results, int64_t cell_id, struct witness *witness,
                          struct err *err)
 {
-    char id[24];
-    const char *const parameters[] = {id};
-    snprintf(id, sizeof(id), "%lld", (long long)cell_id);
-    return results_query(results,
-                         "SELECT seed, trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) "
-                         "ORDER BY seed LIMIT 1",
-                         parameters, 1, on_witness, witness, err);
+    return results_query_id(results,
+                            "SELECT seed, trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) "
+                            "ORDER BY seed LIMIT 1",
+                            cell_id, on_witness, witness, err);
 }
 
 static bool are_apart(const struct witness *left, const struct witness *right)

@@ -310,13 +310,10 @@ static bool tell_stored(struct campaign *campaign, uint32_t cell, uint64_t seed_
     if (source == NULL) {
         return true;
     }
-    char id[24];
-    snprintf(id, sizeof(id), "%lld",
-             (long long)results_run_id(campaign->results, campaign->outcome->cell_ids[cell],
-                                       plan_seed(campaign->plan, seed_index)));
-    const char *const parameters[] = {id};
+    const int64_t run_id = results_run_id(campaign->results, campaign->outcome->cell_ids[cell],
+                                          plan_seed(campaign->plan, seed_index));
     struct stored stored = {METASTABILITY_NONE, ARM_OUTCOME_COUNT};
-    if (!results_query(campaign->results, sql, parameters, 1, on_stored, &stored, campaign->err)) {
+    if (!results_query_id(campaign->results, sql, run_id, on_stored, &stored, campaign->err)) {
         return false;
     }
     source->on_verdict(source->context, cell, seed_index, stored.verdict, stored.doubled);

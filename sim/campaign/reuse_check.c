@@ -64,12 +64,9 @@ static bool choose(struct proof *proof, struct results *results, struct err *err
     static const char sql[] = "SELECT seed, trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) "
                               "AND verdict<>'error' ORDER BY seed";
     for (uint32_t i = 0; i < proof->pool->plan->cell_count; i++) {
-        char text[24];
-        const char *const id = text;
         proof->cell = i;
-        snprintf(text, sizeof(text), "%" PRId64, proof->found[i].cell_id);
         if (reuse_check_is_needed(&proof->found[i]) &&
-            !results_query(results, sql, &id, 1, on_run, proof, err)) {
+            !results_query_id(results, sql, proof->found[i].cell_id, on_run, proof, err)) {
             return false;
         }
     }

@@ -86,13 +86,10 @@ static bool measure_point(struct recovery *recovery, uint32_t cell, struct err *
     struct recovery_point *point = &recovery->points[cell];
     struct reading reading = {.point = point};
     struct predict_request request;
-    char id[24];
     *point = (struct recovery_point){.predicted_s = __builtin_nan("")};
     vec_init(&reading.times, sizeof(struct lifetime), UINT32_MAX);
-    snprintf(id, sizeof(id), "%lld", (long long)experiment->outcome.cell_ids[cell]);
-    const char *const parameters[] = {id};
-    bool is_fine =
-        results_query(experiment->folder.results, sql, parameters, 1, on_run, &reading, err);
+    bool is_fine = results_query_id(experiment->folder.results, sql,
+                                    experiment->outcome.cell_ids[cell], on_run, &reading, err);
     struct survival *steps =
         arena_alloc_array(&experiment->arena, reading.times.count + 1, sizeof(struct survival));
     recovery_judge(point, reading.times.items, reading.times.count, steps);
