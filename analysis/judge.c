@@ -277,6 +277,7 @@ static void begin_checks(struct judge *judge)
         check->comparisons = 0;
         check->is_violated = false;
         check->is_unknown = false;
+        check->lacks_evidence = false;
         check->why[0] = '\0';
         if (check->state == NULL && check->ops->state_size > 0) {
             check->state = calloc(1, check->ops->state_size);
@@ -296,6 +297,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->seed = seed;
     judge->observer = judge_observer_of_all(judge);
     judge->is_series_only = false;
+    judge->undecided = NULL;
     judge->active_count = 0;
     judge->own_count = 0;
     judge->plugins.count = 0;
@@ -351,6 +353,7 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
     goodput_recovery_explain(&comeback, &question, judge->run.spec, &why);
     if (goodput_recovery_is_open(&comeback)) {
         row->is_unknown = true;
+        judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
     } else {
         row->comparisons = 1;
@@ -383,10 +386,13 @@ static struct check *active_named(const struct judge *judge, const char *name)
 }
 
 /* A violation, or the check's own doubt, outranks missing evidence. */
-static void add_row(const struct judge *judge, const struct check *check, struct run_result *result)
+static void add_row(struct judge *judge, const struct check *check, struct run_result *result)
 {
     struct result_check *row = result_check_row(result, check->name);
     row->comparisons = check->comparisons;
+    if (check->is_unknown && !check->lacks_evidence && judge->undecided == NULL) {
+        judge->undecided = check->name;
+    }
     if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
     }
@@ -441,12 +447,10 @@ static void decide(const struct judge *judge, const struct judge_end *end,
                    struct run_result *result)
 {
     const struct result_violation *first = judge_first_violation(judge);
-    const char *undecided = NULL;
-    bool lacks_evidence = false;
-    for (uint32_t i = 0; i < result->checks.count && undecided == NULL; i++) {
+    bool has_unknown = false;
+    for (uint32_t i = 0; i < result->checks.count; i++) {
         const struct result_check *row = vec_at(&result->checks, i);
-        lacks_evidence = lacks_evidence || row->is_unknown;
-        undecided = row->is_unknown && !evidence_is_message(row->why) ? row->name : NULL;
+        has_unknown = has_unknown || row->is_unknown;
     }
     result->verdict = VERDICT_PASS;
     const char *reason = "";
@@ -456,9 +460,9 @@ static void decide(const struct judge *judge, const struct judge_end *end,
     } else if (has_limit(end)) {
         result->verdict = VERDICT_UNKNOWN;
         reason = end->limit;
-    } else if (undecided != NULL || lacks_evidence) {
+    } else if (has_unknown) {
         result->verdict = VERDICT_UNKNOWN;
-        reason = undecided != NULL ? undecided : EVIDENCE_REASON;
+        reason = judge->undecided != NULL ? judge->undecided : EVIDENCE_REASON;
     }
     result_copy_text(result->reason, sizeof(result->reason), reason);
 }

@@ -47,6 +47,7 @@ struct judge {
     bool is_running;
     bool is_series_only;   /* judge_series_only */
     struct vec violations; /* struct result_violation */
+    const char *undecided; /* the first check that could not decide although it had its evidence */
     struct probes probes;
     struct activity activity;
     struct plugins plugins;  /* the active ones */

@@ -50,6 +50,18 @@ void check_doubt(struct check *check, const char *format, ...)
     ASSERT(length >= 0);
 }
 
+void check_lacks_evidence(struct check *check, const char *format, ...)
+{
+    char reason[RESULT_MESSAGE_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vsnprintf(reason, sizeof(reason), format, arguments);
+    va_end(arguments);
+    ASSERT(length >= 0);
+    check->lacks_evidence = check->lacks_evidence || !check->is_unknown;
+    check_doubt(check, "%s%s", EVIDENCE_PREFIX, reason);
+}
+
 /* When all operations had completed, or been invoked where they never completed. */
 static sq_time time_of(const struct op_history *op_history, const struct finding *finding)
 {

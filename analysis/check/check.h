@@ -105,6 +105,7 @@ struct check {
     uint64_t missed_writes; /* no-lost-acked-write: acknowledged writes that a later read missed */
     bool is_violated;
     bool is_unknown;               /* it could not decide */
+    bool lacks_evidence;           /* that is because the run lacks evidence (evidence.h) */
     char why[RESULT_MESSAGE_SIZE]; /* it could not; "": it does not say */
 };
 
@@ -113,6 +114,9 @@ void check_violate(struct check *check, const struct check_place *place, const c
     __attribute__((format(printf, 3, 4)));
 /* It cannot decide, for this reason, formatted; the first one counts. */
 void check_doubt(struct check *check, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* The same, where the reason is that the run lacks evidence. */
+void check_lacks_evidence(struct check *check, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* What a judge has found in the run's op_history: a violation as of the moment at which all its
  * operations had completed, a doubt, or nothing. */

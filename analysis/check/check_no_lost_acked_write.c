@@ -136,11 +136,10 @@ static void finish(struct check *check)
                      (checks_evidence(spec->checks[i].name) & EVIDENCE_READ_BACK) != 0;
     }
     if (!is_covered) {
-        check_doubt(check,
-                    EVIDENCE_PREFIX
-                    "this check follows only register writes, and the load '%s' has "
-                    "another workload; add a check for it, such as linearizable",
-                    state->unseen->name);
+        check_lacks_evidence(check,
+                             "this check follows only register writes, and the load '%s' has "
+                             "another workload; add a check for it, such as linearizable",
+                             state->unseen->name);
     }
 }
 

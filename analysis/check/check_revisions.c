@@ -156,8 +156,8 @@ static void require_past_reads(struct check *check)
         }
     }
     if (attempted >= PAST_READS_MIN && !check->is_violated) {
-        check_doubt(check, EVIDENCE_PREFIX "0 of %" PRIu64 " reads at a past revision succeeded",
-                    attempted);
+        check_lacks_evidence(check, "0 of %" PRIu64 " reads at a past revision succeeded",
+                             attempted);
     }
 }
 

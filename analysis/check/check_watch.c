@@ -286,9 +286,9 @@ static void finish(struct check *check)
         return;
     }
     if (review.behind[0] != '\0') {
-        check_doubt(check, EVIDENCE_PREFIX "%s", review.behind);
+        check_lacks_evidence(check, "%s", review.behind);
     } else if (!review.has_final_watch) {
-        check_doubt(check, EVIDENCE_PREFIX "no watch could be polled in the final reads");
+        check_lacks_evidence(check, "no watch could be polled in the final reads");
     }
 }
 

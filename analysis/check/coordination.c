@@ -185,8 +185,8 @@ void coordination_conclude(struct check *check)
     for (uint32_t i = 0; i < state->operations.count; i++) {
         const struct sq_operation *operation = coordination_at(check, i);
         if (operation->outcome == SQ_OUTCOME_OK && !spec_has_results(operation)) {
-            check_doubt(check, EVIDENCE_PREFIX "the response to %s does not fit its steps",
-                        coordination_name(check, operation).text);
+            check_lacks_evidence(check, "the response to %s does not fit its steps",
+                                 coordination_name(check, operation).text);
             return;
         }
     }

@@ -308,8 +308,8 @@ static bool has_only_failures(const struct evidence_tally *tally, const char *no
     if (tally->attempted == 0 || tally->succeeded > 0) {
         return false;
     }
-    (void)snprintf(why, size, EVIDENCE_PREFIX "0 of %" PRIu64 " %s succeeded (first error: %s)",
-                   tally->attempted, noun, status_failure_name(tally->failure));
+    (void)snprintf(why, size, "0 of %" PRIu64 " %s succeeded (first error: %s)", tally->attempted,
+                   noun, status_failure_name(tally->failure));
     return true;
 }
 
@@ -322,8 +322,7 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
     };
     if (evidence->malformed > 0) {
         (void)snprintf(why, size,
-                       EVIDENCE_PREFIX "%" PRIu64 " of %" PRIu64
-                                       " successful reads had a malformed response",
+                       "%" PRIu64 " of %" PRIu64 " successful reads had a malformed response",
                        evidence->malformed, evidence->reads.succeeded);
         return true;
     }
@@ -338,7 +337,7 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
 static bool lacks_read(const struct evidence *evidence, char *why, size_t size)
 {
     if (evidence->reads.attempted == 0 && evidence->updates.attempted > 0) {
-        (void)snprintf(why, size, EVIDENCE_PREFIX "no client read anything; add reads to a load");
+        (void)snprintf(why, size, "no client read anything; add reads to a load");
         return true;
     }
     return has_only_failures(&evidence->reads, "reads", why, size);
@@ -351,8 +350,8 @@ static bool lacks_read_back(const struct evidence *evidence, char *why, size_t s
         return false;
     }
     (void)snprintf(why, size,
-                   EVIDENCE_PREFIX "the final reads got no value for %" PRIu64 " of %" PRIu64
-                                   " keys with acknowledged writes%s",
+                   "the final reads got no value for %" PRIu64 " of %" PRIu64
+                   " keys with acknowledged writes%s",
                    evidence->acknowledged - evidence->read_back, evidence->acknowledged,
                    evidence->has_final_reads ? "" : ": the run had no final reads");
     return true;
@@ -361,7 +360,7 @@ static bool lacks_read_back(const struct evidence *evidence, char *why, size_t s
 static bool lacks_leader(const struct evidence *evidence, char *why, size_t size)
 {
     if (!evidence->has_leader) {
-        (void)snprintf(why, size, EVIDENCE_PREFIX "no node reported that it became leader");
+        (void)snprintf(why, size, "no node reported that it became leader");
     }
     return !evidence->has_leader;
 }
@@ -386,17 +385,14 @@ bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *
     ASSERT((needs & EVIDENCE_COMPARISON) != 0);
     ASSERT((needs & ~evidence->needs) == 0);
     for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        char reason[RESULT_MESSAGE_SIZE];
         if ((needs & kinds[i].kind) != 0 && kinds[i].lacks != NULL &&
-            kinds[i].lacks(evidence, why, size)) {
+            kinds[i].lacks(evidence, reason, sizeof(reason))) {
+            (void)snprintf(why, size, "%s%s", EVIDENCE_PREFIX, reason);
             return true;
         }
     }
     return false;
-}
-
-bool evidence_is_message(const char *why)
-{
-    return strncmp(why, EVIDENCE_PREFIX, strlen(EVIDENCE_PREFIX)) == 0;
 }
 
 void evidence_describe(uint32_t needs, char *text, size_t size)

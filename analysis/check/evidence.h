@@ -54,7 +54,8 @@ enum {
 
 /* The reason of a run that is unknown only because evidence is missing. */
 #define EVIDENCE_REASON "missing-evidence"
-/* The start of each message about missing evidence. Results files contain it. */
+/* This tag starts each stored message about missing evidence. It is part of the format of results
+ * files, which have no column for it, so it must not change. */
 #define EVIDENCE_PREFIX "not evaluated: "
 
 /* Metrics of a run with a crash, 0 or 1. Results of earlier builds have neither. */
@@ -124,8 +125,6 @@ void evidence_add_metrics(const struct evidence *evidence, struct run_result *re
 /* Does the run lack any of `needs`? If so, `why` receives a message that starts with
  * EVIDENCE_PREFIX. Otherwise `why` is unchanged. */
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size);
-/* Is this a message of evidence_is_missing? */
-bool evidence_is_message(const char *why);
 /* Lists a declaration for users: "comparison, update, read-back". */
 void evidence_describe(uint32_t needs, char *text, size_t size);
 

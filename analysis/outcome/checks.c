@@ -101,7 +101,8 @@ static void doubt_checks(struct judging *judging, uint32_t cell, const char *mes
         if (check->cell == cell && check->violated + check->known + check->unknown == 0 &&
             !check->is_idle && (needs & kind) != 0) {
             check->unknown = check->runs;
-            check->message = message;
+            check->message =
+                arena_printf(&judging->outcome->arena, "%s%s", EVIDENCE_PREFIX, message);
             check->gap = gap;
         }
     }
@@ -111,7 +112,7 @@ static void doubt_checks(struct judging *judging, uint32_t cell, const char *mes
 static void take_unread_update(struct judging *judging, uint32_t cell,
                                const struct results_row *row)
 {
-    static const char message[] = EVIDENCE_PREFIX
+    static const char message[] =
         "no run read a key that had been updated; use fewer keys (recordCount), or add updates";
     (void)row;
     doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE, "no-read-after-update");
@@ -121,10 +122,10 @@ static void take_unread_update(struct judging *judging, uint32_t cell,
 static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     static const char overwritten[] =
-        EVIDENCE_PREFIX "no run read data from before a crash, because no read followed it or each "
-                        "key was overwritten first; use more "
-                        "keys (recordCount), add reads, or move the fault";
-    static const char too_early[] = EVIDENCE_PREFIX
+        "no run read data from before a crash, because no read followed it or each "
+        "key was overwritten first; use more "
+        "keys (recordCount), add reads, or move the fault";
+    static const char too_early[] =
         "no run had an acknowledged update on a node before it crashed; inject the fault later, "
         "select a node that holds data, start the load earlier, or run more seeds";
     const bool has_update = row->values[1].integer != 0;
@@ -137,10 +138,10 @@ static void take_unread_fault(struct judging *judging, uint32_t cell, const stru
 {
     const char *message =
         arena_printf(&judging->outcome->arena,
-                     "%sno run read data from before the fault '%s', because no read followed it "
+                     "no run read data from before the fault '%s', because no read followed it "
                      "or each key was overwritten first; "
                      "use more keys (recordCount) or add reads",
-                     EVIDENCE_PREFIX, row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
+                     row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
     doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_CRASH, "no-read-after-fault");
 }
 
@@ -185,9 +186,10 @@ static void add_pooled_rows(struct judging *judging)
  * has a violation to show. */
 static const char *missing_evidence(const struct check_row *row)
 {
-    const bool is_missing =
-        row->violated == 0 && row->message != NULL && evidence_is_message(row->message);
-    return is_missing ? row->message + strlen(EVIDENCE_PREFIX) : NULL;
+    const size_t length = strlen(EVIDENCE_PREFIX);
+    const bool is_missing = row->violated == 0 && row->message != NULL &&
+                            strncmp(row->message, EVIDENCE_PREFIX, length) == 0;
+    return is_missing ? row->message + length : NULL;
 }
 
 /* --------------------------------------------------------------------------------------- claims */
