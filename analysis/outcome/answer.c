@@ -70,7 +70,9 @@ static uint32_t rank_of(const struct outcome_claim *claim)
         return claim->kind == OUTCOME_UNMET ? 4 : 3;
     }
     if (claim->kind == OUTCOME_RUNS) {
-        const bool is_limit = strstr(claim->message, "limit") != NULL;
+        /* The message of this claim is the stored reason of a run, which is an identifier. */
+        const bool is_limit =
+            strcmp(claim->message, "event-limit") == 0 || strcmp(claim->message, "cpu-limit") == 0;
         return claim->status == EXIT_CHECK_FAILED || is_limit ? 2 : 0;
     }
     return 1;

@@ -68,6 +68,7 @@ struct outcome_claim {
     bool is_expected;         /* it failed, as the scenario expects: EXIT_HELD all the same */
     bool is_open;             /* undecided, even if that does not affect the exit status */
     bool is_idle;             /* no run of the cell tested it */
+    bool names_cell;          /* `message` contains the name of the cell */
     uint32_t line;            /* the scenario line that specifies it; 0: none */
     const char *message;      /* of the shortest run that violates it; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */

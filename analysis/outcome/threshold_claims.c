@@ -93,6 +93,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         .is_expected = is_expected,
         .is_open = judged->verdict == THRESHOLD_UNDECIDED,
         .is_idle = isnan(judged->observed),
+        .names_cell = judged->reason == NULL && spec->than != NULL,
         .line = spec->place.line,
         .message =
             judged->reason != NULL ? judged->reason

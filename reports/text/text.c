@@ -422,8 +422,7 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     if (claim->message[0] != '\0') {
         fprintf(page->out, "   %s", claim->message);
     }
-    /* The message of a comparison between two cells begins with the label. */
-    if (cell != NULL && strncmp(claim->message, cell->name, strlen(cell->name)) != 0) {
+    if (cell != NULL && cell->name[0] != '\0' && !claim->names_cell) {
         fprintf(page->out, "   %s", cell->name);
     }
     fputc('\n', page->out);

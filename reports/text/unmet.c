@@ -52,13 +52,12 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
 static void print_section(const struct outcome *outcome, struct map *counts, bool is_errors,
                           const char *heading, FILE *out)
 {
-    static const char prefix[] = "server-error: ";
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         const uint64_t *count =
             claim->kind == OUTCOME_UNMET ? map_find(counts, key_of(claim)) : NULL;
         if (count != NULL && *count > 0 &&
-            (strncmp(claim->name, prefix, sizeof(prefix) - 1) == 0) == is_errors) {
+            (strcmp(claim->topic, "server-error") == 0) == is_errors) {
             fputs(heading, out);
             heading = "";
             print_entry(outcome, claim, *count, out);
