@@ -5,7 +5,7 @@
  * part of that limit. Tables are truncated there and state the number of omitted rows. */
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "reports/text/text.h"
 
 #include "analysis/story/moments.h"

@@ -9,7 +9,7 @@
 #include "analysis/measure/elections.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/presence.h"
-#include "analysis/measure/takes.h"
+#include "analysis/measure/redeliveries.h"
 #include "sim/base/base.h"
 
 #include <string.h>

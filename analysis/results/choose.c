@@ -6,7 +6,7 @@
  * contributions (share.h) by the code that sums a campaign. The file's views (v_...) still see all
  * runs. */
 #include "analysis/results/store.h"
-#include "analysis/results/summing.h"
+#include "analysis/results/recount.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
 

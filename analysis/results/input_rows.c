@@ -4,7 +4,7 @@
 #include "analysis/results/input_rows.h"
 
 #include "analysis/results/store.h"
-#include "analysis/results/summing.h"
+#include "analysis/results/recount.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/text.h"

@@ -12,7 +12,7 @@
 #include "analysis/results/input_rows.h"
 #include "analysis/results/software_rows.h"
 #include "analysis/results/store.h"
-#include "analysis/results/summing.h"
+#include "analysis/results/recount.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"

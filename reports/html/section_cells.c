@@ -4,7 +4,7 @@
 #include "reports/html/page.h"
 
 #include "analysis/statistics.h"
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -3,7 +3,7 @@
  * Verdicts of the four arms of each seed. */
 #include "reports/html/page.h"
 
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -4,7 +4,7 @@
  * label follows the row's name, or takes its place. */
 #include "reports/html/page.h"
 
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -3,7 +3,7 @@
  * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
 #include "reports/text/text.h"
 

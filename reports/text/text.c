@@ -8,7 +8,7 @@
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
 #include "reports/text/clients.h"
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "reports/text/compare.h"
 #include "reports/text/crashes.h"
 #include "reports/text/decompose.h"

@@ -4,7 +4,7 @@
  * scenario, or next to the same setting with another value. */
 #include "sim/cli/cli.h"
 
-#include "reports/text/course.h"
+#include "reports/text/time_chart.h"
 #include "reports/text/text.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Terminal timelines of runs, and a campaign's progress output. */
-#include "reports/text/course.h"
+#include "reports/text/time_chart.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/campaign/progress.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "reports/formats.h"
 #include "reports/outputs.h"
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/snapshot.h"

@@ -2,7 +2,7 @@
  *
  * Terminal timelines. Each character column covers one time slice. It summarises the windows that
  * begin in that slice or, if windows are longer than a slice, the window that covers it. */
-#include "reports/text/course.h"
+#include "reports/text/time_chart.h"
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/measure/takes.h"
+#include "analysis/measure/redeliveries.h"
 
 #include "analysis/measure/measure.h"
 #include "sim/base/hash.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/results/summing.h"
+#include "analysis/results/recount.h"
 
 #include "analysis/results/share.h"
 #include "analysis/results/store.h"

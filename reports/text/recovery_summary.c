@@ -2,7 +2,7 @@
  *
  * Formats recovery summaries. "unknown" follows the known results, or stands alone without
  * any. */
-#include "reports/text/comebacks.h"
+#include "reports/text/recovery_summary.h"
 
 struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean)
 {
