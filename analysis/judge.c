@@ -342,16 +342,16 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
                            const struct judge_end *end, struct result_check *row)
 {
     const struct goodput_recovery_question question = goodput_recovery_asked(asked);
-    const struct goodput_recovery comeback =
+    const struct goodput_recovery recovery =
         goodput_recovery_judge(&judge->measures.run.metrics, &question);
-    const bool has_recovered = comeback.state == GOODPUT_RECOVERY_REACHED;
-    if (comeback.state == GOODPUT_RECOVERY_NO_FAULT) {
+    const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
+    if (recovery.state == GOODPUT_RECOVERY_NO_FAULT) {
         return;
     }
     struct text why;
     text_init(&why);
-    goodput_recovery_explain(&comeback, &question, judge->run.spec, &why);
-    if (goodput_recovery_is_open(&comeback)) {
+    goodput_recovery_explain(&recovery, &question, judge->run.spec, &why);
+    if (goodput_recovery_is_open(&recovery)) {
         row->is_unknown = true;
         judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
@@ -359,7 +359,7 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
         row->comparisons = 1;
     }
     if (!has_recovered && !row->is_unknown) {
-        const int64_t due_ns = comeback.ends_ns + asked->within_ns;
+        const int64_t due_ns = recovery.ends_ns + asked->within_ns;
         const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
                                           .event = RESULT_EVENT_NONE,
                                           .node = SQ_NODE_NONE};
@@ -471,10 +471,10 @@ static void decide(const struct judge *judge, const struct judge_end *end,
 static void judge_rest(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
     const struct goodput_recovery_question question = goodput_recovery_usual(judge->run.spec);
-    const struct goodput_recovery comeback =
+    const struct goodput_recovery recovery =
         goodput_recovery_judge(&judge->measures.run.metrics, &question);
-    result->baseline_per_1000s = comeback.baseline_per_1000s;
-    result->recovery_ns = goodput_recovery_recovery_ns(&comeback);
+    result->baseline_per_1000s = recovery.baseline_per_1000s;
+    result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
     finish_checks(judge, end, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
         vec_append(&result->violations, vec_at(&judge->violations, i));

@@ -104,10 +104,10 @@ static void add_share(struct text *row, double share)
 static void add_recovery(struct text *row, const struct outcome_cell *cell)
 {
     char mean[32];
-    snprintf(mean, sizeof(mean), "%.3g s", comebacks_mean_s(cell));
-    const struct comebacks recovery = comebacks_of(cell, mean);
+    snprintf(mean, sizeof(mean), "%.3g s", recovery_summary_mean_s(cell));
+    const struct recovery_summary recovery = recovery_summary_of_cell(cell, mean);
     text_add(row, " ");
-    comebacks_add(row, &recovery);
+    recovery_summary_add(row, &recovery);
     text_add(row, " |");
 }
 

@@ -35,7 +35,7 @@ const struct sq_name checks_shown[] = {
      "value. A read of the current value reports 0"},
     {SQ_NAME_COUNTER, FRESHNESS_LOST,
      "lost writes: acknowledged writes that are missing at the end and were not overwritten"},
-    {SQ_NAME_GAUGE, TAKES_AGAIN,
+    {SQ_NAME_GAUGE, REDELIVERIES_GAUGE,
      "whether a dequeued element had already been dequeued before: 1 if so, otherwise 0"},
     {SQ_NAME_GAUGE, ELECTIONS_TIME,
      "time from the loss of a leader to the election of the next, in microseconds"},

@@ -8,29 +8,29 @@
 
 static bool begin(struct measure *measure)
 {
-    struct node_set *gone = measure->state;
-    *gone = (struct node_set){{0}};
+    struct node_set *exited = measure->state;
+    *exited = (struct node_set){{0}};
     return true;
 }
 
 static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
-    struct node_set *gone = measure->state;
+    struct node_set *exited = measure->state;
     if (life->what == SQ_LIFE_EXIT) {
-        node_set_add(gone, life->node);
+        node_set_add(exited, life->node);
     } else {
-        node_set_remove(gone, life->node);
+        node_set_remove(exited, life->node);
     }
 }
 
 static void finish(struct measure *measure, sq_time now, struct run_result *result)
 {
-    const struct node_set *gone = measure->state;
+    const struct node_set *exited = measure->state;
     (void)now;
-    if (!node_set_is_empty(gone)) {
-        result_add_metric(result, "gone", node_set_count(gone));
+    if (!node_set_is_empty(exited)) {
+        result_add_metric(result, "gone", node_set_count(exited));
     }
 }
 
-const struct measure_ops measure_endings = {
+const struct measure_ops measure_exits = {
     .state_size = sizeof(struct node_set), .begin = begin, .on_life = on_life, .finish = finish};

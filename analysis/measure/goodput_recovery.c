@@ -231,8 +231,8 @@ static uint32_t answered_of(const struct metrics_sum *sum, uint64_t asked)
     return (uint32_t)min_i64(per_mille(sum->ok, asked), per_mille(sum->good, sum->judged));
 }
 
-/* Returns from when goodput has recovered permanently, or -1. */
-static int64_t find_return(struct search *search, int64_t first, struct goodput_recovery *comeback)
+/* From where on goodput is back for good; -1: it is not. */
+static int64_t find_return(struct search *search, int64_t first, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t soon = first + search->question->within_ns / window_ns;
@@ -245,14 +245,14 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
             if (at + search->length <= soon || at == first) {
                 const uint32_t share =
                     answered_of(&search->back.sum, expected(search, &search->back));
-                comeback->best_per_mille = (uint32_t)max_i64(comeback->best_per_mille, share);
+                recovery->best_per_mille = (uint32_t)max_i64(recovery->best_per_mille, share);
             }
         } else if (is_lost(search, at, &since)) {
-            if (comeback->losses == 0) {
-                comeback->back_after_ns = begin * window_ns - comeback->ends_ns;
-                comeback->lost_after_ns = since * window_ns - comeback->ends_ns;
+            if (recovery->losses == 0) {
+                recovery->back_after_ns = begin * window_ns - recovery->ends_ns;
+                recovery->lost_after_ns = since * window_ns - recovery->ends_ns;
             }
-            comeback->losses += comeback->losses == 0 || since - begin >= search->length ? 1 : 0;
+            recovery->losses += recovery->losses == 0 || since - begin >= search->length ? 1 : 0;
             longest = max_i64(longest, since - begin);
             begin = -1;
             at = max_i64(at, since - 1);
@@ -264,30 +264,30 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
     struct span rest = {.from = begin, .until = begin};
     roll(search->metrics, &rest, begin, search->last);
     if (is_short(search, &rest) || !is_in_time(search, rest.sum.good, rest.sum.judged)) {
-        comeback->back_after_ns =
-            comeback->losses > 0 ? comeback->back_after_ns : begin * window_ns - comeback->ends_ns;
+        recovery->back_after_ns =
+            recovery->losses > 0 ? recovery->back_after_ns : begin * window_ns - recovery->ends_ns;
         return -1;
     }
     return begin;
 }
 
-static void judge_return(struct search *search, struct goodput_recovery *comeback)
+static void judge_return(struct search *search, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t within_ns = search->question->within_ns;
-    const int64_t first = (comeback->ends_ns + window_ns - 1) / window_ns;
-    const int64_t begin = find_return(search, first, comeback);
+    const int64_t first = (recovery->ends_ns + window_ns - 1) / window_ns;
+    const int64_t begin = find_return(search, first, recovery);
     const bool was_long =
-        first + search->length <= search->last && search->end_ns - comeback->ends_ns >= within_ns;
+        first + search->length <= search->last && search->end_ns - recovery->ends_ns >= within_ns;
     if (begin < 0) {
-        comeback->state = !was_long                      ? GOODPUT_RECOVERY_SHORT
-                          : comeback->back_after_ns >= 0 ? GOODPUT_RECOVERY_LOST
+        recovery->state = !was_long                      ? GOODPUT_RECOVERY_SHORT
+                          : recovery->back_after_ns >= 0 ? GOODPUT_RECOVERY_LOST
                                                          : GOODPUT_RECOVERY_MISSED;
         return;
     }
-    const int64_t held_ns = (begin + search->length) * window_ns - comeback->ends_ns;
-    comeback->after_ns = begin * window_ns - comeback->ends_ns;
-    comeback->state =
+    const int64_t held_ns = (begin + search->length) * window_ns - recovery->ends_ns;
+    recovery->after_ns = begin * window_ns - recovery->ends_ns;
+    recovery->state =
         was_long && held_ns > within_ns ? GOODPUT_RECOVERY_LATE : GOODPUT_RECOVERY_REACHED;
 }
 
@@ -318,7 +318,7 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     ASSERT(question->ratio_millionths >= 0);
     ASSERT(question->within_ns >= 0);
     ASSERT(question->hold_ns >= 0);
-    struct goodput_recovery comeback = {
+    struct goodput_recovery recovery = {
         .state = GOODPUT_RECOVERY_NO_FAULT, .baseline_per_1000s = -1, .back_after_ns = -1};
     const int64_t window_ns = metrics->window_ns;
     const struct fault_span faults = span_of_faults(metrics);
@@ -333,33 +333,33 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
                             .end_ns = load_end(metrics)};
     if (quiet > first) {
         roll(metrics, &before, first, quiet);
-        comeback.baseline_per_1000s =
+        recovery.baseline_per_1000s =
             (int64_t)((wide)before.sum.ok * PER_1000S / ((wide)(quiet - first) * window_ns));
     }
-    comeback.before = before.sum;
+    recovery.before = before.sum;
     search.before = before.sum;
     search.users_before = users_in(metrics, first, quiet);
     search.last = search.end_ns / window_ns;
     if (metrics->fault_total == 0) {
-        return comeback;
+        return recovery;
     }
-    comeback.ends_ns = faults.last_end;
+    recovery.ends_ns = faults.last_end;
     if (before.sum.asked == 0) {
-        comeback.state = GOODPUT_RECOVERY_NO_BASELINE;
+        recovery.state = GOODPUT_RECOVERY_NO_BASELINE;
     } else if ((wide)before.sum.answered << 32 < (wide)question->baseline_min * before.sum.asked ||
                before.sum.ok == 0) {
-        comeback.state = GOODPUT_RECOVERY_ILL;
+        recovery.state = GOODPUT_RECOVERY_ILL;
     } else if (!faults.is_over || metrics->fault_total > metrics->faults.count) {
-        comeback.state = GOODPUT_RECOVERY_FAULTY;
+        recovery.state = GOODPUT_RECOVERY_FAULTY;
     } else {
-        judge_return(&search, &comeback);
+        judge_return(&search, &recovery);
     }
-    return comeback;
+    return recovery;
 }
 
-bool goodput_recovery_is_open(const struct goodput_recovery *comeback)
+bool goodput_recovery_is_open(const struct goodput_recovery *recovery)
 {
-    return comeback->state >= GOODPUT_RECOVERY_SHORT;
+    return recovery->state >= GOODPUT_RECOVERY_SHORT;
 }
 
 /* " after 500ms", where all clients wait as long for an answer. */
@@ -393,58 +393,58 @@ static void explain_illness(const struct metrics_sum *before, const struct run_s
     }
 }
 
-static void explain_loss(const struct goodput_recovery *comeback, struct text *text)
+static void explain_loss(const struct goodput_recovery *recovery, struct text *text)
 {
     char back[32];
     char lost[32];
     text_printf(text, "goodput recovered %s after the last fault ended, ",
-                units_format_duration(comeback->back_after_ns, back, sizeof(back)));
-    if (comeback->losses == 0) {
+                units_format_duration(recovery->back_after_ns, back, sizeof(back)));
+    if (recovery->losses == 0) {
         text_add(text, "but its average since then is too low");
         return;
     }
-    text_printf(text, "and dropped again %" PRIu32 " %s%s after %s", comeback->losses,
-                comeback->losses == 1 ? "time" : "times", comeback->losses == 1 ? "," : ", first",
-                units_format_duration(comeback->lost_after_ns, lost, sizeof(lost)));
+    text_printf(text, "and dropped again %" PRIu32 " %s%s after %s", recovery->losses,
+                recovery->losses == 1 ? "time" : "times", recovery->losses == 1 ? "," : ", first",
+                units_format_duration(recovery->lost_after_ns, lost, sizeof(lost)));
 }
 
-static void explain_absence(const struct goodput_recovery *comeback,
+static void explain_absence(const struct goodput_recovery *recovery,
                             const struct goodput_recovery_question *question, struct text *text)
 {
     char within[32];
-    const uint32_t before = answered_of(&comeback->before, comeback->before.asked);
+    const uint32_t before = answered_of(&recovery->before, recovery->before.asked);
     text_printf(text,
                 "%" PRIu32 ".%" PRIu32
                 "%% of the requests succeeded in time before the first fault, but within "
                 "%s after the last fault at most %" PRIu32 ".%" PRIu32 "%%",
                 before / 10, before % 10,
                 units_format_duration(question->within_ns, within, sizeof(within)),
-                comeback->best_per_mille / 10, comeback->best_per_mille % 10);
+                recovery->best_per_mille / 10, recovery->best_per_mille % 10);
 }
 
-void goodput_recovery_explain(const struct goodput_recovery *comeback,
+void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text)
 {
     char after[32];
-    switch (comeback->state) {
+    switch (recovery->state) {
     case GOODPUT_RECOVERY_NO_FAULT:
     case GOODPUT_RECOVERY_REACHED:
         return;
     case GOODPUT_RECOVERY_LATE:
-        if (comeback->losses > 0) {
-            explain_loss(comeback, text);
+        if (recovery->losses > 0) {
+            explain_loss(recovery, text);
         } else {
-            explain_absence(comeback, question, text);
+            explain_absence(recovery, question, text);
         }
         text_printf(text, "; goodput recovered permanently after %s",
-                    units_format_duration(comeback->after_ns, after, sizeof(after)));
+                    units_format_duration(recovery->after_ns, after, sizeof(after)));
         return;
     case GOODPUT_RECOVERY_LOST:
-        explain_loss(comeback, text);
+        explain_loss(recovery, text);
         return;
     case GOODPUT_RECOVERY_MISSED:
-        explain_absence(comeback, question, text);
+        explain_absence(recovery, question, text);
         return;
     case GOODPUT_RECOVERY_SHORT:
         text_printf(text, "the load ended before %s had passed since the last fault",
@@ -457,20 +457,20 @@ void goodput_recovery_explain(const struct goodput_recovery *comeback,
         text_add(text, "no request was sent between the warm-up and the first fault");
         return;
     case GOODPUT_RECOVERY_ILL:
-        explain_illness(&comeback->before, spec, text);
+        explain_illness(&recovery->before, spec, text);
         return;
     }
     UNREACHABLE();
 }
 
-int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *comeback)
+int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery)
 {
-    switch (comeback->state) {
+    switch (recovery->state) {
     case GOODPUT_RECOVERY_NO_FAULT:
         return RESULT_RECOVERY_NO_FAULT;
     case GOODPUT_RECOVERY_REACHED:
     case GOODPUT_RECOVERY_LATE:
-        return comeback->after_ns;
+        return recovery->after_ns;
     case GOODPUT_RECOVERY_LOST:
     case GOODPUT_RECOVERY_MISSED:
         return RESULT_RECOVERY_NEVER;

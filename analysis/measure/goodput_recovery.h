@@ -62,14 +62,14 @@ struct goodput_recovery_question goodput_recovery_asked(const struct spec_check 
 /* The criteria for a run's recovery time: those of the first `eventually`, or the default ratio. */
 struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *spec);
 /* Recovery time from the end of the last fault, as stored in struct run_result. */
-int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *comeback);
+int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery);
 /* After metrics_finish. */
 struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
                                                const struct goodput_recovery_question *question);
 /* True if the result is undecided. */
-bool goodput_recovery_is_open(const struct goodput_recovery *comeback);
+bool goodput_recovery_is_open(const struct goodput_recovery *recovery);
 /* Explains a failed or undecided recovery. Adds nothing for the other states. */
-void goodput_recovery_explain(const struct goodput_recovery *comeback,
+void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text);
 

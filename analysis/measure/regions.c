@@ -166,7 +166,7 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
     for (struct place *place = regions->used; place != NULL; place = place->next) {
         result_clear(own);
         metrics_finish(&place->metrics, now, own);
-        const struct goodput_recovery comeback = goodput_recovery_judge(&place->metrics, &question);
+        const struct goodput_recovery recovery = goodput_recovery_judge(&place->metrics, &question);
         struct result_region *region = vec_push(&result->regions);
         result_copy_text(region->name, sizeof(region->name), spec->regions[place->region - 1].name);
         region->offered = own->offered;
@@ -175,7 +175,7 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
         region->cut_off = own->cut_off;
         region->up_ns = own->up_ns;
         region->measured_ns = own->measured_ns;
-        region->recovery_ns = goodput_recovery_recovery_ns(&comeback);
+        region->recovery_ns = goodput_recovery_recovery_ns(&recovery);
         region->latency = own->latency;
     }
 }

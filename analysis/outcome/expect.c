@@ -193,7 +193,7 @@ static void claim_runs(struct judging *judging, uint32_t index)
     const bool is_violated = expects_violations(asked);
     const int64_t open =
         asked->spec->verdicts_expected != 0 ? judging->expectations[index].vague : cell->unknown;
-    const struct outcome_claim *worst = &judging->endings[index];
+    const struct outcome_claim *worst = &judging->unfinished[index];
     struct arena *arena = &judging->outcome->arena;
     struct outcome_claim claim = {
         .kind = OUTCOME_RUNS,
@@ -219,12 +219,12 @@ static void claim_runs(struct judging *judging, uint32_t index)
 }
 
 /* The shortest run without a verdict: one that died before one that a limit has cut. */
-static void take_ending(struct judging *judging, uint32_t cell, const struct results_row *row)
+static void take_unfinished(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    struct outcome_claim *ending = &judging->endings[cell];
-    if (ending->replay == NULL) {
-        ending->message = judging_text(judging, row->values[2].text);
-        ending->replay = judging_replay(judging, cell, row->values[3].text);
+    struct outcome_claim *run = &judging->unfinished[cell];
+    if (run->replay == NULL) {
+        run->message = judging_text(judging, row->values[2].text);
+        run->replay = judging_replay(judging, cell, row->values[3].text);
     }
 }
 
@@ -234,7 +234,7 @@ void judge_expectations(struct judging *judging)
                 "SELECT cell_id, verdict, reason, seed, min(printf('%020d%s', events, seed)) FROM "
                 "run WHERE verdict<>'pass' AND verdict IN ('error', 'unknown') GROUP BY cell_id, "
                 "verdict ORDER BY cell_id, verdict", /* as the index run_bad has it */
-                take_ending);
+                take_unfinished);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         const struct asked_cell *cell = &judging->asked->cells[i];
         const bool is_violated = expects_violations(cell);

@@ -74,8 +74,7 @@ struct judging {
     struct cell_sums *sums;           /* of each cell */
     struct gate_outcome *gates;       /* of each cell with four arms */
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
-    struct outcome_claim *endings;    /* of each cell: message and command of the shortest run that
-                                         has no verdict */
+    struct outcome_claim *unfinished; /* per cell: the shortest run without a verdict */
     const char *obstacles;            /* to the comparison with a baseline; NULL: none */
 };
 

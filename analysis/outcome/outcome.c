@@ -704,7 +704,7 @@ static void begin(struct judging *judging)
         arena_alloc_array(&outcome->arena, count, sizeof(*judging->expectations));
     judging->sums = arena_alloc_array(&outcome->arena, count, sizeof(*judging->sums));
     judging->gates = arena_alloc_array(&outcome->arena, count, sizeof(*judging->gates));
-    judging->endings = arena_alloc_array(&outcome->arena, count, sizeof(*judging->endings));
+    judging->unfinished = arena_alloc_array(&outcome->arena, count, sizeof(*judging->unfinished));
     for (uint32_t i = 0; i < count; i++) {
         judging->places[i] = (struct cell_place){asked->cells[i].id, i};
         vec_init(&judging->sums[i].digests, sizeof(uint64_t), UINT32_MAX);

@@ -58,10 +58,10 @@ static bool add_vague(struct results *results, struct err *err)
 
 static bool sum_up(struct results *results, struct results_choice *choice, struct err *err)
 {
-    const struct summing_options all = {
+    const struct recount_options all = {
         .where = "r.seed IN (SELECT seed FROM temp.chosen)",
     };
-    return summing_add(results, &all, &choice->vague, err) && sums_flush(results, err) &&
+    return recount_add(results, &all, &choice->vague, err) && sums_flush(results, err) &&
            (choice->vague == 0 || add_vague(results, err));
 }
 

@@ -122,7 +122,7 @@ static bool drop_runs(struct results *results, int64_t cell_id, const char *runs
                     " AND NOT EXISTS (SELECT 1 FROM main.run WHERE cell_id=%2$" PRId64 ");",
                     sums[i], cell_id);
     }
-    const bool is_fine = store_begin(results, err) && summing_drop(results, cell_id, runs, err) &&
+    const bool is_fine = store_begin(results, err) && recount_drop(results, cell_id, runs, err) &&
                          store_execute(results, text_of(&sql), "write", err);
     text_release(&sql);
     return is_fine;

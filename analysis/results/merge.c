@@ -269,7 +269,7 @@ static bool copy_runs(struct results *results, struct err *err)
 
 static bool copy(struct results *results, struct merge *merge, struct err *err)
 {
-    static const struct summing_options taken = {
+    static const struct recount_options taken = {
         .where = "r.run_id IN (SELECT here FROM temp.id WHERE is_new)", .has_calls = true};
     uint64_t vague = 0;
     int64_t added = 0;
@@ -281,7 +281,7 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
         !store_integer(results, "SELECT total(NOT is_new) FROM temp.id", &there, err) ||
         !copy_runs(results, err) || !store_execute(results, shards_sql, "write", err) ||
         !software_rows_merge(results, err) || !store_execute(results, names_sql, "write", err) ||
-        !summing_add(results, &taken, &vague, err)) {
+        !recount_add(results, &taken, &vague, err)) {
         return false;
     }
     merge->added = (uint64_t)added;
@@ -386,5 +386,5 @@ bool merge_drop(struct results *results, int64_t cell_id,
     if (dropping.count == 0) {
         return true;
     }
-    return summing_drop(results, cell_id, "SELECT run_id FROM temp.surplus", err);
+    return recount_drop(results, cell_id, "SELECT run_id FROM temp.surplus", err);
 }

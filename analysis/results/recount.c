@@ -14,8 +14,8 @@
 #include <string.h>
 
 /* The runs of one cell, on their way into its sums. */
-struct summing {
-    const struct summing_options *options;
+struct recount {
+    const struct recount_options *options;
     int64_t cell_id; /* 0: none yet */
     struct share_names names;
     struct run_result result;
@@ -43,21 +43,21 @@ static bool take_call(struct results *results, void *context, sqlite3_stmt *row,
     return true;
 }
 
-static bool load_names(struct results *results, struct summing *summing, int64_t cell_id,
+static bool load_names(struct results *results, struct recount *recount, int64_t cell_id,
                        struct err *err)
 {
-    summing->cell_id = cell_id;
-    vec_clear(&summing->names.checks);
-    vec_clear(&summing->names.probes);
-    vec_clear(&summing->names.calls);
+    recount->cell_id = cell_id;
+    vec_clear(&recount->names.checks);
+    vec_clear(&recount->names.probes);
+    vec_clear(&recount->names.calls);
     return store_walk(results, "SELECT name FROM main.check_count WHERE cell_id=?1", cell_id,
-                      take_name, &summing->names.checks, err) &&
+                      take_name, &recount->names.checks, err) &&
            store_walk(results, "SELECT name FROM main.probe WHERE cell_id=?1", cell_id, take_name,
-                      &summing->names.probes, err) &&
-           (!summing->options->has_calls ||
+                      &recount->names.probes, err) &&
+           (!recount->options->has_calls ||
             store_walk(results,
                        "SELECT is_load, caller, callee FROM main.call_count WHERE cell_id=?1",
-                       cell_id, take_call, &summing->names.calls, err));
+                       cell_id, take_call, &recount->names.calls, err));
 }
 
 /* Of a run without a share it is known which checks it violates, and why it is unknown. */
@@ -74,38 +74,38 @@ static bool take_violation(struct results *results, void *context, sqlite3_stmt 
     return true;
 }
 
-static bool guess_share(struct results *results, struct summing *summing, int64_t run_id,
+static bool guess_share(struct results *results, struct recount *recount, int64_t run_id,
                         struct err *err)
 {
-    for (uint32_t i = 0; i < summing->names.checks.count; i++) {
-        result_check_row(&summing->result, vec_at(&summing->names.checks, i))->comparisons = 1;
+    for (uint32_t i = 0; i < recount->names.checks.count; i++) {
+        result_check_row(&recount->result, vec_at(&recount->names.checks, i))->comparisons = 1;
     }
-    (*summing->vague)++;
+    (*recount->vague)++;
     return store_walk(
         results,
         "SELECT invariant, known FROM main.violation WHERE run_id=?1 UNION ALL SELECT "
         "reason, 2 FROM main.run WHERE run_id=?1 AND verdict='unknown' AND reason IN "
         "(SELECT name FROM main.check_count k WHERE k.cell_id=main.run.cell_id)",
-        run_id, take_violation, &summing->result, err);
+        run_id, take_violation, &recount->result, err);
 }
 
 /* cell, seed, run, share */
 static bool take_run(struct results *results, void *context, sqlite3_stmt *row, struct err *err)
 {
-    struct summing *summing = context;
-    struct run_result *result = &summing->result;
+    struct recount *recount = context;
+    struct run_result *result = &recount->result;
     const int64_t cell_id = sqlite3_column_int64(row, 0);
     const void *share = sqlite3_column_blob(row, 3);
-    if (cell_id != summing->cell_id && !load_names(results, summing, cell_id, err)) {
+    if (cell_id != recount->cell_id && !load_names(results, recount, cell_id, err)) {
         return false;
     }
     result_clear(result);
     result->seed = strtoull((const char *)sqlite3_column_text(row, 1), NULL, 16);
     if (share == NULL) {
-        return guess_share(results, summing, sqlite3_column_int64(row, 2), err) &&
+        return guess_share(results, recount, sqlite3_column_int64(row, 2), err) &&
                sums_add(results, cell_id, result, err);
     }
-    if (!share_decode(share, (size_t)sqlite3_column_bytes(row, 3), &summing->names, result)) {
+    if (!share_decode(share, (size_t)sqlite3_column_bytes(row, 3), &recount->names, result)) {
         return err_input(err, MISTAKE_CORRUPT_RESULTS,
                          "'%s' is corrupt: a run's contribution to the totals cannot be read",
                          results->path);
@@ -113,34 +113,34 @@ static bool take_run(struct results *results, void *context, sqlite3_stmt *row, 
     return sums_add(results, cell_id, result, err);
 }
 
-bool summing_add(struct results *results, const struct summing_options *options, uint64_t *vague,
+bool recount_add(struct results *results, const struct recount_options *options, uint64_t *vague,
                  struct err *err)
 {
-    struct summing summing = {.options = options, .vague = vague};
+    struct recount recount = {.options = options, .vague = vague};
     /* The names of a cell are read once; runs of a cell lie together but in files of version 1. */
     const char *order = results->version > 1 ? "" : "ORDER BY r.cell_id";
     struct text sql;
     text_init(&sql);
-    vec_init(&summing.names.checks, RESULT_NAME_SIZE, UINT32_MAX);
-    vec_init(&summing.names.probes, RESULT_NAME_SIZE, UINT32_MAX);
-    vec_init(&summing.names.calls, sizeof(struct result_call), UINT32_MAX);
-    result_init(&summing.result);
+    vec_init(&recount.names.checks, RESULT_NAME_SIZE, UINT32_MAX);
+    vec_init(&recount.names.probes, RESULT_NAME_SIZE, UINT32_MAX);
+    vec_init(&recount.names.calls, sizeof(struct result_call), UINT32_MAX);
+    result_init(&recount.result);
     text_printf(&sql,
                 store_has_table(results, "run_share")
                     ? "SELECT r.cell_id, r.seed, r.run_id, s.share FROM main.run r LEFT JOIN "
                       "main.run_share s USING(run_id) WHERE %s %s"
                     : "SELECT r.cell_id, r.seed, r.run_id, NULL FROM main.run r WHERE %s %s",
                 options->where, order);
-    const bool is_fine = store_walk(results, text_of(&sql), 0, take_run, &summing, err);
-    result_release(&summing.result);
-    vec_release(&summing.names.checks);
-    vec_release(&summing.names.probes);
-    vec_release(&summing.names.calls);
+    const bool is_fine = store_walk(results, text_of(&sql), 0, take_run, &recount, err);
+    result_release(&recount.result);
+    vec_release(&recount.names.checks);
+    vec_release(&recount.names.probes);
+    vec_release(&recount.names.calls);
     text_release(&sql);
     return is_fine;
 }
 
-bool summing_drop(struct results *results, int64_t cell_id, const char *runs, struct err *err)
+bool recount_drop(struct results *results, int64_t cell_id, const char *runs, struct err *err)
 {
     uint64_t vague = 0;
     char where[48];
@@ -156,9 +156,9 @@ bool summing_drop(struct results *results, int64_t cell_id, const char *runs, st
                 "cell_id=%1$" PRId64,
                 cell_id, runs);
     snprintf(where, sizeof(where), "r.cell_id=%" PRId64, cell_id);
-    const struct summing_options all = {.where = where, .has_calls = true};
+    const struct recount_options all = {.where = where, .has_calls = true};
     const bool is_fine = sums_flush(results, err) && store_delete(results, text_of(&sql), err) &&
-                         summing_add(results, &all, &vague, err) && sums_flush(results, err);
+                         recount_add(results, &all, &vague, err) && sums_flush(results, err);
     text_release(&sql);
     return is_fine;
 }

@@ -89,7 +89,7 @@ static const char *availability_text(struct page *page, const struct outcome_cel
 static void add_recovery(struct page *page, const struct outcome_cell *cell)
 {
     struct arena *arena = page->arena;
-    const double mean_s = comebacks_mean_s(cell);
+    const double mean_s = recovery_summary_mean_s(cell);
     /* The recovery test keeps no maximum. */
     const double most_s = cell->arms.verdicts[OUTCOME_STABLE] > 0 ? mean_s : cell->recovery_s_max;
     const char *mean = number_seconds(arena, mean_s);
@@ -98,11 +98,11 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
                        : strcmp(mean, most) == 0
                            ? mean
                            : arena_printf(arena, "%s, at most %s", mean, most);
-    const struct comebacks recovery = comebacks_of(cell, back);
+    const struct recovery_summary recovery = recovery_summary_of_cell(cell, back);
     struct text text;
     text_init(&text);
-    comebacks_add(&text, &recovery);
-    table_field(page, recovery.never > 0 ? "no long" : "long",
+    recovery_summary_add(&text, &recovery);
+    table_field(page, recovery.unrecovered > 0 ? "no long" : "long",
                 cell->struck == 0 ? "no fault injected" : text_of(&text));
     text_release(&text);
 }

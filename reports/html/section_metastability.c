@@ -42,13 +42,13 @@ static void add_arms(struct page *page, const struct outcome_cell *cell)
     table_field(page, "n",
                 isnan(arms->attempts) ? DASH : arena_printf(arena, "%.2f", arms->attempts));
     table_field(page, "n", number_percent(arena, arms->useless));
-    const struct comebacks recovery = {.back = arms->verdicts[OUTCOME_STABLE],
-                                       .never = arms->stuck,
-                                       .mean = number_seconds(arena, arms->recovery_s),
-                                       .looked = number_seconds(arena, arms->censored_s)};
+    const struct recovery_summary recovery = {.recovered = arms->verdicts[OUTCOME_STABLE],
+                                              .unrecovered = arms->stuck,
+                                              .mean = number_seconds(arena, arms->recovery_s),
+                                              .observed = number_seconds(arena, arms->censored_s)};
     struct text text;
     text_init(&text);
-    comebacks_add(&text, &recovery);
+    recovery_summary_add(&text, &recovery);
     table_field(page, "long", text_of(&text));
     text_release(&text);
     table_row_end(page);

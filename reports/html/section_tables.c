@@ -14,11 +14,11 @@
 static void add_recovery(struct page *page, const struct table_recovery *runs)
 {
     const char *mean = runs->mean_s > 0 ? number_seconds(page->arena, runs->mean_s) : "0 s";
-    const struct comebacks recovery = comebacks_of_row(runs, mean);
+    const struct recovery_summary recovery = recovery_summary_of_row(runs, mean);
     struct text text;
     text_init(&text);
-    comebacks_add(&text, &recovery);
-    table_field(page, recovery.never > 0 ? "no long" : "",
+    recovery_summary_add(&text, &recovery);
+    table_field(page, recovery.unrecovered > 0 ? "no long" : "",
                 runs->struck == 0 ? "no fault injected" : text_of(&text));
     text_release(&text);
 }

@@ -4,46 +4,46 @@
  * any. */
 #include "reports/text/recovery_summary.h"
 
-struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean)
+struct recovery_summary recovery_summary_of_cell(const struct outcome_cell *cell, const char *mean)
 {
-    return (struct comebacks){.back = cell->recovered,
-                              .never = cell->struck - cell->recovered - cell->unclear,
-                              .unclear = cell->unclear,
-                              .mean = mean};
+    return (struct recovery_summary){.recovered = cell->recovered,
+                                     .unrecovered = cell->struck - cell->recovered - cell->unclear,
+                                     .unclear = cell->unclear,
+                                     .mean = mean};
 }
 
-struct comebacks comebacks_of_row(const struct table_recovery *runs, const char *mean)
+struct recovery_summary recovery_summary_of_row(const struct table_recovery *runs, const char *mean)
 {
-    return (struct comebacks){.back = runs->recovered,
-                              .never = runs->struck - runs->recovered - runs->unclear,
-                              .unclear = runs->unclear,
-                              .mean = mean};
+    return (struct recovery_summary){.recovered = runs->recovered,
+                                     .unrecovered = runs->struck - runs->recovered - runs->unclear,
+                                     .unclear = runs->unclear,
+                                     .mean = mean};
 }
 
-void comebacks_add(struct text *out, const struct comebacks *comebacks)
+void recovery_summary_add(struct text *out, const struct recovery_summary *summary)
 {
-    const int64_t known = comebacks->back + comebacks->never;
+    const int64_t known = summary->recovered + summary->unrecovered;
     const char *comma = "";
-    if (comebacks->never > 0) {
-        text_printf(out, "no recovery in %lld of %lld runs%s%s", (long long)comebacks->never,
-                    (long long)known, comebacks->looked != NULL ? " within " : "",
-                    comebacks->looked != NULL ? comebacks->looked : "");
+    if (summary->unrecovered > 0) {
+        text_printf(out, "no recovery in %lld of %lld runs%s%s", (long long)summary->unrecovered,
+                    (long long)known, summary->observed != NULL ? " within " : "",
+                    summary->observed != NULL ? summary->observed : "");
         comma = ", ";
     }
-    if (comebacks->back > 0) {
-        text_printf(out, "%s%s%s", comma, comebacks->mean,
-                    comebacks->never > 0 ? " in the rest" : "");
+    if (summary->recovered > 0) {
+        text_printf(out, "%s%s%s", comma, summary->mean,
+                    summary->unrecovered > 0 ? " in the rest" : "");
         comma = ", ";
     }
-    if (comebacks->unclear > 0 && known > 0) {
-        text_printf(out, "%sunknown in %lld other %s", comma, (long long)comebacks->unclear,
-                    comebacks->unclear == 1 ? "run" : "runs");
+    if (summary->unclear > 0 && known > 0) {
+        text_printf(out, "%sunknown in %lld other %s", comma, (long long)summary->unclear,
+                    summary->unclear == 1 ? "run" : "runs");
     } else if (known == 0) {
-        text_add(out, comebacks->unclear > 0 ? "unknown" : "-");
+        text_add(out, summary->unclear > 0 ? "unknown" : "-");
     }
 }
 
-double comebacks_mean_s(const struct outcome_cell *cell)
+double recovery_summary_mean_s(const struct outcome_cell *cell)
 {
     return cell->arms.verdicts[OUTCOME_STABLE] > 0 ? cell->arms.recovery_s : cell->recovery_s;
 }

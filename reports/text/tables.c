@@ -59,8 +59,8 @@ static void add_value(struct text *out, const struct table_column *column,
     case COLUMN_RECOVERY: {
         char mean[32];
         snprintf(mean, sizeof(mean), "%.2fs", value->recovery.mean_s);
-        const struct comebacks comebacks = comebacks_of_row(&value->recovery, mean);
-        comebacks_add(out, &comebacks);
+        const struct recovery_summary summary = recovery_summary_of_row(&value->recovery, mean);
+        recovery_summary_add(out, &summary);
         break;
     }
     case COLUMN_WORST:

@@ -181,9 +181,9 @@ int cmd_try(int argc, char **argv)
     static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
     struct arguments arguments = {.seed = 1};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    struct settings sides[COURSES_MAX] = {0};
-    struct run_result results[COURSES_MAX];
-    struct course courses[COURSES_MAX];
+    struct settings sides[TIME_CHARTS_MAX] = {0};
+    struct run_result results[TIME_CHARTS_MAX];
+    struct time_chart charts[TIME_CHARTS_MAX];
     struct arena arena;
     arena_init(&arena);
     const uint32_t count = part_settings(&arguments.all, sides);
@@ -191,10 +191,10 @@ int cmd_try(int argc, char **argv)
     for (uint32_t i = 0; i < count; i++) {
         result_init(&results[i]);
         status = status == EXIT_HELD ? run_side(&arguments, &sides[i], &results[i]) : status;
-        courses[i] = (struct course){title_of(&arena, &sides[i]), &results[i]};
+        charts[i] = (struct time_chart){title_of(&arena, &sides[i]), &results[i]};
     }
     if (status == EXIT_HELD) {
-        course_write(courses, count, terminal_width(), text_has_symbols(), stdout);
+        time_chart_write(charts, count, terminal_width(), text_has_symbols(), stdout);
     }
     for (uint32_t i = 0; i < count; i++) {
         result_release(&results[i]);

@@ -29,13 +29,13 @@ static void add_windows(struct run_result *result)
     }
 }
 
-static char *draw(const struct course *courses, uint32_t count, uint32_t width)
+static char *draw(const struct time_chart *charts, uint32_t count, uint32_t width)
 {
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     ASSERT(out != NULL);
-    course_write(courses, count, width, false, out);
+    time_chart_write(charts, count, width, false, out);
     fclose(out);
     return text;
 }
@@ -54,8 +54,8 @@ TEST(course, what_is_not_answered_is_missing_from_goodput)
     struct run_result result;
     result_init(&result);
     add_windows(&result);
-    const struct course course = {"as it is", &result};
-    char *text = draw(&course, 1, WIDTH);
+    const struct time_chart chart = {"as it is", &result};
+    char *text = draw(&chart, 1, WIDTH);
     const char *top = line_of(text, 1);
     CHECK(strncmp(top, "goodput     100/s ", 18) == 0);
     CHECK(strncmp(top + 18, "####################                    \n", 41) == 0);
@@ -79,8 +79,8 @@ TEST(course, two_pictures_have_the_same_scales)
         window->ok *= 3;
         window->offered *= 3;
     }
-    const struct course courses[] = {{"one", &results[0]}, {"three", &results[1]}};
-    char *text = draw(courses, 2, 100);
+    const struct time_chart charts[] = {{"one", &results[0]}, {"three", &results[1]}};
+    char *text = draw(charts, 2, 100);
     CHECK(strncmp(line_of(text, 1), "goodput     300/s ", 18) == 0);
     CHECK(line_of(text, 1)[18] == ' ');
     CHECK(line_of(text, 1)[18 + 40 + 2] == '#');
@@ -95,8 +95,8 @@ TEST(course, a_run_without_time_and_a_narrow_terminal_are_drawn_too)
 {
     struct run_result result;
     result_init(&result);
-    const struct course course = {"half a character: \xe2\x82", &result};
-    char *text = draw(&course, 1, 0);
+    const struct time_chart chart = {"half a character: \xe2\x82", &result};
+    char *text = draw(&chart, 1, 0);
     CHECK(strstr(text, "goodput") != NULL);
     CHECK(strstr(text, "\xe2") == NULL);
     free(text);

@@ -365,24 +365,24 @@ static void check_refused(const char *first, const char *second, const char *exp
     CHECK_SNAPSHOT(err.text, expected);
 }
 
-static void check_recovery(const struct comebacks *recovery, const char *expected)
+static void check_recovery(const struct recovery_summary *recovery, const char *expected)
 {
     struct text text;
     text_init(&text);
-    comebacks_add(&text, recovery);
+    recovery_summary_add(&text, recovery);
     CHECK_SNAPSHOT(text_of(&text), expected);
     text_release(&text);
 }
 
 TEST(formats, runs_that_never_recover_are_told_with_those_that_do)
 {
-    check_recovery(&(struct comebacks){3, 0, 0, "2.10s", NULL}, "2.10s");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", NULL}, "3 ... 3");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", "95s"}, "3 ... 3 ... 95s");
-    check_recovery(&(struct comebacks){2, 1, 0, "2.10s", NULL}, "1 ... 3 ... 2.10s");
-    check_recovery(&(struct comebacks){2, 1, 4, "2.10s", NULL}, "1 ... 3 ... 2.10s ... 4");
-    check_recovery(&(struct comebacks){0, 0, 4, "nan", NULL}, "");
-    check_recovery(&(struct comebacks){0, 0, 0, "nan", NULL}, "-");
+    check_recovery(&(struct recovery_summary){3, 0, 0, "2.10s", NULL}, "2.10s");
+    check_recovery(&(struct recovery_summary){0, 3, 0, "nan", NULL}, "3 ... 3");
+    check_recovery(&(struct recovery_summary){0, 3, 0, "nan", "95s"}, "3 ... 3 ... 95s");
+    check_recovery(&(struct recovery_summary){2, 1, 0, "2.10s", NULL}, "1 ... 3 ... 2.10s");
+    check_recovery(&(struct recovery_summary){2, 1, 4, "2.10s", NULL}, "1 ... 3 ... 2.10s ... 4");
+    check_recovery(&(struct recovery_summary){0, 0, 4, "nan", NULL}, "");
+    check_recovery(&(struct recovery_summary){0, 0, 0, "nan", NULL}, "-");
 }
 
 TEST(formats, the_summary_of_a_job_and_programs_count_what_never_recovers)
