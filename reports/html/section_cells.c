@@ -99,12 +99,8 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
                            ? mean
                            : arena_printf(arena, "%s, at most %s", mean, most);
     const struct recovery_summary recovery = recovery_summary_of_cell(cell, back);
-    struct text text;
-    text_init(&text);
-    recovery_summary_add(&text, &recovery);
     table_field(page, recovery.unrecovered > 0 ? "no long" : "long",
-                cell->struck == 0 ? "no fault injected" : text_of(&text));
-    text_release(&text);
+                cell->struck == 0 ? "no fault injected" : recovery_summary_text(arena, &recovery));
 }
 
 /* "failed in 2 of 20 runs, 1 undecided" */

@@ -46,11 +46,7 @@ static void add_arms(struct page *page, const struct outcome_cell *cell)
                                               .unrecovered = arms->stuck,
                                               .mean = number_seconds(arena, arms->recovery_s),
                                               .observed = number_seconds(arena, arms->censored_s)};
-    struct text text;
-    text_init(&text);
-    recovery_summary_add(&text, &recovery);
-    table_field(page, "long", text_of(&text));
-    text_release(&text);
+    table_field(page, "long", recovery_summary_text(arena, &recovery));
     table_row_end(page);
 }
 

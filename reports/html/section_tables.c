@@ -15,12 +15,9 @@ static void add_recovery(struct page *page, const struct table_recovery *runs)
 {
     const char *mean = runs->mean_s > 0 ? number_seconds(page->arena, runs->mean_s) : "0 s";
     const struct recovery_summary recovery = recovery_summary_of_row(runs, mean);
-    struct text text;
-    text_init(&text);
-    recovery_summary_add(&text, &recovery);
     table_field(page, recovery.unrecovered > 0 ? "no long" : "",
-                runs->struck == 0 ? "no fault injected" : text_of(&text));
-    text_release(&text);
+                runs->struck == 0 ? "no fault injected"
+                                  : recovery_summary_text(page->arena, &recovery));
 }
 
 static void add_value(struct page *page, enum column_type type, const union table_value *value)

@@ -43,6 +43,16 @@ void recovery_summary_add(struct text *out, const struct recovery_summary *summa
     }
 }
 
+const char *recovery_summary_text(struct arena *arena, const struct recovery_summary *summary)
+{
+    struct text text;
+    text_init(&text);
+    recovery_summary_add(&text, summary);
+    const char *copy = arena_strdup(arena, text_of(&text));
+    text_release(&text);
+    return copy;
+}
+
 double recovery_summary_mean_s(const struct outcome_cell *cell)
 {
     return cell->arms.verdicts[OUTCOME_STABLE] > 0 ? cell->arms.recovery_s : cell->recovery_s;

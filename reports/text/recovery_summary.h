@@ -26,6 +26,8 @@ struct recovery_summary recovery_summary_of_row(const struct table_recovery *run
  * the rest" or "unknown", or "-" if there is no run. A mean is never shown without the runs that it
  * excludes. */
 void recovery_summary_add(struct text *out, const struct recovery_summary *summary);
+/* The same text, allocated in the arena. */
+const char *recovery_summary_text(struct arena *arena, const struct recovery_summary *summary);
 /* The mean recovery time to show: that of the recovery test if it found one, so that all tables
  * and the answer give the same figure. */
 double recovery_summary_mean_s(const struct outcome_cell *cell);

@@ -193,13 +193,9 @@ static void print_checks(const struct page *page)
 static void add_recovery(struct layout *layout, const struct outcome_cell *cell)
 {
     char mean[32];
-    struct text text;
-    text_init(&text);
     snprintf(mean, sizeof(mean), "%.2fs", recovery_summary_mean_s(cell));
     const struct recovery_summary recovery = recovery_summary_of_cell(cell, mean);
-    recovery_summary_add(&text, &recovery);
-    layout_value(layout, "%s", text_of(&text));
-    text_release(&text);
+    layout_value(layout, "%s", recovery_summary_text(&layout->arena, &recovery));
 }
 
 /* The columns that are shown only if some cell has such runs. */
