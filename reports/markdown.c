@@ -17,7 +17,7 @@
 
 #define BYTES_MAX      ((size_t)1024 * 1024)
 #define BYTES_RESERVED ((size_t)1024) /* of each share, for what is not a row */
-#define CELLS_OPEN     20             /* more are shown when the table is expanded */
+#define CELLS_OPEN     20             /* a table with more rows is collapsed */
 
 /* A character reference is never markup, whatever stands around it. */
 static const struct text_escape escapes[] = {

@@ -22,7 +22,7 @@ struct output {
     const struct format *format;
     const char *path; /* NULL: standard output */
     struct outfile file;
-    FILE *stream; /* that of `file`, or standard output; NULL: not open */
+    FILE *stream; /* stream of `file`, or standard output; NULL: not open */
 };
 
 struct outputs {

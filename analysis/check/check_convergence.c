@@ -81,7 +81,8 @@ static struct replica *replica_of(struct convergence *state, const struct sq_see
     return vec_at(&state->replicas, (uint32_t)*index);
 }
 
-/* What the first replica held that had got the same; `value` when this one is the first. */
+/* The value of the first replica that received the same updates; `value` if this one is the
+ * first. */
 static uint64_t held_before(struct check *check, const struct sq_seen *seen, uint64_t got,
                             uint64_t value)
 {
@@ -173,7 +174,7 @@ static bool is_asked(const struct check *check, sq_node node, sq_node best)
     return has_vote && node != best && state->has_state[node] && !state->is_away[node];
 }
 
-/* Those that apply commands: each against the one of its group that is farthest. */
+/* Compares each replica that applies commands with the most advanced one of its group. */
 static void compare_states(struct check *check)
 {
     const struct convergence *state = check->state;
@@ -207,7 +208,7 @@ static void compare_states(struct check *check)
     }
 }
 
-/* Those that say what they store: each key against the first replica of it. */
+/* For replicas that report their stored values, compares each key with its first replica. */
 static void compare_replicas(struct check *check)
 {
     const struct convergence *state = check->state;

@@ -9,7 +9,7 @@
 /* One observer call: its kind and its arguments. */
 struct plugin_event {
     enum {
-        PLUGIN_SEEN, /* those before PLUGIN_INVOKE have the number of an event */
+        PLUGIN_SEEN, /* the kinds before PLUGIN_INVOKE have an event number */
         PLUGIN_LIFE,
         PLUGIN_ALWAYS,
         PLUGIN_LOOK,

@@ -22,7 +22,7 @@
 #define VALUE_SHOWN_MAX  40
 
 struct state {
-    sq_time due;      /* when all nodes are asked; INT64_MAX: never, but at the end */
+    sq_time due;             /* when all nodes are asked; INT64_MAX: never, but at the end */
     struct node_set started; /* have ever been ready */
     struct node_set waiting; /* have started again and were not asked yet */
 };
@@ -109,7 +109,7 @@ static void add_row(struct text *text, sqlite3_stmt *row)
 
 /* ---------------------------------------------------------------------- one question */
 
-/* What came of a statement: the first rows that are not as wanted. */
+/* The result of a statement, with the first rows that differ from the expectation. */
 struct answer {
     struct text rows;
     uint32_t count;

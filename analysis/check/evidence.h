@@ -72,7 +72,7 @@ enum {
 struct evidence_tally {
     uint64_t attempted;
     uint64_t succeeded;
-    enum sq_status failure; /* of the first one that failed; SQ_OK: none did */
+    enum sq_status failure; /* status of the first failure; SQ_OK: none failed */
 };
 
 /* A crash is any event that can lose data: the death of a process, a power loss or a wipe. */
@@ -96,7 +96,7 @@ struct run_result;
 
 struct evidence {
     const struct run_spec *spec;
-    uint32_t needs; /* of all checks of the run; nothing else is recorded */
+    uint32_t needs; /* union over the run's checks; nothing else is recorded */
     struct evidence_tally reads;
     struct evidence_tally updates;
     struct evidence_tally steps[EVIDENCE_STEP_KINDS]; /* updates by enum sq_step_kind */

@@ -14,7 +14,7 @@
 
 /* ---------------------------------------------------------------------- what it may do */
 
-/* Those that only look. */
+/* These are read-only. */
 static const struct {
     const char *name;
     bool has_argument; /* with one it does not write either */

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define STATEMENT_STEPS_MAX 20000000 /* of SQLite's virtual machine */
+#define STATEMENT_STEPS_MAX 20000000 /* steps of SQLite's virtual machine */
 
 struct statement {
     sqlite3_stmt *handle;

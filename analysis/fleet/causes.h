@@ -26,7 +26,7 @@ enum cause_kind {
 struct cause {
     enum cause_kind kind;
     const char *group; /* CAUSE_GROUPS: "zone"; otherwise NULL */
-    double share;      /* of the downtime, 0 .. 1 */
+    double share;      /* fraction of the downtime, 0 .. 1 */
 };
 
 struct causes {

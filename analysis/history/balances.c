@@ -155,8 +155,8 @@ void balances_judge_counter(const struct op_history *op_history, struct finding 
 
 struct bank {
     uint32_t accounts; /* accounts with an addition or an initial balance */
-    int64_t total;     /* what they held then */
-    bool is_none;      /* what is added does not add up to 0 */
+    int64_t total;     /* their initial total */
+    bool is_none;      /* the amounts of a transfer do not add up to 0 */
 };
 
 struct account {

@@ -30,7 +30,7 @@ struct judging {
     bool *is_left_out;      /* by key */
     struct answer *endings; /* by order and key */
     uint32_t key_count;
-    enum { SHOW_RIVALS, SHOW_OTHERS, SHOW_ANY } shows; /* what is worth to be shown now */
+    enum { SHOW_RIVALS, SHOW_OTHERS, SHOW_ANY } shows; /* the updates that the message lists next */
 };
 
 static const struct ordering *order_at(const struct judging *judging, uint32_t order)
@@ -364,7 +364,7 @@ static struct answer find_other(const struct judging *judging, const struct answ
     return (struct answer){.step = NONE};
 }
 
-/* Calls judge(judging, answer) for each answer that a client got before the end. */
+/* Calls the function for each response that a client received before the end. */
 static void each_answer(struct judging *judging,
                         void (*judge)(struct judging *judging, const struct answer *answer))
 {
@@ -417,7 +417,7 @@ static void find_taken_back(struct judging *judging, const struct answer *answer
     }
 }
 
-/* What was taken, and whether a condition held. */
+/* Checks which element each take returned, and whether each condition was met. */
 static void find_first_come(struct judging *judging, const struct answer *answer)
 {
     if (answer->order == 0 && step_of(judging, answer)->kind == SQ_STEP_TAKE) {

@@ -80,7 +80,7 @@ static uint32_t node_of(const struct search *search, uint32_t state)
     return state < count ? state : state - count;
 }
 
-/* Where the edge leads from that state; DONE: the pattern does not allow it. */
+/* The state after following the edge; DONE: the pattern does not allow it. */
 static uint32_t follow(const struct search *search, uint32_t state,
                        const struct dependency_edge *edge)
 {
@@ -113,7 +113,7 @@ static void lower(struct search *search, struct frame *frame, uint32_t other)
     }
 }
 
-/* All that could be reached from the newest frame has been. */
+/* Leaves the newest frame after all its successors were visited. */
 static void leave(struct search *search)
 {
     const struct frame frame = *(struct frame *)vec_pop(&search->frames);

@@ -20,7 +20,7 @@ struct level {
     uint32_t value;    /* of the collection in `values` */
     uint32_t count;    /* items so far */
     uint32_t discards; /* values still to skip: #_ */
-    char end;          /* what ends it */
+    char end;          /* closing delimiter */
     bool has_tag;      /* a tag waits for its value */
     bool has_colon;    /* JSON: one was read, the value follows */
 };
@@ -493,7 +493,7 @@ static bool end(struct edn_reader *reader, char sign, struct err *err)
     return true;
 }
 
-/* What begins with '#': a set, a value to pass over, or a tag. */
+/* Reads a form that begins with '#': a set, a discarded value or a tag. */
 static bool read_dispatch(struct edn_reader *reader, struct err *err)
 {
     char next = ' ';

@@ -162,7 +162,7 @@ static void tell_item(const struct taking *taking, uint32_t kind, uint32_t index
     }
 }
 
-/* Of each client the last of its elements that are there, so far as they stand in this list. */
+/* Records, for each client, the last of its elements that this list contains. */
 static void tell_latest(struct taking *taking, const struct whole *whole, uint32_t sight)
 {
     struct map latest; /* client -> item */

@@ -29,7 +29,7 @@ struct element {
     uint32_t adder;  /* the first that may have added it, or else that failed to */
     uint32_t adders; /* that may have */
     uint32_t taken;  /* how often */
-    uint32_t proof;  /* whose end proves that it was there; NOBODY */
+    uint32_t proof;  /* the operation whose end proves that the element was present, or NOBODY */
     uint32_t taker;  /* the last operation that took it */
     uint32_t turn;   /* of the last read that has it among those of the key, from 1 */
     uint32_t sight;  /* 1 + the last step that showed it */
@@ -235,7 +235,7 @@ static bool is_expected(const struct book *book, const struct element *element, 
     return is_known;
 }
 
-/* What a step shows, one of its results. NULL: it should not be there. */
+/* Records one result of a step. Returns NULL if the element should not be there. */
 static struct element *see(struct book *book, const struct sight *sight, int64_t value)
 {
     struct element *element = element_at(book, find(book, step_at(book, sight->step)->key, value));
@@ -254,7 +254,7 @@ static struct element *see(struct book *book, const struct sight *sight, int64_t
     return element;
 }
 
-/* What should be there by now is not. */
+/* Reports an element that should be present by now but is missing. */
 static void lose(const struct book *book, const char *anomaly, const struct element *element,
                  uint32_t reader)
 {
@@ -493,7 +493,7 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
     }
 }
 
-/* What senders were told. */
+/* Records the offsets that were returned to the senders. */
 static void tell_senders(struct log *log)
 {
     const struct op_history *op_history = log->book.op_history;

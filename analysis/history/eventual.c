@@ -300,7 +300,7 @@ static uint32_t who_missed(const struct settled *settled, const struct item *ite
     return settled->places[item->key].last;
 }
 
-/* Every element that was certainly added must have been taken, or seen by all final reads. */
+/* Every element that was certainly added must be in all final reads, or have been taken. */
 static void find_lost(struct settled *settled)
 {
     for (uint32_t i = 0; i < settled->items.count; i++) {

@@ -11,7 +11,7 @@
 
 enum finding_verdict {
     FINDING_NONE,     /* the guarantee was met */
-    FINDING_VIOLATED, /* it was violated, as the finding describes */
+    FINDING_VIOLATED, /* the guarantee was violated, as the finding describes */
     FINDING_UNKNOWN,  /* the budget ended before it was decided */
 };
 
@@ -27,7 +27,7 @@ struct finding {
     uint64_t other_order; /* 1 + a delivery order that disagrees; 0: none */
     uint64_t compared;    /* number of comparisons made; 0: the guarantee was not tested */
     uint64_t spent;       /* steps used of the budget */
-    struct text text;     /* what happened, in a sentence or a few lines */
+    struct text text;     /* the description, in a sentence or a few lines */
 };
 
 static inline void finding_init(struct finding *finding)

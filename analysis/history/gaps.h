@@ -8,7 +8,7 @@
 #include "analysis/history/op_history.h"
 
 struct gaps_options {
-    int64_t initial;      /* of every key; OP_HISTORY_NIL: none */
+    int64_t initial;      /* initial value of every key; OP_HISTORY_NIL: none */
     bool needs_each_key;  /* every key with an acknowledged element must be read: sets and queues */
     bool needs_read_back; /* every acknowledged element must be accounted for: checks for loss */
 };

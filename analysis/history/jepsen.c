@@ -80,7 +80,7 @@ static bool read_string(struct jepsen_reading *reading, const struct edn *value,
     return true;
 }
 
-/* What an operation that is OK has read. */
+/* Stores the values that a successful operation read. */
 static bool set_results(struct jepsen_reading *reading, struct op_history_step *step,
                         const struct edn *answer)
 {
@@ -289,7 +289,7 @@ static bool add_transfer(struct jepsen_reading *reading, const struct edn *recor
 /* ------------------------------------------------------------------------------------------- logs
  */
 
-/* What a poll was asked for; -1: the history does not say. */
+/* The arguments of a poll. -1 means that the history does not state one. */
 struct poll {
     int64_t from;
     int64_t limit;

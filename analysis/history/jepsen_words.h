@@ -13,7 +13,7 @@ struct jepsen_request {
     uint32_t models; /* bits 1 << enum jepsen_model */
 };
 
-/* Of several names that a model has for a kind, the first is the usual one. */
+/* If a model has several names for a kind, the first is the usual one. */
 extern const struct jepsen_request jepsen_requests[];
 
 /* NULL if the model has no request of this name. */

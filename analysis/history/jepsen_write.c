@@ -25,7 +25,7 @@ struct writer {
 
 /* --------------------------------------------------------------------------------------- models */
 
-/* What was found by a scan can be told as reads, if that is all there is. */
+/* An operation that only scans can be written as reads of the keys that it found. */
 static bool is_told_as_reads(enum jepsen_model model, const struct op_history *op_history,
                              const struct op_history_operation *operation)
 {
@@ -164,7 +164,7 @@ static void add_value(struct writer *writer, int64_t value)
     }
 }
 
-/* What the step was asked with, or answered with. */
+/* Writes the argument or the result of the step. */
 static void add_words(struct writer *writer, const struct op_history_step *step, bool is_answer)
 {
     struct text *line = &writer->line;
@@ -329,7 +329,7 @@ static void add_scan(struct writer *writer, const struct op_history_step *step, 
     text_add(&writer->line, "]");
 }
 
-/* Of models that name the key with each step, or with the only one. */
+/* Writes an operation of a model that names the key in each step, or in its only step. */
 static void add_usual(struct writer *writer, const struct op_history_operation *operation,
                       bool is_answer)
 {
@@ -379,7 +379,7 @@ static void add_steps(struct writer *writer, const struct op_history_operation *
     }
 }
 
-/* What became of it, as far as it can be told. */
+/* The outcome of the operation, as far as the format can express it. */
 static enum sq_outcome outcome_of(const struct op_history *op_history,
                                   const struct op_history_operation *operation)
 {

@@ -592,7 +592,7 @@ static bool judge_ids(const struct judgement *judgement)
     return finding->verdict != FINDING_VIOLATED;
 }
 
-/* What is lost, there twice or from nowhere, or a wrong sum, is so in every order. */
+/* A lost, duplicate or unexpected element, or a wrong sum, is a violation in every order. */
 static bool is_refuted(const struct judgement *judgement)
 {
     static const char *const judges[] = {"bank", "counter", "set", "log", "queue"};

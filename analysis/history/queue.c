@@ -27,7 +27,7 @@ struct span {
 
 struct element {
     struct span append;
-    struct span take;  /* in the far future if it was never taken */
+    struct span take;  /* in the far future if no operation took the element */
     uint64_t deadline; /* it must be taken before; PENDING: it need not */
     uint32_t witness;  /* the operation whose answer says so */
     uint32_t after;    /* the append that came after it and whose element was taken, or NOBODY */
@@ -155,7 +155,8 @@ static void set_deadline(struct element *element, uint64_t time, uint32_t witnes
     }
 }
 
-/* What was never taken must be gone when a later element is taken, or when nothing is found. */
+/* An element that was never taken must be gone once a later element is taken, or a take finds the
+ * queue empty. */
 static void set_deadlines(struct queue *queue)
 {
     struct element *first = NULL; /* taken first, of those appended later */

@@ -6,7 +6,7 @@
  * list of invocations and returns:
  * - LOOKS FIRST. A read-only operation that fits is placed immediately, and no alternative is
  *   tried: any order that has it later can also have it here.
- * - WHO FINISHES FIRST is tried first, as in Lowe's just-in-time order, because placing an
+ * - THE EARLIEST FINISH is tried first, as in Lowe's just-in-time order, because placing an
  *   operation earlier than necessary is a guess. Operations of unknown outcome come last.
  * - NEEDLESS GUESSES. An operation of unknown outcome is omitted if it changes nothing, if its
  *   write is never observed, or if the next operation gives the same state without it. A valid
@@ -72,7 +72,7 @@ struct search {
     bool has_refusals;
     uint32_t round;    /* EVERYTHING, or which round of guesses this is */
     bool has_left_out; /* something that might have been possible */
-    uint64_t best; /* finish of the operation that is stuck */
+    uint64_t best;     /* finish of the operation that is stuck */
 };
 
 /* ------------------------------------------------------------------------------------ what plays
@@ -114,7 +114,7 @@ struct place {
     bool is_taken; /* it must be explained */
 };
 
-/* What the answers say of lists: those that must be explained, and places. */
+/* Collects the lists that responses contain, and the positions that they report. */
 static void learn_answers(struct search *search, struct vec *lists, struct vec *places)
 {
     for (uint32_t i = 0; i < search->plays.count; i++) {
@@ -554,7 +554,8 @@ static bool try_to_place(struct search *search, uint32_t index)
     return true;
 }
 
-/* Of what pays a debt, in another order each round. */
+/* The next operation of unknown outcome that another operation needs. The order differs in each
+ * round. */
 static uint32_t guess_after(struct search *search, uint32_t after)
 {
     const uint64_t limit = first_to_finish(search)->finish;
@@ -591,8 +592,8 @@ static uint32_t option_after(struct search *search, uint32_t after)
     return option;
 }
 
-/* What to try after this one, which was in vain: first by finish, then those that may be left out.
- * NOBODY: nothing is left. `after` NOBODY: nothing was tried. */
+/* The next operation to try after this one failed: first by finish time, then the optional ones.
+ * Returns NOBODY if none is left. `after` is NOBODY for the first try. */
 static uint32_t candidate_after(struct search *search, uint32_t after)
 {
     if (after != NOBODY && search_op_at(&search->plays, after)->kind == PLAY_OPTION) {
@@ -615,7 +616,7 @@ static uint32_t candidate_after(struct search *search, uint32_t after)
 
 /* ------------------------------------------------------------------------------------- in words */
 
-/* What is there in the stead of what the stuck operation was answered with. */
+/* Records the store's value where it differs from the response of the stuck operation. */
 static void note_store(struct search *search, const struct search_op *stuck)
 {
     struct search_answer *answer = search->answer;
@@ -767,7 +768,7 @@ void search_run(struct sequential_spec *machine, const struct search_question *q
     }
     search.plays.count = search.plays.items.count;
     learn(&search);
-    /* What could not be done needs no value by name, nor does a scan whose keys have texts. */
+    /* Pruning needs named values. Refused operations and scans over text keys name none. */
     if ((machine->ranked == NULL || machine->op_history->names.count == 0) &&
         !search.has_refusals) {
         search_prune_collect(&search.needs);

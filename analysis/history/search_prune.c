@@ -27,7 +27,7 @@ struct writer {
     uint64_t finish;
 };
 
-/* Those of one key, by finish: writers[first .. end), all before `next` are placed. */
+/* The writers of one key by finish time: writers[first .. end). All before `next` are placed. */
 struct chain {
     uint32_t first;
     uint32_t end;

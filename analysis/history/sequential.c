@@ -27,7 +27,7 @@ static bool is_refuted(const struct op_history *op_history, enum weak_consistenc
     return is_refuted;
 }
 
-/* What is linearizable is sequential. Counts the comparisons in any case. */
+/* A linearizable history is also sequentially consistent. Comparisons are always counted. */
 static bool is_linearizable(const struct op_history *op_history,
                             const struct linearizability_options *options, struct finding *finding)
 {

@@ -27,12 +27,12 @@ struct spread_update {
     uint64_t operation; /* the client operation that requested it; UINT64_MAX: none */
     uint32_t maker;     /* process */
     uint32_t last;      /* the maker's last item before it, or NONE */
-    uint32_t next;      /* of the same author; NONE */
+    uint32_t next;      /* next update of the same author, or NONE */
 };
 
 struct spread_process {
     sq_node node;
-    uint32_t first; /* of its items */
+    uint32_t first; /* index of its first item */
     uint32_t last;
 };
 

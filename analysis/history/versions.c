@@ -14,7 +14,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* What one transaction did to a key so far. */
+/* The accesses of one transaction to a key so far. */
 struct touch {
     uint32_t operation; /* whose it is, plus 1 */
     uint32_t external;  /* the version that it read before it wrote */
@@ -572,7 +572,7 @@ static void follow_write(const struct follower *follower, struct touch *touch, u
     struct version *read = &versions->items[touch->external];
     if (read->updater == VERSIONS_NONE) {
         read->updater = follower->operation;
-        /* What was written over the version that was read is the next one; lists know better. */
+        /* A write after a read is the next version. Lists record their own order. */
         if (!versions_is_list(&versions->keys[read->key]) && read->writer != VERSIONS_NONE) {
             read->next = written;
         }

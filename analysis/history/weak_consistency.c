@@ -78,7 +78,7 @@ static void tell_miss(struct judgement *judgement, uint32_t reader, uint32_t wri
     }
 }
 
-/* What breaks one of the causal promises by a single read; others have no such names. */
+/* The name of the pattern by which one read violates a causal model. Other models have none. */
 static const char *pattern_of(const struct judgement *judgement, bool has_source)
 {
     if (rows[judgement->promise].cycle == NULL) {
@@ -110,8 +110,8 @@ static void hold(struct judgement *judgement, uint32_t reader, uint32_t write)
     }
 }
 
-/* Of each client the last write to the read's key among its first nodes, as many as `known` says.
- */
+/* Compares the read with each client's last write to its key, among the first nodes that `known`
+ * counts. */
 static void hold_known(struct judgement *judgement, uint32_t reader, const uint32_t *known)
 {
     const struct causality *causality = &judgement->causality;
@@ -157,8 +157,8 @@ static void follow_session(struct judgement *judgement, const struct causality_s
     }
 }
 
-/* What the client had seen in the key before: the last of it, which the same rule holds against
- * what came earlier. */
+/* Compares the read with the client's previous read of the key. The same rule has already covered
+ * the earlier reads. */
 static void hold_seen(struct judgement *judgement, uint32_t reader)
 {
     const struct causality *causality = &judgement->causality;

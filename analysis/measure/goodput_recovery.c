@@ -20,9 +20,9 @@
 
 #define MILLION       1000000
 #define PER_1000S     INT64_C(1000000000000) /* ns */
-#define EVIDENCE_MIN  10 /* operations in a span that tells that goodput was lost */
-#define EVIDENCE_IDLE 3  /* of them that decide nothing */
-#define DEVIATIONS2   16 /* square of the standard deviations that are chance */
+#define EVIDENCE_MIN  10 /* operations that a span needs to show a drop in goodput */
+#define EVIDENCE_IDLE 3  /* failures among them that are tolerated */
+#define DEVIATIONS2   16 /* square of the standard deviations that count as noise */
 
 #define RATIO_USUAL_MILLIONTHS 900000
 #define BASELINE_USUAL         (RNG_ALWAYS / 10 * 9)
@@ -41,9 +41,9 @@ struct search {
     const struct goodput_recovery_question *question;
     struct metrics_sum before; /* the first fault */
     wide users_before;         /* user-nanoseconds of closed loads in the same time */
-    int64_t length;            /* windows that goodput must be back for */
+    int64_t length;            /* windows for which goodput must stay recovered */
     int64_t end_ns;            /* of the load */
-    int64_t last;              /* window in which that is */
+    int64_t last;              /* window that contains `end_ns` */
     struct span back;
     struct span lost;
 };
@@ -114,7 +114,7 @@ static wide users_in(const struct metrics *metrics, int64_t from, int64_t until)
 
 /* ---------------------------------------------------------------------------------------- spans */
 
-/* Moves on, never back. */
+/* Moves the span to [from, until). It can only move forward. */
 static void roll(const struct metrics *metrics, struct span *span, int64_t from, int64_t until)
 {
     ASSERT(from >= span->from);
@@ -129,7 +129,7 @@ static void roll(const struct metrics *metrics, struct span *span, int64_t from,
     }
 }
 
-/* What clients would ask if nothing had happened. */
+/* The number of requests that clients would send without the fault. */
 static uint64_t expected(const struct search *search, const struct span *span)
 {
     if (search->users_before == 0) {
@@ -162,7 +162,7 @@ static bool is_back(struct search *search, int64_t at)
            is_share(search, sum->ok, asked, search->before.ok, search->before.asked);
 }
 
-/* Did fewer answers come in the span than chance explains? */
+/* Whether the span has significantly fewer responses than expected. */
 static bool is_short(const struct search *search, const struct span *span)
 {
     const struct metrics_sum *before = &search->before;
@@ -172,7 +172,8 @@ static bool is_short(const struct search *search, const struct span *span)
     return missing * missing > DEVIATIONS2 * wanted;
 }
 
-/* Of what is back, in the span that begins at `at`; *since: the window in which that begins. */
+/* Whether goodput drops again in the span that begins at `at`. *since receives the window in which
+ * the drop begins. */
 static bool is_lost(struct search *search, int64_t at, int64_t *since)
 {
     struct span *span = &search->lost;
@@ -231,13 +232,13 @@ static uint32_t answered_of(const struct metrics_sum *sum, uint64_t asked)
     return (uint32_t)min_i64(per_mille(sum->ok, asked), per_mille(sum->good, sum->judged));
 }
 
-/* From where on goodput is back for good; -1: it is not. */
+/* The window from which goodput stays recovered until the end; -1: there is none. */
 static int64_t find_return(struct search *search, int64_t first, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t soon = first + search->question->within_ns / window_ns;
     int64_t begin = -1;
-    int64_t longest = 0; /* that it was back for and lost again */
+    int64_t longest = 0; /* longest recovery that did not last */
     int64_t since;
     for (int64_t at = first; at + search->length <= search->last; at++) {
         if (begin < 0) {

@@ -39,8 +39,8 @@ enum goodput_recovery_state {
 };
 
 struct goodput_recovery_question {
-    int64_t ratio_millionths; /* of the baseline */
-    int64_t within_ns;        /* of the end of the last fault */
+    int64_t ratio_millionths; /* required fraction of the baseline goodput */
+    int64_t within_ns;        /* deadline, from the end of the last fault */
     int64_t hold_ns;          /* how long goodput must be back; 0: one availability window */
     uint64_t baseline_min;    /* minimum success rate before the first fault, out of 2^32 */
 };

@@ -18,7 +18,7 @@ struct shard {
 
 #define SPANS_MAX (UINT32_C(1) << 24) /* of all shards; of longer runs they are longer */
 
-/* What became of the operations of a shard that began in a span of time. */
+/* The results of a shard's operations that began in a time span. */
 enum { SPAN_ASKED = 1, SPAN_ANSWERED = 2 };
 
 struct shards {

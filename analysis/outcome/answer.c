@@ -209,7 +209,7 @@ static const struct outcome_claim *find_change(const struct outcome *outcome, co
     return NULL;
 }
 
-/* Of a campaign that passed. */
+/* Adds the comparison with the baseline to the answer of a campaign that passed. */
 static void say_baseline(struct answering *answering)
 {
     const char *name = answering->judging->asked->baseline->name;

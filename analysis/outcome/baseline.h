@@ -20,7 +20,7 @@
 #define BASELINE_QUANTITIES 6
 struct baseline_quantity {
     const char *name;           /* "latency p(99)" */
-    const char *sql;            /* of a row `r` of the table run; NULL there: it was not measured */
+    const char *sql;            /* expression on a row `r` of the table run; NULL if not measured */
     struct threshold as;        /* its metric, which determines the formatting */
     enum spec_baseline allowed; /* the setting that gives its tolerance */
     bool is_more_better;
@@ -70,8 +70,7 @@ struct baseline_run *baseline_find(const struct baseline_cell *cell, uint64_t se
 struct baseline {
     const char *name; /* as the user calls it */
     struct baseline_runs runs;
-    /* Of each cell, why its runs cannot be compared: "load.steady.rate was asked for otherwise";
-     * "": they can. */
+    /* Per cell, the reason why its runs cannot be compared, or "" if they can. */
     const char **obstacles;
     bool *is_sequential; /* per cell: it ran seeds until a stopping rule was met */
     const char *alone;   /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */

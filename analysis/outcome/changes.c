@@ -38,7 +38,7 @@
 enum word { WORD_SAME, WORD_WORSE, WORD_BETTER, WORD_UNCLEAR };
 static const char *const words[] = {"same", "worse", "better", "unclear"};
 
-/* What there is to say of something that is compared. */
+/* The result of comparing one quantity. */
 struct change {
     enum word word;
     double chance; /* p-value for equivalent builds */
@@ -138,7 +138,7 @@ static double share_of(void *context, const uint64_t *items, uint64_t count)
     return difference == 0 ? 0 : difference / whole;
 }
 
-/* Of a check: an item is a seed, with all its runs. */
+/* Lists the differences of a check. An item is a seed with all its runs. */
 static void list_check(const struct changes *changes, uint32_t place, struct sums *sums)
 {
     const struct pairs *pairs = &changes->pairs;
@@ -299,7 +299,7 @@ static void claim(const struct changes *changes, uint32_t place)
                            });
 }
 
-/* Of all checks together there is something to say only where none can be named. */
+/* Adds a claim about all checks together, if no single check explains the change. */
 static void claim_checks(const struct changes *changes)
 {
     struct judging *judging = changes->judging;

@@ -39,8 +39,7 @@ static void add_cell(struct seen *seen, struct vec *runs)
     seen->runs += count;
 }
 
-/* What a request may be: a key, and what is done with it. Of several loads, that with the fewest.
- */
+/* The number of distinct requests (key and operation). The load with the fewest counts. */
 static double values_of(const struct run_spec *spec)
 {
     double least = INFINITY;

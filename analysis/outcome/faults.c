@@ -98,7 +98,7 @@ static double share_of_factor(const struct spec_fault *fault)
     return fmin(fabs((double)fault->factor / FACTOR_ONE - 1), 1);
 }
 
-/* Of messages, in the long run. */
+/* The long-run fraction of the messages. */
 static double share_in_bursts(const struct spec_bursts *bursts)
 {
     const double turns = (double)bursts->to_bad + (double)bursts->to_good;
@@ -127,7 +127,7 @@ static bool has_skew(const struct spec_fault *fault)
     return fault->clock_offset_ns != 0 || fault->clock_drift_ppm != 0;
 }
 
-/* Of what passes by, the share that the fault means to change; 0: it asks for no change. */
+/* The fraction of messages or calls that the fault should change; 0: it requests no change. */
 static double share_meant(const struct spec_fault *fault)
 {
     switch (fault->action) {
@@ -161,8 +161,8 @@ static bool is_drawn(const struct spec_fault *fault)
     return fault->is_swarm || (is_repeated && fault->every.kind != DIST_CONSTANT);
 }
 
-/* Of changing nothing, though all was as it should be. A burst is one chance for all its messages.
- */
+/* The probability that a correctly configured fault changes nothing. A burst is one trial for all
+ * its messages. */
 static double chance_to_miss(const struct spec_fault *fault, uint64_t passed)
 {
     const struct spec_bursts *bursts = &fault->bursts;
@@ -550,7 +550,7 @@ static void judge_mix(struct judging *judging, uint32_t cell)
         cell, take_mix);
 }
 
-/* Of all cells together. */
+/* Counts the faults of all cells together. */
 static uint32_t count_faults(const struct asked *asked)
 {
     uint32_t count = 0;

@@ -10,8 +10,8 @@
 struct outcome_finding {
     const char *signature;
     bool is_accepted;   /* by `knownDefects` */
-    const char *reason; /* of the entry that accepts it; "" */
-    int64_t runs;       /* that show it */
+    const char *reason; /* reason in the `knownDefects` entry that accepts it, or "" */
+    int64_t runs;       /* runs that show the finding */
     int64_t first_in;   /* of these, runs with no earlier failure */
     const char *counts; /* both numbers in words */
     /* The shortest run in which it came first, or else the shortest. `reason` is the check. */

@@ -22,8 +22,7 @@ struct check_row {
     int64_t comparisons;
     bool is_idle;     /* no run tested it */
     bool is_late;     /* it was violated only in runs in which a process had died before */
-    const char *seed; /* of the shortest run that violates it, or else could not decide; NULL: none
-                       */
+    const char *seed; /* seed of the shortest violating run, or else undecided run; NULL: none */
     const char *message;
     const char *gap;   /* identifier of the evidence that the whole cell lacks; NULL: none */
     int64_t lost_most; /* acknowledged writes that one run lost; 0: not counted */
@@ -31,7 +30,7 @@ struct check_row {
 
 /* The counts used to evaluate a cell's expectation. */
 struct expectation {
-    int64_t run_id;     /* of the last expected violation: a run counts once */
+    int64_t run_id;     /* run of the last expected violation, so that a run counts once */
     int64_t expected;   /* runs that violate an expected check */
     int64_t unexpected; /* violations of others */
     /* For a cell with an expected verdict: */
@@ -49,7 +48,7 @@ struct cell_place {
 struct cell_sums {
     struct share down;       /* measured time without service */
     struct share unanswered; /* operations that did not succeed */
-    double recovery_ns;      /* of all that recovered */
+    double recovery_ns;      /* sum over the runs that recovered */
     int64_t recoveries;
     double observed_s;  /* the shortest observation of a run that failed the recovery test */
     struct vec digests; /* uint64_t, of runs that ended by themselves */
@@ -64,15 +63,15 @@ struct judging {
     bool has_enough;                  /* skip the remaining rows of this query */
     struct outcome_table *table;      /* the one being loaded */
     struct outcome_reach *reach;      /* outcome->reach */
-    void *context;                    /* of the part whose query is running */
+    void *context;                    /* state of the part whose query is running */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
     struct vec rows;                  /* struct check_row, by cell and name */
     struct vec thresholds;            /* struct results_threshold */
     struct vec decompositions;        /* struct outcome_decomposition */
-    struct expectation *expectations; /* of each cell */
-    struct cell_sums *sums;           /* of each cell */
-    struct gate_outcome *gates;       /* of each cell with four arms */
+    struct expectation *expectations; /* one per cell */
+    struct cell_sums *sums;           /* one per cell */
+    struct gate_outcome *gates;       /* one per cell with a recovery test */
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *unfinished; /* per cell: the shortest run without a verdict */
     const char *obstacles;            /* to the comparison with a baseline; NULL: none */
@@ -104,12 +103,12 @@ const char *judging_text(struct judging *judging, const char *text);
  * it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
 
-/* What a failing run's seed chose, as in outcome_failure.struck. */
+/* The faults that a failing run's seed chose, as in `outcome_failure.struck`. */
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed);
 
 /* findings.c: failures grouped by signature. It needs the rows of the checks. */
 void judge_findings(struct judging *judging);
-/* reach.c: what the runs reached. It needs the findings. The warning needs the final status. */
+/* reach.c: the coverage of the runs. It needs the findings. The warning needs the final status. */
 void judge_reach(struct judging *judging);
 void judge_weak_pass(struct judging *judging);
 /* software.c: the programs, libraries and hosts of the runs. */

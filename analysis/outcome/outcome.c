@@ -160,8 +160,8 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
 
 /* ---------------------------------------------------------------------------------------- cells */
 
-/* cell, verdict, digest, offered, attempts, ok, up_ns, measured_ns, recovery_ns, faults>0,
- * unclear */
+/* cell, verdict, digest, offered, attempts, ok, up_ns, measured_ns, recovery_ns, has a fault,
+ * recovery unknown */
 static void take_run(struct judging *judging, uint32_t index, const struct results_row *row)
 {
     struct outcome_cell *cell = &judging->outcome->cells[index];
@@ -307,7 +307,7 @@ static const char *describe_dropped(struct outcome *outcome)
                                        (long long)dropped, (long long)offered);
 }
 
-/* Of the cells of which that says little. */
+/* Describes the cut-off operations of the cells in which they exceed 5%. */
 static const char *describe_cut_off(struct outcome *outcome)
 {
     int64_t cut_off = 0;
@@ -505,7 +505,7 @@ static bool has_swarm(const struct run_spec *spec)
     return i < spec->fault_count;
 }
 
-/* What the seed drew, or else the faults that were `injected` if the seed chose them. */
+/* The faults that the seed drew, or else those that were `injected` if the seed chose them. */
 static const char *drawn_text(struct judging *judging, const struct run_spec *spec, uint64_t seed,
                               const char *injected)
 {
@@ -594,7 +594,8 @@ static int compare_claims(const void *left, const void *right)
                               : (a->kind > b->kind) - (a->kind < b->kind);
 }
 
-/* What does nothing in a cell, and something in another, is named there and decides nothing. */
+/* A fault or load that had an effect in another cell is reported here, but does not affect the
+ * status. */
 static void excuse_thing(struct judging *judging, struct outcome_claim *claim)
 {
     if (map_find(&judging->effective, key_of_thing(claim->topic, claim->name)) != NULL) {

@@ -62,15 +62,15 @@ struct outcome_claim {
     const char *topic;
     const char *observed; /* "violated in 3 of 20 runs", "61.2ms", "never hit" */
     double value; /* threshold: the number in `observed`; baseline: the change, if any; else NaN */
-    struct interval interval; /* of a change, 95 %; else NaN */
+    struct interval interval; /* 95% CI of a change; else NaN */
     uint64_t needed;          /* runs that would settle it; 0: not known, or it is settled */
     int status;               /* EXIT_HELD, or what it adds to the exit status */
-    bool is_expected;         /* it failed, as the scenario expects: EXIT_HELD all the same */
+    bool is_expected;         /* the failure is expected, so the status is EXIT_HELD */
     bool is_open;             /* undecided, even if that does not affect the exit status */
     bool is_idle;             /* no run of the cell tested it */
     bool names_cell;          /* `message` contains the name of the cell */
     uint32_t line;            /* the scenario line that specifies it; 0: none */
-    const char *message;      /* of the shortest run that violates it; "" if there is none */
+    const char *message;      /* message of the shortest violating run; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */
     const char *gap;          /* stable identifier of what a check or fault lacked; NULL: nothing */
 };
@@ -121,7 +121,7 @@ struct outcome_cell {
     int64_t unanswered[SQ_STATUS_COUNT]; /* failed operations, by their last error */
     int64_t dropped;              /* clients had no capacity for them; in none of these numbers */
     int64_t cut_off;              /* in flight when their runs ended; in none of these numbers */
-    int64_t conflicts;            /* that replicas met when they merged */
+    int64_t conflicts;            /* conflicts in merges between replicas */
     int64_t gone;                 /* processes that exited on their own and were not restarted */
     struct outcome_range success; /* success rate of the offered operations */
     struct outcome_range availability; /* fraction of the measured time; one sample per seed */
@@ -155,7 +155,7 @@ struct power_total {
     int64_t discarded;
 };
 
-/* What a fault of the scenario did, over all cells. */
+/* The effect of one fault of the scenario, over all cells. */
 struct outcome_fault {
     const char *name;
     const char *action; /* "loss" */
@@ -189,7 +189,7 @@ struct outcome_failure {
     const char *message; /* "" where there is none */
     const char *replay;  /* the command that repeats it */
     const char *struck;  /* if seeds choose faults: the injected ones, "kill, loss"; else "" */
-    double at_s;         /* of the first violation; NaN: none */
+    double at_s;         /* time of the first violation; NaN: none */
     int64_t events;
     bool is_expected;          /* the scenario expects such a failure */
     const struct vec *moments; /* struct result_moment: its story; NULL: not recorded (yet) */
@@ -242,7 +242,7 @@ struct outcome {
     struct outcome_claim *claims;
     uint32_t claim_count;
     struct outcome_check *checks; /* the configured ones, then others that were violated */
-    struct outcome_fault *faults; /* those that were counted, as written */
+    struct outcome_fault *faults; /* the counted faults, in the scenario's order */
     uint32_t check_count;
     uint32_t fault_count;
     struct results_threshold *thresholds; /* as the results file keeps them */
@@ -259,7 +259,7 @@ struct outcome {
     int64_t failing; /* all that did not pass */
     uint64_t asked;  /* requested seeds, over all cells */
     uint64_t missing;
-    uint64_t needed; /* of the missing: those of cells that have fewer runs than are enough */
+    uint64_t needed; /* missing runs of the cells that do not yet have enough */
     uint64_t spared;
     int64_t runs;             /* evaluated */
     int64_t nondeterministic; /* runs whose rerun gave another digest */

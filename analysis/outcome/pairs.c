@@ -138,7 +138,7 @@ static void add_check(struct pairs *pairs, const char *name)
     }
 }
 
-/* Those of the scenario in its order, then others that were violated. */
+/* Lists the scenario's checks in order, and then other checks that were violated. */
 static void list_checks(struct pairs *pairs, const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->check_count; i++) {

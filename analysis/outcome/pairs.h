@@ -12,7 +12,7 @@ struct compared {
     const char *name;
     uint32_t cell;                            /* OUTCOME_WHOLE: a check */
     const struct baseline_quantity *quantity; /* NULL: a check */
-    uint64_t pairs;                           /* of runs that have it */
+    uint64_t pairs;                           /* pairs of runs that have the value */
     double before;                            /* sums over them; of a check, runs that violate it */
     double now;
     bool has_example; /* of a check: a run violates it now, and did not before */

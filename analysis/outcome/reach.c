@@ -23,7 +23,7 @@
 #include <string.h>
 
 #define RARE_RUNS      10 /* an event in under 1 of this many runs was hardly tested */
-#define RARE_SUCCESSES 20 /* likewise for a success among this many requests */
+#define RARE_SUCCESSES 20 /* likewise for 1 success in this many requests */
 
 struct entry {
     struct reach_probe probe;

@@ -9,7 +9,7 @@
 struct reach_probe {
     const char *name;
     const char *description; /* "": none */
-    int64_t runs;            /* that hit it, in all configurations */
+    int64_t runs;            /* runs that hit the probe, in all configurations */
     bool is_required;        /* an assertion that the probe antithesis.all requires */
 };
 

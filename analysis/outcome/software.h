@@ -18,7 +18,7 @@ struct software_item {
     const char *other;   /* another program of that name in the user's PATH */
     /* A summary shows it: it is neither a basic utility, nor a tool of a package that is shown. */
     bool is_main;
-    const uint32_t *cells; /* those that used it, in ascending order */
+    const uint32_t *cells; /* the cells that used it, in ascending order */
     uint32_t cell_count;
 };
 

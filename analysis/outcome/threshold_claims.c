@@ -33,7 +33,7 @@ static bool load_estimate(struct judging *judging, const struct limit *limit)
     return is_asked;
 }
 
-/* What the cell has more than the other one that the threshold names. */
+/* Loads the difference between the cell and the one that the threshold compares it with. */
 static void load_difference(struct judging *judging, const struct limit *limit)
 {
     const struct asked_cell *cells = judging->asked->cells;

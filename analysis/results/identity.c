@@ -127,7 +127,7 @@ bool results_identify_cell(struct results *results, int64_t cell_id,
     return store_finish(results, statement, err);
 }
 
-/* What an older text made of the runs. */
+/* Deletes the rows that an earlier version of the scenario derived from the runs. */
 static bool forget_judgement(struct results *results, int64_t cell_id, struct err *err)
 {
     char sql[320];

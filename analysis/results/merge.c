@@ -100,7 +100,7 @@ static bool check_same(struct results *results, const struct merge *merge, struc
 
 #define ASKED_CELLS "(SELECT cell_id FROM other.outcome_cell)"
 
-/* What both have is the same. */
+/* Rows that both files have are identical, so duplicates are ignored. */
 static const char plan_sql[] =
     "INSERT OR IGNORE INTO main.scenario SELECT * FROM other.scenario WHERE scenario_id IN (SELECT "
     "scenario_id FROM other.cell WHERE cell_id IN " ASKED_CELLS ");"

@@ -8,7 +8,7 @@
 #include "analysis/results/results.h"
 
 struct merge {
-    const char *path; /* of the file whose runs are added */
+    const char *path; /* the file whose runs are added */
     /* For the message when the campaigns differ: the file that it is compared with (NULL: the
      * results), and what to do (NULL: --restart). */
     const char *reference;
@@ -17,7 +17,7 @@ struct merge {
     bool (*is_asked)(const void *context, uint64_t seed);
     const void *context;
     uint64_t added;
-    uint64_t known; /* runs that were already present */
+    uint64_t known;         /* runs that were already present */
     uint64_t of_other_cpus; /* runs of both files that differ, as their CPU features do */
 };
 

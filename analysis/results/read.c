@@ -223,8 +223,8 @@ bool results_query_integer(struct results *results, const char *sql, int64_t oth
 
 /* ---------------------------------------------------------------------------------------- seeds */
 
-/* Most cells have the same seeds, and the index sorts each cell's seeds. One pass over the known
- * seeds therefore finds the new ones. */
+/* Most cells have the same seeds, and the index sorts the seeds of each cell. A merge with the
+ * known seeds therefore finds the new ones. */
 struct seed_list {
     struct vec *seeds;
     uint32_t known; /* of them, in ascending order */

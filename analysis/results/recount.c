@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The runs of one cell, on their way into its sums. */
+/* The state while the runs of one cell are added to its sums. */
 struct recount {
     const struct recount_options *options;
     int64_t cell_id; /* 0: none yet */
@@ -60,7 +60,7 @@ static bool load_names(struct results *results, struct recount *recount, int64_t
                        cell_id, take_call, &recount->names.calls, err));
 }
 
-/* Of a run without a share it is known which checks it violates, and why it is unknown. */
+/* A run without a stored contribution still records its violated checks, and why it is unknown. */
 static bool take_violation(struct results *results, void *context, sqlite3_stmt *row,
                            struct err *err)
 {

@@ -115,7 +115,7 @@ static struct pending_name *pending_named(struct vec *names, const char *name)
     return made;
 }
 
-/* Those of one cell are the same in all its runs, and in the same order. */
+/* All runs of a cell have the same calls, in the same order. */
 static void add_call(struct vec *sums, uint32_t place, const struct result_call *call)
 {
     struct pending_call *sum = place < sums->count ? vec_at(sums, place) : NULL;

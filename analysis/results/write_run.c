@@ -101,7 +101,7 @@ static bool add_run_row(struct results *results, int64_t run_id, int64_t cell_id
     return store_finish(results, statement, err);
 }
 
-/* Those that fail the run come first: `ord` 0 is the one to look at. */
+/* Violations that fail the run come first, so `ord` 0 is the most relevant. */
 static bool add_violations(struct results *results, int64_t run_id, const struct run_result *result,
                            bool is_known, uint32_t *ord, struct err *err)
 {
@@ -188,7 +188,7 @@ bool write_metric(struct results *results, int64_t run_id, const char *name, dou
     return results->metric_count < METRICS_AT_ONCE || write_metrics(results, run_id, err);
 }
 
-/* What the columns of `run` and the sums of its cell cannot give. */
+/* Stores the metrics that cannot be derived from the columns of `run` or the cell's sums. */
 static bool add_metrics(struct results *results, int64_t run_id, const struct run_result *result,
                         struct err *err)
 {

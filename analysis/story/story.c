@@ -144,7 +144,8 @@ static uint32_t mark(const struct story *whole, enum story_weight weight, uint32
     return taken;
 }
 
-/* What the disk was asked for is known when it has answered, and stands where it was asked. */
+/* Sorts events by their start. A disk request is recorded at its completion, but is shown where it
+ * began. */
 static int by_start(const void *left, const void *right)
 {
     const struct story_event *one = left;

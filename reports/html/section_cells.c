@@ -140,7 +140,7 @@ static void add_cell(struct page *page, const struct outcome_cell *cell,
     table_row_end(page);
 }
 
-/* A cell of an experiment, which has no verdict. */
+/* Converts a cell of an experiment, which has no outcome. */
 static struct outcome_cell counted(const struct report_cell *cell)
 {
     const struct share_interval down = share_interval_of(&cell->share, 0.95);

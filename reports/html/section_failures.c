@@ -34,7 +34,7 @@ static void begin(struct page *page, const char *before)
                                 : "reason|#time|details and replay command");
 }
 
-/* What happened, and the command that makes it happen again. */
+/* Adds the failure and the command that reproduces it. */
 static void add_command(struct page *page, const char *message, const char *command)
 {
     table_field_begin(page, "long");
@@ -57,7 +57,7 @@ static void add_failure(struct page *page, const char *label, const struct outco
     table_row_end(page);
 }
 
-/* What led to it, where the campaign has kept that. */
+/* Adds the events before the failure, if the campaign stored them. */
 static void add_story(struct page *page, const struct outcome_failure *failure)
 {
     struct text *text = &page->text;

@@ -13,11 +13,11 @@
 /* The victims of a fault. */
 struct victims {
     struct arena *arena;
-    struct map strikes;    /* hash of a name -> its number of injections */
+    struct map strikes;    /* hash of a target's name -> number of injections */
     const char *most_name; /* the first of the most frequent targets */
     uint64_t most;
     bool is_tied; /* other targets were as frequent */
-    bool is_cut;  /* there were more than the file has names of */
+    bool is_cut;  /* the stored list of targets is truncated */
 };
 
 static void strike(struct victims *victims, const char *name, uint64_t times)

@@ -78,7 +78,7 @@ static void add_estimate(struct page *page, const struct fleet_point *point)
     table_row_end(page);
 }
 
-/* What an estimate that is not exact rests on. */
+/* Adds the evidence for an estimate that is not exact. */
 static void add_precision(struct page *page, const struct fleet_point *point)
 {
     const struct estimate *estimate = &point->estimate;
@@ -160,7 +160,7 @@ static bool on_choice(void *context, const struct results_row *row)
     return true;
 }
 
-/* What the estimator auto was, and why; a file of an older squall does not tell. */
+/* Adds the estimator that `auto` chose, and why. Files of older releases do not record this. */
 static bool add_choices(struct page *page, struct err *err)
 {
     int64_t has_table = 0;

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* Of a character, in hundredths of the size of the font. */
+/* The width of a character, in hundredths of the font size. */
 static uint32_t character_width(const char *at)
 {
     if ((*at & 0x80) != 0) {

@@ -10,8 +10,8 @@ struct svg_label {
     const char *class; /* CSS class */
     const char *text;
     uint32_t x;
-    uint32_t y;     /* of the baseline */
-    uint32_t size;  /* of the font */
+    uint32_t y;     /* position of the baseline */
+    uint32_t size;  /* font size */
     uint32_t width; /* available width; longer text is truncated with an ellipsis */
 };
 void svg_label_add(struct text *out, const struct svg_label *label);

@@ -80,7 +80,7 @@ static const char *swept(struct arena *arena, const struct canonical *scenario, 
     return value;
 }
 
-/* Of many groups, the first that has a number at its end stands for all that are like it. */
+/* With many groups, the first numbered group represents all of its copies. */
 static void append_group(struct system *system, const struct system_actor *group, uint32_t count)
 {
     struct system_actor actor = *group;
@@ -265,7 +265,7 @@ static void aim_loads(struct system *system, const struct canonical *scenario)
 
 /* --------------------------------------------------------------------------------- faults */
 
-/* Does the selector's list `key` name it? A missing list matches everything. */
+/* Whether the selector's list `key` matches. A missing list matches everything. */
 static bool is_named(const struct canonical *fault, const char *key,
                      const struct system_actor *actor)
 {

@@ -19,8 +19,7 @@
 #define TRACK      11u
 #define TRACKS_MAX 10u
 
-/* Of the lines, one for each caller: colours that a colour-blind reader tells apart (Okabe and Ito,
- * 2008). */
+/* One line colour per caller. Colour-blind readers can distinguish them (Okabe and Ito, 2008). */
 static const char *const colours[] = {"#0072b2", "#d55e00", "#009e73", "#a0558a", "#666666"};
 
 /* Where a box is, from the top. */

@@ -103,7 +103,7 @@ static void add_head(struct page *page, const struct grid *grid, bool has_becaus
     text_release(&words);
 }
 
-/* Those that some run has. */
+/* Explains the verdicts that occur in any run. */
 static void add_meanings(struct page *page)
 {
     text_add(&page->text, "<p>");

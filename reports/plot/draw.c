@@ -30,7 +30,7 @@
 struct child {
     const char *name; /* of the figure */
     pid_t pid;
-    int output; /* what it says */
+    int output; /* the child's output */
     int reason; /* an errno when exec has failed, else nothing */
 };
 
@@ -96,7 +96,7 @@ static bool start(struct child *child, const char *folder, char *const *argument
     return child->pid > 0;
 }
 
-/* Keeps the first words and reads to the end, so that the child never blocks. */
+/* Keeps the start of the output and reads the rest, so that the child never blocks. */
 static void read_words(int from, char words[WORDS_SIZE])
 {
     size_t used = 0;

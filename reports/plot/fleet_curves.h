@@ -7,7 +7,7 @@
 #include "reports/plot/plot.h"
 
 #define CURVES_MAX   GNUPLOT_LINES
-#define CURVES_WIDTH 772u /* of a panel, CSS pixels */
+#define CURVES_WIDTH 772u /* width of a panel in CSS pixels */
 #define CURVE_KINDS  3
 
 /* An estimate has the requested precision, has less, or is only a bound (no outage was

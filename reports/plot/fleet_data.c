@@ -255,7 +255,7 @@ static bool write_prices(const struct curves *curves, uint32_t index, const stru
     return is_fine;
 }
 
-/* What clients saw in runs of the real code: data/fleet-clients.csv. */
+/* Writes data/fleet-clients.csv, the clients' results in runs of the real code. */
 static bool write_clients(struct curves *curves, const struct figure *files, struct err *err)
 {
     const struct report_data *data = curves->context->data;

@@ -25,7 +25,7 @@
 #define CLOSE_LEFT    56u
 #define CLOSE_HEIGHT  155u
 
-/* Of the logarithmic axis. Numbers close to each other still get some axis around them. */
+/* The lower end of the logarithmic axis. Close values still get a margin around them. */
 static double bottom_of(const struct curves *curves)
 {
     const double low = fmax(curves->lowest_s, FLOOR_S) * 0.5;
@@ -312,7 +312,7 @@ static bool is_free(const struct curves *curves, const struct plot_panel *panel,
     return true;
 }
 
-/* What to look at closely; false: nothing, or there is no room. */
+/* Chooses the range to magnify. Returns false if there is none, or no room for it. */
 static bool find_closely(const struct curves *curves, const struct plot_panel *panel,
                          struct closely *closely)
 {

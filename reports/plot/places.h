@@ -43,7 +43,7 @@ struct places {
     const char *names[PLACES_MAX];
     uint32_t place_count; /* 0: there is nothing to show */
     struct vec bins;      /* struct places_bin, by row, place and time */
-    double end_s;         /* of the last one */
+    double end_s;         /* end of the last bin */
 };
 
 /* Texts live in the arena of the data. False: there is nothing to release. */

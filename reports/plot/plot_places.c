@@ -95,7 +95,7 @@ static void add_head(struct figure *figure, const struct places *places, struct 
     }
 }
 
-/* What the shade is: the faults by their names, each once. */
+/* Explains the shading by listing each fault's name once. */
 static void add_faults(struct figure *figure, const struct report_series *series,
                        struct report_data *data)
 {

@@ -106,7 +106,7 @@ static int by_time(const void *left, const void *right)
     return (one->at_ns > other->at_ns) - (one->at_ns < other->at_ns);
 }
 
-/* What a lane sends, or what it gets. */
+/* Adds the messages that a lane sends or receives. */
 static void add_messages(struct writer *writer, uint32_t lane, enum track track)
 {
     const struct story *story = writer->story;
@@ -160,7 +160,7 @@ static bool is_over(const struct story_event *event)
     return event->kind == STORY_FAULT && event->weight == STORY_ASIDE;
 }
 
-/* What has no length: lives, notes, the beginning of a fault; and what is counted. */
+/* Adds an instant event: a node event, a note, the start of a fault, or a counter. */
 static void add_instant(struct writer *writer, const struct story_event *event)
 {
     const uint32_t process = process_of(writer, event->who);

@@ -104,7 +104,7 @@ uint32_t story_write_shiviz(const struct story *story, struct text *out)
     vec_init(&points, sizeof(struct point), UINT32_MAX);
     find_points(story, &points);
     uint32_t *clocks = calloc((size_t)hosts * hosts + 1, sizeof(*clocks));
-    /* What the sender of each message knew: those written are few. */
+    /* The sender's vector clock for each message. Only a few messages are written. */
     uint32_t *sent = calloc((size_t)STORY_SHIVIZ_MAX * hosts + 1, sizeof(*sent));
     uint32_t *place = calloc(story->events.count + 1, sizeof(*place));
     ASSERT(clocks != NULL);

@@ -353,7 +353,7 @@ static void print_verdict_table(const struct page *page)
     free(texts);
 }
 
-/* How recovery went after each I/O, where the scenario asks for that. */
+/* Prints the results of a crash after each I/O, if the scenario tests that. */
 static bool print_crashes(const struct page *page, struct results *results, struct err *err)
 {
     static const char title[] = "CRASH AFTER EVERY I/O";
@@ -485,7 +485,7 @@ static void print_effects(const struct page *page)
     }
 }
 
-/* Those that changed nothing, whether that decides anything or not. */
+/* Prints the faults and loads without effect, even if they do not affect the exit status. */
 static void print_faults(const struct page *page)
 {
     bool is_headed = false;
@@ -528,7 +528,7 @@ static void print_change(const struct page *page, const struct outcome_claim *cl
     }
 }
 
-/* The first claim says what can be compared at all. */
+/* The first claim states which runs can be compared. */
 static void print_baseline(const struct page *page)
 {
     const struct outcome_claim *runs = NULL;
@@ -561,7 +561,7 @@ static void print_baseline(const struct page *page)
 
 /* ---------------------------------------------------------------------------------- the verdict */
 
-/* What was expected of a cell, where that has to be said. */
+/* Prints the expectation of a cell if it is worth mentioning. */
 static void print_expectation(const struct page *page, const struct outcome_claim *claim)
 {
     const char *label = page->outcome->cells[claim->cell].name;
@@ -632,7 +632,7 @@ bool text_has_symbols(void)
     return false;
 }
 
-/* What explains the numbers, and decides nothing. */
+/* Prints the tables that explain the results but do not affect the verdict. */
 static bool print_tables(const struct page *page, struct results *results, struct err *err)
 {
     return page->is_quiet ||

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define ROWS      3
-#define LEVELS    8 /* of a character */
+#define LEVELS    8 /* levels per character */
 #define WIDTH_MIN 20
 #define WIDTH_MAX 400
 #define LABEL     9
@@ -32,11 +32,11 @@ struct canvas {
     uint32_t width; /* of each chart */
     const char *const *levels;
     FILE *out;
-    double values[TIME_CHARTS_MAX][MEASURES][WIDTH_MAX]; /* below 0: there is none */
+    double values[TIME_CHARTS_MAX][MEASURES][WIDTH_MAX]; /* below 0: no value */
     double maximum[MEASURES];
 };
 
-/* What a column adds up. */
+/* The totals of one column. */
 struct sums {
     struct window_sum total;
     double in_flight;
@@ -63,7 +63,7 @@ static void keep(struct canvas *canvas, double *values, uint32_t column, const s
         canvas->maximum[measure] =
             rates[measure] > canvas->maximum[measure] ? rates[measure] : canvas->maximum[measure];
     }
-    /* What is asked and not answered well is the space above goodput. */
+    /* The scale includes the offered load, so the space above goodput shows failed requests. */
     const double offered = (double)sums->total.offered / seconds;
     canvas->maximum[GOODPUT] =
         offered > canvas->maximum[GOODPUT] ? offered : canvas->maximum[GOODPUT];
@@ -122,7 +122,7 @@ static void print_row(const struct canvas *canvas, uint32_t count, enum measure 
             const double height = maximum > 0 && value > 0 ? value / maximum * ROWS * LEVELS : 0;
             double level = height - (double)row * LEVELS;
             level = level < 0 ? 0 : level > LEVELS ? LEVELS : level;
-            /* Little is not nothing. */
+            /* A small nonzero value stays visible. */
             const bool is_trace = row == 0 && value > 0 && level < 1;
             fputs(canvas->levels[is_trace ? 1 : (uint32_t)(level + 0.5)], canvas->out);
         }
@@ -152,7 +152,7 @@ static void print_faults(const struct canvas *canvas, const struct time_chart *c
     fputs("\n", canvas->out);
 }
 
-/* Cut to the width, or filled up to it. */
+/* Truncates or pads the text to the width of a chart. */
 static void print_text(const struct canvas *canvas, const char *text, bool is_last)
 {
     uint32_t column = 0;
