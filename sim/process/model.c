@@ -22,7 +22,7 @@
 #include "sim/process/deploy/setup.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
-#include "sim/process/arch/x86_64/timestamp.h"
+#include "sim/process/arch/timestamp.h"
 #include "sim/host/program.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Code that reads the timestamp counter keeps working while squall has programs. */
-#include "sim/process/arch/x86_64/timestamp.h"
+#include "sim/process/arch/timestamp.h"
 #include "tests/unit/harness.h"
 
 #include <setjmp.h>

@@ -5,7 +5,7 @@
 #define SQUALL_LOADER_RESIDENT_H
 
 #include "sim/process/shm/shm_handoff.h"
-#include "sim/process/loader/call.h"
+#include "sim/process/arch/call.h"
 #include "sim/process/loader/space.h"
 
 #include <fcntl.h>

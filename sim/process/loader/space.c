@@ -4,7 +4,7 @@
 #include "sim/process/loader/space.h"
 
 #include "sim/process/shm/shm_layout.h"
-#include "sim/process/loader/call.h"
+#include "sim/process/arch/call.h"
 
 #include <errno.h>
 #include <sys/mman.h>

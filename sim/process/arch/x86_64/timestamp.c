@@ -8,7 +8,7 @@
  * squall reads its clocks with system calls (sim/host/plugin/interpose.c). A plugin or library may
  * still execute rdtsc. The first SIGSEGV therefore enables the counter and restores the previous
  * handler. The instruction then runs again, and a real fault reaches that handler. */
-#include "sim/process/arch/x86_64/timestamp.h"
+#include "sim/process/arch/timestamp.h"
 #include "sim/process/shm/shm_base.h"
 
 #include <errno.h>

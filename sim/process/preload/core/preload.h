@@ -11,7 +11,7 @@
 #ifndef SQUALL_PRELOAD_PRELOAD_H
 #define SQUALL_PRELOAD_PRELOAD_H
 
-#include "sim/process/loader/call.h"
+#include "sim/process/arch/call.h"
 #include "sim/process/shm/shm_socket.h"
 #include "sim/process/shm/shm_text.h"
 #include "sim/process/shm/syscall_table.h"
