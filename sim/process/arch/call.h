@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Real system calls, for the loader and the library. Each defines real_syscall. */
-#ifndef SQUALL_LOADER_CALL_H
-#define SQUALL_LOADER_CALL_H
+#ifndef SQUALL_PROCESS_ARCH_CALL_H
+#define SQUALL_PROCESS_ARCH_CALL_H
 
 #include <stdint.h>
 #include <sys/syscall.h>

@@ -3,6 +3,7 @@
  * Finds and hashes the shared libraries that a program needs at startup (DT_NEEDED). Like
  * ld.so(8), it searches the program's own run path and then the system directories. It does not
  * see libraries loaded with dlopen(3). */
+#include "sim/process/arch/arch.h"
 #include "sim/process/host/process.h"
 #include "sim/base/hash.h"
 
@@ -97,8 +98,7 @@ static const char *text_at(const struct object *object, uint64_t strings, uint64
 
 static void add_needed(struct libraries *libraries, const struct object *object, const char *origin)
 {
-    static const char usual[] = "/lib/x86_64-linux-gnu:/usr/lib/x86_64-linux-gnu:/lib64:/usr/lib64:"
-                                "/usr/local/lib:/lib:/usr/lib";
+    static const char usual[] = ARCH_LIBRARY_PATH ":/usr/local/lib:/lib:/usr/lib";
     const Elf64_Phdr *segment = segment_at(object, 0);
     for (uint32_t i = 0; segment != NULL && segment->p_type != PT_DYNAMIC;) {
         segment = segment_at(object, ++i);

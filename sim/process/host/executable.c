@@ -2,6 +2,7 @@
  *
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
+#include "sim/process/arch/arch.h"
 #include "sim/process/host/requires.h"
 
 #include <elf.h>
@@ -35,8 +36,8 @@ static const char *look_at_program(int file)
         memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
         return "is neither an executable nor a script with a #! line";
     }
-    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64) {
-        return "is not an x86-64 executable";
+    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE) {
+        return "is not an " ARCH_TITLE " executable";
     }
     if (fstat(file, &status) == 0 && (status.st_mode & (S_ISUID | S_ISGID)) != 0) {
         return "runs as another user (setuid), which squall does not allow";

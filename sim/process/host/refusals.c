@@ -2,6 +2,7 @@
  *
  * Reports what the library saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
+#include "sim/process/arch/arch.h"
 #include "sim/base/bug.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program.h"
@@ -19,7 +20,7 @@ static const struct {
     [REFUSAL_LOOKUP] = {"to look up", NULL, true},
     [REFUSAL_RESOLVE] = {"to look up", NULL, false},
     [REFUSAL_PARSE] = {"to look up", NULL, true},
-    [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for x86-64", true},
+    [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for " ARCH_TITLE, true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},

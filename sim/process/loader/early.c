@@ -15,14 +15,7 @@
 #include <sys/uio.h>
 #include <ucontext.h>
 
-#define SA_RESTORER 0x04000000
 #define STACK_BYTES 65536
-
-void early_return(void);
-__asm__(".pushsection .text\n"
-        ".globl early_return; .hidden early_return\n"
-        "early_return: mov $15, %eax; jmp loader_stub\n" /* rt_sigreturn */
-        ".popsection");
 
 /* Returns only if the program is hosted already. */
 static long restart_hosted(void)
@@ -170,21 +163,35 @@ static long handle(long number, const struct syscall_args *args)
 
 static void on_trap(int signal, siginfo_t *info, void *argument)
 {
-    greg_t *registers = ((ucontext_t *)argument)->uc_mcontext.gregs;
-    const struct syscall_args args = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
-                                       registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
+    mcontext_t *machine = &((ucontext_t *)argument)->uc_mcontext;
+    const struct syscall_args args = arch_call_args(machine);
     (void)signal;
-    registers[REG_RAX] = handle(info->si_arch == AUDIT_ARCH_X86_64 ? info->si_syscall : -1, &args);
+    arch_set_result(machine, handle(arch_call_number(info), &args));
+}
+
+/* A crash of the program or its dynamic linker repeats, and then has the default action. */
+static void on_crash(int signal, siginfo_t *info, void *argument)
+{
+    const uintptr_t place = arch_instruction_pointer(&((ucontext_t *)argument)->uc_mcontext);
+    (void)signal, (void)info;
+    if (place >= OWN_START && place < SHM_ADDRESS) {
+        loader_fail(START_BUG);
+    }
+}
+
+static bool install(int signal, void (*handler)(int, siginfo_t *, void *), long flags)
+{
+    const long action[] = {ARG(handler), SA_SIGINFO | SA_ONSTACK | SA_RESTORER | flags,
+                           ARG(arch_signal_return), 0};
+    return REAL(SYS_rt_sigaction, signal, ARG(action), 0, sizeof(uint64_t)) == 0;
 }
 
 void early_begin(void)
 {
     static _Alignas(16) char area[STACK_BYTES];
     const stack_t stack = {.ss_sp = area, .ss_size = sizeof(area)};
-    const long action[] = {ARG(on_trap), SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER,
-                           ARG(early_return), 0};
-    if (REAL(SYS_sigaltstack, ARG(&stack)) != 0 ||
-        REAL(SYS_rt_sigaction, SIGSYS, ARG(action), 0, sizeof(uint64_t)) != 0) {
+    if (REAL(SYS_sigaltstack, ARG(&stack)) != 0 || !install(SIGSYS, on_trap, SA_NODEFER) ||
+        !install(SIGSEGV, on_crash, SA_RESETHAND) || !install(SIGILL, on_crash, SA_RESETHAND)) {
         loader_fail(START_BUG);
     }
 }

@@ -36,7 +36,7 @@ static uint16_t build(struct sock_filter *code)
     *at++ = UNLESS(BPF_JEQ, after_stub >> 32, 1);
     *at++ = RETURN(SECCOMP_RET_ALLOW);
     *at++ = LOAD(arch, 0);
-    *at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0);
+    *at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH_AUDIT, 1, 0);
     *at++ = RETURN(SECCOMP_RET_TRAP);
     *at++ = LOAD(nr, 0);
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++) {

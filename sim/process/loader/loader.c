@@ -10,25 +10,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
-#define LINKER_NAME "ld-linux-x86-64.so.2"
-
 struct initial initial;
-
-_Noreturn void loader_main(long *stack);
-
-/* The Makefile links .syscall at STUB_ADDRESS. The compiler may call memcpy and memset. */
-__asm__(".pushsection .syscall, \"ax\"\n"
-        ".globl loader_stub; loader_stub: syscall; ret\n"
-        ".popsection\n"
-        ".pushsection .text\n"
-        ".globl _start; _start: mov %rsp, %rdi; call loader_main\n"
-        ".globl real_syscall; real_syscall:\n"
-        "    mov %rdi, %rax; mov (%rsi), %rdi; mov 16(%rsi), %rdx; mov 24(%rsi), %r10\n"
-        "    mov 32(%rsi), %r8; mov 40(%rsi), %r9; mov 8(%rsi), %rsi; jmp loader_stub\n"
-        ".globl memcpy; memcpy: mov %rdi, %rax; mov %rdx, %rcx; rep movsb; ret\n"
-        ".globl memset; memset:\n"
-        "    mov %rdi, %r8; mov %esi, %eax; mov %rdx, %rcx; rep stosb; mov %r8, %rax; ret\n"
-        ".popsection");
 
 void loader_fail(enum start_failure cause)
 {
@@ -137,7 +119,7 @@ static struct image map_linker(const char *path, enum space_part part)
  * program, whose addresses do not depend on the host's libc. */
 _Noreturn static void start_hosted(const Elf64_auxv_t *vector)
 {
-    static char linker_path[] = "/lib64/" LINKER_NAME;
+    static char linker_path[] = "/lib64/" ARCH_LINKER;
     static char library[2 * PROGRAM_PATH];
     static uint64_t random[2];
     const struct image linker = map_linker(linker_path, SPACE_OWN);
@@ -160,11 +142,12 @@ _Noreturn static void start_hosted(const Elf64_auxv_t *vector)
                                      : type == AT_RANDOM ? (uintptr_t)random
                                                          : vector[i].a_un.a_val;
     }
-    resident_jump(&stack, linker.entry);
+    arch_enter_program(&stack, linker.entry);
 }
 
 void loader_main(long *stack)
 {
+    early_begin();
     begin_space();
     read_stack(stack);
     struct handoff *handoff = &RESIDENT->handoff;
@@ -172,7 +155,6 @@ void loader_main(long *stack)
     if (REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL) != 0 || REAL(SYS_getppid) != handoff->squall) {
         loader_fail(START_NO_PARENT);
     }
-    early_begin();
     if (!handoff->is_filtered && !filter_begin()) {
         loader_fail(START_NO_SECCOMP);
     }
@@ -181,7 +163,7 @@ void loader_main(long *stack)
     REAL(SYS_prctl, PR_SET_NAME, ARG(base_name(handoff_name(initial.variable))));
     const struct image program = elf_map(handoff->program, SPACE_PROGRAM, PROGRAM_ADDRESS);
     const bool has_glibc =
-        program.interpreter != NULL && text_begins(base_name(program.interpreter), LINKER_NAME);
+        program.interpreter != NULL && text_begins(base_name(program.interpreter), ARCH_LINKER);
     handoff->is_hosted = handoff->is_hosted || !has_glibc;
     const struct image first = program.interpreter != NULL
                                    ? map_linker(program.interpreter, SPACE_PROGRAM)
@@ -192,5 +174,5 @@ void loader_main(long *stack)
     if (handoff->is_hosted) {
         start_hosted(vector);
     }
-    resident_jump(RESIDENT->stack, first.entry);
+    arch_enter_program(RESIDENT->stack, first.entry);
 }

@@ -5,7 +5,7 @@
 #define SQUALL_LOADER_RESIDENT_H
 
 #include "sim/process/shm/shm_handoff.h"
-#include "sim/process/arch/call.h"
+#include "sim/process/arch/arch.h"
 #include "sim/process/loader/space.h"
 
 #include <fcntl.h>
@@ -79,21 +79,6 @@ static inline long resident_open_shm(void)
     memcpy(end, "/fd/", sizeof("/fd/"));
     resident_write_number(end + sizeof("/fd"), RESIDENT->handoff.memory);
     return REAL(SYS_openat, AT_FDCWD, ARG(link), O_RDWR);
-}
-
-/* Enters a program as the kernel does. */
-_Noreturn static inline void resident_jump(void *stack, uint64_t entry)
-{
-    __asm__ volatile("mov %%rdi, %%rsp; xor %%eax, %%eax; xor %%ecx, %%ecx\n"
-                     "xor %%edi, %%edi; xor %%edx, %%edx; xor %%ebx, %%ebx; xor %%ebp, %%ebp\n"
-                     ".irp n, 8, 9, 10, 11, 12, 13, 14, 15; xor %%r\\n, %%r\\n; .endr\n"
-                     ".irp n, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15\n"
-                     "pxor %%xmm\\n, %%xmm\\n; .endr\n"
-                     "jmp *%%rsi"
-                     :
-                     : "D"(stack), "S"(entry)
-                     : "memory");
-    __builtin_unreachable();
 }
 
 #endif

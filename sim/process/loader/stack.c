@@ -14,7 +14,7 @@
 #define SPARE_BYTES        (128 << 10) /* below the stack pointer, as in Linux */
 #define SPARE_BYTES_MAX    (1L << 30)
 #define SIGNAL_STACK_BYTES 12288 /* a signal frame with the registers of any CPU */
-#define PLATFORM           "x86_64"
+#define PLATFORM           ARCH_NAME
 #define TICKS_PER_S        100
 
 static uint64_t kernel_value(uint64_t type)

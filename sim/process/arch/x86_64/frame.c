@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Signal frames on the program's stack, in the layout of Linux on x86-64, with sigaltstack(2) and
- * rt_sigreturn(2). Handlers may therefore unwind, jump out, fork or change the saved registers. */
-#include "sim/process/preload/core/kernel.h"
+ * Signal frames in the layout of Linux on x86-64. */
+#include "sim/process/arch/arch.h"
+#include "sim/process/shm/shm_base.h"
 
 #define RED_ZONE       128
-#define STACK_MIN      2048        /* the kernel's MINSIGSTKSZ */
-#define AUTODISARM     (1U << 31)  /* SS_AUTODISARM */
 #define LEGACY_BYTES   512         /* the area of fxsave */
 #define EXTENSION_AT   464         /* there the kernel stores a magic number and the full size */
 #define EXTENSION_MARK 0x46505853U /* FP_XSTATE_MAGIC1 */
@@ -14,15 +12,15 @@
 
 struct frame {
     uint64_t return_address;
-    struct frame_context context;
+    struct arch_context context;
     siginfo_t info;
 };
 
-uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uintptr_t top)
+uintptr_t arch_copy_context(struct arch_context *copy, const ucontext_t *context, uintptr_t top)
 {
     const char *state = (const char *)context->uc_mcontext.fpregs;
     uint32_t extension[2];
-    *copy = (struct frame_context){.flags = context->uc_flags, .machine = context->uc_mcontext};
+    *copy = (struct arch_context){.flags = context->uc_flags, .machine = context->uc_mcontext};
     memset(copy->machine.__reserved1, 0, sizeof(copy->machine.__reserved1));
     if (state == NULL) {
         return top;
@@ -35,7 +33,7 @@ uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uint
 }
 
 /* `syscall` leaves the return address in rcx, so no register is needed for the jump. */
-void frame_return(const ucontext_t *context)
+void arch_return_quickly(const ucontext_t *context)
 {
     const greg_t *registers = context->uc_mcontext.gregs;
     const char *state = (const char *)context->uc_mcontext.fpregs;
@@ -59,112 +57,36 @@ void frame_return(const ucontext_t *context)
     __builtin_unreachable();
 }
 
-/* ------------------------------------------------------------------------- the alternate stack */
-
-static bool is_within_stack(uint64_t address)
+bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
 {
-    const struct shm_thread *thread = thread_self();
-    return address > thread->stack_base && address - thread->stack_base <= thread->stack_size;
-}
-
-static bool is_on_stack(const ucontext_t *context)
-{
-    return (thread_self()->stack_flags & AUTODISARM) == 0 &&
-           is_within_stack((uint64_t)context->uc_mcontext.gregs[REG_RSP]);
-}
-
-static void get_stack(const ucontext_t *context, stack_t *stack)
-{
-    const struct shm_thread *thread = thread_self();
-    memset(stack, 0, sizeof(*stack));
-    stack->ss_sp = POINTER(void, thread->stack_base);
-    stack->ss_size = thread->stack_size;
-    stack->ss_flags = (int)thread->stack_flags | (thread->stack_size == 0 ? SS_DISABLE : 0) |
-                      (is_on_stack(context) ? SS_ONSTACK : 0);
-}
-
-static long set_stack(const ucontext_t *context, stack_t stack)
-{
-    struct shm_thread *thread = thread_self();
-    const uint32_t mode = (uint32_t)stack.ss_flags & ~AUTODISARM;
-    if (is_on_stack(context)) {
-        return -EPERM;
-    }
-    if (mode != 0 && mode != SS_DISABLE && mode != SS_ONSTACK) {
-        return -EINVAL;
-    }
-    if (mode != SS_DISABLE && stack.ss_size < STACK_MIN) {
-        return -ENOMEM;
-    }
-    thread->stack_base = mode == SS_DISABLE ? 0 : (uintptr_t)stack.ss_sp;
-    thread->stack_size = mode == SS_DISABLE ? 0 : stack.ss_size;
-    thread->stack_flags = (uint32_t)stack.ss_flags & AUTODISARM;
-    return 0;
-}
-
-long sys_sigaltstack(const long *arg)
-{
-    const ucontext_t *context = private_self()->context;
-    stack_t old;
-    get_stack(context, &old);
-    const long result = arg[0] != 0 ? set_stack(context, *POINTER(const stack_t, arg[0])) : 0;
-    if (result == 0 && arg[1] != 0) {
-        *POINTER(stack_t, arg[1]) = old;
-    }
-    return result;
-}
-
-/* -------------------------------------------------------------------------------------- frames */
-
-/* The arguments are those of frame_push. */
-static long push(const long *arg)
-{
-    ucontext_t *context = POINTER(ucontext_t, arg[0]);
-    const siginfo_t *info = POINTER(const siginfo_t, arg[1]);
-    const struct shm_action *action = &own_process()->action[info->si_signo];
-    struct shm_thread *thread = thread_self();
     greg_t *registers = context->uc_mcontext.gregs;
-    const bool switches =
-        (action->flags & SA_ONSTACK) != 0 && thread->stack_size != 0 && !is_on_stack(context);
-    const uintptr_t top = switches ? thread->stack_base + thread->stack_size
-                                   : (uintptr_t)registers[REG_RSP] - RED_ZONE;
-    struct frame saved = {.return_address = action->restorer, .info = *info};
-    const uintptr_t used = frame_copy(&saved.context, context, top);
-    struct frame *frame = POINTER(struct frame, ((used - sizeof(saved)) & ~(uintptr_t)15) - 8);
-    if ((switches || is_on_stack(context)) && !is_within_stack((uintptr_t)frame)) {
-        return -ENOMEM;
+    const uintptr_t base = (uintptr_t)signal->stack.ss_sp;
+    const uintptr_t top =
+        signal->switches ? base + signal->stack.ss_size : (uintptr_t)registers[REG_RSP] - RED_ZONE;
+    SHM_ASSERT(signal->is_inside || !signal->switches);
+    struct frame saved = {.return_address = signal->restorer, .info = *signal->info};
+    const uintptr_t used = arch_copy_context(&saved.context, context, top);
+    const uintptr_t at = ((used - sizeof(saved)) & ~(uintptr_t)15) - 8;
+    struct frame *frame = POINTER(struct frame, at);
+    if (signal->is_inside && (at <= base || at - base > signal->stack.ss_size)) {
+        return false;
     }
-    get_stack(context, &saved.context.stack);
-    saved.context.mask = (uint64_t)arg[2];
+    memcpy(&saved.context.stack, &signal->stack, sizeof(signal->stack)); /* with its padding */
+    saved.context.mask = signal->mask;
     *frame = saved;
-    if ((thread->stack_flags & AUTODISARM) != 0) {
-        set_stack(context, (stack_t){.ss_flags = SS_DISABLE});
-    }
     registers[REG_RSP] = ARG(frame);
-    registers[REG_RIP] = (greg_t)action->handler;
-    registers[REG_RDI] = info->si_signo;
+    registers[REG_RIP] = (greg_t)signal->handler;
+    registers[REG_RDI] = signal->info->si_signo;
     registers[REG_RSI] = ARG(&frame->info);
     registers[REG_RDX] = ARG(&frame->context);
     registers[REG_RAX] = 0;
     registers[REG_EFL] &= ~(greg_t)CLEARED_FLAGS;
     context->uc_mcontext.fpregs = NULL; /* the kernel loads the initial state */
-    return 0;
+    return true;
 }
 
-bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask)
+/* The handler's return has removed the return address from the stack. */
+const struct arch_context *arch_saved_context(const ucontext_t *context)
 {
-    return trap_guarded(push, (const long[]){ARG(context), ARG(info), (long)mask}) == 0;
-}
-
-/* The kernel loads the floating-point state from the program's frame when the trap returns. */
-long sys_sigreturn(const long *arg)
-{
-    ucontext_t *context = private_self()->context;
-    const struct frame_context saved =
-        *POINTER(const struct frame_context, context->uc_mcontext.gregs[REG_RSP]);
-    (void)arg;
-    context->uc_mcontext = saved.machine;
-    set_stack(context, saved.stack);
-    signal_set_mask(saved.mask);
-    return 0;
+    return POINTER(const struct arch_context, arch_stack_pointer(&context->uc_mcontext));
 }

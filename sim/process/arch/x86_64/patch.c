@@ -8,18 +8,18 @@
  * must be delivered. Trampolines occupy the padding at the end of a code segment, and run on the
  * stack for traps. A program therefore has the same addresses, registers and stack contents whether
  * or not a site is patched. */
-#include "sim/process/preload/core/kernel.h"
+#include "sim/process/arch/arch.h"
+#include "sim/process/shm/shm_base.h"
+#include "sim/process/shm/shm_layout.h"
 
 #include <fcntl.h>
 
-#define TRAPS_PER_PATCH 32 /* patching costs about as much as this many traps */
-#define SEGMENTS_MAX    2  /* of the program and of libc */
-#define SYSCALL_BYTES   2
-#define JUMP_BYTES      5
-#define PATTERN_MAX     12
-#define TRAMPOLINE_MAX  32
-#define BREAKPOINT      0xcc
-#define HAS_XSAVE       1 /* UC_FP_XSTATE */
+#define SEGMENTS_MAX   2 /* of the program and of libc */
+#define JUMP_BYTES     5
+#define PATTERN_MAX    12
+#define TRAMPOLINE_MAX 32
+#define BREAKPOINT     0xcc
+#define HAS_XSAVE      1 /* UC_FP_XSTATE */
 
 /* Code that is mapped for the life of the process. Its last page is unused from `end` on. */
 static struct segment {
@@ -29,7 +29,7 @@ static struct segment {
 } segments[SEGMENTS_MAX];
 static uint32_t segment_count;
 
-uintptr_t patch_stack;
+bool (*arch_patched_call)(long number, const struct syscall_args *args, long *result);
 
 /* -------------------------------------------------------------------------------- patched calls */
 
@@ -49,7 +49,7 @@ void patch_call(struct entry_frame *frame);
 __asm__(".pushsection .text\n"
         ".globl patch_entry; .hidden patch_entry; .type patch_entry, @function\n"
         "patch_entry:\n"
-        "    mov %rsp, %r11; mov patch_stack(%rip), %rsp; push %r11; pushfq; cld\n"
+        "    mov %rsp, %r11; mov arch_call_stack(%rip), %rsp; push %r11; pushfq; cld\n"
         "    .irp name, rcx, rbp, rax, r9, r8, r10, rdx, rsi, rdi; push %\\name; .endr\n"
         "    mov %rsp, %rbp; sub $4096, %rsp; and $-64, %rsp; xor %edx, %edx\n"
         "    .irp word, 0, 1, 2, 3, 4, 5, 6, 7; mov %rdx, 512+8*\\word(%rsp); .endr\n"
@@ -60,50 +60,20 @@ __asm__(".pushsection .text\n"
         "    mov (%rsp), %r11; popfq; pop %rsp; jmp *%rcx\n"
         ".popsection");
 
-/* The handlers of these calls do not use the context of a trap. */
-static bool is_frequent(long number)
-{
-    switch (number) {
-    case SYS_read:
-    case SYS_write:
-    case SYS_writev:
-    case SYS_pread64:
-    case SYS_pwrite64:
-    case SYS_lseek:
-    case SYS_fsync:
-    case SYS_fdatasync:
-    case SYS_futex:
-    case SYS_nanosleep:
-    case SYS_clock_nanosleep:
-    case SYS_sched_yield:
-    case SYS_epoll_wait:
-    case SYS_epoll_pwait:
-        return true;
-    default:
-        return false;
-    }
-}
-
 void patch_call(struct entry_frame *frame)
 {
-    SHM_ASSERT((uintptr_t)frame - (uintptr_t)trap_stack(shm->holder).ss_sp < STACK_BYTES);
-    private_self()->context = NULL; /* this frame has overwritten it */
-    if (is_frequent(frame->rax)) {
-        const long result = syscall_run(frame->rax, &frame->args);
-        if (!signal_finish_call(result)) {
-            frame->rax = result;
-            shm->running = (uint32_t)self + 1;
-            return;
-        }
-        private_self()->result = result;
-        private_self()->has_result = true;
+    long result = 0;
+    SHM_ASSERT(arch_call_stack - (uintptr_t)frame < PAGE_BYTES);
+    if (arch_patched_call(frame->rax, &frame->args, &result)) {
+        frame->rax = result;
+        return;
     }
-    frame->next -= SYSCALL_BYTES;
+    frame->next -= X86_SYSCALL_BYTES;
 }
 
 /* ------------------------------------------------------------------------------------ patching */
 
-void patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count)
+void arch_patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count)
 {
     for (size_t i = 0; i < count && segment_count < SEGMENTS_MAX; i++) {
         const uintptr_t start = base + headers[i].p_vaddr;
@@ -118,7 +88,7 @@ void patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count)
     }
 }
 
-void patch_add_program(const Elf64_auxv_t *vector)
+void arch_patch_add_program(const Elf64_auxv_t *vector)
 {
     const Elf64_Phdr *headers = NULL;
     size_t count = 0;
@@ -135,7 +105,7 @@ void patch_add_program(const Elf64_auxv_t *vector)
         /* A position-independent file without PT_PHDR has an unknown base, and fails this test. */
         if (headers[i].p_type == PT_LOAD &&
             entry - base - headers[i].p_vaddr < headers[i].p_memsz) {
-            patch_add_object(base, &headers[i], count - i);
+            arch_patch_add_object(base, &headers[i], count - i);
             return;
         }
     }
@@ -187,11 +157,13 @@ static void patch(struct segment *segment, uintptr_t site, size_t moved)
     const uintptr_t trampoline = segment->free;
     const uintptr_t room = (-segment->end % PAGE_BYTES) - (trampoline - segment->end);
     uint8_t *at = mempcpy(code, POINTER(const uint8_t, site - moved), moved);
-    at = emit(at, "\x48\x8d\x0d", site + SYSCALL_BYTES - (trampoline + moved + 7), 4); /* lea rcx */
-    at = emit(at, "\x49\xbb", (uintptr_t)patch_entry, 8);                              /* mov r11 */
-    at = emit(at, "\x41\xff\xe3", 0, 0);                                               /* jmp r11 */
+    at = emit(at, "\x48\x8d\x0d", site + X86_SYSCALL_BYTES - (trampoline + moved + 7),
+              4);                                         /* lea rcx */
+    at = emit(at, "\x49\xbb", (uintptr_t)patch_entry, 8); /* mov r11 */
+    at = emit(at, "\x41\xff\xe3", 0, 0);                  /* jmp r11 */
     emit(jump, "\xe9", trampoline - (site - moved + JUMP_BYTES), 4);
     const long size = at - code;
+    SHM_ASSERT(size <= TRAMPOLINE_MAX && moved >= JUMP_BYTES);
     const long memory = REAL(SYS_openat, AT_FDCWD, ARG("/proc/self/mem"), O_RDWR);
     if ((uintptr_t)size <= room && trampoline - site < INT32_MAX / 2 &&
         is_padding(memory, trampoline, size) &&
@@ -204,13 +176,11 @@ static void patch(struct segment *segment, uintptr_t site, size_t moved)
     REAL(SYS_close, memory);
 }
 
-void patch_count_trap(long number, const ucontext_t *context)
+void arch_patch(long number, const ucontext_t *context)
 {
-    static uint32_t traps;
     const greg_t *registers = context->uc_mcontext.gregs;
-    const uintptr_t site = (uintptr_t)registers[REG_RIP] - SYSCALL_BYTES;
-    if (!is_frequent(number) || ++traps % TRAPS_PER_PATCH != 0 ||
-        (context->uc_flags & HAS_XSAVE) == 0) {
+    const uintptr_t site = (uintptr_t)registers[REG_RIP] - X86_SYSCALL_BYTES;
+    if ((context->uc_flags & HAS_XSAVE) == 0) {
         return;
     }
     for (struct segment *segment = segments; segment < segments + segment_count; segment++) {

@@ -7,7 +7,8 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#define HISTORY_FACTOR 0x9e3779b97f4a7c15
+#define TRAPS_PER_PATCH 32 /* patching costs about as much as this many traps */
+#define HISTORY_FACTOR  0x9e3779b97f4a7c15
 
 uint64_t syscall_entries;
 
@@ -142,10 +143,57 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     if (shm == NULL || syscall_handlers[number] == NULL) {
         return real_syscall(number, args);
     }
-    const long result = trap_call(number, args, run_interposed);
+    const long result = arch_call_on_stack(number, args, run_interposed);
     if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
-        return trap_syscall(number, args);
+        return arch_trapped_syscall(number, args);
     }
     shm->running = (uint32_t)self + 1;
     return result;
+}
+
+/* The handlers of these calls do not use the context of a trap. */
+static bool is_frequent(long number)
+{
+    switch (number) {
+    case SYS_read:
+    case SYS_write:
+    case SYS_writev:
+    case SYS_pread64:
+    case SYS_pwrite64:
+    case SYS_lseek:
+    case SYS_fsync:
+    case SYS_fdatasync:
+    case SYS_futex:
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep:
+    case SYS_sched_yield:
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait:
+        return true;
+    default:
+        return false;
+    }
+}
+
+void syscall_count_trap(long number, const ucontext_t *context)
+{
+    static uint32_t traps;
+    if (is_frequent(number) && ++traps % TRAPS_PER_PATCH == 0) {
+        arch_patch(number, context);
+    }
+}
+
+/* The program makes the call itself, and so traps, if a signal must be delivered. */
+bool syscall_run_patched(long number, const struct syscall_args *args, long *result)
+{
+    SHM_ASSERT(arch_call_stack == (uintptr_t)trap_stack(shm->holder).ss_sp + STACK_BYTES);
+    if (!is_frequent(number)) {
+        return false;
+    }
+    *result = run_interposed(number, args);
+    if (private_self()->has_result) {
+        return false;
+    }
+    shm->running = (uint32_t)self + 1;
+    return true;
 }

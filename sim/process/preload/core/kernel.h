@@ -47,12 +47,6 @@ static inline stack_t trap_stack(uint32_t slot)
     return (stack_t){.ss_sp = POINTER(void, STACKS_ADDRESS + slot * STACK_STRIDE),
                      .ss_size = STACK_BYTES};
 }
-/* Makes a system call outside the stub, so that the filter traps it. */
-long trap_syscall(long number, const struct syscall_args *args);
-/* Calls a function on the calling thread's stack for traps. It leaves nothing on the program's
- * stack and in the scratch registers, because the program may write such leftovers to files. */
-long trap_call(long number, const struct syscall_args *args,
-               long (*function)(long, const struct syscall_args *));
 /* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
 long trap_guarded(syscall_handler *handler, const long *arg);
 #define TRAP_FAULT (-513)
@@ -69,35 +63,16 @@ struct trap_clone {
 /* Creates a thread or a real process. At its first turn, it returns 0 from the caller's trapped
  * system call. Returns the real pid of a process, 0 for a thread, or -errno. */
 long trap_clone(const struct trap_clone *request);
-
-/* ------------------------------------------------------------------------------------- patch.c */
-
-/* Allow patching the code of the program, or of a library that is never unloaded. */
-void patch_add_program(const Elf64_auxv_t *vector);
-void patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count);
-/* Call it before handling a trapped call. It may patch the site of the call. */
-void patch_count_trap(long number, const ucontext_t *context);
-/* The top of the stack on which patched calls run. A thread sets it whenever it gets the turn. */
-extern uintptr_t patch_stack;
-static inline void patch_use_stack(uint32_t slot)
+/* Interposed and patched calls run on this stack. A thread sets it whenever it gets the turn. */
+static inline void trap_use_stack(uint32_t slot)
 {
-    patch_stack = (uintptr_t)trap_stack(slot).ss_sp + STACK_BYTES;
+    arch_call_stack = (uintptr_t)trap_stack(slot).ss_sp + STACK_BYTES;
 }
 
 /* ----------------------------------------------------------------------------------- context.c */
 
-/* The segment bases, which point to thread-local storage. */
-struct context_bases {
-    long fs;
-    long gs;
-};
-
-void context_begin(const Elf64_auxv_t *vector);
-struct context_bases context_bases(void);
-/* Makes the first switch to a new thread jump to the address at `entry`, on that stack, with the
- * value of the switch in eax. The thread then calls context_enter. */
-void context_prepare(uint32_t slot, void *entry);
-void context_enter(uint32_t slot, struct context_bases bases);
+/* A thread calls it when it continues after a switch, and when it starts. */
+void context_enter(uint32_t slot, struct arch_bases bases);
 /* Suspends a thread, and resumes another one of its process, whose own call returns `value`. */
 uint32_t context_switch(uint32_t from, uint32_t to, uint32_t value);
 /* Changes the real mask of SHM_SAMPLE_SIGNAL. `how` is SIG_BLOCK or SIG_UNBLOCK. */
@@ -109,6 +84,10 @@ void context_mask_samples(int how);
 long syscall_run(long number, const struct syscall_args *args);
 /* Adds a call to the detailed trace, if there is one. For handlers that do not return. */
 void syscall_trace(long number, const long *arg, long result);
+/* Call it before handling a trapped call. It may patch the site of the call. */
+void syscall_count_trap(long number, const ucontext_t *context);
+/* The handler for arch_patched_call. */
+bool syscall_run_patched(long number, const struct syscall_args *args, long *result);
 /* The number of syscall_run calls in this process. */
 extern uint64_t syscall_entries;
 
@@ -165,7 +144,7 @@ void meter_fork(struct shm_process *child, int64_t before_ns);
 /* The calling process has read this many requests. */
 void meter_requests(uint32_t count);
 
-/* ------------------------------------------------------------------------ signal.c and frame.c */
+/* ----------------------------------------------------------------- signal.c and signal_stack.c */
 
 /* True if a handler must run, or the process must end, before the thread continues. */
 bool signal_interrupts(void);
@@ -182,23 +161,9 @@ void signal_clear_handlers(struct shm_process *process);
 /* A signal from the calling process for any thread of a process. */
 struct shm_signal signal_from_self(uint32_t process, int number, int code);
 
-/* The part of ucontext_t that the kernel uses. */
-struct frame_context {
-    unsigned long flags;
-    void *link;
-    stack_t stack;
-    mcontext_t machine;
-    uint64_t mask;
-};
-/* Copies a context. Its floating-point state goes directly below `top`. Returns the lowest address
- * that it used. */
-uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uintptr_t top);
-/* Continues the program after a trapped call, at less cost than rt_sigreturn(2). It restores only
- * registers, and returns if it cannot. */
-void frame_return(const ucontext_t *context);
 /* Saves the context on the program's stack, and makes it enter the signal's handler. `mask`
  * applies when the handler returns. False: the stack is invalid or full. */
-bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
+bool signal_push_frame(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 
 /* -------------------------------------------------------------------------------------- others */
 

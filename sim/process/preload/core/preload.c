@@ -49,7 +49,7 @@ static int report_library(struct dl_phdr_info *object, size_t size, void *contex
         outbox_input(object->dlpi_name, false);
     }
     if (strstr(object->dlpi_name, "/libc.so.6") != NULL) {
-        patch_add_object(object->dlpi_addr, object->dlpi_phdr, object->dlpi_phnum);
+        arch_patch_add_object(object->dlpi_addr, object->dlpi_phdr, object->dlpi_phnum);
     }
     return 0;
 }
@@ -120,11 +120,11 @@ __attribute__((noinline)) static bool join(char **variables)
         fd_begin();
         file_task_ops.begin();
     }
-    context_begin(vector);
+    arch_begin(vector);
     vdso_install(vector);
     auxv_vector = vector;
     task_begin();
-    patch_add_program(vector);
+    arch_patch_add_program(vector);
     dl_iterate_phdr(report_library, NULL);
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
      * randomized timeouts would be equal, and elections would always end in split votes. */
@@ -147,10 +147,10 @@ __attribute__((constructor)) static void begin(int count, char **words, char **v
 
 /* The Makefile makes this the entry point. */
 _Noreturn void begin_hosted(void);
-__attribute__((force_align_arg_pointer)) void begin_hosted(void)
+ARCH_ALIGNS_STACK void begin_hosted(void)
 {
     long *stack = RESIDENT->stack;
     require(join((char **)stack + stack[0] + 2), START_BUG);
     shm->running = (uint32_t)self + 1;
-    resident_jump(stack, RESIDENT->entry);
+    arch_enter_program(stack, RESIDENT->entry);
 }

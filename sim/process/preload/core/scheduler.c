@@ -60,7 +60,7 @@ void scheduler_pass(uint32_t slot, uint32_t next)
         }
     }
     shm->holder = slot;
-    patch_use_stack(slot);
+    trap_use_stack(slot);
     SHM_ASSERT(thread_self()->state != THREAD_FREE);
 }
 

@@ -155,7 +155,8 @@ static void enter_handler(ucontext_t *context, const siginfo_t *info)
     struct shm_thread *thread = thread_self();
     struct shm_action *action = &own_process()->action[info->si_signo];
     const uint64_t itself = (action->flags & SA_NODEFER) != 0 ? 0 : SIGNAL_BIT(info->si_signo);
-    if (!frame_push(context, info, thread->has_saved_mask ? thread->saved_mask : thread->blocked)) {
+    if (!signal_push_frame(context, info,
+                           thread->has_saved_mask ? thread->saved_mask : thread->blocked)) {
         task_end(CLD_KILLED, SIGSEGV);
     }
     thread->has_saved_mask = 0;
@@ -163,13 +164,6 @@ static void enter_handler(ucontext_t *context, const siginfo_t *info)
     if ((action->flags & SA_RESETHAND) != 0) {
         action->handler = 0;
     }
-}
-
-/* Moves back to the `syscall` instruction. */
-static void rewind_call(ucontext_t *context, long number)
-{
-    context->uc_mcontext.gregs[REG_RAX] = number;
-    context->uc_mcontext.gregs[REG_RIP] -= 2;
 }
 
 void signal_deliver(ucontext_t *context, long restart)
@@ -193,16 +187,16 @@ void signal_deliver(ucontext_t *context, long restart)
             scheduler_yield();
         } else if (effect == SIGNAL_IS_HANDLED) {
             if (restart >= 0 && (process->action[info.si_signo].flags & SA_RESTART) != 0) {
-                rewind_call(context, restart);
+                arch_rewind_call(&context->uc_mcontext, restart);
             } else if (restart >= 0) {
-                context->uc_mcontext.gregs[REG_RAX] = -EINTR;
+                arch_set_result(&context->uc_mcontext, -EINTR);
             }
             restart = -1;
             enter_handler(context, &info);
         }
     }
     if (restart >= 0) {
-        rewind_call(context, restart);
+        arch_rewind_call(&context->uc_mcontext, restart);
     }
 }
 

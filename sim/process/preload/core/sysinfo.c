@@ -76,7 +76,7 @@ long sys_uname(const long *arg)
     memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));
     memcpy(name->release, SYSTEM_RELEASE, sizeof(SYSTEM_RELEASE));
     memcpy(name->version, "#1 SMP", 7);
-    memcpy(name->machine, "x86_64", 7);
+    memcpy(name->machine, ARCH_NAME, sizeof(ARCH_NAME));
     return 0;
 }
 

@@ -8,12 +8,12 @@
 #define VERSION_HASH  0x3ae75f6 /* the ELF hash of "LINUX_2.6" */
 
 /* Go calls these functions with a stack that is aligned to only 8 bytes. */
-__attribute__((force_align_arg_pointer)) static long vdso_clock_gettime(long clock, long result)
+ARCH_ALIGNS_STACK static long vdso_clock_gettime(long clock, long result)
 {
     return syscall_dispatch(SYS_clock_gettime, &(struct syscall_args){{clock, result}});
 }
 
-__attribute__((force_align_arg_pointer)) static long vdso_gettimeofday(long result, long zone)
+ARCH_ALIGNS_STACK static long vdso_gettimeofday(long result, long zone)
 {
     return syscall_dispatch(SYS_gettimeofday, &(struct syscall_args){{result, zone}});
 }
@@ -52,7 +52,7 @@ struct vdso {
 static struct vdso vdso = {
     .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
                .e_type = ET_DYN,
-               .e_machine = EM_X86_64,
+               .e_machine = ARCH_ELF_MACHINE,
                .e_version = EV_CURRENT,
                .e_phoff = offsetof(struct vdso, load),
                .e_ehsize = sizeof(Elf64_Ehdr),

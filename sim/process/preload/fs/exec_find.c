@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The checks of execve(2) that come before the old program is given up. */
+#include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/preload/fs/exec.h"
 
@@ -69,7 +70,7 @@ static long check_elf(long file, const char *name, const struct stat *status)
         memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
         return -ENOEXEC;
     }
-    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64 ||
+    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE ||
         (status->st_mode & (S_ISUID | S_ISGID)) != 0) {
         shm->call = SYS_execve;
         return outbox_refuse(REFUSAL_PROGRAM, name, EACCES);

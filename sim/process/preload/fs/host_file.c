@@ -134,7 +134,7 @@ static uint64_t number_of(const struct stat *status)
 bool host_is_linker_call(void)
 {
     const ucontext_t *context = private_self()->context;
-    const uint64_t caller = context != NULL ? (uint64_t)context->uc_mcontext.gregs[REG_RIP] : 0;
+    const uint64_t caller = context != NULL ? arch_instruction_pointer(&context->uc_mcontext) : 0;
     return caller >= RESIDENT->linker.start && caller < RESIDENT->linker.end;
 }
 

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The constants, types and inline functions of arch.h for x86-64. */
+#ifndef SQUALL_PROCESS_ARCH_X86_64_MACHINE_H
+#define SQUALL_PROCESS_ARCH_X86_64_MACHINE_H
+
+#include "sim/process/arch/call.h"
+
+#include <elf.h>
+#include <linux/audit.h>
+#include <signal.h>
+#include <ucontext.h>
+
+#define ARCH_NAME         "x86_64" /* as in uname(2) */
+#define ARCH_TITLE        "x86-64"
+#define ARCH_ELF_MACHINE  EM_X86_64
+#define ARCH_AUDIT        AUDIT_ARCH_X86_64
+#define ARCH_LINKER       "ld-linux-x86-64.so.2"
+#define ARCH_LIBRARY_PATH "/lib/x86_64-linux-gnu:/usr/lib/x86_64-linux-gnu:/lib64:/usr/lib64"
+/* For a function whose callers do not align the stack as the C ABI requires. */
+#define ARCH_ALIGNS_STACK __attribute__((force_align_arg_pointer))
+
+#define X86_SYSCALL_BYTES 2
+
+struct arch_bases {
+    long fs;
+    long gs;
+};
+
+/* The part of ucontext_t that the kernel uses. */
+struct arch_context {
+    unsigned long flags;
+    void *link;
+    stack_t stack;
+    mcontext_t machine;
+    uint64_t mask;
+};
+
+static inline long arch_call_number(const siginfo_t *info)
+{
+    return info->si_arch == ARCH_AUDIT ? info->si_syscall : -1;
+}
+
+static inline struct syscall_args arch_call_args(const mcontext_t *machine)
+{
+    const greg_t *registers = machine->gregs;
+    return (struct syscall_args){{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
+                                  registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
+}
+
+static inline void arch_set_result(mcontext_t *machine, long result)
+{
+    machine->gregs[REG_RAX] = result;
+}
+
+static inline void arch_rewind_call(mcontext_t *machine, long number)
+{
+    machine->gregs[REG_RAX] = number;
+    machine->gregs[REG_RIP] -= X86_SYSCALL_BYTES;
+}
+
+static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine)
+{
+    return (uintptr_t)machine->gregs[REG_RIP];
+}
+
+static inline uintptr_t arch_stack_pointer(const mcontext_t *machine)
+{
+    return (uintptr_t)machine->gregs[REG_RSP];
+}
+
+static inline void arch_set_stack_pointer(mcontext_t *machine, uintptr_t stack)
+{
+    machine->gregs[REG_RSP] = (greg_t)stack;
+}
+
+static inline void arch_redirect(mcontext_t *machine, void (*function)(void), uintptr_t top)
+{
+    arch_set_stack_pointer(machine, (top & ~(uintptr_t)15) - 8);
+    machine->gregs[REG_RIP] = ARG(function);
+}
+
+static inline uint64_t arch_hash_registers(const mcontext_t *machine)
+{
+    uint64_t hash = 0;
+    for (int i = REG_R8; i <= REG_RIP; i++) {
+        hash = (hash ^ (uint64_t)machine->gregs[i]) * 0x9e3779b97f4a7c15;
+    }
+    return hash;
+}
+
+_Noreturn static inline void arch_enter_program(void *stack, uint64_t entry)
+{
+    __asm__ volatile("mov %%rdi, %%rsp; xor %%eax, %%eax; xor %%ecx, %%ecx\n"
+                     "xor %%edi, %%edi; xor %%edx, %%edx; xor %%ebx, %%ebx; xor %%ebp, %%ebp\n"
+                     ".irp n, 8, 9, 10, 11, 12, 13, 14, 15; xor %%r\\n, %%r\\n; .endr\n"
+                     ".irp n, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15\n"
+                     "pxor %%xmm\\n, %%xmm\\n; .endr\n"
+                     "jmp *%%rsi"
+                     :
+                     : "D"(stack), "S"(entry)
+                     : "memory");
+    __builtin_unreachable();
+}
+
+#endif
