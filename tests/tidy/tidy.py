@@ -1,10 +1,11 @@
-"""Layers, symbols, sizes and lints, as a test. The tables below are the architecture (docs/internals/)."""
+"""Layers, symbols, sizes and lints, as a test."""
 
 import os
 import re
 import subprocess
 import sys
 
+import layers
 import lint
 import wording
 
@@ -15,65 +16,6 @@ LINE_LENGTH = 100
 FUNCTION_LENGTH = 70
 FILE_LENGTH = 900
 
-WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
-          'sim/worker/', 'analysis/', 'models/models.h', 'squall']
-CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
-# Files (by prefix, the longest wins) and the prefixes of what they may include with quotes.
-LAYERS = {
-    'sim/include/': ['squall.h'],
-    'sim/base/': ['sim/base/'],
-    'sim/spec/': ['sim/base/', 'sim/spec/', 'squall.h'],
-    'sim/spec/coordination.h': ['sim/spec/', 'squall_check.h'],  # for struct sq_operation
-    'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
-    'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
-    'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
-             'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
-             'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',
-             'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'squall'],
-    'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
-    'sim/process/': ['sim/base/', 'sim/spec/program_cost.', 'sim/host/', 'sim/process/', 'models/models.h', 'squall.h'],
-    'sim/worker/': WORKER,
-    'sim/campaign/': CAMPAIGN,
-    'sim/search/': [*CAMPAIGN, 'sim/search/'],
-    'sim/debug/': [*CAMPAIGN, 'sim/debug/'],
-    'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
-    'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'squall'],
-    'models/': ['squall.h', './'],
-    'models/example/': ['squall'],
-    'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
-    'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.', 'squall'],
-    'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
-    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/result.h', 'analysis/statistics.h',
-                          'squall'],
-    'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'squall'],
-    'analysis/check/': ['sim/base/', 'sim/spec/', 'analysis/check/', 'analysis/history/', 'analysis/measure/',
-                        'analysis/result.h', 'squall'],
-    'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'squall'],
-    'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
-    'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
-                 'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
-                 'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
-                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h',
-                 'analysis/story/', 'analysis/tally.h', 'analysis/usage_names.h', 'sim/spec/program.h', 'reports/'],
-}
-# Headers of libraries, and the only places that may include them.
-LIBRARIES = {
-    'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
-    'sqlite3.h': ['analysis/', 'models/sqlite/', 'models/raft/', 'models/primary-backup/'],
-    'gsl/': ['analysis/'],
-    'raft.h': ['models/raft/'],
-    'raft/': ['models/raft/'],
-    'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
-    'sha2.h': ['sim/base/'],
-    'http_parser.h': ['sim/process/protocol/http.c'],
-    'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['models/raft/heap.c',
-                'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
-                'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'sim/process/preload/', 'sim/process/arch/'],
-    'math.h': ['analysis/', 'reports/'],
-    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'sim/process/preload/', 'sim/process/arch/'],
-    'threads.h': [],
-}
 # Symbols that engine and models must not ask the system for. interpose.c answers them, so it is left out.
 BANNED = re.compile(
     r'^(clock_gettime|gettimeofday|time|getrandom|getentropy|random|rand|srand|drand48|lrand48|nanosleep|usleep|sleep|'
@@ -81,7 +23,7 @@ BANNED = re.compile(
     r'log1p|expm1|exp2|gsl_ran_.*|qsort|system|popen|strtod|setenv|putenv)(@.*)?$')
 # Where a program is that a node will run is a question to the system, before anything runs.
 ASKED = {('sim/process/host/requires.o', 'getenv')}
-SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'sim/process/', 'models/']
+SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'models/']
 # Calls that create, change or replace a file of the host. Commands use sim/base/outfile.h instead.
 WRITES = re.compile(
     r'\b(?:fopen|freopen)\((?![^;]*?,\s*"r[be]*"\s*[,)])|\b(?:O_WRONLY|O_RDWR|O_CREAT|O_TRUNC|O_APPEND)\b|'
@@ -108,32 +50,6 @@ def files():
     out = subprocess.run(['git', 'ls-files', '-co', '--exclude-standard', '*.c', '*.h'], check=True,
                          capture_output=True, text=True).stdout
     return [name for name in out.split() if os.path.exists(name) and not name.startswith('tests/')]
-
-
-def layer_of(name, table):
-    best = ''
-    for prefix in table:
-        if name.startswith(prefix) and len(prefix) > len(best):
-            best = prefix
-    return best
-
-
-def check_includes(name, text):
-    layer = layer_of(name, LAYERS)
-    for number, line in enumerate(text.split('\n'), 1):
-        match = re.match(r'#include "([^"]+)"', line)
-        if match:
-            target = match.group(1)
-            allowed = LAYERS[layer]
-            local = './' in allowed and os.path.exists(os.path.join(os.path.dirname(name), target))
-            fine = local or any(target.startswith(prefix) for prefix in allowed)
-            if not fine:
-                yield f'{name}:{number}: {layer} must not include "{target}"'
-        match = re.match(r'#include <([^>]+)>', line)
-        if match:
-            for header, places in LIBRARIES.items():
-                if match.group(1).startswith(header) and not any(name.startswith(place) for place in places):
-                    yield f'{name}:{number}: <{match.group(1)}> may be included only in {places}'
 
 
 def check_protocols(texts):
@@ -185,7 +101,7 @@ def check_symbols(build):
         for name in sorted(names):
             path = os.path.join(root, name)
             source = os.path.relpath(path, build)
-            if not name.endswith('.o') or layer_of(source, LAYERS) not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
+            if not name.endswith('.o') or layers.layer_of(source, layers.LAYERS).partition('process/')[0] not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
                 continue
             out = subprocess.run(['nm', '-u', path], check=True, capture_output=True, text=True).stdout
             for line in out.split('\n'):
@@ -232,8 +148,10 @@ def main():
     names = files()
     texts = {name: open(name, encoding='utf-8').read() for name in names}
     checks = {
-        'layers': lambda: [found for name in names for found in check_includes(name, texts[name])] +
-        list(check_protocols(texts)),
+        'layers': lambda: [found for name in names for found in layers.check_includes(name, texts[name])] +
+        [found for name in names for found in layers.check_cpu(name, texts[name])] + list(check_protocols(texts)),
+        'layer-checker': lambda: list(layers.check_checker()),
+        'cycles': lambda: list(layers.check_cycles(build, names)),
         'sizes': lambda: [found for name in names for found in check_sizes(name, texts[name])],
         'writes': lambda: [found for name in names for found in check_writes(name, texts[name])],
         'symbols': lambda: list(check_symbols(build)),

@@ -1,0 +1,197 @@
+"""The architecture (docs/internals/architecture.md) as tables: what each directory may include and call."""
+
+import os
+import re
+import subprocess
+
+WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
+          'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
+CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
+# Files (by prefix, the longest wins) and the prefixes of the files that they may include.
+LAYERS = {
+    'sim/include/': ['sim/include/squall.h'],
+    'sim/base/': ['sim/base/'],
+    'sim/spec/': ['sim/base/', 'sim/spec/', 'sim/include/squall.h'],
+    'sim/spec/coordination.h': ['sim/spec/', 'sim/include/squall_check.h'],  # for struct sq_operation
+    'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
+    'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
+    'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
+             'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
+             'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',
+             'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
+    'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
+    'sim/process/': [],  # see PARTS
+    'sim/worker/': WORKER,
+    'sim/campaign/': CAMPAIGN,
+    'sim/search/': [*CAMPAIGN, 'sim/search/'],
+    'sim/debug/': [*CAMPAIGN, 'sim/debug/'],
+    'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
+    'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'sim/include/'],
+    'models/': ['sim/include/squall.h', 'models/'],
+    'models/example/': ['sim/include/'],
+    'models/example/highest.c': ['models/merging/merge/merge.h', 'models/models.h'],  # built with merging/branch
+    'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.', 'sim/include/'],
+    'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
+    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/result.h', 'analysis/statistics.h',
+                          'sim/include/'],
+    'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'sim/include/'],
+    'analysis/check/': ['sim/base/', 'sim/spec/', 'analysis/check/', 'analysis/history/', 'analysis/measure/',
+                        'analysis/result.h', 'sim/include/'],
+    'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'sim/include/'],
+    'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
+    'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
+                 'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
+                 'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
+                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h',
+                 'analysis/story/', 'analysis/tally.h', 'analysis/usage_names.h', 'sim/spec/program.h', 'reports/'],
+}
+# Headers of libraries, and the only places that may include them.
+LIBRARIES = {
+    'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
+    'sqlite3.h': ['analysis/', 'models/sqlite/', 'models/raft/', 'models/primary-backup/'],
+    'gsl/': ['analysis/'],
+    'raft.h': ['models/raft/'],
+    'raft/': ['models/raft/'],
+    'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
+    'sha2.h': ['sim/base/'],
+    'http_parser.h': ['sim/process/protocol/http.c'],
+    'argp.h': ['sim/cli/'],
+    'dlfcn.h': ['models/raft/heap.c',
+                'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
+                'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'sim/process/preload/'],
+    'math.h': ['analysis/', 'reports/'],
+    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'sim/process/preload/'],
+    'threads.h': [],
+}
+# The parts of sim/process, and the parts that each may use. check_order proves that they form no cycle.
+PROCESS = 'sim/process/'
+PARTS = {
+    'shm/': [],
+    'arch/': ['shm/'],
+    'host/': ['shm/', 'arch/'],
+    'deploy/': ['shm/', 'host/'],
+    'protocol/': ['shm/', 'host/', 'deploy/'],
+    'model.c': ['shm/', 'arch/', 'host/', 'deploy/', 'protocol/'],
+    'omitted.c': [],
+    'loader/': ['shm/', 'arch/'],
+    'preload/core/': ['shm/', 'arch/', 'loader/'],
+    'preload/fs/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
+    'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
+    'preload/libc/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/', 'preload/net/'],
+}
+ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/host/', 'models/models.h', 'sim/include/squall.h']
+SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h']  # with programs
+# Every part may include the tables of options, which are plain data.
+OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
+for part, used in PARTS.items():
+    is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/'))
+    LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + (SHARED if is_in_program else ENGINE + OPTIONS)
+# A part may reach a higher one only through these: a table of handlers or operations, or a function that each
+# executable defines for itself.
+CALLBACKS = re.compile(r'sys_\w+|\w+_ops|shm_assert_failed|loader_main')
+CPU_SPECIFIC = re.compile(r'\bREG_[RE][A-Z0-9]{1,2}\b|\bgregs\b|\b(?:EM|AUDIT_ARCH)_X86_64\b|__asm__(?: volatile)?\("[^"]')
+
+
+def layer_of(name, table):
+    return max((prefix for prefix in table if name.startswith(prefix)), key=len, default='')
+
+
+def resolve(name, target):
+    """The path of an included file from the root. The compiler first looks beside the including file."""
+    for directory in (os.path.dirname(name), '.', 'sim/include'):
+        path = os.path.normpath(os.path.join(directory, target))
+        if os.path.exists(path):
+            return path
+    return None
+
+
+def check_includes(name, text):
+    layer = layer_of(name, LAYERS)
+    for number, line in enumerate(text.split('\n'), 1):
+        match = re.match(r'\s*#\s*include\s*([<"])([^>"]+)[>"]', line)
+        if not match:
+            continue
+        target = match[2]
+        path = resolve(name, target) if match[1] == '"' else os.path.normpath(os.path.join('sim/include', target))
+        if match[1] == '"' or os.path.exists(path):
+            if path is None or not path.startswith(tuple(LAYERS[layer])):
+                yield f'{name}:{number}: {layer} must not include "{target}"'
+        for header, places in LIBRARIES.items():
+            if target.startswith(header) and match[1] == '<' and not name.startswith(tuple(places)):
+                yield f'{name}:{number}: <{target}> may be included only in {places}'
+
+
+def check_cpu(name, text):
+    if name.startswith(PROCESS) and not name.startswith(PROCESS + 'arch/'):
+        for number, line in enumerate(text.split('\n'), 1):
+            if CPU_SPECIFIC.search(line):
+                yield f'{name}:{number}: registers and assembly belong in {PROCESS}arch/'
+
+
+def check_order(parts):
+    """A part may use only parts that are listed before it."""
+    names = list(parts)
+    for index, part in enumerate(names):
+        for later in sorted(set(parts[part]) - set(names[:index])):
+            yield f'{PROCESS}{part}: uses {later}, which may form a cycle'
+
+
+def check_calls(symbols):
+    """`symbols` has (source, symbol, is_defined) for one executable. A shared header can hide a call from the
+    check of includes."""
+    owners = {symbol: layer_of(source[len(PROCESS):], PARTS) for source, symbol, is_defined in symbols if is_defined}
+    for source, symbol, is_defined in symbols:
+        part = layer_of(source[len(PROCESS):], PARTS)
+        owner = owners.get(symbol, part)
+        if not is_defined and owner not in (part, *PARTS[part]) and not CALLBACKS.fullmatch(symbol):
+            yield f'{source}: {part} must not use {symbol} of {owner}'
+
+
+def symbols_of(directory, names):
+    """The hidden symbols of the objects in a build directory. Interposed libc functions are not hidden."""
+    sources = {os.path.join(directory, name[:-1] + 'o'): name for name in names
+               if name.startswith(PROCESS) and name.endswith('.c')}
+    for path, source in sources.items():
+        if os.path.exists(path):
+            table = subprocess.run(['readelf', '-sW', path], check=True, capture_output=True, text=True).stdout
+            for visibility, section, symbol in re.findall(r' GLOBAL +(\w+) +(\w+) (\S+)$', table, re.M):
+                if section == 'UND' or visibility == 'HIDDEN':
+                    yield source, symbol, section != 'UND'
+
+
+def check_cycles(build, names):
+    yield from check_order(PARTS)
+    for directory in (build, build + '/preload'):
+        yield from check_calls(list(symbols_of(directory, names)))
+
+
+def check_checker():
+    """Gives the checks above code that they must reject, and code that they must accept."""
+    host, tcp = PROCESS + 'host/run.c', PROCESS + 'preload/net/socket.c'
+    includes = [
+        ('models/quorum/quorum.c', '"../../reports/report.h"', False),
+        ('models/quorum/quorum.c', '"../../sim/host/node.h"', False),
+        ('models/quorum/quorum.c', '"../shared/../../sim/base/base.h"', False),
+        ('models/quorum/quorum.c', '<../host/node.h>', False),
+        ('models/quorum/quorum.c', '"missing.h"', False),
+        ('models/quorum/quorum.c', '<yaml.h>', False),
+        ('models/quorum/quorum.c', '"../plant.h"', True),
+        ('sim/base/text.c', '"sim/base/../host/node.h"', False),
+        (host, '"../deploy/log.h"', False),
+        (host, '"sim/process/protocol/protocol.h"', False),
+        (host, '"sim/host/program.h"', True),
+        (tcp, '"sim/host/program.h"', False),
+        (PROCESS + 'preload/core/task.c', '"sim/process/preload/net/socket.h"', False),
+    ]
+    cases = [(f'{name} with {target}', check_includes(name, f'#include {target}'), is_allowed)
+             for name, target, is_allowed in includes]
+    log = PROCESS + 'deploy/log.c'
+    cases += [
+        ('a call from host/ to deploy/', check_calls([(log, 'f', True), (host, 'f', False)]), False),
+        ('a call from deploy/ to host/', check_calls([(host, 'f', True), (log, 'f', False)]), True),
+        ('a cycle of parts', check_order({'a/': ['b/'], 'b/': ['a/']}), False),
+        ('a register outside arch/', check_cpu(tcp, 'machine->gregs[REG_RAX] = 0;'), False),
+    ]
+    for title, found, is_allowed in cases:
+        if bool(list(found)) == is_allowed:
+            yield f'tests/tidy/layers.py: {"rejects" if is_allowed else "accepts"} {title}'
