@@ -42,6 +42,7 @@ static const char *escape(const char *data, size_t size)
 static void keep_bytes(struct sq_env *env, struct log_splitter *splitter, const char *data,
                        size_t size)
 {
+    SHM_ASSERT(splitter->size + size <= LOG_LINE_MAX);
     if (splitter->size + size > splitter->capacity) {
         splitter->capacity = 2 * (splitter->size + size);
         splitter->data = env->mem->realloc(env, splitter->data, splitter->capacity);
@@ -55,6 +56,7 @@ static void keep_bytes(struct sq_env *env, struct log_splitter *splitter, const 
 void log_split(struct process *process, struct log_splitter *splitter, const char *data,
                size_t size)
 {
+    SHM_ASSERT(splitter->on_line != NULL && splitter->size <= LOG_LINE_MAX);
     while (size > 0) {
         const size_t room = LOG_LINE_MAX - splitter->size;
         const char *end = memchr(data, '\n', size <= room ? size : room + 1);
@@ -82,6 +84,7 @@ void log_split_end(struct process *process, struct log_splitter *splitter)
     if (splitter->size > 0) {
         log_split(process, splitter, "\n", 1);
     }
+    SHM_ASSERT(splitter->size == 0);
     process->env->mem->free(process->env, splitter->data);
     splitter->data = NULL;
     splitter->capacity = 0;
@@ -95,6 +98,7 @@ static bool is_inside_character(char byte)
 /* A long line keeps its start, which names the event, and its end, which often has the cause. */
 static void keep_line(struct log *log, const char *line)
 {
+    SHM_ASSERT(line[0] != '\0');
     char *kept = log->last[log->kept++ % KEPT_LINES];
     const size_t length = strlen(line);
     if (length < KEPT_SIZE) {
@@ -109,11 +113,13 @@ static void keep_line(struct log *log, const char *line)
     while (is_inside_character(line[tail])) {
         tail++;
     }
+    SHM_ASSERT(head < tail && tail <= length);
     (void)snprintf(kept, KEPT_SIZE, "%.*s...%s", (int)head, line, line + tail);
 }
 
 static void on_line(struct process *process, void *context, const char *line)
 {
+    SHM_ASSERT(process->log != NULL);
     (void)context;
     program_print(process->env, line);
     if (line[0] != '\0') {
@@ -154,6 +160,7 @@ static void remove_source(struct process *process, struct source **link)
 void log_write(struct process *process, struct shm_writer writer, bool is_assertions,
                const char *data, size_t size)
 {
+    SHM_ASSERT(writer.pid > 0);
     const uint64_t source = (uint64_t)writer.description << 32 | (uint32_t)writer.pid |
                             (is_assertions ? LOG_ASSERTIONS : 0);
     struct sq_env *env = process->env;
@@ -225,6 +232,7 @@ void log_last_lines(const struct process *process, char *text, size_t room)
         }
         first--;
     }
+    SHM_ASSERT(room > 0 && end - first <= KEPT_LINES);
     text[0] = '\0';
     for (size_t at = 0; first < end; first++) {
         at += (size_t)snprintf(text + at, room - at, INDENT "%s", log->last[first % KEPT_LINES]);

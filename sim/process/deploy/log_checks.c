@@ -48,6 +48,7 @@ void log_checks_read_line(struct process *process, const char *line)
     struct sq_env *env = process->env;
     const struct sq_value *probes = &env->options[OPTION_PROBES];
     const struct sq_value *forbidden = &env->options[OPTION_FORBIDDEN_LOG];
+    SHM_ASSERT(probes->number % 2 == 0 && forbidden->number % 2 == 0);
     const char *name = probes->text;
     for (int64_t i = 0; i < probes->number; i += 2, name = next_text(next_text(name))) {
         if (pattern_matches(next_text(name), line)) {

@@ -22,6 +22,7 @@
 /* The first value with this name in a map, after the value `last` unless that is NULL. */
 static const char *next_value(const struct sq_value *map, const char *name, const char *last)
 {
+    SHM_ASSERT(map->number % 2 == 0);
     const char *key = map->text;
     for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
         if ((last == NULL || key > last) && strcmp(key, name) == 0) {
@@ -161,6 +162,7 @@ static void stop(struct sq_env *env, void *unused)
     (void)unused;
     (void)snprintf(event, sizeof(event), "sending %s", name);
     print_event(process, "squall", event);
+    SHM_ASSERT(parse_status(name) >= 0);
     process->stop_signal = WTERMSIG(parse_status(name));
     if (!launch_signal(process, SHM_FIRST_PID, process->stop_signal)) {
         env->fiber->exit(env); /* the node has no main program */
@@ -206,6 +208,7 @@ static struct signature sign_exit(const struct process *process)
 
 void operate_exit(struct process *process)
 {
+    SHM_ASSERT(process->end[0] != '\0');
     struct sq_env *env = process->env;
     const int status = process->end_status & ~WCOREFLAG;
     const int signal = process->stop_signal;
@@ -244,6 +247,7 @@ static void finish(struct sq_env *env)
 
 void operate_begin(struct process *process)
 {
+    SHM_ASSERT(process->stalls == NULL);
     static const struct operator_ops ops = {.stop = stop, .run = run_job, .finish = finish};
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);

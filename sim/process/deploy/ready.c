@@ -45,6 +45,7 @@ static void **slot_of(struct process *process)
 
 static struct ready *ready_of(struct process *process)
 {
+    SHM_ASSERT(*slot_of(process) != NULL);
     return *slot_of(process);
 }
 
@@ -55,6 +56,7 @@ static uint32_t count_of(const struct sq_value *conditions)
 
 static struct condition condition_at(const struct sq_value *conditions, uint32_t index)
 {
+    SHM_ASSERT(index < count_of(conditions));
     const char *text = conditions->text;
     for (uint32_t i = 0; i < 2 * index; i++) {
         text += strlen(text) + 1;
@@ -105,6 +107,7 @@ const char *ready_refuse(const struct sq_value *conditions)
 
 void ready_fail(struct process *process, const char *what, struct signature_program cause)
 {
+    SHM_ASSERT(cause.phrase != NULL);
     char lines[VIOLATION_BYTES];
     char text[2 * VIOLATION_BYTES];
     size_t length = (size_t)snprintf(text, sizeof(text), "%.400s" PHRASE_OUTPUT, what);
@@ -151,6 +154,7 @@ static void end_command(struct process *process, void *context, const struct she
 {
     struct ready *ready = context;
     const sq_time longer_ns = ready->pause_ns * 3 / 2;
+    SHM_ASSERT(ready->is_running);
     ready->is_running = false;
     (void)snprintf(ready->failure, sizeof(ready->failure), "%s",
                    result->failure != NULL ? result->failure : "");
@@ -165,6 +169,7 @@ static void end_command(struct process *process, void *context, const struct she
 static void start_command(struct process *process, uint32_t index, const char *command)
 {
     struct ready *ready = ready_of(process);
+    SHM_ASSERT(index < CONDITIONS_MAX && (ready->held >> index & 1) == 0);
     if (!ready->is_running && process->env->clock->monotonic(process->env) >= ready->due_ns) {
         ready->is_running = true;
         ready->command = index;
@@ -238,6 +243,7 @@ void ready_begin(struct process *process)
 {
     struct sq_env *env = process->env;
     if (startup_awaits(env)) {
+        SHM_ASSERT(*slot_of(process) == NULL);
         *slot_of(process) = env->mem->alloc(env, sizeof(struct ready));
         *ready_of(process) = (struct ready){.pause_ns = PAUSE_NS_MIN};
         env->fiber->spawn(env, poll_conditions, NULL);

@@ -22,6 +22,7 @@ static const struct {
 /* Looks among the first `count` words. */
 static bool find_word(const char *word, size_t count, enum sq_role *role)
 {
+    SHM_ASSERT(count <= sizeof(words) / sizeof(words[0]));
     for (size_t i = 0; i < count; i++) {
         if (strcasecmp(word, words[i].word) == 0) {
             *role = words[i].role;
@@ -127,6 +128,7 @@ static void on_probe_done(struct process *process, void *context, const struct s
     while (words[index].role != answer.role) {
         index++;
     }
+    SHM_ASSERT(index < KEY_COUNT);
     (void)snprintf(text, sizeof(text), "[roleCommand] %s",
                    result->failure != NULL ? result->failure
                    : answer.is_found       ? words[index].word
@@ -141,6 +143,7 @@ static void on_probe_done(struct process *process, void *context, const struct s
 
 void roles_probe(struct process *process)
 {
+    SHM_ASSERT(has_probe(process));
     shell_start(process,
                 &(struct shell_options){.command = process->env->options[OPTION_ROLE_COMMAND].text,
                                         .collects = true,

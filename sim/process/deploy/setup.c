@@ -33,6 +33,7 @@ uint64_t setup_hash(const struct sq_value *options, uint64_t hash)
 
 static void on_exit_of_command(struct process *process, void *context, int status)
 {
+    SHM_ASSERT(startup_is_setup(process->env));
     char how[64];
     char text[96];
     (void)context;
@@ -61,6 +62,7 @@ void setup_start(struct process *process)
 {
     struct sq_env *env = process->env;
     const struct sq_value *command = &env->options[OPTION_SETUP];
+    SHM_ASSERT(startup_is_setup(env) && command->number > 0);
     const char **words = env->mem->alloc(env, ((size_t)command->number + 1) * sizeof(*words));
     const char *word = command->text;
     for (int64_t i = 0; i < command->number; i++, word = next_text(word)) {

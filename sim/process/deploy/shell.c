@@ -45,6 +45,7 @@ static void on_line(struct process *process, void *context, const char *line)
 static void on_stdout(struct process *process, void *context, const char *data, size_t size)
 {
     struct shell *shell = context;
+    SHM_ASSERT(shell->size <= shell->capacity);
     if (!shell->options.collects) {
         log_split(process, &shell->out, data, size);
     } else if (shell->size + size > SHELL_OUTPUT_MAX) {
@@ -75,6 +76,7 @@ static void on_exit_status(struct process *process, void *context, int status)
     char failure[sizeof(how) + sizeof(shell->last_line) + 2];
     struct shell **link = &process->shells;
     while (*link != shell) {
+        SHM_ASSERT(*link != NULL);
         link = &(*link)->next;
     }
     *link = shell->next;
@@ -100,6 +102,7 @@ static void on_exit_status(struct process *process, void *context, int status)
 
 void shell_start(struct process *process, const struct shell_options *options)
 {
+    SHM_ASSERT(options->command != NULL && options->on_done != NULL);
     static const char *const variables[] = {MAINPID(SHM_FIRST_PID), NULL};
     const char *const words[] = {"/bin/sh", "-c", options->command, NULL};
     struct sq_env *env = process->env;
@@ -131,6 +134,7 @@ void shell_expire(struct process *process)
 {
     const sq_time now = process->env->clock->monotonic(process->env);
     for (struct shell *shell = process->shells; shell != NULL; shell = shell->next) {
+        SHM_ASSERT(shell->pid > 0);
         const sq_time left = shell->deadline > now ? shell->deadline - now : 0;
         /* Only a timer that has fired cannot be moved. */
         if (!shell->has_timed_out &&

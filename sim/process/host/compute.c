@@ -4,6 +4,7 @@
 void compute_begin(struct process *process)
 {
     struct shm_compute *compute = &process->shm->compute;
+    SHM_ASSERT(!compute->has_costs && compute->threads == 0);
     for (int cost = 0; cost < COST_COUNT; cost++) {
         compute->cost_ns[cost] = process->env->options[OPTION_COST_REQUEST + cost].number;
         compute->has_costs = compute->has_costs || compute->cost_ns[cost] > 0;
@@ -28,6 +29,7 @@ static void finish(struct sq_env *env, void *argument)
 static void work(struct sq_env *env, void *argument)
 {
     const struct shm_thread *thread = argument;
+    SHM_ASSERT(thread->is_computing);
     env->cpu->work(env, thread->owed_ns);
     env->fiber->post(env, finish, argument);
 }

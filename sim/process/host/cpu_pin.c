@@ -3,6 +3,8 @@
  * The kernel chooses the CPU, because only it knows about other workers and other commands. */
 #include "sim/process/host/cpu_pin.h"
 
+#include "sim/process/shm/shm_base.h"
+
 #include <sched.h>
 #include <stdbool.h>
 #include <sys/syscall.h>
@@ -32,6 +34,7 @@ void cpu_pin_acquire(void)
 
 void cpu_pin_release(void)
 {
+    SHM_ASSERT(holders > 0);
     if (--holders == 0 && is_pinned) {
         sched_setaffinity(0, sizeof(allowed), &allowed);
         is_pinned = false;

@@ -360,6 +360,7 @@ void launch_begin(struct process *process)
 static void start_real(struct process *process, const struct executable *program,
                        const char *const *const lists[2], uint32_t slot)
 {
+    SHM_ASSERT(slot < process->shm->threads && program->word_count > 0);
     struct sq_env *env = process->env;
     const struct sq_value *values = env->options;
     struct start start = {
@@ -404,6 +405,7 @@ static void start_real(struct process *process, const struct executable *program
 /* Fills a free process and a free slot. Returns the slot; SHM_THREADS: the node is full. */
 static uint32_t add_process(struct process *process, int32_t pid, const struct shm_streams *streams)
 {
+    SHM_ASSERT(pid >= SHM_FIRST_PID);
     struct shm *shm = process->shm;
     const sq_time now = process->env->clock->monotonic(process->env);
     /* A process that has flushed the outbox may be ending, and still read its free slots. */

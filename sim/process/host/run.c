@@ -44,6 +44,7 @@ static void check_host(struct process *process)
 
 static void set_status(struct process *process, int status)
 {
+    SHM_ASSERT(WIFEXITED(status) || WIFSIGNALED(status));
     process->end_status = status;
     process->has_status = true;
     spawn_describe_status(status, process->end, sizeof(process->end));
@@ -86,6 +87,7 @@ static int64_t cpu_time_of(pid_t pid)
  * so that later processes can join the group. */
 static void reap(struct process *process, pid_t pid)
 {
+    SHM_ASSERT(pid > 0 && process->shm->unreaped > 0);
     siginfo_t info;
     process->reaped_cpu_ns += cpu_time_of(pid);
     while (waitid(P_PID, (id_t)pid, &info, WEXITED | (pid == process->pid ? WNOWAIT : 0)) < 0 &&
@@ -268,6 +270,7 @@ static void save_stalls(struct process *process)
 
 static void digest_calls(struct process *process, uint64_t calls, uint64_t history)
 {
+    SHM_ASSERT(calls >= process->calls_seen);
     if (calls != process->calls_seen) {
         process->env->trace->see(process->env, SQ_SEE_COUNTER, calls - process->calls_seen, history,
                                  0, "process.calls");
@@ -382,6 +385,7 @@ static void run(struct process *process, bool is_timer)
 {
     struct sq_env *env = process->env;
     struct shm *shm = process->shm;
+    SHM_ASSERT(shm != NULL && process->hooks != NULL);
     struct shm_step step = {0};
     if (process->is_running) { /* reentered by an immediate response; the outer call sees it */
         return;

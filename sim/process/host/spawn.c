@@ -44,6 +44,7 @@ int32_t launch_spawn(struct process *process, const struct spawn_options *option
         }
         return pid;
     }
+    SHM_ASSERT(*link_of(process, pid) == NULL);
     struct spawned *spawned = process->env->mem->alloc(process->env, sizeof(*spawned));
     *spawned =
         (struct spawned){process->spawned, pid, input, shm->net.socket[input].inode, *options};

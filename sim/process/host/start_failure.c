@@ -52,7 +52,8 @@ void start_failure_report(struct process *process, const struct shm_process *fai
     char text[START_MESSAGE_SIZE + 256];
     if (describe((enum start_failure)status) == NULL) {
         launch_stop(process);
-        bug_report("the loader or the preloaded library has failed on %s", process->env->name);
+        bug_report("the loader or the preloaded library has failed on %s%s%.80s",
+                   process->env->name, message[0] != '\0' ? ": " : "", message);
     }
     if (status == START_NO_MEMORY && data_limit != 0 && data_limit != RLIM_INFINITY) {
         (void)snprintf(text, sizeof(text),

@@ -11,11 +11,6 @@ static uint64_t page_start(uint64_t address)
     return address & ~(uint64_t)(PAGE_BYTES - 1);
 }
 
-static uint64_t page_end(uint64_t address)
-{
-    return page_start(address + PAGE_BYTES - 1);
-}
-
 static void read_at(long file, void *data, size_t size, uint64_t offset)
 {
     if (REAL(SYS_pread64, file, ARG(data), (long)size, (long)offset) != (long)size) {

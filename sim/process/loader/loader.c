@@ -19,6 +19,13 @@ void loader_fail(enum start_failure cause)
     }
 }
 
+void shm_assert_failed(const char *condition, const char *file, uint32_t line)
+{
+    (void)file, (void)line;
+    loader_explain(condition, text_length(condition));
+    loader_fail(START_BUG);
+}
+
 void loader_explain(const char *text, size_t size)
 {
     static size_t used;

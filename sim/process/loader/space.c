@@ -15,11 +15,6 @@
 #define GROWTH_BYTES  (UINT64_C(8) << 20)      /* that stay free below a MAP_GROWSDOWN mapping */
 #define IGNORED_FLAGS (MAP_LOCKED | MAP_STACK) /* their effects depend on the host */
 
-static uint64_t page_end(uint64_t address)
-{
-    return (address + PAGE_BYTES - 1) & ~(uint64_t)(PAGE_BYTES - 1);
-}
-
 static struct space_range range_of(long start, long size)
 {
     return (struct space_range){(uint64_t)start, (uint64_t)start + page_end((uint64_t)size)};
@@ -61,6 +56,7 @@ static uint32_t first_after(const struct space *space, uint64_t address)
 /* Turns `removed` entries from `at` on into `added` entries, which the caller fills. */
 static void splice(struct space *space, uint32_t at, uint32_t removed, uint32_t added)
 {
+    SHM_ASSERT(at + removed <= space->count && space->count - removed + added <= SPACE_RANGES);
     const uint32_t later = space->count - at - removed;
     for (uint32_t i = 0; i < later && removed != added; i++) {
         const uint32_t moved = added < removed ? i : later - 1 - i;
@@ -71,6 +67,7 @@ static void splice(struct space *space, uint32_t at, uint32_t removed, uint32_t 
 
 static void mark_used(struct space *space, struct space_range range)
 {
+    SHM_ASSERT(range.start < range.end && (range.start | range.end) % PAGE_BYTES == 0);
     const uint32_t first = first_after(space, range.start - 1);
     uint32_t last = first;
     for (; last < space->count && space->range[last].start <= range.end; last++) {
@@ -79,6 +76,7 @@ static void mark_used(struct space *space, struct space_range range)
         range.end = old.end > range.end ? old.end : range.end;
     }
     splice(space, first, last - first, 1);
+    SHM_ASSERT(first == 0 || space->range[first - 1].end < range.start);
     space->range[first] = range;
 }
 
@@ -92,6 +90,7 @@ static void mark_free(struct space *space, struct space_range range)
     if (last == first || size_of(range) == 0) {
         return;
     }
+    SHM_ASSERT((range.start | range.end) % PAGE_BYTES == 0);
     const struct space_range below = {space->range[first].start, range.start};
     const struct space_range above = {range.end, space->range[last - 1].end};
     const uint32_t has_below = below.start < below.end;
@@ -144,6 +143,7 @@ static bool is_available(const struct space *space, struct space_range range)
 /* The highest free addresses within a range; 0: it has no room. */
 static uint64_t find_room(const struct space *space, struct space_range within, uint64_t size)
 {
+    SHM_ASSERT(size > 0 && size % PAGE_BYTES == 0);
     uint64_t end = within.end;
     uint32_t i = first_after(space, end);
     if (i < space->count && space->range[i].start < end) {
@@ -173,6 +173,7 @@ static long checked(struct space *space, long result, uint64_t bytes)
 
 void space_init(struct space *space)
 {
+    SHM_ASSERT(space->count == 0);
     space->heap_end = HEAP_ADDRESS;
     space->limit_bytes = UINT64_MAX;
 }
@@ -258,6 +259,7 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     long result = REAL(SYS_mmap, (long)range.start, arg[1], arg[2], flags, arg[4], arg[5]);
     result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
     if (result >= 0) {
+        SHM_ASSERT((uint64_t)result == range.start);
         mark_used(space, range);
     }
     return checked(space, result, size_of(range));
@@ -329,6 +331,7 @@ long space_remap(struct space *space, const long *arg)
     const long flags = is_fixed || new.start != old.start ? arg[3] | MREMAP_FIXED : 0;
     const long result = REAL(SYS_mremap, arg[0], arg[1], arg[2], flags, (long)new.start);
     if (result >= 0) {
+        SHM_ASSERT((uint64_t)result == new.start);
         mark_free(space, old);
         mark_used(space, new);
     }
@@ -337,6 +340,7 @@ long space_remap(struct space *space, const long *arg)
 
 long space_break(struct space *space, const long *arg)
 {
+    SHM_ASSERT(space->heap_end >= HEAP_ADDRESS);
     const uint64_t wanted = (uint64_t)arg[0];
     if (wanted < HEAP_ADDRESS || wanted > space->heap_end + SPACE_COMMIT_BYTES) {
         return (long)space->heap_end;

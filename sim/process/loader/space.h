@@ -7,6 +7,9 @@
 #ifndef SQUALL_LOADER_SPACE_H
 #define SQUALL_LOADER_SPACE_H
 
+#include "sim/process/shm/shm_base.h"
+#include "sim/process/shm/shm_layout.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -31,6 +34,11 @@ enum space_part {
     SPACE_PROGRAM,
     SPACE_OWN,
 };
+
+static inline uint64_t page_end(uint64_t address)
+{
+    return (address + PAGE_BYTES - 1) & ~(uint64_t)(PAGE_BYTES - 1);
+}
 
 /* The memory of `space` must be zeroed. */
 void space_init(struct space *space);

@@ -92,6 +92,7 @@ const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_bas
     const size_t pointers = (size_t)((char **)initial.vector - initial.words);
     const size_t size =
         (1 + pointers) * sizeof(long) + sizeof(struct tail) + strings_size + name_size;
+    SHM_ASSERT(initial.variable > strings && pointers >= 2);
     const long start = STACK_END - (long)(size / STRIDE_BYTES + 1) * STRIDE_BYTES;
     const long spare = spare_bytes();
     loader_map(
@@ -102,6 +103,7 @@ const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_bas
     long *stack = POINTER(long, start);
     char **lists = (char **)(stack + 1);
     struct tail *tail = (struct tail *)(lists + pointers);
+    SHM_ASSERT((uintptr_t)(tail->strings + strings_size + name_size) <= STACK_END);
     stack[0] = initial.variables - initial.words - 1;
     for (size_t i = 0; i < pointers; i++) {
         lists[i] = initial.words[i] != NULL ? tail->strings + (initial.words[i] - strings) : NULL;

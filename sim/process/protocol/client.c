@@ -135,6 +135,7 @@ static void make_printable(char *text)
 /* Ends the node with a violation of process.replies. */
 static void reject_line(struct process *process, const struct copy *copy, const char *reason)
 {
+    SHM_ASSERT(copy->line != NULL);
     char request[CLIENT_REQUEST_SIZE] = "none";
     char text[640];
     if (copy->job != NULL) {
@@ -381,6 +382,7 @@ static void on_stdout(struct process *process, void *context, const char *data, 
 {
     struct sq_env *env = process->env;
     struct copy *copy = context;
+    SHM_ASSERT(copy->state != COPY_DOWN);
     if (copy->line_size + size >= copy->line_capacity) {
         copy->line_capacity = 2 * (copy->line_size + size) + 256;
         copy->line = env->mem->realloc(env, copy->line, copy->line_capacity);
@@ -523,6 +525,7 @@ static void kill_stuck(struct process *process, struct copy *copy)
 static void test_flush(struct process *process, struct copy *copy)
 {
     struct client *client = client_of(process);
+    SHM_ASSERT(!client->is_testing_flush);
     run_until_idle(process);
     if (client->has_responded || copy->state != COPY_BUSY ||
         !launch_awaits_input(process, copy->pid)) {
@@ -571,6 +574,7 @@ static void start_copies(struct process *process)
 {
     struct sq_env *env = process->env;
     const uint32_t count = (uint32_t)env->options[OPTION_COPIES].number;
+    SHM_ASSERT(client_of(process) == NULL && count > 0);
     const size_t size = sizeof(struct client) + count * sizeof(struct copy);
     struct client *client = memset(env->mem->alloc(env, size), 0, size);
     client->end = &client->first;

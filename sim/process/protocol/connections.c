@@ -8,6 +8,7 @@
 
 static uint32_t session_connections(const struct process *process)
 {
+    SHM_ASSERT(process->env->options[OPTION_CONNECTIONS].number > 0);
     return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
 }
 

@@ -228,6 +228,7 @@ static void etcd_request(struct process *process, const struct sq_request *reque
     struct sq_env *env = process->env;
     struct sq_kv_request asked = {.kind = 0};
     const uint32_t count = sq_steps_count(request->data, request->size, &asked);
+    SHM_ASSERT(etcd->body.size == 0 && count <= SQ_STEPS_MAX);
     if (is_for_watch(request, count)) {
         etcd_watch_request(etcd, request, count);
         return;
@@ -309,6 +310,7 @@ static void etcd_timer(struct process *process, uint64_t tag)
 
 static void etcd_start(struct process *process)
 {
+    SHM_ASSERT(process->protocol_state == NULL);
     struct sq_env *env = process->env;
     struct etcd *etcd = env->mem->alloc(env, sizeof(*etcd));
     *etcd = (struct etcd){.status_call = {.on_event = on_status}, .process = process, .env = env};

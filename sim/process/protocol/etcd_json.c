@@ -63,6 +63,7 @@ void etcd_write_rest_of_space(struct etcd *etcd, struct etcd_key key)
 
 void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, size_t size)
 {
+    SHM_ASSERT(numbers != NULL || count == 0);
     struct http_buffer *plain = &etcd->plain;
     plain->size = 0;
     for (size_t i = 0; i < count; i++) {

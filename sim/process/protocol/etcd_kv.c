@@ -295,6 +295,7 @@ static enum sq_status on_direct(struct etcd_call *call, const char *result)
 
 static void write_comparison(struct etcd *etcd, const struct sq_step *step)
 {
+    SHM_ASSERT(step->kind == SQ_STEP_COMPARE);
     if (step->other == 0) {
         etcd_write_guard(etcd, key_of(step), true, 0);
         return;

@@ -8,6 +8,7 @@
 
 static enum sq_status on_granted(struct etcd_call *call, const char *result)
 {
+    SHM_ASSERT(call->steps[0].kind == SQ_STEP_GRANT);
     struct etcd *etcd = call->etcd;
     const uint64_t ttl_ms = etcd_read_number(etcd, result, "TTL") * MS_PER_S;
     etcd_expect(etcd, etcd_read_number(etcd, result, "ID") == call->steps[0].value,

@@ -191,6 +191,7 @@ static bool take_events(struct etcd_watch *watch, const struct sq_step *step)
 
 void etcd_watch_request(struct etcd *etcd, const struct sq_request *request, uint32_t step_count)
 {
+    SHM_ASSERT(step_count == 1 || step_count == 2);
     struct sq_env *env = etcd->env;
     const struct sq_step step = sq_steps_at(request->data, 0);
     struct etcd_watch **place = find(etcd, step.other);

@@ -27,6 +27,7 @@ struct http_link {
 
 void *http_buffer_extend(struct sq_env *env, struct http_buffer *buffer, size_t size)
 {
+    SHM_ASSERT(buffer->size <= buffer->capacity);
     if (buffer->size + size >= buffer->capacity) {
         buffer->capacity = 2 * (buffer->size + size) + 256;
         buffer->data = env->mem->realloc(env, buffer->data, buffer->capacity);
@@ -72,6 +73,7 @@ static void disconnect(struct http_link *link)
 static void raise_event(struct http_link *link, struct http_call *call, enum http_event event,
                         const char *text)
 {
+    SHM_ASSERT(call->on_event != NULL);
     call->status = link->parser.status_code;
     link->is_in_event = true;
     call->on_event(call, event, text);
@@ -116,6 +118,7 @@ static bool has_room(struct process *process, const struct http_client *client)
 /* Prefers an open connection. NULL: nothing listens. */
 static struct http_link *take_link(struct process *process, struct http_client *client)
 {
+    SHM_ASSERT(client->port > 0 && client->port <= UINT16_MAX);
     struct sq_env *env = process->env;
     struct http_link *unused = NULL;
     for (struct http_link *link = client->links; link != NULL; link = link->next) {
@@ -241,6 +244,7 @@ static int on_body(http_parser *parser, const char *data, size_t size)
 static int on_complete(http_parser *parser)
 {
     struct http_link *link = parser->data;
+    SHM_ASSERT(!link->is_complete);
     link->is_complete = true;
     http_parser_pause(parser, 1);
     return 0;

@@ -95,6 +95,7 @@ static void write_message(struct process *process, uint64_t id, const char *body
         snprintf(line, sizeof(line),
                  "{\"src\":\"c%u\",\"dest\":\"%s\",\"body\":{\"msg_id\":%" PRIu64 ",%s}}",
                  own_client(env), env->name, id, body);
+    SHM_ASSERT(length > 0 && (size_t)length < sizeof(line));
     write_line(process, line, (size_t)length);
 }
 
@@ -548,6 +549,7 @@ static void answer(struct process *process, struct asked *asked, const char *bod
 /* Handles the reply to `init` or `topology`. */
 static void hear_beginning(struct process *process, uint64_t id, const char *body)
 {
+    SHM_ASSERT(id == INIT_ID || id == TOPOLOGY_ID);
     const char *found = json_find(body, "text");
     const char *why = found != NULL ? found : "null";
     const char *request = id == INIT_ID ? "init" : "topology";

@@ -152,6 +152,7 @@ static bool is_padding(long memory, uintptr_t address, long size)
  * keep trapping. */
 static void patch(struct segment *segment, uintptr_t site, size_t moved)
 {
+    SHM_ASSERT(site - moved >= segment->start && segment->free >= segment->end);
     uint8_t code[TRAMPOLINE_MAX];
     uint8_t jump[JUMP_BYTES];
     const uintptr_t trampoline = segment->free;

@@ -7,6 +7,7 @@
 
 void compute_add(enum program_cost cost, int64_t count)
 {
+    SHM_ASSERT(cost < COST_COUNT && count >= 0);
     if (shm->compute.has_costs) {
         const int64_t ns = shm->compute.cost_ns[cost] * count;
         thread_self()->owed_ns += cost == COST_KIB ? ns / COST_KIB_BYTES : ns;
@@ -25,6 +26,7 @@ void compute_requests(struct shm_socket *socket, size_t size)
 {
     if (shm->compute.has_costs && size > 0) {
         const uint32_t count = (uint32_t)(socket->messages * size / (size + shm_unread(socket)));
+        SHM_ASSERT(count <= socket->messages);
         socket->messages -= count;
         compute_add(COST_REQUEST, count);
         meter_requests(count);
@@ -33,6 +35,7 @@ void compute_requests(struct shm_socket *socket, size_t size)
 
 int64_t compute_end_call(void)
 {
+    SHM_ASSERT(shm->compute.has_costs);
     struct shm_thread *thread = thread_self();
     const int64_t before_ns = thread->owed_ns;
     compute_add(COST_CALL, is_clock_call() ? 0 : 1);
@@ -56,6 +59,7 @@ void compute_pay(void)
     const bool ends_slice = thread->cpu_ns % SLICE_NS < thread->owed_ns;
     outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .compute = {(uint32_t)self}}, NULL);
     SHM_ASSERT(!compute->is_full);
+    SHM_ASSERT(compute->threads < shm->files.cpus);
     thread->is_computing = true;
     compute->is_full = ++compute->threads == shm->files.cpus;
     scheduler_delay(SHM_NEVER - shm->now_ns);

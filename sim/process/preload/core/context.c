@@ -7,6 +7,7 @@
 
 void context_mask_samples(int how)
 {
+    SHM_ASSERT(how == SIG_BLOCK || how == SIG_UNBLOCK);
     const uint64_t signals = SIGNAL_BIT(SHM_SAMPLE_SIGNAL);
     REAL(SYS_rt_sigprocmask, how, ARG(&signals), 0, sizeof(signals));
 }

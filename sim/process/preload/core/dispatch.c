@@ -107,6 +107,7 @@ static long run_handler(long number, const long *arg)
 long syscall_run(long number, const struct syscall_args *args)
 {
     struct thread_private *own = private_self();
+    SHM_ASSERT(own->recovery == NULL);
     shm->running = 0;
     shm->call = (uint32_t)number;
     own->is_uncounted = false;

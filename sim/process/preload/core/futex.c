@@ -69,6 +69,7 @@ static long futex_wait(const long *arg, uint32_t bits)
         return -EAGAIN;
     }
     const int64_t until_ns = deadline_of(timeout, arg[1]);
+    SHM_ASSERT(thread->futex == 0);
     thread->futex = key_of(arg[0], arg[1]);
     thread->futex_bits = bits;
     thread->was_woken = 0;
@@ -209,6 +210,7 @@ static long clear_tid(const long *arg)
 
 void futex_exit(const struct shm_thread *thread)
 {
+    SHM_ASSERT(thread->process == process_self());
     if (thread->robust_list != 0) {
         trap_guarded(release_robust_list, (const long[]){ARG(thread)});
     }

@@ -25,6 +25,7 @@ void limits_begin(void)
 /* The real hard limit stays, so that the program can raise the soft limit again. */
 static void enforce(struct shm_process *process, int resource, uint64_t soft)
 {
+    SHM_ASSERT(process->real_pid > 0);
     struct shm_limit real = {0, 0};
     REAL(SYS_prlimit64, process->real_pid, resource, 0, ARG(&real));
     real.soft = soft < real.hard ? soft : real.hard;
@@ -34,6 +35,7 @@ static void enforce(struct shm_process *process, int resource, uint64_t soft)
 static long set_limit(struct shm_process *process, int resource, struct shm_limit new)
 {
     struct shm_limit *limit = &process->limit[resource];
+    SHM_ASSERT(limit->soft <= limit->hard);
     if (new.soft > new.hard) {
         return -EINVAL;
     }
@@ -170,6 +172,7 @@ long sys_sched_getaffinity(const long *arg)
     if (task_find_process(arg[0]) == SHM_PROCESSES) {
         return -ESRCH;
     }
+    SHM_ASSERT(shm->files.cpus >= 1 && shm->files.cpus <= 64);
     *POINTER(uint64_t, arg[2]) = UINT64_MAX >> (64 - shm->files.cpus);
     return sizeof(long);
 }

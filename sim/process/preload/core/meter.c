@@ -24,6 +24,7 @@ static bool is_starting(const struct shm_process *process)
 
 bool meter_stop(void)
 {
+    SHM_ASSERT(shm->meter.is_on);
     struct meter_totals *totals = &shm->meter.totals;
     struct shm_process *process = own_process();
     /* Programs read the clock so often that timing each reading would distort the result. A busy
@@ -52,6 +53,7 @@ void meter_resume(void)
 
 void meter_fork(struct shm_process *child, int64_t before_ns)
 {
+    SHM_ASSERT(child->state == PROCESS_LIVE && child != own_process());
     child->start =
         (struct shm_start){.is_starting = shm->meter.is_on, .ns = meter_clock() - before_ns};
     shm->meter.totals.own_ns += child->start.ns;

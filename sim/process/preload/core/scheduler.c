@@ -24,6 +24,7 @@ struct shm *shm;
 
 static void give(uint32_t next)
 {
+    SHM_ASSERT(next == SHM_THREADS || next < shm->threads);
     shm_turn *turn = next == SHM_THREADS ? &shm->squall : shm_turn_of(shm, next);
     shm->holder = next;
     if (shm_give(turn)) {
@@ -82,6 +83,7 @@ static bool run_ahead(void)
     if (step.timer_ns <= shm->now_ns || step.timer_ns >= shm->horizon_ns) {
         return false;
     }
+    SHM_ASSERT(shm->reporting == 0);
     outbox_add(&record, &step);
     shm_advance(shm, step.timer_ns + shm->timer_delay_ns);
     if (shm->timer_ns <= shm->now_ns) {
@@ -115,6 +117,7 @@ void scheduler_leave(bool to_squall)
 /* The sibling passes the turn on, because the stack of a free slot may be reused at any time. */
 void scheduler_leave_thread(uint32_t sibling)
 {
+    SHM_ASSERT(shm->thread[sibling].state != THREAD_FREE);
     SHM_ASSERT(thread_self()->state == THREAD_FREE);
     context_switch((uint32_t)self, sibling, shm_pick(shm));
     __builtin_trap();
@@ -152,6 +155,7 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
 
 void scheduler_delay(int64_t ns)
 {
+    SHM_ASSERT(ns >= 0);
     thread_self()->until_ns = shm->now_ns + ns;
     block(THREAD_DELAYED);
 }
@@ -206,6 +210,7 @@ static int64_t draw_stall(void)
     if (shm_random(&stalls->rng) >> 32 >= stalls->probability) {
         return 0;
     }
+    SHM_ASSERT(stalls->max_ns > 0);
     stalls->stalled++;
     return 1 + (int64_t)(shm_random(&stalls->rng) % (uint64_t)stalls->max_ns);
 }
@@ -264,6 +269,7 @@ static int count_spins(uint64_t state)
         seen.spins = 0;
         seen.entries = syscall_entries;
     }
+    SHM_ASSERT(seen.count <= STATES_MAX && seen.spins <= SPINS_MAX);
     uint32_t i = 0;
     while (i < seen.count && seen.states[i] != state) {
         i++;
@@ -287,6 +293,7 @@ bool scheduler_sample(uint64_t state)
     if (spins < 0) {
         return false;
     }
+    SHM_ASSERT(has_turn());
     const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
     const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
     shm->running = 0;

@@ -155,6 +155,7 @@ static void enter_handler(ucontext_t *context, const siginfo_t *info)
     struct shm_thread *thread = thread_self();
     struct shm_action *action = &own_process()->action[info->si_signo];
     const uint64_t itself = (action->flags & SA_NODEFER) != 0 ? 0 : SIGNAL_BIT(info->si_signo);
+    SHM_ASSERT((thread->blocked & SIGNAL_BIT(info->si_signo)) == 0);
     if (!signal_push_frame(context, info,
                            thread->has_saved_mask ? thread->saved_mask : thread->blocked)) {
         task_end(CLD_KILLED, SIGSEGV);
@@ -168,6 +169,7 @@ static void enter_handler(ucontext_t *context, const siginfo_t *info)
 
 void signal_deliver(ucontext_t *context, long restart)
 {
+    SHM_ASSERT(has_turn());
     const struct shm_thread *thread = thread_self();
     const struct shm_process *process = own_process();
     siginfo_t info;
@@ -202,6 +204,7 @@ void signal_deliver(ucontext_t *context, long restart)
 
 void signal_fault(ucontext_t *context, const siginfo_t *info)
 {
+    SHM_ASSERT(info->si_code > 0);
     if (shm_signal_effect(own_process(), info->si_signo) != SIGNAL_IS_HANDLED ||
         (thread_self()->blocked & SIGNAL_BIT(info->si_signo)) != 0) {
         task_end(CLD_KILLED, info->si_signo);
@@ -233,11 +236,14 @@ static long send_signal(const struct shm_signal *signal)
     if (number < 0 || number > SHM_SIGNAL_MAX) {
         return -EINVAL;
     }
+    SHM_ASSERT(signal->thread == SHM_THREADS ||
+               shm->thread[signal->thread].process == signal->process);
     return number == 0 || shm_signal_send(shm, signal) ? 0 : -EAGAIN;
 }
 
 void signal_raise(int signal)
 {
+    SHM_ASSERT(signal >= 1 && signal <= SHM_SIGNAL_MAX);
     struct shm_signal own = signal_from_self(process_self(), signal, SI_USER);
     own.thread = (uint32_t)self;
     send_signal(&own);

@@ -33,6 +33,7 @@ static long set_stack(const ucontext_t *context, stack_t stack)
 {
     struct shm_thread *thread = thread_self();
     const uint32_t mode = (uint32_t)stack.ss_flags & ~AUTODISARM;
+    SHM_ASSERT(thread->stack_size != 0 || thread->stack_base == 0);
     if (is_on_stack(context)) {
         return -EPERM;
     }

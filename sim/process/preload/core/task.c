@@ -97,6 +97,7 @@ void task_publish_title(void)
 {
     const struct resident *resident = RESIDENT;
     const size_t size = resident->strings_size;
+    SHM_ASSERT(resident->strings != NULL);
     if (memcmp(resident->kernel_strings, resident->strings,
                size < TITLE_BYTES ? size : TITLE_BYTES) != 0) {
         memcpy(resident->kernel_strings, resident->strings, size);
@@ -107,6 +108,7 @@ void task_publish_title(void)
 
 static void start_process(struct shm_process *child, const struct clone_args *request)
 {
+    SHM_ASSERT(child->state == PROCESS_FREE);
     const struct shm_process *parent = own_process();
     const uint32_t index = (uint32_t)(child - shm->process);
     *child = (struct shm_process){.state = PROCESS_LIVE,
@@ -133,6 +135,7 @@ static void start_process(struct shm_process *child, const struct clone_args *re
 static void start_thread(struct shm_thread *child, uint32_t process,
                          const struct clone_args *request)
 {
+    SHM_ASSERT(child->state == THREAD_FREE);
     const struct shm_thread *parent = thread_self();
     const uint32_t slot = (uint32_t)(child - shm->thread);
     *child = (struct shm_thread){
@@ -176,6 +179,7 @@ static long check_clone(const struct clone_args *request)
 /* After vfork(2) the parent waits until the child no longer uses its memory. */
 static void await_release(const struct shm_process *child, int32_t pid)
 {
+    SHM_ASSERT(child != own_process());
     const uint64_t mask = thread_self()->blocked;
     long error = 0;
     signal_set_mask(UINT64_MAX);
@@ -310,9 +314,11 @@ static bool is_awaited(const struct shm_process *process)
 
 void task_end(int event, int status)
 {
+    SHM_ASSERT(event == CLD_EXITED || event == CLD_KILLED);
     const uint32_t index = process_self();
     struct shm_process *process = own_process();
     const bool is_first = process->pid == SHM_FIRST_PID;
+    SHM_ASSERT(process->state == PROCESS_LIVE);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         struct shm_thread *thread = &shm->thread[slot];
         if (thread->state != THREAD_FREE && thread->process == index && slot != (uint32_t)self) {
@@ -367,6 +373,7 @@ static uint32_t find_sibling(void)
 
 void task_free_thread(uint32_t slot)
 {
+    SHM_ASSERT(shm->thread[slot].process == process_self());
     siginfo_t info;
     timer_exit_thread(slot);
     for (uint32_t i = shm->signals; i-- > 0;) {

@@ -22,6 +22,7 @@ static struct shm_signal_timer *find_timer(int32_t id)
 /* A disarmed timer of the calling process; NULL: the table is full. */
 static struct shm_signal_timer *new_timer(int32_t id)
 {
+    SHM_ASSERT(find_timer(id) == NULL);
     uint32_t i = 0;
     while (i < shm->timers && shm->timer[i].is_used) {
         i++;
@@ -41,6 +42,7 @@ static struct shm_signal_timer *new_timer(int32_t id)
 
 static int64_t clock_of(const struct shm_signal_timer *timer)
 {
+    SHM_ASSERT(timer->is_used && timer->signal.process == process_self());
     return timer->is_cpu ? own_process()->cpu_ns : shm->now_ns;
 }
 
@@ -56,6 +58,7 @@ static struct itimerspec setting_of(const struct shm_signal_timer *timer)
 /* `from_ns` is the time on the timer's clock from which it_value counts. */
 static void arm(struct shm_signal_timer *timer, const struct itimerspec *setting, int64_t from_ns)
 {
+    SHM_ASSERT(time_is_valid(&setting->it_value) && time_is_valid(&setting->it_interval));
     const bool is_armed = setting->it_value.tv_sec != 0 || setting->it_value.tv_nsec != 0;
     const int64_t next_ns = time_add(from_ns, &setting->it_value);
     timer->interval_ns = time_add(0, &setting->it_interval);
@@ -75,6 +78,7 @@ void timer_exit_process(uint32_t process)
 
 void timer_exec(uint32_t process)
 {
+    SHM_ASSERT(shm->process[process].state == PROCESS_LIVE);
     for (uint32_t i = 0; i < shm->timers; i++) {
         if (shm->timer[i].signal.process == process && shm->timer[i].id >= 0) {
             shm->timer[i].is_used = 0;
@@ -85,6 +89,7 @@ void timer_exec(uint32_t process)
 
 void timer_exit_thread(uint32_t slot)
 {
+    SHM_ASSERT(slot < shm->threads);
     for (uint32_t i = 0; i < shm->timers; i++) {
         if (shm->timer[i].signal.thread == slot) {
             shm->timer[i].signal.info.si_signo = 0;

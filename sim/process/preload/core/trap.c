@@ -48,6 +48,7 @@ static bool is_in_trap(const ucontext_t *context)
 
 static bool prepare_stack(uint32_t slot)
 {
+    SHM_ASSERT(slot < SHM_THREADS);
     struct thread_private *own = &thread_privates[slot];
     const bool has_stack = own->has_stack || map_at(ARG(trap_stack(slot).ss_sp), STACK_BYTES);
     *own = (struct thread_private){.has_stack = has_stack};
@@ -129,6 +130,7 @@ __attribute__((noinline)) long trap_guarded(syscall_handler *handler, const long
 
 static void recover(void)
 {
+    SHM_ASSERT(private_self()->recovery != NULL);
     __builtin_longjmp(private_self()->recovery, 1);
 }
 

@@ -73,6 +73,7 @@ static long wait_for(const struct query *query, siginfo_t *info)
     if (child == NULL) {
         return has_child ? restartable(result) : -ECHILD;
     }
+    SHM_ASSERT(child != own_process() && child->pid > 0);
     const int64_t cpu_ns = child->cpu_ns + child->children_cpu_ns;
     info->si_signo = SIGCHLD;
     info->si_code = child->event;
@@ -95,6 +96,7 @@ static long wait_for(const struct query *query, siginfo_t *info)
 
 static int status_of(const siginfo_t *info)
 {
+    SHM_ASSERT(option_for(info->si_code) != 0);
     switch (info->si_code) {
     case CLD_EXITED:
         return W_EXITCODE(info->si_status, 0);
