@@ -7,6 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
+#include "sim/host/program.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
@@ -34,7 +35,7 @@ static bool is_named(const char *names, const char *name)
 static bool is_syscall(uint64_t source, const char *line)
 {
     if (source == TRACE_SAID) {
-        return text_glob("refused *", line);
+        return text_glob(PROGRAM_REFUSED "*", line);
     }
     const size_t name = strspn(line, "abcdefghijklmnopqrstuvwxyz0123456789_?");
     return source == TRACE_DETAIL && name > 0 && text_glob("(*, 0x*, *) = *", line + name);

@@ -7,6 +7,9 @@
 #include "sim/base/signature.h"
 #include "squall.h"
 
+/* Starts the line of the trace for a call that squall refused. */
+#define PROGRAM_REFUSED "refused "
+
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */
 bool program_charge_cpu(struct sq_env *env, int64_t ns);

@@ -62,9 +62,9 @@ struct worker {
 struct pool {
     const struct pool_options *options;
     struct worker workers[JOBS_MAX];
-    struct vec again;    /* struct order: of dead workers */
+    struct vec again;           /* struct order: of dead workers */
     struct reorder_buffer held; /* with options->is_in_order */
-    uint64_t next_order; /* its number */
+    uint64_t next_order;        /* its number */
     struct run_result result;
     bool is_exhausted;
     int64_t order_ns;  /* what a long order takes, of those lately done; INT64_MAX: none is done */
@@ -343,12 +343,12 @@ static size_t answer_size(const struct worker *worker, const struct answer *answ
 static bool fail_with_bug(const struct pool *pool, const struct worker *worker, struct err *err)
 {
     if (worker->order_count == 0) {
-        return err_set(err, ERR_SYSTEM, "%s", worker->refusal);
+        return err_system(err, MISTAKE_INTERNAL_ERROR, "%s", worker->refusal);
     }
     const struct cell *cell = &pool->options->plan->cells[worker->orders[0].cell];
-    return err_set(err, ERR_SYSTEM, "seed 0x%016llx of '%s'%s%s: %s",
-                   (unsigned long long)worker->orders[0].seed, cell->spec.name,
-                   cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
+    return err_system(err, MISTAKE_INTERNAL_ERROR, "seed 0x%016llx of '%s'%s%s: %s",
+                      (unsigned long long)worker->orders[0].seed, cell->spec.name,
+                      cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
 }
 
 /* `bytes` hold the whole answer. */

@@ -103,6 +103,8 @@ def check_symbols(build):
             source = os.path.relpath(path, build)
             if not name.endswith('.o') or layers.layer_of(source, layers.LAYERS).partition('process/')[0] not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
                 continue
+            if not os.path.exists(source[:-1] + 'c'):  # it has moved
+                continue
             out = subprocess.run(['nm', '-u', path], check=True, capture_output=True, text=True).stdout
             for line in out.split('\n'):
                 symbol = line.strip()[2:] if line.strip().startswith('U ') else ''

@@ -2,8 +2,8 @@
  *
  * Reports what the library saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
-#include "sim/process/arch/arch.h"
 #include "sim/base/bug.h"
+#include "sim/process/arch/arch.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program.h"
 
@@ -87,11 +87,11 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
                        has_detail ? ")" : "");
-        env->trace->log(env, "refused %s %s", refusals[reason].action, subject);
+        env->trace->log(env, PROGRAM_REFUSED "%s %s", refusals[reason].action, subject);
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
         return;
     }
-    env->trace->log(env, "refused %s %s", refusals[reason].action, argument);
+    env->trace->log(env, PROGRAM_REFUSED "%s %s", refusals[reason].action, argument);
     if (refusals[reason].is_counted) {
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     }
