@@ -381,7 +381,10 @@ static int examine(const struct arguments *arguments, const char *folder, uint32
             ++*not_varied;
             continue;
         }
-        if (one == EXIT_USAGE) {
+        if (one == EXIT_USAGE) { /* the replay has printed the cause */
+            diagnostics_record(&(struct diagnostic){.id = MISTAKE_INVALID_INPUT.id,
+                                                    .message = "the scenario cannot be replayed",
+                                                    .file = arguments->scenario});
             return one;
         }
         if (one < 0 || one == EXIT_INTERNAL || one >= 126) {

@@ -182,9 +182,9 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
         return EXIT_HELD;
     }
     if (!stored.is_ours) {
-        fprintf(
-            stderr,
-            "squall: the stored run used different code; this history is from the current code\n");
+        diagnostics_warn(
+            MISTAKE_CHANGED_INPUT,
+            "the stored run used different code; this history is from the current code");
         return EXIT_HELD;
     }
     diagnostics_error(MISTAKE_DIFFERENT_DIGEST,

@@ -694,8 +694,8 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     struct opened opened;
     replay_parse(argc, argv, &arguments);
     if (is_bisecting && arguments.expected != NULL) {
-        fputs("squall: --bisect ignores --expect-hash, because other code has other digests\n",
-              stderr);
+        diagnostics_warn(MISTAKE_NO_EFFECT,
+                         "--bisect ignores --expect-hash, because other code has other digests");
         arguments.expected = NULL;
     }
     if (arguments.json != NULL && strcmp(arguments.json, "-") == 0) {

@@ -123,7 +123,8 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     }
     if (interrupt_seen()) {
         if (found.check[0] != '\0') {
-            fputs("squall: interrupted; this is the smallest scenario so far\n", stderr);
+            diagnostics_warn(MISTAKE_STOPPED_EARLY,
+                             "interrupted; this is the smallest scenario so far");
         }
         status = exit_worse(status, EXIT_INTERRUPTED);
     }

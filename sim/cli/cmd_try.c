@@ -7,6 +7,7 @@
 #include "reports/text/time_chart.h"
 #include "reports/text/text.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/runner.h"
@@ -156,9 +157,9 @@ static int run_side(struct arguments *arguments, const struct settings *side,
         runner_release(&runner);
     }
     if (status == EXIT_HELD && result->windows.count == 0) {
-        fprintf(
-            stderr,
-            "squall: this scenario runs no code, so there is nothing to plot; use `squall run`\n");
+        diagnostics_error(
+            MISTAKE_UNSUPPORTED_SCENARIO,
+            "this scenario runs no code, so there is nothing to plot; use `squall run`");
         status = EXIT_USAGE;
     }
     close_plan(&opened);

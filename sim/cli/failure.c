@@ -447,9 +447,9 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     int status = EXIT_HELD;
     bool has_seed = true;
     if (are_results(asked->scenario) && asked->set_count > 0) {
-        fprintf(
-            stderr,
-            "squall: --set cannot change the stored results '%s'; name the scenario file instead\n",
+        diagnostics_error(
+            MISTAKE_CONFLICTING_OPTIONS,
+            "--set cannot change the stored results '%s'; name the scenario file instead",
             asked->scenario);
         status = EXIT_USAGE;
     } else if (are_results(asked->scenario)) {
