@@ -18,3 +18,4 @@ def signatures: [outcome | .findings[].signature] | sort;
 def is($members): . as $object | all($members | to_entries[]; .key as $key | ($object | has($key)) and $object[$key] == .value);
 def between($low; $high): type == "number" and . >= $low and . <= $high;
 def none(items): [items] == [];
+def numbers_in(text): text | [scan("[0-9]+") | tonumber];

@@ -307,6 +307,27 @@ rows()
 print(sqlite3.connect(sys.argv[1]).execute(sys.argv[2]).fetchone()[0])' "$1" "$2"
 }
 
+# simulated COUNT DIRECTORY: the last `squall run` with these results simulated COUNT runs, and reused the others.
+simulated()
+{
+    local count
+    count=$(sqlite3 "$2/results.sqlite" 'SELECT runs FROM shard ORDER BY shard_id DESC LIMIT 1')
+    if [ "$count" = "$1" ]; then good; else bad "$count runs were simulated, expected $1"; fi
+}
+
+# cause CHECK: a filter for snapshots. It keeps the check's first message in a summary, up to any quoted JSON.
+cause()
+{
+    grep -m1 -o " $1: .*" | sed 's/ *{.*//' | no_numbers
+}
+
+# bad_reply SNAPSHOT PATTERN... -- COMMAND...: a campaign violates process.replies, for the reason in the snapshot.
+bad_reply()
+{
+    expect 1 ' process.replies: ' "${@:2}"
+    snapshot "$1" cause process.replies
+}
+
 # files_store: builds files.so, a store that uses libc file calls, and writes files.yaml for it.
 files_store()
 {
@@ -332,7 +353,7 @@ finish()
 
 # These topics test nothing but programs. Some of their sources compile only for x86-64.
 case $topic in
-programs* | ci_guide | client | differential | etcd | go | host_leaks | one_network | operate | placeholders | protocols | ready | \
+programs* | ci_guide | client | differential | etcd | go | host_leaks | one_network | operate | placeholders | protocols* | ready | \
     requires | setup | sockets | system_files | tested_software)
     if ! has_programs; then
         skip "$topic" 'the build omits the model process'

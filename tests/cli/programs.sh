@@ -3,61 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-cat >ticking.c <<'END'
-#define _GNU_SOURCE
-#include <poll.h>
-#include <pthread.h>
-#include <sched.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <time.h>
-#include <unistd.h>
-#include <unistd.h>
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static pthread_cond_t turned = PTHREAD_COND_INITIALIZER;
-static int turn;
-static void *work(void *mine)
-{
-    for (int i = 0; i < 100; i++) {
-        pthread_mutex_lock(&lock);
-        turn = (int)(long)mine;
-        putchar('0' + turn);
-        pthread_cond_broadcast(&turned);
-        pthread_cond_wait(&turned, &lock);
-        pthread_mutex_unlock(&lock);
-    }
-    return NULL;
-}
-static void *doze(void *nothing)
-{
-    poll(NULL, 0, 5);
-    return nothing;
-}
-static void *sleep_on(void *nothing)
-{
-    while (nothing == NULL) sleep(1);
-    return nothing;
-}
-int main(int count, char **words)
-{
-    pthread_t thread;
-    for (long i = 0; i < 4; i++) pthread_create(&thread, NULL, work, (void *)i);
-    for (int i = 0; i < 1000; i++) poll(NULL, 0, 1);
-    pthread_create(&thread, NULL, sleep_on, NULL);
-    pthread_cancel(thread);
-    pthread_join(thread, NULL);
-    pthread_create(&thread, NULL, doze, NULL);
-    pthread_join(thread, NULL);
-    struct timespec now; /* who asks often for the time, and works meanwhile, does not wait for it to pass */
-    for (int i = 0; i < 30000; i++) getppid() > 0 && clock_gettime(CLOCK_MONOTONIC, &now);
-    if (fopen("/proc/interrupts", "r") != NULL || fopen("/sys/class/net/lo/mtu", "r") != NULL) return 4;
-    printf("%s on %d is tired\n", words[0], sched_getcpu());
-    fflush(stdout);
-    while (count < 2) poll(NULL, 0, 1);
-    return 3;
-}
-END
-cc -o "ticking$$" ticking.c -pthread && cc -static -o still ticking.c -pthread
+cc -o "ticking$$" "$root/tests/process/ticking.c" -pthread || exit 2
 cat >ticking.yaml <<END
 squall: 2
 name: ticking
@@ -66,13 +12,10 @@ system: {model: process, nodes: 2, options: {command: [./ticking$$], protocol: n
 load: {all: {rate: 1/s}}
 checks: [{always: {invariant: process.runs}}]
 END
-expect 2 "this scenario runs programs on this machine .*Pass --allow-processes" -- squall run ticking.yaml --out ticking
-expect 0 'valid' -- squall check ticking.yaml
-expect 0 'same trace .[0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
-expect 0 'same trace .[0-9]+ records' 'deterministic' -- \
-    squall doctor ticking.yaml --allow-processes --set 'system.options.command=[./still]'
+expect 2 @processes-not-allowed --allow-processes -- squall run ticking.yaml --out ticking
+expect 0 -- squall check ticking.yaml
 cp "ticking$$" somebodys && chmod u+s somebodys
-expect 2 "somebodys' runs as another user \(setuid\)" -- \
+expect 2 @invalid-option "somebodys'.*setuid" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./somebodys]'
 # What servers wait for besides data, and what they may learn and change.
 cat >calling.c <<'END'
@@ -208,17 +151,18 @@ own=$(hostname -I 2>/dev/null | tr ' ' '\n' | grep -m 1 '^[0-9.]*$')
 expect 0 '127.0.0.1: Connection refused' -- squall replay ticking.yaml --seed 1 --allow-processes --log node=n1 \
     --set "system.options.command=[./asking, \"$port\", 127.0.0.1]"
 if [ -n "$own" ]; then
-    expect 0 "$own: Network is unreachable" "refused to connect to $own" -- squall replay ticking.yaml --seed 1 \
+    expect 0 "$own: Network is unreachable" "$own:$port" -- squall replay ticking.yaml --seed 1 \
         --allow-processes --log node=n1 --set "system.options.command=[./asking, \"$port\", $own]"
 fi
 holds 'nothing leaves the simulation' [ "$(wc -l <heard)" -eq 1 ]
 kill $listener_pid
-expect 2 "the program 'nowhere' was not found" -- \
+expect 2 @invalid-option "'nowhere'" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[nowhere]'
+snapshot missing-program
 mkdir own-programs && cp "ticking$$" own-programs/ticks
 expect 0 ' pass' -- env PATH="$PWD/own-programs:$PATH" \
     squall replay ticking.yaml --seed 1 --allow-processes --set 'system.options.command=[ticks]'
-expect 1 'process.runs at 1.* n[12] exited with status 3; its last output: [0-3]+\.\.\.[0-3]*/.*ticking[0-9]+ on 0 is tired' -- \
+expect 1 'process.runs .* n[12] .* 3\b.* [0-3]+\.\.\.[0-3]*/.*ticking[0-9]+ on 0 is tired' -- \
     taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" squall replay ticking.yaml --seed 1 --allow-processes --set "system.options.command=[./ticking$$, end]"
 # Whoever kills squall kills its programs.
 squall replay ticking.yaml --seed 1 --allow-processes --set time.limit=100000s >/dev/null 2>&1 &

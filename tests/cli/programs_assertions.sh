@@ -37,6 +37,8 @@ system: {model: process, nodes: 2, options: {protocol: maelstrom, command: [./un
 load: {steady: {rate: 50/s}}
 seeds: 1
 END
-    expect 1 survived '!assertion' -- squall run unruly.yaml --allow-processes --restart -j1
+    expect_outcome 1 'signatures[] | startswith("process.runs exited with status 0")' \
+        'any(.findings[].message; endswith("survived"))' -- \
+        squall run unruly.yaml --allow-processes --restart -j1
 done
 finish

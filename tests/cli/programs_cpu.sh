@@ -1,5 +1,5 @@
 #!/bin/bash
-# CPU costs of programs, and `squall calibrate`.
+# CPU costs of programs, and the errors of `squall calibrate`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -63,52 +63,30 @@ run='squall run server.yaml --allow-processes -j1 --restart --recheck 0%'
 {
     expect 0 'main CPU +60\.[0-2]% ' -- $run
     expect 0 'main CPU +30\.[01]% ' -- $run $set.cpus=2
-    expect 0 "'perMessage' has no effect on a program that has CPU costs" 'main CPU +60\.[0-2]% ' -- \
+    expect 0 @no-effect "'perMessage'" 'main CPU +60\.[0-2]% ' -- \
         $run --set system.host.cpu.perMessage=1ms
     # The node is killed and paused while it computes.
-    expect 0 'injected 1 time' -- $run --recheck 100% --set load.app.rate=2000/s --set 'faults=[
+    expect_outcome 0 '[.faults[].strikes] == [1, 1]' -- $run --recheck 100% --set load.app.rate=2000/s --set 'faults=[
         {name: kill, kind: NodeChaos, action: kill, at: 700ms, duration: 100ms},
         {name: pause, kind: NodeChaos, action: pause, at: 1200ms, duration: 100ms}]'
 }
-# The command ROLE that precedes a read is not a request of its own.
-if command -v redis-server >/dev/null; then
-    expect 0 'main CPU +60\.[0-2]% ' -- squall run server.yaml --allow-processes -j1 --restart --recheck 0% \
-        "$set.command=[redis-server, --save, '', --protected-mode, 'no']" --set load.app.workload.updateProportion=50%
-else
-    echo 'not run: the cost of reads in Redis (redis-server is not installed)'
-fi
 sed 's|rate: 600/s|utilization: 50%|' server.yaml >share.yaml
 expect 0 '^    app +(99[0-9]|1000)/s +50\.0% ' -- squall run share.yaml --allow-processes -j1 $set.connections=1
-expect 2 "no finite capacity without CPU costs" -- squall run share.yaml --allow-processes $set.cpuPerRequest=0s
+expect 2 @unknown-capacity "'squall calibrate'" -- squall run share.yaml --allow-processes $set.cpuPerRequest=0s
 
 # Under overload, requests wait in the sockets. The node's inbox has room for only one.
 expect 0 ' [1-9][0-9][0-9] requests in one read' -- \
     squall replay server.yaml --allow-processes --seed 1 --program-log --set load.app.rate=3000/s \
     --set system.host.queue.limit=1
 
-# No CPU runs 20,000 rounds of the server's loop in less than 2 us, or 100 times as many in 200 us.
-calibrate='squall calibrate server.yaml --allow-processes --rounds 6'
-some_us='([2-9]|[1-9][0-9]+)(\.[0-9]+)?us$'
-# shellcheck disable=SC2086
-{
-    expect 0 "^    cpuPerRequest: $some_us" '^    cpuPerSend: [1-9]' '# cpuPerProcess was not measured' \
-        '^ +1 +1\.00 ' '^ +32 +0\.0[0-9] ' 'busiest node was [1-4]?[0-9]%' -- \
-        $calibrate $set.connections=50 "$set.command=[./costs, serve, 20000]"
-    { sed '/^  options:/,$d' server.yaml && echo '  options:' && grep '^    cpuPer' "$log" &&
-        echo '    command: [./costs, serve, 0]' && sed -n '/^load:/,$p' server.yaml; } >pasted.yaml
-    expect 0 'main CPU' -- squall run pasted.yaml --allow-processes -j1
-    expect 0 '^    cpuPerProcess: ([2-9][0-9][0-9]us|[0-9.]+ms)$' -- \
-        $calibrate "$set.command=[./costs, fork, 20000]"
-
-    sed 's/ready: {port: 6379}, //' server.yaml >unready.yaml
-    expect 3 'not measured: no program read a request' '!cpuPer' -- \
-        squall calibrate unready.yaml --allow-processes "$set.command=[sleep, 1000]"
-    expect 3 "not measured: the check 'process.runs' failed" '!cpuPer' -- \
-        squall calibrate unready.yaml --allow-processes "$set.command=[sleep, 2]"
-    expect 2 'at least 3' -- $calibrate --rounds 2
-}
-expect 2 'no steady load' -- squall calibrate probe.yaml --allow-processes
-expect 2 'Pass --allow-processes' -- squall calibrate server.yaml
-expect 2 'runs no programs' -- squall calibrate tiny.yaml
+sed 's/ready: {port: 6379}, //' server.yaml >unready.yaml
+expect 3 @no-requests '!cpuPer' -- \
+    squall calibrate unready.yaml --allow-processes "$set.command=[sleep, 1000]"
+expect 3 @not-calibrated "'process.runs'" '!cpuPer' -- \
+    squall calibrate unready.yaml --allow-processes "$set.command=[sleep, 2]"
+expect 2 @too-small '--rounds.* 3$' -- squall calibrate server.yaml --allow-processes --rounds 2
+expect 2 @missing-load -- squall calibrate probe.yaml --allow-processes
+expect 2 @processes-not-allowed -- squall calibrate server.yaml
+expect 2 @unsupported-scenario -- squall calibrate tiny.yaml
 
 finish

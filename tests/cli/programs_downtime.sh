@@ -50,20 +50,22 @@ run()
 
 # A node is down for 0.1% of the time, so both are down for 31.56 s per year. The primary fails 31,558 times per year,
 # in 99.9% of these while the standby is up. The client then fails for 1 s, which adds up to 8.757 hours.
-expect 0 'the downtime is 8.8 hours per year' 'no quorum +31.56 s' 'leader fails +8.757 h +3.153e\+04 +1.000 s' \
-    'follower fails +0 s' 'node rejoins +0 s' -- run --recheck 100%
-expect 0 'digest matches the stored digest' 'outage 1.000000 s, recovered' -- \
-    squall replay takeover.yaml --allow-processes --episode leader-lost:2-1#1
+expect_outcome 0 '.downtime[0].seconds_per_year.value / 3600 | between(8.76; 8.77)' -- run --recheck 100%
+# The rows are: no quorum, a failed leader, a failed follower, and a node that rejoins.
+shows ' 31\.56 s +63\.12 ' 'leader .* 8\.757 h +3\.153e\+04 +1\.000 s' 'follower .* 0 s +3\.153e\+04 ' ' 0 s +6\.305e\+04 '
+expect 0 '"identical":true' ' 1\.000000 s, recovered' -- \
+    squall replay takeover.yaml --allow-processes --episode leader-lost:2-1#1 --format json
 
 # Without roles, the episodes pick any node.
 sed '/roles:/d' takeover.yaml >plain.yaml
-expect 0 'node fails +[0-9.]+ h +6.305e\+04' '!leader fails' -- \
+expect 0 ' [0-9.]+ h +6\.305e\+04' '! 3\.153e\+04' -- \
     squall run plain.yaml --allow-processes --recheck 0% --out plain --set availability.episodes.count=24
 
 # An outage that outlasts the window is a lower bound, which satisfies no threshold.
-expect 1 'the downtime is at least [0-9.]+ hours per year' '\.\. 8766 h' '\? downtime' \
-    'episodes did not recover within 500ms, so the downtime has no upper bound' -- \
+expect_outcome 1 '.downtime[0].seconds_per_year | .value > 3600 and (.high / 3600 | round) == 8766' \
+    'claims("threshold").result == "UNKNOWN"' -- \
     run --set availability.episodes.window=500ms --set 'thresholds={"downtime{service:writes}": ["value < 100h"]}'
+snapshot lower-bound grep -m1 -o ' 500ms, .*'
 
 # A node that cannot restart fails the run, although the other node serves all requests.
 expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
@@ -73,5 +75,5 @@ expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
 expect 3 'refused-lookup.*elsewhere' -- run --set \
     'system.groups.db.options.files={start.sh: "test -f started && getent ahostsv4 elsewhere; echo > started; sync"}'
 
-expect 2 "set 'pilot' to 0, or to at least 2" -- run --set availability.episodes.pilot=1
+expect 2 @too-small "'pilot'" -- run --set availability.episodes.pilot=1
 finish

@@ -1,5 +1,6 @@
 #!/bin/bash
 # A PASS of `model: process` rests on evidence: replies, refused calls, reuse of stored runs, and host errors.
+# shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -60,21 +61,19 @@ transactions()
 }
 
 expect 0 '100\.0000%' -- store none
-expect 1 'linearizable: .*change key . from [0-9]+ to [0-9]+ \(rejected: value differs\)' -- store cas
-expect 1 'process.replies: .*its type is not write_ok. Request: \{"type":"write".* Reply: \{"type": "read_ok"' -- \
-    store type
+expect 1 '✗ always +linearizable' '!process.replies' -- store cas
+bad_reply type 'write_ok.* \{"type":"write".* \{"type": "read_ok"' -- store type
 for code in 20 22 -1; do
-    store "write$code" >refused.txt 2>&1
-    holds "a write that gets error $code is not ok" grep -Eq 'Failed requests in all runs: [0-9]+ of' refused.txt
+    store "write$code" --format json=refused.json >"$log" 2>&1
+    json refused.json 'outcome.cells[0] | .ok < .offered'
 done
 expect 0 '100\.0000%' -- transactions none
 for part in key function value; do
-    expect 1 "process.replies: .*step [0-9] has another $part. Request: .*\"txn\":.* Reply: .*txn_ok" -- \
-        transactions $part
+    bad_reply "step-$part" '"txn":.*txn_ok' -- transactions $part
 done
-expect 1 'process.replies: .*too few steps' -- transactions short
-expect 1 'process.replies: .*too many steps' -- transactions long
-expect 1 'process.replies: .*it has no id' -- \
+bad_reply few-steps -- transactions short
+bad_reply many-steps -- transactions long
+bad_reply no-id -- \
     store none --set system.options.workload=unique-ids --set 'load.app.workload={type: unique-ids}' \
     --set 'checks=[{always: unique-ids}]'
 
@@ -114,20 +113,21 @@ node()
 }
 
 lookup="net.getaddrinfo(b'primary', 1)"
-expect 3 'refused-lookup: primary' 'n1: host .primary. is unknown \(1 time\)$' -- node "$lookup"
+expect 3 'refused-lookup: primary' "n1: .*primary.*\(1 " -- node "$lookup"
+snapshot refused-lookup grep -A2 '? refused-lookup: '
 expect 3 'refused-lookup: primary' -- squall gate out/node
 expect 3 'refused-lookup: primary' -- node "$lookup" --set 'accept=[refused-lookup: other]'
-expect 0 'host .primary. is unknown.*accepted' -- node "$lookup" --set 'accept=[refused-lookup: primary]'
+expect_outcome 0 'claim("refused-lookup: primary").expected' -- node "$lookup" --set 'accept=[refused-lookup: primary]'
 expect 0 '!refused-lookup' -- node "net.getaddrinfo(b'primary', 1, flags=net.AI_NUMERICHOST)"
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 1/2 --out lookups >/dev/null 2>&1
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 2/2 --out lookups >/dev/null 2>&1
 expect 0 -- squall merge lookups
-expect 3 'n1, n2: host .primary. is unknown \(4 times in 2 of 2 runs' -- squall gate lookups
+expect 3 "n1, n2: .*primary.*\(4 .* 2 .* 2 " -- squall gate lookups
 # 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
-expect 0 'refused-call: socket \(IPv6\)' 'n1: squall does not simulate this call, so it failed \(1 time' -- node 'net.socket(net.AF_INET6)'
+expect 0 'refused-call: socket \(IPv6\)' 'n1: .*\(1 ' -- node 'net.socket(net.AF_INET6)'
 expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
-expect 0 "refused-call: mkdir \(outside the node's directory\)" "first call was for .$work/new" -- node "os.mkdir('$work/new')"
+expect 0 'refused-call: mkdir \(' "$work/new" -- node "os.mkdir('$work/new')"
 
 cat >opening.c <<'END'
 #include <dlfcn.h>
@@ -144,7 +144,7 @@ const struct sq_model *squall_plugin_v1(void)
 }
 END
 plugin -o opening.so opening.c
-expect 0 'refused-call: dlopen' 'n1: squall does not simulate this call, so it failed \(1 time' -- squall run node.yaml --out opening \
+expect 0 'refused-call: dlopen' 'n1: .*\(1 ' -- squall run node.yaml --out opening \
     --set 'system={model: ./opening.so, nodes: 1}' --set 'checks=[{always: model.always}]'
 
 # tell REPLY [OPTION...]: with `protocol: none`, the command is all that the program receives.
@@ -155,31 +155,34 @@ tell()
     node "reply = b'$reply' + bytes([13, 10])" --set 'system.options.tell=[FAILOVER NOW]' \
         --set 'faults=[{name: promote, kind: AppChaos, signal: tell, value: 1, at: 500ms}]' "$@"
 }
-expect 0 '!rejected' -- tell +OK
-expect 3 'rejected-tell: promote' 'n1: the server rejected .FAILOVER NOW. with .ERR syntax error' -- \
+expect 0 '!rejected-tell' -- tell +OK
+expect 3 'rejected-tell: promote' "n1: .*FAILOVER NOW.*ERR syntax error" -- \
     tell '-ERR syntax error'
-expect 0 'ERR syntax error.*accepted' -- tell '-ERR syntax error' --set 'accept=[rejected-tell: promote]'
+expect_outcome 0 'claim("rejected-tell: promote") | .expected and (.observed | contains("ERR syntax error"))' -- \
+    tell '-ERR syntax error' --set 'accept=[rejected-tell: promote]'
 node "reply = b'-DENIED protected mode' + bytes([13, 10])" --set system.options.protocol=redis \
     --set system.options.connections=1 >denied.txt 2>&1
-holds "the server's first error is shown" grep -q 'n1: the server replied .DENIED protected mode' denied.txt
+holds "the server's first error is shown" grep -q 'n1: .*DENIED protected mode' denied.txt
 node "sys.exit(chr(27) + '[31mfatal')" --format text=outcome.txt >/dev/null 2>&1
 holds 'escape sequences are text in a file' grep -qF '\x1b[31mfatal' outcome.txt
 
 # ---------------------------------------------------------------------------------------------- reuse of stored runs
 echo 'is_fine = True' >logic.py
 imports='import logic; assert logic.is_fine'
-expect 0 '!has changed' -- node "$imports" --out reuse
+expect 0 '!@changed-input' -- node "$imports" --out reuse
 cp "$log" first.txt
 echo 'Unrelated files do not count.' >notes.txt
 touch logic.py
-expect 0 '!has changed' -- node "$imports" --out reuse
+expect 0 '!@changed-input' -- node "$imports" --out reuse
 holds 'the run is reused' [ "$(rows reuse/results.sqlite 'SELECT sum(runs) FROM shard')" = 1 ]
 echo 'is_fine = 1==1' >logic.py
-expect 0 "logic.py' has changed; rerunning 1 stored run" -- node "$imports" --out reuse
+expect 0 @changed-input "logic.py'" -- node "$imports" --out reuse
+simulated 1 reuse
 holds 'inputs enter no digest' [ "$(digest_of "$log")" = "$(digest_of first.txt)" ]
 expect 0 '!NONDETERMINISM' -- node "$imports" --out later --baseline reuse
 echo 'is_fine = False' >logic.py
-expect 1 '!NONDETERMINISM' 'changed file: ' -- squall replay node.yaml --allow-processes --seed 1 --out reuse \
+expect_outcome 1 'any(.differences[]; is({kind: "file", name: "\($work)/logic.py", current: "changed"}))' -- \
+    squall replay node.yaml --allow-processes --seed 1 --out reuse \
     --set "system.options.command=[python3, -S, ./node.py, \"$imports\"]"
 expect 1 'AssertionError' -- node "$imports" --out reuse
 
@@ -188,7 +191,7 @@ appears()
 {
     expect 0 -- node "$2" --out appears
     echo 'raise SystemExit' >"$1"
-    expect 1 'has changed' -- node "$2" --out appears
+    expect 1 @changed-input -- node "$2" --out appears
 }
 mkdir conf.d
 appears opened.conf "open('$work/opened.conf'); sys.exit()"
@@ -209,8 +212,8 @@ expect 0 -- squall merge parts
 echo 'is_fine = False' >logic.py
 shard 1
 shard 2
-expect 0 '2 runs added' -- squall merge parts
-expect 1 '2 of [0-9]+ runs did not pass' '!NONDETERMINISM' -- squall gate parts
+expect 0 '^2 ' -- squall merge parts
+expect_outcome 1 'is({runs: 2, failing: 2})' -- squall gate parts
 
 # ---------------------------------------------------------------------------------------------- host errors
 has_no_runs()
@@ -245,11 +248,11 @@ mkdir temporary
 expect 0 -- with_tmpdir "$work/absent" "assert os.path.realpath(os.getcwd()) == '/squall-node'"
 # A sanitizer reserves more address space than any limit allows.
 if ! grep -q __asan_init "$squall_path"; then
-    expect 5 'n1: the host failed a system call of the program: Cannot allocate memory' -- \
+    expect 5 @run-not-possible 'n1: .*Cannot allocate memory' -- \
         with_memory 8000000 'bytes(9 << 30)' --out host
     has_no_runs 'a memory limit'
 fi
-expect 1 'was killed by signal 9' -- node 'os.kill(os.getpid(), 9)'
+expect 1 'process.runs.*SIGKILL' -- node 'os.kill(os.getpid(), 9)'
 
 busy="import time; [time.sleep(0.001) for _ in iter(int, 1)]"
 TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \
@@ -261,7 +264,7 @@ while second=$(program_of $campaign) && [ "$second" = "$first" ]; do sleep 0.05;
 kill -KILL "$second"
 wait $campaign
 holds 'SIGKILL from outside is a host error' [ $? -eq 5 ]
-holds 'the message names the signal' grep -q 'after 2 attempts: n1: the program was killed: SIGKILL from outside' killed.txt
+holds 'the message names the signal' grep -q ' 2 .*n1: .*SIGKILL' killed.txt
 has_no_runs 'SIGKILL from outside'
 
 TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \
@@ -276,12 +279,13 @@ holds 'an interrupted campaign leaves no file' [ -z "$(ls temporary)" ]
 # ---------------------------------------------------------------------------------------------- the option `files`
 echo precious >mine.txt
 for name in ../mine.txt a/../../mine.txt /../mine.txt; do
-    expect 2 "files: '$name' could point outside the node's directory" -- \
+    expect 2 @invalid-option "files: '$name'" -- \
         with_tmpdir "$work" pass --set "system.options.files={\"$name\": overwritten}"
 done
 holds 'the file outside is intact' grep -q precious mine.txt
 sed 's|protocol: none|files: {../mine.txt: x}|' node.yaml >outside.yaml
-expect 2 'outside.yaml:4:.*could point outside' -- squall check outside.yaml
+expect 2 @invalid-option "^outside.yaml:4:.*'../mine.txt'" -- squall check outside.yaml
+snapshot file-outside
 expect 0 -- node "assert open('a/b..c').read() == 'x'" --set 'system.options.files={a/b..c: x}'
 
 finish

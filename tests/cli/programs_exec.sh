@@ -44,40 +44,6 @@ script "\$HOST/static && cp \$HOST/static-pie . && ./static-pie && echo both pas
 expect 0 'both passed' -- replay
 expect 0 '!NONDETERMINISM' -- squall run node.yaml --allow-processes -j1 --seeds 1..2 --recheck 100% --out twice
 
-# ------------------------------------------------------------------------------------------------ other languages
-cat >parent.go <<'END'
-package main
-
-import ("fmt"; "os"; "os/exec"; "time")
-
-func main() {
-	own, _ := os.Executable()
-	output, _ := exec.Command("sh", "-c", "echo $PPID").Output()
-	fmt.Println(own, time.Now().Year(), exec.Command("/missing").Run(), string(output))
-	time.Sleep(time.Hour)
-}
-END
-cat >parent.rs <<'END'
-fn main() {
-    let run = || std::process::Command::new("sh").args(["-c", "echo $PPID"]).output().unwrap().stdout;
-    let output = String::from_utf8(std::thread::spawn(run).join().unwrap()).unwrap();
-    println!("{:?} {}", std::env::current_exe().unwrap(), output);
-    std::thread::sleep(std::time::Duration::from_secs(3600));
-}
-END
-if command -v go >/dev/null; then
-    holds 'Go builds a static program' env CGO_ENABLED=0 go build -o parent-go parent.go
-    expect 0 '/parent-go 2026 .*no such file or directory 1000$' -- replay --set 'system.options.command=[./parent-go]'
-else
-    echo 'not run: Go is not installed'
-fi
-if command -v rustc >/dev/null; then
-    holds 'Rust builds a static program' rustc --edition 2021 -C target-feature=+crt-static -o parent-rust parent.rs
-    expect 0 '/parent-rust" 1000$' -- replay --set 'system.options.command=[./parent-rust]'
-else
-    echo 'not run: Rust is not installed'
-fi
-
 # ------------------------------------------------------------------------------------------------------- addresses
 script "\$HOST/dynamic addresses; env -i \$HOST/static addresses; \$HOST/static-pie addresses"
 expect 0 'addresses 0x' -- replay
@@ -89,7 +55,7 @@ cp "${squall_path%/*}/squall-node.so" "${squall_path%/*}/squall-load" "$elsewher
 "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1 --program-log | grep -E 'addresses|digest' >there
 holds 'addresses do not depend on where squall is installed' cmp here there
 rm "$elsewhere/lib/squall/squall-load"
-expect 5 'squall-load is missing; reinstall squall' -- "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1
+expect 5 squall-load -- "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1
 
 # ---------------------------------------------------------------------------------------------------------- guards
 # The dynamic linker calls `choose` before any constructor, also that of squall's library.
@@ -153,12 +119,14 @@ run()
     squall run node.yaml --allow-processes -j1 --out reuse
 }
 expect 0 -- run
-expect 0 '!rerunning' -- run
+expect 0 '!@changed-input' -- run
+simulated 0 reuse
 library 2
-expect 0 "libanswer.so' has changed; rerunning 1 stored run" -- run
+expect 0 @changed-input "libanswer.so'" -- run
+simulated 1 reuse
 asker reply
-expect 0 "asker' has changed; rerunning 1 stored run" -- run
+expect 0 @changed-input "asker'" -- run
 echo true >>wrapper
-expect 0 "wrapper' has changed; rerunning 1 stored run" -- run
+expect 0 @changed-input "wrapper'" -- run
 
 finish

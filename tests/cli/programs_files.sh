@@ -34,7 +34,7 @@ run_natively()
 # The probe exits after its checks, so the report quotes its last line.
 expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -pthread -o files "$root/tests/process/files.c"
 expect 0 'all checks passed' -- run_natively
-expect 1 'all checks passed' '!line [0-9]+: errno' '!refused' -- run_program ./files --seeds 1..3 --recheck 100%
+expect 1 'all checks passed' '!line [0-9]+: errno' '!refused-' -- run_program ./files --seeds 1..3 --recheck 100%
 
 # ---------------------------------------------------------------------------------------------- files of the host
 mkdir inputs
@@ -54,7 +54,7 @@ time.sleep(100)
 END
 python3 host.py inputs create
 expect 0 -- run_program "python3, -S, ./host.py, \"$work/inputs\"" --set 'system.options.files={conf/a: x}'
-expect 1 "cannot create 'a/b' on the disk: Not a directory" -- \
+expect 1 "'a/b'.*Not a directory" -- \
     run_program ./files --set 'system.options.files={a: x, a/b: y}'
 
 # ---------------------------------------------------------------------------------------------- page cache
@@ -113,6 +113,6 @@ if "${CC:-cc}" -o lmdb_log "$root/tests/process/lmdb_log.c" -llmdb 2>/dev/null; 
     expect 0 -- power_loss "./lmdb_log, \"$writemap\"" --recheck 100%
     expect 1 'lost: ' -- power_loss "./lmdb_log, \"$nosync\"" --set disk.default.filesystem=posix
 else
-    echo 'not run: LMDB (liblmdb-dev is not installed)'
+    skip LMDB 'liblmdb-dev is not installed'
 fi
 finish

@@ -60,7 +60,7 @@ on_tmpfs()
 mkdir empty
 hosts='like-docker'
 for host in on_overlay on_tmpfs; do
-    if $host true 2>/dev/null; then hosts="$hosts $host"; else skip "$host" 'this user cannot mount it'; fi
+    if $host true 2>/dev/null; then hosts="$hosts $host"; else skip "$host" 'the host cannot mount it'; fi
 done
 
 # ------------------------------------------------------------------------------------------------------ as on Linux
@@ -102,17 +102,6 @@ if with_larger_cache true 2>/dev/null; then
         holds "$words: the same digest with a larger ld.so.cache" [ "$(digest "$words" with_larger_cache)" = "${first:-none}" ]
     done
 fi
-for recipe in redis-sentinel postgres; do
-    set -- squall replay "$root/scenarios/servers/$recipe.yaml" --allow-processes --out none --seed 1
-    first=$("$@" 2>"$log" | sed -n 's/^ *digest \([0-9a-f]*\),.*/\1/p')
-    if grep -q 'not installed' "$log"; then
-        echo "not run: $recipe on other hosts: its server is not installed"
-        continue
-    fi
-    for host in ${hosts% on_tmpfs}; do
-        expect 0 -- "$host" "$@" --expect-hash "$first"
-    done
-done
 
 # Sanitizers accept only some address ranges.
 echo 'int __lsan_is_turned_off(void) { return 1; }' >no_leaks.c
@@ -144,8 +133,9 @@ holds 'a warning if it is not' \
 if grep -qw rdrand /proc/cpuinfo; then
     printf '%s\n' '#include <stdio.h>' 'int main(void) { unsigned x; __builtin_ia32_rdrand32_step(&x); printf("%08x\n", x); }' |
         compile -mrdrnd -o random -xc -
-    expect 4 'the same host again +DIFFERS' '!another user' -- \
+    expect 4 ' DIFFERS' -- \
         squall doctor node.yaml --allow-processes --set 'system.options.command=[./random]'
+    holds 'doctor stops at the first variant, which changes nothing' [ "$(grep -c ' DIFFERS' "$log")" = 1 ]
 fi
 
 # --------------------------------------------------------------------------------------------------- failed starts

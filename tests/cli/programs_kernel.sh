@@ -34,7 +34,7 @@ program()
 }
 expect 0 'refused-call: syscall_999' -- program 'if (syscall(999) != -1) return 1'
 expect 0 -- program 'if (getuid() != 65534 || setuid(0) == 0) return 1'
-expect 1 'was killed by signal 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 1'
+expect 1 'process.runs.* 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 1'
 expect 3 'cpu-limit' -- program 'for (;;) continue' --set time.cpuLimit=200ms
 
 cat >numbers.c <<'END'

@@ -31,24 +31,32 @@ storm()
     squall "$verb" app/storm.yaml --allow-processes "$@"
 }
 
+message()
+{
+    jq -r '.outcomes[].failures[0].message' "$json" | no_numbers
+}
+
 # replays: the last replay command in the latest output reproduces its stored run.
 replays()
 {
     line=$(grep -o 'squall replay .*' "$log" | tail -n 1)
-    expect "$1" 'digest matches the stored digest' -- sh -c "$line"
+    expect "$1" '"identical":true' '"stored":\{' -- sh -c "$line --format json"
 }
 
-expect 1 'all runs +metastable +1 of 1' -- storm run --recheck 100%
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- storm run --recheck 100%
 replays 1
 for arm in control doubled probe; do
-    expect 0 'digest matches the stored digest' -- squall replay out/storm --allow-processes --arm $arm
+    expect 0 '"identical":true' -- squall replay --format json out/storm --allow-processes --arm $arm
 done
-expect 0 'all runs +stable +1 of 1' -- storm run --set load.users.rate=4/s --out low
-expect 1 'all runs +unstable +1 of 1' -- storm run --set load.users.rate=12/s --out high
-expect 1 'recovered after a restart' -- storm run --set metastability.probe=restart --out restart
-expect 1 'recovered after .* without retries' -- storm run --set metastability.probe=retries-off --out off
+expect_outcome 0 '.cells[0].arms.stable == 1' -- storm run --set load.users.rate=4/s --out low
+expect_outcome 1 '.cells[0].arms.unstable == 1' -- storm run --set load.users.rate=12/s --out high
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- storm run --set metastability.probe=restart --out restart
+snapshot restart message
+expect_outcome 1 '.cells[0].arms.metastable == 1' -- storm run --set metastability.probe=retries-off --out off
+snapshot retries-off message
 # Without simulated retries, that mitigation changes nothing, so it cannot show that a failure is permanent.
-expect 1 did-not-recover "'retries-off' would change nothing. Set metastability.probe to 'shed'" '!permanent +1' -- \
+expect_outcome 1 '.failures[0] | .reason == "did-not-recover" and (.message | test("retries-off.*shed"))' \
+    '.cells[0].arms.permanent == 0' -- \
     storm run --set metastability.probe=retries-off --set client.retry.maxAttempts=1 --set load.users.rate=9.9/s --out idle
 
 # This client program hides a backlog: requests fail at once until the load has been low for as long as its argument.
@@ -64,20 +72,20 @@ END
 hidden()
 {
     storm run --set "system.options={protocol: client, copies: 1, command: [python3, -S, ./hidden.py, $1]}" \
-        --set faults.stall.selector.node=n1 --set metastability.probe.for=2s --recheck 0% --out "hidden$1"
+        --set faults.stall.selector.node=n1 --set metastability.probe.for=2s --recheck 0% --out "hidden$1" "${@:2}"
 }
-expect 1 'all runs +metastable' 'after 32s of load shedding \(extended from 2s\)' -- hidden 15
-expect 1 'all runs +permanent' -- hidden 100
+expect_outcome 1 '.cells[0].arms | is({metastable: 1, probe_s: 32, probes_extended: 1})' -- hidden 15
+expect_outcome 1 '.cells[0].arms.permanent == 1' -- hidden 100
 
 expect 0 ' 8/s +\.# .* vulnerable' ' 4/s +\.\. .* stable' -- storm map --load 4/s..8/s/2 --trigger 0.2s..1s/2
 replays 0
 cp -r app "it's here"
 expect 0 -- squall map "it's here/storm.yaml" --allow-processes --load 4/s --trigger 1s --out quoted
-expect 0 'digest matches the stored digest' -- squall replay quoted --allow-processes --seed 1
+expect 0 '"identical":true' -- squall replay --format json quoted --allow-processes --seed 1
 # A request waits for the pause and is then served in 100 ms, so a pause below 400 ms causes no timeout.
-expect 0 'seed 1 +0\.(3[5-9]|4)[0-9]*s' -- storm tip --trigger 0.2s..1s --tolerance 100ms
-expect 0 ' 2/s +1 of 1 ' ' 8/s +0 of 1 ' -- storm recovery --load 2/s..8/s/2
-expect 0 'collapses at +12/s' 'recovers at +1/s' -- storm hysteresis --load 1/s,8/s,12/s --dwell 30s \
+expect 0 ' 1 +0\.(3[5-9]|4)[0-9]*s' -- storm tip --trigger 0.2s..1s --tolerance 100ms
+expect 0 ' 2/s +1 [^0-9]+ 1 ' ' 8/s +0 [^0-9]+ 1 ' -- storm recovery --load 2/s..8/s/2
+expect 0 'collapses [^0-9]+ 12/s' 'recovers [^0-9]+ 1/s' -- storm hysteresis --load 1/s,8/s,12/s --dwell 30s \
     --set client.timeout=2s --set client.retry.maxAttempts=1
 line=$(grep -o 'squall replay .*' "$log")
 stored=$(squall replay out/storm-hysteresis --allow-processes --seed 1 | grep -o 'digest [0-9a-f]*,')
@@ -92,8 +100,8 @@ measure()
 expect 0 PASS -- measure old
 sed 's/service_ms \* 1000/service_ms * 1500/' "$root/tests/process/slow_server.c" | ${CC:-cc} -xc -o app/slow - || exit 2
 expect 0 PASS -- measure new
-expect 99 'worse +latency p\(50\) \.* 151ms, 101ms before' 'affects 100% of the seeds' -- squall compare old new
-expect 0 '!worse' -- squall compare old old
+expect 99 'worse +latency p\(50\) \.* 151ms, 101ms ' ' 100% ' -- squall compare old new
+expect 0 '!worse +latency' -- squall compare old old
 expect 0 ' 8/s +uu ' -- storm map --load 4/s..8/s/2 --trigger 0.2s..1s/2
 
 # Every command that reads a scenario, including future ones, accepts --allow-processes. Without the option it runs no
@@ -114,7 +122,7 @@ sed 's/limit: 8s/limit: 3s/; s/within: 5s, for: 2s, .*/within: 1s, for: 1s, prob
     app/storm.yaml >app/short.yaml
 count=0
 for verb in $(squall --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p'); do
-    squall "$verb" --help | grep -q '^Usage: .*SCENARIO' || continue
+    squall "$verb" --help | head -n 1 | grep -q SCENARIO || continue
     [ "$verb" != explain ] || continue # it only prints the description
     count=$((count + 1))
     expect 0 '--allow-processes' -- squall "$verb" --help
@@ -127,11 +135,12 @@ for verb in $(squall --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p'); do
     case $verb in
     calibrate | doctor) continue ;; # they are slow, and other topics run them on programs
     esac
-    squall "$@" --allow-processes >said 2>&1
+    SQUALL_DIAGNOSTICS=said.json squall "$@" --allow-processes >said 2>&1
     status=$?
     holds "$verb: exit status $status" [ $status -le 3 ]
     holds "$verb passes --allow-processes on" sh -c \
-        "! grep 'Pass --allow-processes' said && ! grep 'squall replay [^R]' said | grep -v -e --allow-processes"
+        "grep -q status said.json && ! grep processes-not-allowed said.json &&
+        ! grep 'squall replay [^R]' said | grep -v -e --allow-processes"
 done
 holds "only $count commands were found" [ $count -ge 15 ]
 finish

@@ -14,7 +14,7 @@ END
 # The probe exits after its checks, so the report quotes its last line.
 expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -pthread -o timers "$root/tests/process/timers.c"
 expect 0 'all checks passed' -- timeout 60 ./timers
-expect 1 'all checks passed' '!failed: ' '!refused' -- squall run timers.yaml --allow-processes -j1 --recheck 100%
+expect 1 'all checks passed' '!failed: ' '!refused-' -- squall run timers.yaml --allow-processes -j1 --recheck 100%
 
 # An echo server. Each request moves its timeout.
 cat >node.py <<'END'
@@ -42,7 +42,7 @@ checks: [{always: process.runs}]
 seeds: 1
 END
 # About 80 requests arrive during the pause.
-expect 1 'output: [5-9][0-9] requests were ready' -- squall run node.yaml --allow-processes \
+expect 1 ' [5-9][0-9] requests were ready' -- squall run node.yaml --allow-processes \
     --set 'faults=[{name: pause, kind: NodeChaos, action: pause, at: 1s, duration: 400ms}]'
 
 # On a busy CPU, the timer is often already queued when a request cancels it. At most 1,000 timeouts fit in the run.

@@ -51,18 +51,21 @@ with()
     run with.yaml "$@"
 }
 expect 0 -- run slow.yaml
-expect 99 'No request succeeded' -- with '{}'
+expect_outcome 99 '.cells[0] | .offered > 0 and .ok == 0' -- with '{}'
 expect 0 -- with '{log: "^accept.*ions$"}'
 expect 0 -- with '{command: test -e loaded}'
 expect 0 -- with '{log: loading, port: 6379}'
 late=--set=system.options.readyTimeout=3s
-expect 1 'n1 was not ready after 3s .*nothing listens on port 6379' 'loading' -- run slow.yaml $late
-expect 1 "no log line matches 'accept'" -- with '{log: accept}' $late
-expect 1 'exited with status 4: not yet' -- with '{command: echo not yet; exit 4}' $late
-expect 1 'n1 exited with status 1.*ValueError' -- run slow.yaml --set system.options.environment='{DELAY: x}'
-expect 2 "ready: 'prot: 1' is invalid: the keys are port, log and command" -- with '{prot: 1}'
-expect 2 'write a port from 1 to 65535' -- with '{port: http}'
-expect 2 "ready: 'log: \(' is invalid" -- with '{log: "("}'
+expect 1 'n1 .* 3s .* 6379' 'loading' -- run slow.yaml $late
+snapshot closed-port cause process.runs
+expect 1 "n1 .* 3s .*'accept'" -- with '{log: accept}' $late
+expect 1 'n1 .* 3s .* 4: not yet' -- with '{command: echo not yet; exit 4}' $late
+expect_outcome 1 'any(signatures[]; test("^process.runs exited with status 1.*ValueError"))' -- \
+    run slow.yaml --set system.options.environment='{DELAY: x}'
+expect 2 @invalid-option "ready: 'prot: 1'" -- with '{prot: 1}'
+snapshot unknown-condition
+expect 2 @invalid-option "'port: http'.* 65535" -- with '{port: http}'
+expect 2 @invalid-option "ready: 'log: \('" -- with '{log: "("}'
 
 # Faults count from readiness in every command. The first one is harmless.
 sed '/^thresholds/d; s/limit: 2s/limit: 10s/' slow.yaml >kill.yaml
@@ -72,9 +75,9 @@ faults:
   - {name: crash, kind: NodeChaos, action: kill, at: 1500ms, duration: 100ms}
 END
 expect 1 'no-lost-acked-write' -- run kill.yaml
-expect 1 'all nodes are ready after 7\.0' '^ *0\.0+ +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
+expect 1 ' 7\.0[0-9]*s' '^ *0\.0+ +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
     squall replay kill.yaml --allow-processes --seed 1 --program-log
-expect 0 'boots \(boot 2\)' '!ready at' -- squall trace kill.yaml --allow-processes --seed 1
+expect 0 '\(boot 2\)' '! 7\.0[0-9]*s' -- squall trace kill.yaml --allow-processes --seed 1
 expect 0 'action: kill' 'port: \[6379' '!name: nap' -- \
     squall shrink kill.yaml --allow-processes --seed 1 -j1 --max-runs 12
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # A system that does not recover fails, the probe is extended, and undecided results are no passed tests.
+# shellcheck disable=SC2016
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -26,44 +27,49 @@ run()
 }
 none=metastability.probe=none
 
-expect 1 '^    The mitigation was extended from 8s to at most 128s in 2 of 2 runs\.$' \
-    'metastable: .* recovered after 128s of load shedding \(extended from 8s\)' '^FAIL' -- \
-    run --out extended --recheck 100 --format text --format json=extended.json --format junit=extended.xml
-holds 'the JSON has the probe length' grep -q '"probe_s": *128' extended.json
+extended='.cells[0].arms | is({metastable: 2, probe_s: 128, probes_extended: 2})'
+expect_outcome 1 "$extended" -- run --out extended --recheck 100 --format junit=extended.xml
+snapshot extended
 holds 'JUnit has a failure' grep -q '<testsuites .* failures="1" errors="0"' extended.xml
-expect 1 '^  probe length 128s$' '^  verdict metastable' 'digest matches the stored digest' -- squall replay extended
-expect 0 'probe length 128s' 'digest matches the stored digest' -- squall replay extended --arm probe
-expect 0 'digest matches the stored digest' -- squall replay storm.yaml --seed 2 --arm probe --out extended
-expect 1 'mitigation was extended from 8s' -- squall gate extended
-expect 1 'recovered after 128s of load shedding$' '!extended from' -- run --set metastability.probe.for=128s --out long
+expect 1 ' 128s$' '"reason":"metastable"' '"identical":true' -- squall replay extended --format json
+expect 0 ' 128s$' '"identical":true' -- squall replay --format json extended --arm probe
+expect 0 '"identical":true' -- squall replay --format json storm.yaml --seed 2 --arm probe --out extended
+expect_outcome 1 "$extended" -- squall gate extended
+expect_outcome 1 '.cells[0].arms | is({metastable: 2, probe_s: 128, probes_extended: 0})' -- \
+    run --set metastability.probe.for=128s --out long
 probes="SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM arm WHERE arm='probe' ORDER BY 1)"
 holds 'an extended probe is the run that the same length gives in the file' \
     test "$(rows extended/results.sqlite "$probes")" = "$(rows long/results.sqlite "$probes")"
 
 # No label: at the limit, and without a probe.
-expect 1 'did-not-recover: .* backlog remained after 16s of load shedding \(extended from 1s\)' '^FAIL' -- \
+expect 1 'did-not-recover: .* 16s .* 1s\)' '^FAIL' -- \
     run --set metastability.probe.for=1s --out limit
-expect 1 'did-not-recover: .*Set metastability.probe' '^FAIL' -- run --set $none --out none
-expect 1 'fail, did-not-recover' 'digest matches the stored digest' -- squall replay none
+snapshot backlog cause did-not-recover
+expect 1 'did-not-recover: .*metastability.probe' '^FAIL' -- run --set $none --out none
+expect 1 '"reason":"did-not-recover"' '"identical":true' -- squall replay --format json none
 expect 0 '^did-not-recover ' -- squall list checks
 
 # A probe arm that outlasts the control arm can still show permanent damage.
-expect 1 'permanent: .* did not recover after 100s of load shedding' -- run --out permanent --set metastability.probe.for=100s \
+expect 1 'permanent: .* 100s ' -- run --out permanent --set metastability.probe.for=100s \
     --set 'faults=[{name: outage, kind: NodeChaos, action: kill, at: 2s, duration: forever}]'
 
 # Expectations. A run without a label is metastable or permanent.
-expect 0 '^PASS' 'mitigation was extended' -- run --set 'expect={verdicts: {metastable: all}}' --out e1
-expect 1 'did not recover, and stable was expected' -- run --set $none --set 'expect={verdicts: {stable: all}}' --out e2
-expect 3 'expected verdict is not confirmed' -- run --set $none --set 'expect={verdicts: {metastable: all}}' --out e3
+expect_outcome 0 "$extended" -- run --set 'expect={verdicts: {metastable: all}}' --out e1
+expect_outcome 1 'claims("expectation") | is({topic: "verdict", result: "FAIL"})' -- \
+    run --set $none --set 'expect={verdicts: {stable: all}}' --out e2
+expect_outcome 3 '.cells[0].arms.undecided == 2' '.failures[].reason == "undecided"' -- \
+    run --set $none --set 'expect={verdicts: {metastable: all}}' --out e3
 expect 0 '^PASS' -- run --set $none --set 'expect={verdicts: {metastable: all, permanent: all}}' --out e4
 expect 0 '^PASS' -- run --set $none --set 'expect={violated: [did-not-recover]}' --out e5
 expect 0 '^PASS' -- run --set $none --set 'expect={violated: [metastable, permanent]}' --out e6
-expect 1 'seen in 0 of 2 runs' '!does not expect' -- run --set $none --set 'expect={violated: [metastable]}' --out e7
-expect 1 'rejected' -- run --set $none --set 'metastability.gate={}' --seed 1..50 --out gate
+expect_outcome 1 'claims("expectation") | .result == "FAIL" and numbers_in(.observed) == [0, 2]' -- \
+    run --set $none --set 'expect={violated: [metastable]}' --out e7
+snapshot missed-expectation sh -c 'jq -r ".outcomes[].answer.text" "$0"' "$json"
+expect_outcome 1 '.cells[0].arms.gate == "rejected"' -- run --set $none --set 'metastability.gate={}' --seed 1..50 --out gate
 
 # Experiments count such runs and do not fail. Their results replay.
 expect 0 '20/s +\.# ' -- squall map storm.yaml -j1 --load 20/s --trigger 100ms,4s --arms stuck --seed 1 --out map
-expect 1 'fail, did-not-recover' 'digest matches the stored digest' -- squall replay map
+expect 1 '"reason":"did-not-recover"' '"identical":true' -- squall replay --format json map
 expect 0 -- squall tip storm.yaml -j1 --load 20/s --arms stuck --seed 1 --out tip
 
 # Two seeds cannot decide a comparison with a baseline.
@@ -76,5 +82,7 @@ expect 0 -- run --set client.retry.maxAttempts=1 --out before --format tap13=goo
 if command -v prove >/dev/null; then
     expect 0 '^Result: PASS' -- prove -e cat good13.tap
     expect 1 '^Result: FAIL' '!Parse errors' -- prove -e cat worse13.tap
+else
+    skip 'TAP 13' 'prove is not installed'
 fi
 finish

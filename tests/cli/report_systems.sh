@@ -3,6 +3,12 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+# The words of a chart, without its tick labels, which depend on gnuplot's version.
+labels()
+{
+    sed -n 's/<[^>]*>//g; /</d; s/^[[:space:]]*//; /^[^ ]*: \|[a-z] [a-z].* [a-z]/p' | grep -vi gnuplot | sort -u
+}
+
 # curve NAME NEEDED MTTR
 curve()
 {
@@ -30,14 +36,14 @@ expect 0 '^out/systems/index.html$' -- squall report quorum-downtime copies-down
 expect 0 '^1,3,1\.03[0-9]+e\+04,.*,9\.4041[0-9]+e\+03,quorum$' '^2,3,.*,3\.15576[0-9]+e\+01,copies$' -- \
     cat out/systems/data/systems.csv
 expect 0 '^replicas 1 3 5 1 3 5$' -- sh -c 'cut -d, -f2 out/systems/data/systems.csv | xargs'
-expect 0 'quorum: 20 minutes with 5 replicas' 'needs a majority' 'needs any 1 replica' \
-    '>Nodes lose power independently \(MTTF 99h, MTTR 1h\)' 'without running any code' -- cat out/systems/img/systems.svg
+expect 0 '>quorum: 20 minutes .* 5 ' '\(MTTF 99h, MTTR 1h\)' -- cat out/systems/img/systems.svg
+snapshot labels labels
 
 # Assumptions that differ name their curves, and each gets its own ideal curve.
 expect 0 -- squall report quorum-downtime slow-downtime --out mixed --single-file --title '<b> & "c"'
-expect 0 'quorum: Nodes lose power independently \(MTTF 99h, MTTR 1h\)' 'slow: Nodes .*MTTR 2h' 'src="data:image/svg' \
+expect 0 'quorum: [^.]*\(MTTF 99h, MTTR 1h\)' 'slow: [^.]*MTTR 2h' 'src="data:image/svg' \
     '<h1>&lt;b&gt; &amp; ' -- cat mixed/index.html
-expect 0 'needs a majority \(quorum\)' 'needs a majority \(slow\)' -- cat mixed/img/systems.svg
+expect 0 'majority \(quorum\)' 'majority \(slow\)' -- cat mixed/img/systems.svg
 
 # An outage without an observed end is shown as a lower bound. Results of one scenario are named after their arguments.
 cat >restart.yaml <<'END'
@@ -50,11 +56,13 @@ client: {deadline: 300ms, timeout: 100ms}
 availability: {mttf: 99h, mttr: 1h, estimator: decompose, episodes: {settle: 2s, window: 2s, pilot: 0, count: 4}}
 seeds: 1
 END
-expect 0 '!Few episodes' -- squall run restart.yaml --out whole
-expect 1 'at least' -- squall run restart.yaml --out cut --set availability.episodes.window=1ms
+expect_outcome 0 '.downtime[0] | .seconds_per_year.high / 3600 < 100 and .advice == ""' -- squall run restart.yaml --out whole
+expect_outcome 1 '(.downtime[0].seconds_per_year.high / 3600 | round) == 8766' -- \
+    squall run restart.yaml --out cut --set availability.episodes.window=1ms
 expect 0 -- squall report whole cut --out bounds
-expect 0 '>whole: 88 hours with 1 replica' '>cut: at least 88 hours' 'cut: The campaign did not pass' 'within 300ms' -- \
+expect 0 '>whole: 88 hours .* 1 ' '>cut: .+ 88 hours' ' 300ms' -- \
     cat bounds/img/systems.svg
+snapshot lower-bound labels
 # A lower bound can exceed a threshold, but satisfies none.
 bounded() { squall run restart.yaml --out cut --set availability.episodes.window=1ms --set "thresholds={'downtime{service:majority}': ['value $1']}"; }
 expect 1 '✗ downtime' -- bounded '< 1h'
@@ -68,10 +76,10 @@ expect 0 -- squall report quorum-downtime tied --out tied-chart
 expect 0 'tied mttr=1h: [^.]*MTTR 1h' 'tied mttr=2h: [^.]*MTTR 2h' -- cat tied-chart/index.html
 
 expect 0 -- squall run tiny.yaml
-expect 2 "'tiny' has no downtime estimate" -- squall report quorum-downtime tiny --out none
+expect 2 @unsupported-results "'tiny'" -- squall report quorum-downtime tiny --out none
 holds 'a refused report writes nothing' test ! -e none
-expect 2 'missing' -- squall report quorum-downtime missing
-expect 2 'work with only one results file' -- squall report quorum-downtime copies-downtime --watch
-expect 5 'without charts' -- env GNUPLOT=/nonexistent squall report quorum-downtime copies-downtime --out bare
+expect 2 @missing-results "'missing'" -- squall report quorum-downtime missing
+expect 2 @conflicting-options --watch -- squall report quorum-downtime copies-downtime --watch
+expect 5 @missing-tool /nonexistent -- env GNUPLOT=/nonexistent squall report quorum-downtime copies-downtime --out bare
 holds 'the script is there without gnuplot' test -s bare/plot/systems.gp
 finish

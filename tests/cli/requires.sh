@@ -24,11 +24,12 @@ checks:
   - always: {invariant: process.runs}
 seeds: 1
 END
-expect 2 'my-server is not installed. Install the package my-servers' -- squall run needs.yaml --allow-processes
+expect 2 @missing-program 'my-server .*the package my-servers' -- squall run needs.yaml --allow-processes
+snapshot missing
 PATH=$PATH:$work/links
 expect 1 "PATH is :$work/links:$work/tools" -- squall run needs.yaml --allow-processes
 sed 's|/usr/lib:|/usr/lib/no-such-file:|' needs.yaml >file.yaml
-expect 2 '/usr/lib/no-such-file is not installed. Install base-files' -- squall run file.yaml --allow-processes
+expect 2 @missing-program '/usr/lib/no-such-file .*base-files' -- squall run file.yaml --allow-processes
 cat >groups.yaml <<'END'
 squall: 2
 name: groups
@@ -38,8 +39,8 @@ system:
     - {name: b, model: process, nodes: 1, options: {command: [sh], protocol: none, requires: {absent-1: one, /absent-3: three}}}
 checks: [{always: {invariant: process.runs}}]
 END
-expect 2 'Install one' 'Install two' 'Install three' -- squall run groups.yaml --allow-processes
-holds 'each missing requirement is reported once' [ "$(squall run groups.yaml --allow-processes 2>&1 | grep -c 'Install ')" -eq 3 ]
+expect 2 @missing-program 'absent-1 .* one' 'absent-2 .* two' '/absent-3 .* three' -- squall run groups.yaml --allow-processes
+json "$diagnostics" '[.diagnostics[] | select(.id == "missing-program")] | length == 3'
 
 # Stored runs are not reused once PATH leads to another build of a required program.
 mkdir good bad
@@ -48,5 +49,6 @@ printf '#!/bin/sh\nexit 7\n' >bad/store
 chmod +x good/store bad/store
 sed 's|command: .*|command: [sh, -c, exec store]|; s|my-server:|store:|' needs.yaml >builds.yaml
 expect 0 -- env PATH="$PATH:$work/good" squall run builds.yaml --allow-processes
-expect 1 'exited with status 7' '!NONDETERMINISM' -- env PATH="$PATH:$work/bad" squall run builds.yaml --allow-processes
+expect_outcome 1 'signatures == ["process.runs exited with status 7"]' -- \
+    env PATH="$PATH:$work/bad" squall run builds.yaml --allow-processes
 finish

@@ -95,23 +95,25 @@ while read -r command kind option; do
     holds "$command $option appends to it" [ "$(wc -c <appended)" -gt 20 ]
 
     for victim in $victims; do
-        expect 2 "refusing to overwrite '$victim'" -- "$@" "$option$victim"
+        expect 2 "'$victim'" -- env SQUALL_DIAGNOSTICS=refusal.json "$@" "$option$victim"
+        grep -Eq '"id":"protected-(file|input)"' refusal.json || bad "$command $option: $victim is refused for another reason"
     done
     case $* in
-    *store.yaml*) expect 2 'it is an input of this command' -- "$@" "${option}mine/base.yaml" ;;
+    *store.yaml*) expect 2 @protected-input -- "$@" "${option}mine/base.yaml" ;;
     esac
     holds "$command $option keeps all files" [ "$(sums)" = "$intact" ]
 done <options
 holds 'no temporary file is left' [ -z "$(find . -name '*.part*')" ]
 
 # ---------------------------------------------------------------------------------------------- special cases
-expect 2 'the name of a results file' '!PASS' -- squall run tiny.yaml --out fresh --format json=fresh/results.sqlite
+expect 2 @protected-file "'fresh/results.sqlite'" '!PASS' -- squall run tiny.yaml --out fresh --format json=fresh/results.sqlite
+snapshot reserved-name
 echo '# my seeds' >mine/regressions.txt
-expect 2 'an input of this command' -- squall run mine/store.yaml --format tap=mine/regressions.txt
+expect 2 @protected-input -- squall run mine/store.yaml --format tap=mine/regressions.txt
 ln mine/base.yaml hard.txt
-expect 2 'an input of this command' -- squall trace mine/store.yaml -o hard.txt
+expect 2 @protected-input -- squall trace mine/store.yaml -o hard.txt
 expect 0 -- squall shrink -q -j1 mine/store.yaml -o small.yaml
-expect 2 'an input of this command' -- squall shrink -q -j1 small.yaml -o small.yaml
+expect 2 @protected-input -- squall shrink -q -j1 small.yaml -o small.yaml
 expect 0 'request: update' -- sh -c 'squall trace out/store -o /dev/stdout | cat'
 mkfifo pipe
 timeout 30 cat pipe >piped &
@@ -140,7 +142,7 @@ scenario program.yaml <<'END'
 system: {model: process, nodes: 1, options: {command: [python3, ./node.py]}}
 load: {web: {rate: 1/s}}
 END
-expect 2 "'node.py': it is an input" -- squall run program.yaml --allow-processes --format json=node.py
+expect 2 @protected-input "'node.py'" -- squall run program.yaml --allow-processes --format json=node.py
 
 # ---------------------------------------------------------------------------------------------- check --upgrade
 family()
@@ -167,28 +169,30 @@ meaning family/*.yaml >meant
 for order in 'base slow stated' 'stated slow base' 'slow' 'slow base'; do
     family
     # shellcheck disable=SC2046,SC2086
-    expect 0 '!already in version' '!now read as' -- squall check --upgrade --in-place $(printf 'family/%s.yaml ' $order)
+    expect 0 '!@upgrade-changes-meaning' -- squall check --upgrade --in-place $(printf 'family/%s.yaml ' $order)
     meaning family/*.yaml >"means"
     holds "an upgrade of $order keeps every meaning" cmp meant means
 done
 holds 'the version becomes the first key' [ "$(sed -n 2p family/slow.yaml)" = 'squall: 2' ]
 family
-expect 0 "slow.yaml: warning: it extends 'family/base.yaml' .* add 'squall: 1'" 'stated.yaml: warning' -- \
+expect 0 @upgrade-changes-meaning "slow.yaml: warning: .*'family/base.yaml'.*'squall: 1'" \
+    @upgraded-base 'stated.yaml: warning' -- \
     squall check --upgrade --in-place family/base.yaml
 family
 echo 'typo: 1' >>family/slow.yaml
-expect 2 "base.yaml is not upgraded, because 'family/slow.yaml' extends it" -- squall check --upgrade --in-place family/*.yaml
+expect 2 @upgrade-blocked "base.yaml .*'family/slow.yaml'" -- squall check --upgrade --in-place family/*.yaml
 holds 'the base of an invalid file stays' grep -q '^squall: 1' family/base.yaml
 
 # The upgrade removes keys without effect, but not one that an extending file needs.
 family
 echo 'client: {retry: {backoff: exponential}}' >>family/base.yaml
 cp family/base.yaml idle.yaml
-expect 0 'base.yaml: upgraded' -- squall check --upgrade --in-place family/*.yaml
+expect 0 -- squall check --upgrade --in-place family/*.yaml
+holds 'the base is upgraded' grep -q '^squall: 2' family/base.yaml
 family
 cp idle.yaml family/base.yaml
 echo 'client: {retry: {maxAttempts: 3}}' >>family/slow.yaml
-expect 2 "would change the meaning of 'family/slow.yaml'" -- squall check --upgrade --in-place family/*.yaml
+expect 2 @upgrade-changes-meaning "'family/slow.yaml'" -- squall check --upgrade --in-place family/*.yaml
 
 # Line endings, JSON and encodings stay.
 printf 'squall: 1\nname: a\ndescription: größe 😀\nsystem:\n  model: server\nload:\n  web:\n    rate: 50/s\n' >plain.yaml
@@ -196,7 +200,7 @@ squall check --upgrade plain.yaml >upgraded.yaml 2>"$log"
 for form in "sed 's/\$/\r/'" 'iconv -t UTF-16' 'iconv -t UTF-16BE' "sed '1s/^/\xef\xbb\xbf/'"; do
     sh -c "$form" <plain.yaml >form.yaml
     sh -c "$form" <upgraded.yaml >wanted.yaml
-    expect 0 'upgraded to' -- squall check --upgrade --in-place form.yaml
+    expect 0 -- squall check --upgrade --in-place form.yaml
     holds "an upgrade keeps the form of $form" cmp form.yaml wanted.yaml
 done
 for indent in None 2; do
@@ -204,7 +208,7 @@ for indent in None 2; do
 print(json.dumps({'squall': 1, 'name': 'a', 'system': {'model': 'server'}, 'load': {'web': {'rate': '50/s'}},
                   'thresholds': {'failures': 'rate < 1%'}}, indent=$indent))" >form.json
     meaning form.json >meant
-    expect 0 'upgraded to' -- squall check --upgrade --in-place form.json
+    expect 0 -- squall check --upgrade --in-place form.json
     holds 'JSON stays JSON' python3 -c 'import json; assert json.load(open("form.json"))["squall"] == 2'
     meaning form.json >means
     holds 'and keeps its meaning' cmp meant means

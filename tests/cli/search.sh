@@ -29,38 +29,39 @@ printf 'name: [\n' >scenarios/mine/broken.yaml
 expect 0 '^scenarios/start/plain.yaml$' '^scenarios/mine/broken.yaml$' '!olden' '!First' -- squall list scenarios
 expect 0 '^  plain +First sentence\.$' '^  broken' '^mine$' ' \.\.\.$' '!olden' '!^.{101}' '!\.yaml' -- in_terminal squall list scenarios
 cp "$log" table
-holds 'recommended examples come first' before '^  best ' '^Getting started' table
-holds 'topics are in reading order' before '^Disks' '^mine' table
+holds 'recommended examples come first' before '^  best ' '^  plain ' table
+holds 'topics are in reading order' before '^  long ' '^mine' table
 expect 0 '^  plain ' -- squall list scenarios --table
 expect 0 '^scenarios/start/plain.yaml$' -- in_terminal squall list scenarios --paths
 expect 0 'plain.yaml' '!best' -- squall list scenarios WOMBATS
 for query in best failover 'leader election' olden 'data los'; do
     expect 0 'best.yaml' '!plain' -- squall list scenarios "$query"
 done
-expect 2 "no scenario matches 'no such thing'" -- squall list scenarios no such thing
-expect 2 'apply only to' -- squall list models raft
+expect 2 @no-match "'no such thing'" -- squall list scenarios no such thing
+expect 2 @conflicting-options -- squall list models raft
 
 # ---------------------------------------------------------------------------------------------- explain
-expect 0 '^scenario best \(scenarios/storage/best.yaml\)' 'Loses data' 'More on it' -- squall explain best
+expect 0 ' best \(scenarios/storage/best.yaml\)' 'Loses data' 'More on it' -- squall explain best
 expect 0 'More on it' -- squall explain olden
 expect 0 'word80 \\x1b' '!^.{101}' -- squall explain scenarios/storage/long.yaml
-expect 0 '^Example scenarios' '^  plain ' '!^Scenario keys' -- squall explain wombat
+expect 0 '^  plain ' '!^  client.timeout ' -- squall explain wombat
+snapshot only-a-scenario
 for query in timeout Time-Outs TIMEOUT; do
     expect 0 '^  client.timeout ' '^  primary-backup.leaseTimeout ' -- squall explain "$query"
 done
-expect 0 '^  client.timeout ' 'Add --all' '!^.{101}' -- in_terminal squall explain timeout
-expect 0 '!Add --all' -- in_terminal squall explain --all timeout
-expect 0 '^  partition +\(NetworkChaos\) messages' -- squall explain split brain
-expect 0 '^Retry presets' '^  envoy ' -- squall explain envoy
-expect 0 '^Models' '^  sqlite-single ' -- squall explain sqlite-single
+expect 0 '^  client.timeout ' ' --all ' '!^.{101}' -- in_terminal squall explain timeout
+expect 0 '! --all ' -- in_terminal squall explain --all timeout
+expect 0 '^  partition +\(NetworkChaos\) ' -- squall explain split brain
+expect 0 '^  envoy ' -- squall explain envoy
+expect 0 '^  sqlite-single ' -- squall explain sqlite-single
 expect 0 '^  client.retry.pushback ' -- squall explain retry.pushback
-expect 2 "nothing matches 'xyzzy'" -- squall explain xyzzy
-expect 2 "nothing matches '\*'" -- squall explain '*'
-expect 2 "did you mean 'metastability'" -- squall explain metastabilty
+expect 2 @no-match "'xyzzy'" -- squall explain xyzzy
+expect 2 @no-match "'\*'" -- squall explain '*'
+expect 2 @unknown-key=metastability -- squall explain metastabilty
 
 squall explain --all >all
 holds 'the keys of a distribution are printed once' [ "$(grep -c '^[^ ]*\.p99: ' all)" = 1 ]
-expect 0 '^    keys: the same as in disk.default.read$' -- squall explain disk
+expect 0 '^    keys: .* disk.default.read$' -- squall explain disk
 
 # Every term of a row of synonyms finds every name of that row.
 sed -n 's/^SYNONYMS("\(.*\)", "\(.*\)")$/\1\t\2/p' "$root/sim/cli/synonyms.def" >rows

@@ -84,7 +84,7 @@ for shard in 1 2; do
     expect 0 -- env XDG_CACHE_HOME="$work/cache$shard" \
         squall run image.yaml --allow-processes -j1 --record-only --shard $shard/2 -o shard$shard
 done
-expect 0 "digest $cold" -- squall merge merged shard1 shard2
+expect 0 "${cold:-none}" -- squall merge merged shard1 shard2
 holds 'a warm cache gives the same digest' same_digest -j1
 expect 0 -- squall run image.yaml --allow-processes --set disk.default.fsync=3ms --seed 1
 holds 'the image is reused, also for another disk' test "$(inode)" = "$stored"
@@ -98,10 +98,11 @@ for image in "$cache"/*.image; do
     holds 'a truncated image gives the same digest' same_digest -j1
     holds 'the size of the cache is bounded' images 1
 done
-expect 0 "warning: the result of 'setup' is not cached" "digest $cold" -- \
+expect 0 "warning: .*'setup'" "${cold:-none}" -- \
     env XDG_CACHE_HOME="$work/input" squall run image.yaml --allow-processes --restart -j1
-expect 0 'there is no home directory' "digest $cold" -- \
+expect 0 "warning: .*'setup'" "${cold:-none}" -- \
     env -u XDG_CACHE_HOME HOME="$work/no-home" squall run image.yaml --allow-processes --restart -j1
+snapshot no-home grep "warning: .*'setup'"
 holds 'a missing home directory is not created' [ ! -e "$work/no-home" ]
 # Programs read the CPU's features with an instruction, so another /proc/cpuinfo is not another CPU.
 sed 's/^flags.*/flags : sse2 popcnt/' /proc/cpuinfo >cpuinfo
@@ -109,7 +110,7 @@ if unshare -rm mount --bind cpuinfo /proc/cpuinfo 2>/dev/null; then
     expect 0 -- unshare -rm sh -c 'mount --bind cpuinfo /proc/cpuinfo && squall run image.yaml --allow-processes -j1 --seed 1 -o cpu'
     holds 'the same CPU gets the same image' images 1
 else
-    echo 'not run: another /proc/cpuinfo (no user namespaces)'
+    skip 'another /proc/cpuinfo' 'the host cannot create user namespaces'
 fi
 
 # A host file that only setup reads invalidates the image and the stored runs.
@@ -117,7 +118,8 @@ sed -i 's|, ./input]|]|; s|STATUS: "0"|&, INPUT: ./input|' image.yaml
 sed -i 's|sys.argv\[1\]|os.environ["INPUT"]|' init.py
 expect 0 -- squall run image.yaml --allow-processes -j1
 echo two >input
-expect 0 "input' has changed; rerunning 2 stored runs" -- squall run image.yaml --allow-processes -j1
+expect 0 @changed-input "input'" -- squall run image.yaml --allow-processes -j1
+simulated 2 out/image
 expect 0 'n2 .*token [0-9a-f]{8}two grain False' -- replay image.yaml
 # shellcheck disable=SC2016
 expect 0 'two rice' -- replay image.yaml --set system.options.files='{seed: rice, data/id: "${{index}}"}'
@@ -132,15 +134,18 @@ END
 expect 0 '^ *1\.1.* n1 .*token .* True' '^ *2\.1.* n2 .*token .* False' -- replay faults.yaml
 
 rm -r "$cache"
-expect 1 'setup exited with status 3' '[|] first line' '[|] last line' '!did not restart' -- \
+expect_outcome 1 'signatures[] | test("exited with status 3")' '.cells[0].gone == 0' -- \
     squall run image.yaml --allow-processes -j1 --set system.options.environment='{STATUS: 3, INPUT: ./input}'
+shows '[|] first line' '[|] last line'
 holds 'a failure is not cached' images 0
-expect 1 'do not fit on the disk' -- squall run image.yaml --allow-processes -j1 --set disk.default.capacity=8KiB
+expect 1 'process.runs: .*setup' -- squall run image.yaml --allow-processes -j1 --set disk.default.capacity=8KiB
+snapshot small-disk cause process.runs
 sed 's|setup: .*|setup: [sleep, "1000"]|' image.yaml >stuck.yaml
-expect 1 'setup did not exit within 10 minutes' -- squall run stuck.yaml --allow-processes -j1
+expect 1 'process.runs: .*setup .* 10 ' -- squall run stuck.yaml --allow-processes -j1
 sed 's|setup: .*|setup: [no-such-program]|' image.yaml >missing.yaml
-expect 2 "setup: the program 'no-such-program' was not found" -- squall run missing.yaml --allow-processes
+expect 2 @invalid-option "setup: .*'no-such-program'" -- squall run missing.yaml --allow-processes
 # shellcheck disable=SC2016
 sed 's|setup: .*|setup: [echo, "${{name}}"]|' image.yaml >named.yaml
-expect 2 'setup runs once for all nodes' -- squall check named.yaml
+expect 2 @invalid-option setup -- squall check named.yaml
+snapshot placeholder
 finish

@@ -35,29 +35,4 @@ probe reset kill
 probe keepalive power-loss
 probe user-timeout power-loss
 
-# The child that writes a full copy blocks on a pipe after 64 KiB.
-if command -v redis-server >/dev/null; then
-    cat >resync.yaml <<'END'
-squall: 2
-name: resync
-time: {warmup: 0s, limit: 1s}
-system:
-  model: process
-  nodes: 2
-  options:
-    command: [redis-server, --save, "", --protected-mode, "no", --repl-diskless-sync-delay, "0",
-              --enable-debug-command, "yes", --rdbcompression, "no"]
-    tell: [DEBUG POPULATE 200 large 10000, REPLICAOF n1 6379]
-load:
-  writes: {rate: 100/s, workload: {type: register}}
-faults:
-  - {name: fill, kind: AppChaos, action: signal, signal: tell, value: 1, selector: {node: n1}, at: 100ms}
-  - {name: follow, kind: AppChaos, action: signal, signal: tell, value: 2, selector: {node: n2}, at: 200ms}
-checks:
-  - always: {invariant: process.runs}
-END
-    expect 0 'keys loaded: 2[0-9][0-9],' 'sync: Finished with success' -- \
-        squall replay resync.yaml --seed 1 --allow-processes --log node=n2
-fi
-
 finish

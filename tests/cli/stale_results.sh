@@ -38,44 +38,44 @@ unchanged()
 # ---------------------------------------------------------------------------------------------- a newer campaign
 store store.yaml full
 shards 2
-expect 0 '!replaced' -- squall merge store
-expect 0 '^PASS' '!stale' -- squall gate store
+expect 0 '!@replaced-results' -- squall merge store
+expect 0 '^PASS' '!@stale-results' -- squall gate store
 cp -r out good
 touch -d '+1 hour' out/store/shard-*/results.sqlite
 shards 2
-expect 0 '^PASS' '!stale' -- squall gate store
+expect 0 '^PASS' '!@stale-results' -- squall gate store
 
 store store.yaml off
 squall run -q -j1 store.yaml --shard 1/2 --record-only >"$log"
 touch -d '+2 hours' "$merged"
 cp "$merged" before.sqlite
-expect 3 "is stale: the newer shard 'out/store/shard-1-of-2/" 'UNKNOWN' -- squall gate -q store
-expect 2 "shard-2-of-2/results.sqlite' belongs to a different campaign than 'out/store/shard-1-of-2|shard-1-of-2/results.sqlite' belongs to a different" \
-    -- squall merge store
+expect 3 @stale-results "'out/store/shard-1-of-2/" 'UNKNOWN' -- squall gate -q store
+snapshot stale
+expect 2 @different-campaign "shard-[12]-of-2/results.sqlite'" -- squall merge store
 unchanged 'a merge of mixed shards'
 shards 2
-expect 3 'is stale' -- sh -c 'cd out/store && squall gate results.sqlite'
+expect 3 @stale-results -- sh -c 'cd out/store && squall gate results.sqlite'
 for format in json junit tap github markdown; do
-    expect 3 'is stale' -- squall gate store --format "$format"
+    expect 3 @stale-results 'out/store/shard-[12]-of-2/' -- squall gate store --format "$format"
 done
-expect 3 'is stale' -- squall compare good/store store
-expect 3 'is stale' -- squall compare store good/store
-expect 3 'is stale' -- squall gate good/store --baseline out
-expect 0 'warning: .* is stale' -- env GNUPLOT=true sh -c 'squall report store; exit 0'
-expect 0 'newer campaign: replaced' '^6 runs added' -- squall merge store
-expect 1 '^FAIL' '!stale' -- squall gate store
-expect 2 'belongs to a different campaign' -- squall merge store good/store/shard-1-of-2 good/store/shard-2-of-2/../shard-1-of-2
+expect 3 @stale-results -- squall compare good/store store
+expect 3 @stale-results -- squall compare store good/store
+expect 3 @stale-results -- squall gate good/store --baseline out
+expect 0 @stale-results 'warning: .*out/store/shard-' -- env GNUPLOT=true sh -c 'squall report store; exit 0'
+expect 0 @replaced-results '^6 ' -- squall merge store
+expect 1 '^FAIL' '!@stale-results' -- squall gate store
+expect 2 @different-campaign -- squall merge store good/store/shard-1-of-2 good/store/shard-2-of-2/../shard-1-of-2
 
 # Shards in another directory replace a merge only as a complete set.
 expect 0 -- squall merge elsewhere good/store
-expect 2 'belongs to a different campaign' -- squall merge elsewhere out/store/shard-1-of-2
-expect 0 'replaced' -- squall merge elsewhere out/store
+expect 2 @different-campaign -- squall merge elsewhere out/store/shard-1-of-2
+expect 0 @replaced-results -- squall merge elsewhere out/store
 
 # Another number of shards leaves the old directories behind.
 store store.yaml full
 shards 3
-expect 0 "skipped 'out/store/shard-1-of-2/" 'replaced' -- squall merge store
-expect 0 '^0 runs added from 3 files' '!replaced' -- squall merge store
+expect 0 @leftover-shard "'out/store/shard-1-of-2/" @replaced-results -- squall merge store
+expect 0 '^0 [^0-9]+ 3 ' '!@replaced-results' -- squall merge store
 expect 0 '^PASS' -- squall gate store
 
 # An unsharded run supersedes older shards. Newer shards make it stale, but never replace it.
@@ -83,8 +83,8 @@ expect 0 -- squall run -q -j1 store.yaml --seed 1..2
 expect 0 '^PASS' -- squall gate store
 shards 3
 cp "$merged" before.sqlite
-expect 3 'is stale' -- squall gate store
-expect 2 'restart to discard' -- squall merge store out/store/shard-*-of-3
+expect 3 @stale-results -- squall gate store
+expect 2 @different-campaign --restart -- squall merge store out/store/shard-*-of-3
 unchanged 'a merge over an unsharded run'
 expect 0 -- squall merge --restart store out/store/shard-*-of-3
 expect 0 '^PASS' -- squall gate store
@@ -95,7 +95,8 @@ squall run -q -j1 store.yaml --shard 1/2 --record-only >"$log"
 squall merge store >"$log"
 expect 0 -- squall gate store --min-runs 1
 shards 2
-expect 3 'unmerged runs' -- squall gate store --min-runs 1
+expect 3 @stale-results -- squall gate store --min-runs 1
+snapshot unmerged-runs grep -m1 -o "'out/store/.*"
 squall merge store >"$log"
 
 # A shard that was killed in a new campaign still describes the old one.
@@ -107,23 +108,23 @@ sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$@"
 cp -r out killed
 sql killed/store/shard-1-of-2/results.sqlite "INSERT INTO shard SELECT 99, campaign, idx, of, engine, host, argv, started_at,
     NULL, 0, NULL FROM shard LIMIT 1; INSERT INTO shard_plan VALUES(99, 1, 1)"
-expect 3 'may be stale: .* new, unfinished campaign' -- squall gate killed/store
-expect 2 'new, unfinished campaign' -- squall merge killed/store
+expect 3 @stale-results killed/store/shard-1-of-2 -- squall gate killed/store
+expect 2 @unfinished-campaign -- squall merge killed/store
 
 # A file that an earlier squall merged has no record of its shards.
 cp -r good earlier
 sql earlier/store/results.sqlite 'DROP TABLE shard_seen'
 expect 0 '^PASS' -- squall gate earlier/store
 shards 2 --out earlier/store --seed 1..4
-expect 3 'is stale' -- squall gate earlier/store
-expect 0 'replaced' -- squall merge earlier/store
+expect 3 @stale-results -- squall gate earlier/store
+expect 0 @replaced-results -- squall merge earlier/store
 
 # ---------------------------------------------------------------------------------------------- refused merges
 cp "$merged" before.sqlite
 : >empty.sqlite
-expect 2 "'empty.sqlite' is empty" -- squall merge --restart store empty.sqlite
+expect 2 @missing-results "'empty.sqlite'" -- squall merge --restart store empty.sqlite
 unchanged 'merge --restart with an empty file'
-expect 2 'belongs to a different campaign' -- squall merge --restart store out/store/shard-1-of-2 earlier/store/shard-2-of-2
+expect 2 @different-campaign -- squall merge --restart store out/store/shard-1-of-2 earlier/store/shard-2-of-2
 unchanged 'merge --restart with mixed shards'
 expect 5 'results.sqlite' -- sh -c 'ulimit -f 8; squall merge --restart store'
 unchanged 'merge --restart on a full disk'
@@ -137,23 +138,22 @@ for table in run run_share run_cost outcome; do
     shard=damaged/shard-2-of-2/results.sqlite
     page=$(rows $shard "SELECT rootpage FROM sqlite_schema WHERE name='$table'")
     dd if=/dev/zero of=$shard bs="$(rows $shard 'PRAGMA page_size')" count=1 seek=$((page - 1)) conv=notrunc status=none
-    squall merge --restart damaged >damage.log 2>&1 && bad "a shard without its table $table is merged"
-    expect 0 "'$shard'.*corrupt" "!'damaged/results" -- cat damage.log
+    expect 2 @corrupt-results "'$shard'" "!'damaged/results" -- squall merge --restart damaged
     holds "a damaged table $table leaves the results as they were" cmp damaged/results.sqlite before.sqlite
 done
 
 # ---------------------------------------------------------------------------------------------- one name, two files
 rm -r out
 store loses.yaml off
-expect 1 "two scenarios are called 'store'" "'store.yaml' goes to out/store.2" -- squall run -q -j1 loses.yaml store.yaml
+expect 1 @duplicate-name "'store'" @shared-results "'store.yaml' .* out/store.2" -- squall run -q -j1 loses.yaml store.yaml
 expect 1 -- squall gate out/store
 expect 0 -- squall gate out/store+2
-expect 1 'two scenarios are called' -- squall run -q -j1 store.yaml loses.yaml
+expect 1 @duplicate-name -- squall run -q -j1 store.yaml loses.yaml
 expect 1 -- squall gate out/store
-expect 0 '!two scenarios' -- squall run -q -j1 store.yaml ./store.yaml
-expect 2 'two scenarios are called' '!recorded' -- squall run loses.yaml store.yaml --shard 1/2 --record-only
-expect 2 'two scenarios are called' '!squall run' -- squall plan loses.yaml store.yaml --export make
-expect 2 'one scenario only' -- squall plan tiny.yaml store.yaml --out both --export make
+expect 0 '!@duplicate-name' -- squall run -q -j1 store.yaml ./store.yaml
+expect 2 @duplicate-name '!shard-1-of-2' -- squall run loses.yaml store.yaml --shard 1/2 --record-only
+expect 2 @duplicate-name '!squall run' -- squall plan loses.yaml store.yaml --export make
+expect 2 @shared-results -- squall plan tiny.yaml store.yaml --out both --export make
 
 # ---------------------------------------------------------------------------------------------- plan
 # Every option that `plan` shares with `run` reaches the jobs of every engine.
@@ -162,7 +162,7 @@ options_of()
     squall "$1" --help | sed -n 's/^ \{2,6\}\(-., \)\{0,1\}\(--[a-z-]*=\{0,1\}\).*/\2/p' | grep -Ev '^--(help|usage|version)$'
 }
 options_of run >run.options
-engines=$(squall plan tiny.yaml --export '?' 2>&1 | sed -n 's/.*--export takes \(.*\), not .*/\1/p' | sed 's/,//g; s/ or / /')
+engines=$(sed -n 's/^    {"\([a-z0-9]*\)", .*, write_[a-z0-9]*},$/\1/p' "$root/sim/campaign/job_export.c")
 holds 'the engines are found' [ "$(echo "$engines" | wc -w)" -ge 5 ]
 options_of plan | grep -Fxf run.options >shared.options
 holds 'the shared options are found' grep -qx -e --allow-processes shared.options
@@ -180,12 +180,12 @@ done <shared.options
 mkdir corpus
 sed 's/^seeds.*/seeds: 100..103/' loses.yaml >corpus/old.yaml
 echo 'old.yaml - no-lost-acked-write 0x2 a lost write' >corpus/regressions.txt
-expect 0 '= 5 runs' '!warning' -- squall plan corpus/old.yaml
-expect 0 '= 4 runs' -- squall plan corpus/old.yaml --no-regressions
-expect 0 '= 2 runs' -- squall plan corpus/old.yaml --seed 7..8
+expect 0 '= 5 ' '!@missing-scenario' -- squall plan corpus/old.yaml
+expect 0 '= 4 ' -- squall plan corpus/old.yaml --no-regressions
+expect 0 '= 2 ' -- squall plan corpus/old.yaml --seed 7..8
 mv corpus/old.yaml corpus/new.yaml
-expect 1 "regressions.txt:1: warning: 'corpus/old.yaml' does not exist" -- squall run -q -j1 corpus/new.yaml
+expect 1 @missing-scenario "regressions.txt:1: warning: 'corpus/old.yaml'" -- squall run -q -j1 corpus/new.yaml
 expect 0 -- sh -c 'cd corpus && squall corpus prune'
-expect 0 '!warning' -- squall plan corpus/new.yaml
+expect 0 '!@missing-scenario' -- squall plan corpus/new.yaml
 
 finish

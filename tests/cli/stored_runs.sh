@@ -10,8 +10,8 @@ replays()
     cells=$2
     shift 2
     rm -rf stored
-    squall run "$name.yaml" -j1 -q --seed 1 --out stored "$@" >run.log 2>&1
-    expect 1 -- grep 'cannot be stored' run.log
+    SQUALL_DIAGNOSTICS=$diagnostics squall run "$name.yaml" -j1 -q --seed 1 --out stored "$@" >run.log 2>&1
+    holds "the results store the sweep of $name" has_diagnostic '!@inexact-sweep'
     mv "$name.yaml" away
     expect 0 "^$cells passed, 0 failed" -- "$root/tests/replays.py" "$squall_path" stored/results.sqlite
     mv away "$name.yaml"
@@ -33,9 +33,9 @@ END
 # Defaults that depend on a swept key: key count, read proportion, and all that a preset sets.
 echo 'sweep: {load.web.workload.type: [register, counter, queue]}' | sweep types
 replays types 3
-expect 0 'events that led to|request' -- squall trace stored --seed 1 --cell type=queue
-expect 0 'operations, for --model' -- squall history stored --seed 1 --cell type=queue
-expect 0 'violates linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
+expect 0 ' append [0-9]+ .* 0' -- squall trace stored --seed 1 --cell type=queue
+expect 0 ' --model queue$' -- squall history stored --seed 1 --cell type=queue
+expect 0 ' linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
 expect 0 'type: queue' '!recordCount: 1000' -- squall shrink stored --seed 1 --cell type=queue -j1 -q --max-runs 20
 echo 'sweep: {load.web.workload.updateProportion: [20%, 90%]}' | sweep proportions
 replays proportions 2
@@ -66,34 +66,34 @@ with sqlite3.connect("earlier/results.sqlite") as database:
     database.execute("UPDATE outcome SET yaml = replace(yaml, 'type: register', "
                      "'type: register' || char(10) || '      recordCount: 1000')")
 END
-expect 1 'digest matches the stored digest' -- squall replay earlier --seed 1 --cell type=queue
+expect 1 '"identical":true' -- squall replay --format json earlier --seed 1 --cell type=queue
 rm types.yaml
 squall replay earlier --seed 1 --cell type=queue >earlier.log
-expect 0 'to run it from the scenario file: squall replay types.yaml' -- cat earlier.log
+expect 0 ': squall replay types.yaml' -- cat earlier.log
 
 # Results that were made with --set, named by their scenario.
 echo 'seeds: 1..3' | sweep safe
 sed -i 's/"off"/full/' safe.yaml
 expect 1 -- squall run safe.yaml -j1 -q --set 'system.options.synchronous="off"'
-expect 0 'has different settings' 'still violates linearizable' -- squall shrink safe -j1 -q --max-runs 20
-expect 0 'has different settings' 'update key' -- squall trace safe
-expect 0 'has different settings' 'violates linearizable' -- squall pinpoint safe -j1 -n 2
-expect 0 'replay it with: squall replay out/safe/results.sqlite' -- squall replay safe.yaml
-expect 2 'does not fail any check' -- squall shrink safe --seed 1 -j1
+expect 0 @different-settings ' linearizable' -- squall shrink safe -j1 -q --max-runs 20
+expect 0 @different-settings 'update key' -- squall trace safe
+expect 0 @different-settings ' linearizable' -- squall pinpoint safe -j1 -n 2
+expect 0 ': squall replay out/safe/results.sqlite' -- squall replay safe.yaml
+expect 2 @no-failure -- squall shrink safe --seed 1 -j1
 
 # A first run that is cut short says nothing about the seed.
-expect 3 'time budget ran out during the first run' '!does not fail any check' -- \
+expect 3 @stopped-early '!@no-failure' -- \
     squall shrink safe.yaml --seed 1 -j1 --set time.limit=10h --time-budget 100ms
+snapshot time-budget
 for command in shrink pinpoint; do
-    expect 130 'interrupted' '!does not fail any check' -- \
-        timeout --preserve-status -s INT 2 squall $command safe.yaml --seed 1 -j1 --set time.limit=10h
+    expect 130 -- timeout --preserve-status -s INT 1 squall $command safe.yaml --seed 1 -j1 --set time.limit=10h
 done
 
 # Version 0.1.0 wrote recordings without a header.
 expect 0 -- squall replay tiny.yaml --seed 1 --record new.rec
 python3 -c 'import sys; sys.stdout.buffer.write(open("new.rec", "rb").read().split(b"\0", 4)[4])' >old.rec
-expect 0 'without a header' '^the runs are identical: [0-9]+ records' -- squall diff old.rec tiny.yaml --seed 1
-expect 1 '^the runs diverge at' -- squall diff old.rec tiny.yaml --seed 2
+expect 0 @old-recording ': [1-9][0-9]+ ' -- squall diff old.rec tiny.yaml --seed 1
+expect 1 @old-recording ' [0-9.]+s' -- squall diff old.rec tiny.yaml --seed 2
 
 # The default of the pool's idleTimeout is spelled 60s, and a written 60s is stored as 1m.
 scenario pool.yaml <<'END'
@@ -106,6 +106,6 @@ load: {web: {rate: 20/s, target: app}}
 seeds: 1
 END
 squall run pool.yaml -j1 >run.log 2>&1
-expect 0 'digest matches the stored digest' -- squall replay pool.yaml --seed 1
+expect 0 '"identical":true' -- squall replay --format json pool.yaml --seed 1
 
 finish

@@ -22,18 +22,19 @@ probe()
         --set "system.options.command=[python3, ./system_files.py, $function]" "$@"
 }
 
-expect 0 '!refused' -- probe etc
-expect 0 '!refused' -- probe proc --recheck 100%
-expect 0 '!refused' -- probe proc --set system.options.cpus=4 --set 'system.options.environment={CPUS: 4}'
-expect 0 '!refused' -- probe interfaces
-expect 0 '!refused' -- probe system_v
+expect 0 '!refused-' -- probe etc
+expect 0 '!refused-' -- probe proc --recheck 100%
+expect 0 '!refused-' -- probe proc --set system.options.cpus=4 --set 'system.options.environment={CPUS: 4}'
+expect 0 '!refused-' -- probe interfaces
+expect 0 '!refused-' -- probe system_v
 expect 0 -- python3 system_files.py system_v natively
-expect 0 '!refused' -- probe memory --recheck 100%
-expect 0 'this part of /proc is not simulated' "outside the node's directory" -- probe unsimulated
+expect 0 '!refused-' -- probe memory --recheck 100%
+expect 0 'refused-call: .*/proc' -- probe unsimulated
+snapshot unsimulated grep -o 'refused-call: [^)]*)'
 if /usr/bin/python3 -c 'import psutil' 2>/dev/null; then
-    expect 0 '!refused' -- probe psutil
+    expect 0 '!refused-' -- probe psutil
 else
-    echo "not run: psutil; install python3-psutil"
+    skip psutil 'python3-psutil is not installed'
 fi
 
 restart()

@@ -3,9 +3,9 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-# json FILE EXPRESSION: the Python expression is true. `d` is the document, `o` its first outcome, and `p` that outcome's
+# check FILE EXPRESSION: the Python expression is true. `d` is the document, `o` its first outcome, and `p` that outcome's
 # programs by name.
-json()
+check()
 {
     holds "$2" python3 -c 'import json, os, sys
 d = json.load(open(sys.argv[1]))
@@ -67,13 +67,13 @@ run()
 
 # ---------------------------------------------------------------------------------------------- what was tested
 expect 0 '/deb/usr/bin/store .*store-server 1:2\.4\.10-3\+b1' '!warning' '!/sleep' -- run
-json run.json 'p["store"] == dict(name="store", path=work + "/deb/usr/bin/store", package="store-server", version="1:2.4.10-3+b1",
+check run.json 'p["store"] == dict(name="store", path=work + "/deb/usr/bin/store", package="store-server", version="1:2.4.10-3+b1",
                                   main=True, other="", cells=[0])'
-json run.json 'p["store-init"]["package"] == "store-server" and not p["store-init"]["main"] and "sleep" in p and "cmp" not in p'
-json run.json 'any(x["name"] == "libc.so.6" for x in o["libraries"])'
-json run.json 'os.uname().release in {x["name"]: x["version"] for x in o["host"]}["kernel"]'
+check run.json 'p["store-init"]["package"] == "store-server" and not p["store-init"]["main"] and "sleep" in p and "cmp" not in p'
+check run.json 'any(x["name"] == "libc.so.6" for x in o["libraries"])'
+check run.json 'os.uname().release in {x["name"]: x["version"] for x in o["host"]}["kernel"]'
 if command -v dpkg-query >/dev/null; then
-    json run.json "(p['sleep']['package'], p['sleep']['version']) == ('coreutils', '$(dpkg-query -W -f '${Version}' coreutils)')"
+    check run.json "(p['sleep']['package'], p['sleep']['version']) == ('coreutils', '$(dpkg-query -W -f '${Version}' coreutils)')"
 fi
 squall report out/app >/dev/null 2>&1
 holds 'the report names the program' grep -q '/deb/usr/bin/store</td>.*1:2.4.10-3+b1' out/app/index.html out/app/report/index.html -s
@@ -81,24 +81,24 @@ holds 'the report names the program' grep -q '/deb/usr/bin/store</td>.*1:2.4.10-
 # A stored run is reused, and PATH now has another program.
 PATH=$PATH:$work/env/bin
 expect 0 "warning: .*programPath=$work/env/bin" -- run
-json run.json "p['store']['other'] == '$work/env/bin/store'"
+check run.json "p['store']['other'] == '$work/env/bin/store'"
 expect 0 'warning: ' -- run --quiet
 # A program that only a script names, and that is in a system directory.
 mkdir shadow
 cp "$(command -v sleep)" shadow/sleep
 expect 0 -- env PATH="$work/shadow:$PATH" squall run app.yaml --allow-processes --format json=run.json
-json run.json "p['sleep']['other'] == '$work/shadow/sleep'"
+check run.json "p['sleep']['other'] == '$work/shadow/sleep'"
 
 # ---------------------------------------------------------------------------------------------- selecting a build
 # Each server fails unless its own tool has made its files, so both groups and the cached setup must follow the setting.
 expect 0 '!warning' -- run --set system.programPath=./env/bin
-json run.json '[(x["package"], x["version"]) for x in o["programs"] if x["name"].startswith("store")] == [("my-store", "3.1.0")] * 2'
+check run.json '[(x["package"], x["version"]) for x in o["programs"] if x["name"].startswith("store")] == [("my-store", "3.1.0")] * 2'
 {
     cat app.yaml
     echo 'sweep: {system.programPath: [./deb/usr/bin, ./env/bin]}'
 } >builds.yaml
 expect 0 -- squall run builds.yaml --allow-processes -j1 --format json=run.json --out builds
-json run.json '[(x["package"], x["cells"]) for x in o["programs"] if x["name"] == "store"] in (
+check run.json '[(x["package"], x["cells"]) for x in o["programs"] if x["name"] == "store"] in (
     [("store-server", [0]), ("my-store", [1])], [("my-store", [1]), ("store-server", [0])])'
 for wrong in ./absent env/bin ./shadow "$work/env/bin:/bin"; do
     expect 2 'programPath' -- run --set "system.programPath=$wrong"
@@ -108,17 +108,18 @@ expect 2 'programPath' -- squall run tiny.yaml --set system.programPath=/bin
 PATH=$work/deb/usr/bin:$usual
 # A group's own PATH also selects a server.
 expect 0 -- run --out own --set "system.groups.a.options.environment.PATH=$work/env/bin:/usr/bin:/bin"
-json run.json 'sorted(x["package"] for x in o["programs"] if x["name"] == "store") == ["my-store", "store-server"]'
+check run.json 'sorted(x["package"] for x in o["programs"] if x["name"] == "store") == ["my-store", "store-server"]'
 # A file that was replaced after its installation has no version.
 touch -d '1 hour ago' env/conda-meta/*
-expect 0 'version unknown' -- run --set system.programPath=./env/bin
+expect 0 -- run --set system.programPath=./env/bin
+check run.json 'not p["store"]["version"]'
 touch env/conda-meta/*
 
 # ---------------------------------------------------------------------------------------------- declared versions
 declare_version()
 {
     expect "$1" -- run --out versions --set "expect={violated: [process.runs], library: $2}"
-    json run.json "o['skipped'] is $3"
+    check run.json "o['skipped'] is $3"
 }
 declare_version 0 'store ..2.4.9' True
 declare_version 1 'store 2.4.10..2.4.10' False
@@ -132,7 +133,7 @@ for shard in 1 2; do
 done
 expect 0 -- squall merge merged shards/shard-*
 expect 0 -- squall gate merged --format json=run.json
-json run.json 'p["store"]["package"] == "store-server" and len(o["host"]) == 3'
+check run.json 'p["store"]["package"] == "store-server" and len(o["host"]) == 3'
 forget()
 {
     python3 -c 'import sqlite3, sys
@@ -141,11 +142,11 @@ sqlite3.connect(sys.argv[1]).executescript("DROP TABLE input_package; DROP TABLE
 forget merged
 forget shards/shard-1-of-2
 expect 0 -- squall gate merged --format json=run.json
-json run.json 'o["programs"] == o["host"] == []'
-expect 0 'digest matches' -- squall replay merged --allow-processes
+check run.json 'o["programs"] == o["host"] == []'
+expect 0 '"identical":true' -- squall replay --format json merged --allow-processes
 expect 0 -- squall merge mixed shards/shard-*
 expect 0 -- run --seed 1..5 --out merged
-json run.json 'o["runs"] == 5 and p["store"]["package"] == "store-server"'
+check run.json 'o["runs"] == 5 and p["store"]["package"] == "store-server"'
 
 # ---------------------------------------------------------------------------------------------- what differs
 echo crash >mode
@@ -158,32 +159,33 @@ replay()
     sh -c "$command --format json=replay.json $*"
 }
 expect 1 -- replay
-json replay.json 'd["identical"] and d["failure_recurred"] and d["expected_digest"] == d["digest"] and not changes'
+check replay.json 'd["identical"] and d["failure_recurred"] and d["expected_digest"] == d["digest"] and not changes'
 expect 0 -- replay --stop-before-failure
 expect 0 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
 
 rm mode
-expect 4 'DID NOT RECUR' "missing file: $work/mode" '!NONDETERMINISM' '!CPU' -- replay
-json replay.json "changes == {('file', '$work/mode'): ('present', 'missing')}"
-json replay.json 'd["failure_recurred"] is d["identical"] is d["nondeterministic"] is False and d["stored"]["reason"] == "process.runs"'
+expect 4 " $work/mode" -- replay
+snapshot failure-did-not-recur no_numbers
+check replay.json "changes == {('file', '$work/mode'): ('present', 'missing')}"
+check replay.json 'd["failure_recurred"] is d["identical"] is d["nondeterministic"] is False and d["stored"]["reason"] == "process.runs"'
 expect 4 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
 expect 0 -- replay --bisect
 # Without the expected digest, the exit status is that of the replay itself.
-expect 0 'DID NOT RECUR' -- squall replay ci --allow-processes
-squall replay ci --allow-processes --format json --log all >replay.json 2>/dev/null
-json replay.json 'd["failure_recurred"] is False and d["status"] == 0'
+expect 0 -- sh -c 'squall replay ci --allow-processes --format json --log all >replay.json'
+check replay.json 'd["failure_recurred"] is False and d["status"] == 0'
 # On a machine without the results, only the digest is known.
-expect 4 'DID NOT RECUR' '!NONDETERMINISM' -- replay --out nowhere
-json replay.json 'd["identical"] is False and d["stored"] is d["failure_recurred"] is None'
+expect 4 '!NONDETERMINISM' -- replay --out nowhere
+snapshot unknown-original no_numbers
+check replay.json 'd["identical"] is False and d["stored"] is d["failure_recurred"] is None'
 
 echo crash >mode
 server deb/usr/bin 'exec sleep 100'
 deb 1:2.4.11-1
 expect 4 -- replay
-json replay.json "changes == {('package', 'store-server'): ('1:2.4.10-3+b1', '1:2.4.11-1'),
+check replay.json "changes == {('package', 'store-server'): ('1:2.4.10-3+b1', '1:2.4.11-1'),
                               ('file', '$work/deb/usr/bin/store'): ('present', 'changed')}"
 expect 4 -- replay --set system.programPath=./env/bin
-json replay.json '("scenario", "app") in changes and "my-store 3.1.0" in changes["program", "store"][1]'
+check replay.json '("scenario", "app") in changes and "my-store 3.1.0" in changes["program", "store"][1]'
 
 # A checkout in another directory: its own files are compared with the stored ones.
 mkdir runner
@@ -193,18 +195,18 @@ cd runner || exit 2
 expect 1 -- squall run moved.yaml --allow-processes
 cd .. && mv runner laptop && cd laptop || exit 2
 expect 1 -- squall replay out/app --allow-processes --format json=replay.json
-json replay.json 'd["failure_recurred"] and not changes'
+check replay.json 'd["failure_recurred"] and not changes'
 echo 'exec sleep 100' >script.sh
 expect 0 -- squall replay out/app --allow-processes --format json=replay.json
-json replay.json 'changes == {("file", work + "/script.sh"): ("present", "changed")}'
+check replay.json 'changes == {("file", work + "/script.sh"): ("present", "changed")}'
 rm script.sh
 expect 1 -- squall replay out/app --allow-processes --format json=replay.json
-json replay.json 'changes == {("file", work + "/script.sh"): ("present", "missing")}'
+check replay.json 'changes == {("file", work + "/script.sh"): ("present", "missing")}'
 cd .. || exit 2
 
 # A run that ended its worker has no digest, but its failure can recur.
 expect 1 '!expect-hash' -- squall run broken.yaml --seed 2 --set system.options.how=loop --set time.cpuLimit=100ms
 expect 1 -- squall replay out/broken --format json=replay.json
-json replay.json 'd["failure_recurred"] is True and d["digest"] is None'
-expect 2 'json' -- squall replay out/broken --format junit
+check replay.json 'd["failure_recurred"] is True and d["digest"] is None'
+expect 2 @unknown-format -- squall replay out/broken --format junit
 finish

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Utilization, attempts by tier, retry policies, and loads that are given as a utilization.
+# Utilization, retry policies, and loads that are given as a utilization.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -19,13 +19,10 @@ client: {timeout: 1s, deadline: none, retry: {maxAttempts: 4}}
 seeds: 1..2
 END
 seventy=' +70\.0% +70\.0% +70\.0%$'
-expect 0 "main CPU$seventy" "main workers$seventy" '!main disk' '!BY TIER' '!measured capacity' \
-    '^    web +4 +1s +none ' -- squall run known.yaml --format json=known.json
-holds 'JSON has the utilization and the policy' python3 -c 'import json
-outcome = json.load(open("known.json"))["outcomes"][0]
-row = outcome["utilization"][0]
-assert (row["group"], row["resource"], round(row["mean"], 3)) == ("main", "CPU", 0.7)
-assert outcome["retry_policies"][0]["attempts"] == "4"'
+expect_outcome 0 '[.utilization[] | [.group, .resource]] == [["main", "CPU"], ["main", "workers"]]' \
+    '.utilization[] | .mean, .busiest_node, .peak | between(0.6995; 0.7005)' '.tiers == [] and .capacity == []' \
+    '.retry_policies[] | is({caller: "web", attempts: "4", timeout: "1s", deadline: "none"})' -- squall run known.yaml
+snapshot known
 expect 0 'main CPU +17\.5% ' 'main workers +35\.0% ' -- \
     squall run known.yaml --set system.host.cores=4 --set system.options.servers=2 --out cores
 expect 0 '!main CPU' "main workers$seventy" -- squall run known.yaml --set system.options.uses=time --out time
@@ -61,39 +58,24 @@ expect 0 "$chosen" -- squall run share.yaml --out faulty \
     --set 'faults=[{name: slow, kind: NodeChaos, action: pause, at: 3s, duration: 100ms}]'
 expect 0 '^    web +400/s +70\.0% +280/s$' -- \
     squall run share.yaml --set system.host.cores=4 --set system.options.servers=4 --out four
-expect 0 'main CPU +50\.0% ' '!measured capacity' -- squall run share.yaml --set load.web.rate=50/s --out rate
+expect 0 'main CPU +50\.0% ' '!^    web +100/s' -- squall run share.yaml --set load.web.rate=50/s --out rate
 expect 0 '^    web +100/s +20\.0% +20/s$' -- squall run known.yaml --set load.web.utilization=20% --out swapped
 sed 's|utilization: 70%|&, rate: 5/s|' share.yaml >both.yaml
-expect 2 "either 'rate' or 'utilization'" -- squall run both.yaml
-expect 2 "'utilization' is not valid for the executor 'constant-vus'" -- squall run share.yaml --set load.web.vus=3
-expect 2 'share.yaml:10:.*no finite capacity' -- squall run share.yaml --set system.options.serviceTime=0s
-expect 2 'almost no request succeeds' -- squall run share.yaml --set system.options.errors=100%
+expect 2 @conflicting-keys "'rate'.*'utilization'" -- squall run both.yaml
+expect 2 @inapplicable-key "'utilization'.*'constant-vus'" -- squall run share.yaml --set load.web.vus=3
+expect 2 @unknown-capacity '^share.yaml:10:' -- squall run share.yaml --set system.options.serviceTime=0s
+snapshot infinite-capacity
+expect 2 @unknown-capacity -- squall run share.yaml --set system.options.errors=100%
+snapshot no-capacity
 expect 0 '' -- squall report share
-holds 'the page has the chosen rate' grep -q 'Capacity and offered load' out/share/report/index.html
+holds 'the page has the chosen rate' grep -q 'id="capacity"' out/share/report/index.html
 
 sed 's/name: known/name: presets/' known.yaml >presets.yaml
 echo 'sweep: {client.retry.preset: [none, aws-standard]}' >>presets.yaml
 expect 0 'web \(preset=none\) +1 +1s +none +none +none$' \
-    'web \(preset=aws-standard\) +3 +1s +none +50ms to 20s, jitter +500 tokens$' -- squall run presets.yaml
+    'web \(preset=aws-standard\) +3 +1s +none +50ms .* 20s, jitter +500 tokens$' -- squall run presets.yaml
 sed 's/name: known/name: rates/' known.yaml >rates.yaml
 echo 'sweep: {load.web.rate: [10/s, 20/s]}' >>rates.yaml
 expect 0 '^    web +4 +1s ' '!web \(rate' 'main CPU \(rate=20/s\) +20\.0% ' -- squall run rates.yaml
-
-expect 0 '' -- squall new api-tier
-expect 1 'metastable \.+ failed in 3' '^    users +(99\.[0-9]|10[01])/s +70\.0% ' 'api -> store +[0-9]+ +[0-9]+ +3\.[0-9]+$' \
-    'users -> api +[0-9]+ +[0-9]+ +1\.00$' '!warning' -- squall run api-tier.yaml
-expect 0 '' -- squall report api-tier
-holds 'the page has both charts' sh -c 'ls out/api-tier/report/data/tiers-1-2.csv out/api-tier/report/data/utilization-1-1.csv'
-expect 0 'all runs +stable' -- squall run api-tier.yaml --set system.groups.api.client.retry.preset=aws-standard --out aws
-# Every attempt fails at once, so each request takes all 4.
-expect 0 'api -> store +[0-9]+ +[0-9]+ +4\.00$' -- squall run api-tier.yaml --out errors --set load.users.rate=5/s \
-    --set system.groups.store.options.errors=100% --set metastability=null --set faults=null
-expect 0 '^capacity (99\.[0-9]|10[01])/s' '^timeout 1s, 3 retries' 'was measured' -- \
-    squall predict api-tier.yaml --set load.users.rate=70/s
-expect 0 '^capacity 50/s' '!was measured' -- squall predict api-tier.yaml --set load.users.rate=7/s --capacity 50/s
-
-# A short queue rejects most requests of the measurement, but does not change the capacity.
-expect 0 '^    users +(9[789]|10[0-3])[.0-9]*/s +70.0%' -- \
-    squall run api-tier.yaml --seed 1 --set system.groups.store.options.queueLimit=10 --out short-queue
 
 finish

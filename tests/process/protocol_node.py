@@ -1,4 +1,4 @@
-"""A Maelstrom node for tests/cli/protocols.sh. The argument is Python code that changes the variables below."""
+"""A Maelstrom node for tests/cli/protocols_maelstrom.sh. The argument is Python code that changes its variables."""
 import json
 import sys
 from typing import Any

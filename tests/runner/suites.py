@@ -14,7 +14,7 @@ TIMES = ROOT / 'tests/runner/times.txt'
 # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds.
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
 SLOW_TIDY = {'headers', 'lints'}
-MEASURES_CPU = {'programs_cpu'}  # topics that run `squall calibrate`
+MEASURES_CPU = {'programs_calibrate'}  # topics that run `squall calibrate`
 
 
 def rows(path):
