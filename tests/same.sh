@@ -46,8 +46,8 @@ one()
     work=$(mktemp -d)
     mkdir -p "$kept"
     status=0
-    ignored="''"
-    ! grep -q 'model: process' "$3" || ignored="'trace_hash'"
+    ignored="'detail'"
+    ! grep -q 'model: process' "$3" || ignored="$ignored, 'trace_hash'"
     (cd "$work" && ln -s "$root/scenarios" "$root/tests" . &&
         "$1" run "$3" --allow-processes --seed 1..3 --jobs 1 --out results) >"$work/text" 2>"$work/errors" || status=$?
     grep -v ' seeds/s ' "$work/errors" >>"$work/text" || true

@@ -268,8 +268,12 @@ bool fatal_signal_watch(void (*otherwise)(int number))
 {
     static const int crashes[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGSYS, SIGTRAP};
     on_other = otherwise;
-    if (HAS_ASAN || is_watching) {
-        return is_watching;
+    if (HAS_ASAN) {
+        return false;
+    }
+    on_exit(on_exit_called, NULL); /* it must run before those that the caller has registered */
+    if (is_watching) {
+        return true;
     }
     is_watching = true;
     void *frame;
@@ -281,7 +285,6 @@ bool fatal_signal_watch(void (*otherwise)(int number))
     for (uint32_t i = 0; i < ARRAY_COUNT(crashes); i++) {
         sigaction(crashes[i], &action, NULL);
     }
-    on_exit(on_exit_called, NULL);
     return true;
 }
 

@@ -14,7 +14,7 @@ import report  # noqa: E402
 
 LINE_LENGTH = 100
 FUNCTION_LENGTH = 70
-FILE_LENGTH = 900
+FILE_LENGTH = 850
 
 # Symbols that engine and models must not ask the system for. interpose.c answers them, so it is left out.
 BANNED = re.compile(
@@ -101,7 +101,8 @@ def check_symbols(build):
         for name in sorted(names):
             path = os.path.join(root, name)
             source = os.path.relpath(path, build)
-            if not name.endswith('.o') or layers.layer_of(source, layers.LAYERS).partition('process/')[0] not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
+            layer = 'sim/' if source.startswith(layers.PROCESS) else layers.layer_of(source, layers.LAYERS)
+            if not name.endswith('.o') or layer not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
                 continue
             if not os.path.exists(source[:-1] + 'c'):  # it has moved
                 continue

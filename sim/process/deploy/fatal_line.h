@@ -2,8 +2,8 @@
  *
  * Finds the log line with which a program explains its crash. A stack trace usually follows that
  * line, so the last line of the log says little. */
-#ifndef SQUALL_MODELS_PROCESS_FATAL_LINE_H
-#define SQUALL_MODELS_PROCESS_FATAL_LINE_H
+#ifndef SQUALL_PROCESS_FATAL_LINE_H
+#define SQUALL_PROCESS_FATAL_LINE_H
 
 #include "squall.h"
 

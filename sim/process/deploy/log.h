@@ -3,8 +3,8 @@
  * The log of a node: what its programs write to standard output and standard error. Each process
  * and stream has its own incomplete line, so concurrent writers do not mix. Control characters are
  * escaped before anything else sees a line. */
-#ifndef SQUALL_MODELS_PROCESS_LOG_H
-#define SQUALL_MODELS_PROCESS_LOG_H
+#ifndef SQUALL_PROCESS_LOG_H
+#define SQUALL_PROCESS_LOG_H
 
 #include "sim/process/host/process.h"
 

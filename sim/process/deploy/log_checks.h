@@ -2,8 +2,8 @@
  *
  * The options `probes` and `forbiddenLog`: patterns that make log lines hit probes or violate
  * invariants. */
-#ifndef SQUALL_MODELS_PROCESS_LOG_CHECKS_H
-#define SQUALL_MODELS_PROCESS_LOG_CHECKS_H
+#ifndef SQUALL_PROCESS_LOG_CHECKS_H
+#define SQUALL_PROCESS_LOG_CHECKS_H
 
 #include "sim/process/host/process.h"
 

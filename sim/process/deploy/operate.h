@@ -2,8 +2,8 @@
  *
  * The model's side of sim/host/operator.h: operator commands and orderly stops.
  * Also decides whether the exit of a program violates process.runs. */
-#ifndef SQUALL_MODELS_PROCESS_OPERATE_H
-#define SQUALL_MODELS_PROCESS_OPERATE_H
+#ifndef SQUALL_PROCESS_OPERATE_H
+#define SQUALL_PROCESS_OPERATE_H
 
 #include "sim/process/host/process.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * POSIX extended regular expressions from the options, matched against log lines. */
-#ifndef SQUALL_MODELS_PROCESS_PATTERN_H
-#define SQUALL_MODELS_PROCESS_PATTERN_H
+#ifndef SQUALL_PROCESS_PATTERN_H
+#define SQUALL_PROCESS_PATTERN_H
 
 #include <stdbool.h>
 

@@ -2,8 +2,8 @@
  *
  * The option `ready`: tests a node during the startup phase of a run (sim/host/startup.h) until
  * all its conditions hold. */
-#ifndef SQUALL_MODELS_PROCESS_READY_H
-#define SQUALL_MODELS_PROCESS_READY_H
+#ifndef SQUALL_PROCESS_READY_H
+#define SQUALL_PROCESS_READY_H
 
 #include "sim/process/host/process.h"
 

@@ -2,8 +2,8 @@
  *
  * Finds the role of a node, for selectors, triggers and the story. The source is the option
  * `roleCommand`, else the log with the option `roles`, else what the protocol knows. */
-#ifndef SQUALL_MODELS_PROCESS_ROLES_H
-#define SQUALL_MODELS_PROCESS_ROLES_H
+#ifndef SQUALL_PROCESS_ROLES_H
+#define SQUALL_PROCESS_ROLES_H
 
 #include "sim/process/host/process.h"
 

@@ -2,8 +2,8 @@
  *
  * The option `setup`, as a node sees it. sim/worker/setup.c decides when the command runs, and
  * caches its disk. */
-#ifndef SQUALL_MODELS_PROCESS_SETUP_H
-#define SQUALL_MODELS_PROCESS_SETUP_H
+#ifndef SQUALL_PROCESS_SETUP_H
+#define SQUALL_PROCESS_SETUP_H
 
 #include "sim/process/host/process.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Runs a shell command next to a node's program, within the option `commandTimeout`. */
-#ifndef SQUALL_MODELS_PROCESS_SHELL_H
-#define SQUALL_MODELS_PROCESS_SHELL_H
+#ifndef SQUALL_PROCESS_SHELL_H
+#define SQUALL_PROCESS_SHELL_H
 
 #include "sim/process/host/process.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Spends the CPU costs of a program (shm_compute.h) on the simulated CPU of its host. */
-#ifndef SQUALL_MODELS_PROCESS_COMPUTE_H
-#define SQUALL_MODELS_PROCESS_COMPUTE_H
+#ifndef SQUALL_PROCESS_COMPUTE_H
+#define SQUALL_PROCESS_COMPUTE_H
 
 #include "sim/process/host/process.h"
 

@@ -2,8 +2,8 @@
  *
  * Keeps a worker and its programs on one CPU. Only one of them runs at a time, and passing the turn
  * takes three times as long if it has to wake another CPU. */
-#ifndef SQUALL_MODELS_PROCESS_CPU_PIN_H
-#define SQUALL_MODELS_PROCESS_CPU_PIN_H
+#ifndef SQUALL_PROCESS_CPU_PIN_H
+#define SQUALL_PROCESS_CPU_PIN_H
 
 /* Called before a node starts its programs, which inherit the CPU. The first call chooses it. */
 void cpu_pin_acquire(void);

@@ -3,8 +3,8 @@
  * Declarations that the files of the model share. The program of a node runs in its own
  * processes, which share memory (shm.h) with squall. It sees only what the library in preload/
  * simulates. */
-#ifndef SQUALL_MODELS_PROCESS_PROCESS_H
-#define SQUALL_MODELS_PROCESS_PROCESS_H
+#ifndef SQUALL_PROCESS_PROCESS_H
+#define SQUALL_PROCESS_PROCESS_H
 
 #include "sim/base/signature.h"
 #include "sim/process/shm/shm_socket.h"
@@ -131,7 +131,7 @@ void launch_stop(struct process *process);
 /* The name of a system call. For a number without a row, it is written to `buffer`. */
 const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE]);
 
-/* ------------------------------------------------------------------------------------- notes.c */
+/* --------------------------------------------------------------------------------- refusals.c */
 
 /* Handle a RECORD_REFUSED and a RECORD_INPUT. */
 void note_refusal(struct process *process, const struct shm_record *record, const char *data);

@@ -2,8 +2,8 @@
  *
  * Program lookup, and its two options. `requires` maps the programs and files that a scenario needs
  * to the packages that provide them. `programPath` lists directories that are searched first. */
-#ifndef SQUALL_MODELS_PROCESS_REQUIRES_H
-#define SQUALL_MODELS_PROCESS_REQUIRES_H
+#ifndef SQUALL_PROCESS_REQUIRES_H
+#define SQUALL_PROCESS_REQUIRES_H
 
 #include "sim/process/host/process.h"
 

@@ -6,8 +6,8 @@
  * These functions only change the node's state, and the caller then calls run_until_idle. The
  * callbacks run inside run_until_idle and may call any of them. When the node is killed, its
  * processes end without a callback. */
-#ifndef SQUALL_MODELS_PROCESS_SPAWN_H
-#define SQUALL_MODELS_PROCESS_SPAWN_H
+#ifndef SQUALL_PROCESS_SPAWN_H
+#define SQUALL_PROCESS_SPAWN_H
 
 #include "sim/process/host/process.h"
 

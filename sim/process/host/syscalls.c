@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The model's view of preload/syscalls.def: the names of system calls, and the reference page. */
+ * The model's view of syscalls.def: the names of system calls, and the reference page. */
 #include "models/models.h"
 #include "sim/process/host/process.h"
 #include "sim/process/shm/syscall_table.h"

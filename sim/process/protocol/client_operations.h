@@ -2,8 +2,8 @@
  *
  * The lines of `protocol: client`: writes a request as JSON, and reads the results from the
  * response. docs/reference/client-protocol.md defines the operations. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_CLIENT_OPERATIONS_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_CLIENT_OPERATIONS_H
+#ifndef SQUALL_PROCESS_PROTOCOL_CLIENT_OPERATIONS_H
+#define SQUALL_PROCESS_PROTOCOL_CLIENT_OPERATIONS_H
 
 #include "squall.h"
 

@@ -6,8 +6,8 @@
  * false or empty are absent. A key is its space, a slash and 16 hexadecimal digits, so keys sort by
  * number. A value is a comma-separated list of decimal numbers, then optionally a space and
  * padding. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_ETCD_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_ETCD_H
+#ifndef SQUALL_PROCESS_PROTOCOL_ETCD_H
+#define SQUALL_PROCESS_PROTOCOL_ETCD_H
 
 #include "sim/process/protocol/http.h"
 #include "sim/base/json.h"

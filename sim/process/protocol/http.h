@@ -2,8 +2,8 @@
  *
  * An HTTP/1.1 client for protocols. A connection carries one request at a time, and is reused
  * afterwards. libhttp-parser reads the responses. One that is not HTTP violates process.replies. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_HTTP_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_HTTP_H
+#ifndef SQUALL_PROCESS_PROTOCOL_HTTP_H
+#define SQUALL_PROCESS_PROTOCOL_HTTP_H
 
 #include "sim/process/protocol/protocol.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Declarations that the files of the Maelstrom protocol share. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_MAELSTROM_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_MAELSTROM_H
+#ifndef SQUALL_PROCESS_PROTOCOL_MAELSTROM_H
+#define SQUALL_PROCESS_PROTOCOL_MAELSTROM_H
 
 #include "sim/process/protocol/protocol.h"
 

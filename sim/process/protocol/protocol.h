@@ -6,8 +6,8 @@
  *
  * A crash abandons the node in the middle of a call. A protocol therefore allocates from env->mem,
  * which the crash frees. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_PROTOCOL_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_PROTOCOL_H
+#ifndef SQUALL_PROCESS_PROTOCOL_PROTOCOL_H
+#define SQUALL_PROCESS_PROTOCOL_PROTOCOL_H
 
 #include "sim/process/host/process.h"
 

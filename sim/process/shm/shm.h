@@ -5,8 +5,8 @@
  *
  * The program appends its effects on the simulation to the outbox (shm_record.h). squall reads the
  * records in order whenever it has the turn. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_H
-#define SQUALL_MODELS_PROCESS_SHM_H
+#ifndef SQUALL_PROCESS_SHM_H
+#define SQUALL_PROCESS_SHM_H
 
 #include "sim/process/shm/shm_compute.h"
 #include "sim/process/shm/shm_file.h"
@@ -25,7 +25,7 @@
 #define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
 
 /* The scheduler. Only one thread of a node, or squall, runs at a time: the holder of the turn. Each
- * thread has a slot. The threads of a process share one kernel thread (preload/context.c). Each
+ * thread has a slot. The threads of a process share one kernel thread (core/context.c). Each
  * process has one futex word (shm_turn), and squall has one too. To pass the turn to another
  * process, the holder sets `holder`, writes TURN_HERE to the other word (shm_give), and parks on
  * its own (shm_take).

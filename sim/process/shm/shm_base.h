@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Limits and assertions that all parts of the shared memory (shm.h) use. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_BASE_H
-#define SQUALL_MODELS_PROCESS_SHM_BASE_H
+#ifndef SQUALL_PROCESS_SHM_BASE_H
+#define SQUALL_PROCESS_SHM_BASE_H
 
 #include "sim/host/fs/credentials.h"
 

@@ -6,8 +6,8 @@
  * RECORD_COMPUTE at the end of a system call, and waits until the host's simulated CPU has done the
  * work. It then continues before any other thread. While as many threads compute as the node has
  * CPUs, no thread runs, so input waits in sockets and accept queues. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_COMPUTE_H
-#define SQUALL_MODELS_PROCESS_SHM_COMPUTE_H
+#ifndef SQUALL_PROCESS_SHM_COMPUTE_H
+#define SQUALL_PROCESS_SHM_COMPUTE_H
 
 #include "sim/spec/program_cost.h"
 

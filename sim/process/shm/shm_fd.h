@@ -5,8 +5,8 @@
  * a table does not depend on the address space of its process.
  *
  * Entries refer to each other by index. Index 0 is never used and means "none". */
-#ifndef SQUALL_MODELS_PROCESS_SHM_FD_H
-#define SQUALL_MODELS_PROCESS_SHM_FD_H
+#ifndef SQUALL_PROCESS_SHM_FD_H
+#define SQUALL_PROCESS_SHM_FD_H
 
 #include "sim/process/shm/shm_base.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Calls of the file system (sim/host/fs/) in the shared memory (shm.h). */
-#ifndef SQUALL_MODELS_PROCESS_SHM_FILE_H
-#define SQUALL_MODELS_PROCESS_SHM_FILE_H
+#ifndef SQUALL_PROCESS_SHM_FILE_H
+#define SQUALL_PROCESS_SHM_FILE_H
 
 #include "sim/host/fs/fs_call.h"
 #include "sim/process/shm/shm_base.h"
@@ -10,7 +10,7 @@
 #define SHM_CHUNK        (1U << 16) /* bytes of data in a request */
 #define SHM_STAGE_MAX    (1U << 24) /* bytes of a staged write */
 #define SHM_HOST_INODES  (1U << 16)
-#define SHM_HOST_CLASSES 4093 /* of file sizes (preload/host_file.c) */
+#define SHM_HOST_CLASSES 4093 /* of file sizes (fs/host_file.c) */
 #define SHM_SEGMENTS     256
 
 /* The request of one thread. squall replaces the pointers in `call` with these buffers. */

@@ -2,8 +2,8 @@
  *
  * What a program needs to join its node after a real execve(2). It is the value of SHM_VARIABLE,
  * the last variable of the environment. LD_PRELOAD precedes it, and the library removes both. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_HANDOFF_H
-#define SQUALL_MODELS_PROCESS_SHM_HANDOFF_H
+#ifndef SQUALL_PROCESS_SHM_HANDOFF_H
+#define SQUALL_PROCESS_SHM_HANDOFF_H
 
 #include "sim/host/fs/credentials.h"
 #include "sim/process/shm/shm_layout.h"

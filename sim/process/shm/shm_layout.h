@@ -9,8 +9,8 @@
  * it. The fixed addresses are in a range that ThreadSanitizer, MemorySanitizer and AddressSanitizer
  * all leave to the program. The Makefile repeats LOADER_ADDRESS, STUB_ADDRESS and LIBRARY_ADDRESS.
  */
-#ifndef SQUALL_MODELS_PROCESS_SHM_LAYOUT_H
-#define SQUALL_MODELS_PROCESS_SHM_LAYOUT_H
+#ifndef SQUALL_PROCESS_SHM_LAYOUT_H
+#define SQUALL_PROCESS_SHM_LAYOUT_H
 
 #define PAGE_BYTES 4096
 

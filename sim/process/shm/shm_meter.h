@@ -2,8 +2,8 @@
  *
  * What `squall calibrate` measures on a node, in the shared memory (shm.h). The readings come from
  * the host's CPU clock, so no other command turns the meter on. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_METER_H
-#define SQUALL_MODELS_PROCESS_SHM_METER_H
+#ifndef SQUALL_PROCESS_SHM_METER_H
+#define SQUALL_PROCESS_SHM_METER_H
 
 #include "sim/process/shm/shm_compute.h"
 

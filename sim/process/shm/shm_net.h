@@ -2,8 +2,8 @@
  *
  * Descriptors, sockets and pipes in the shared memory (shm.h). Sockets and pages refer to each
  * other by index, and 0 means "none". */
-#ifndef SQUALL_MODELS_PROCESS_SHM_NET_H
-#define SQUALL_MODELS_PROCESS_SHM_NET_H
+#ifndef SQUALL_PROCESS_SHM_NET_H
+#define SQUALL_PROCESS_SHM_NET_H
 
 #include "sim/process/shm/shm_address.h"
 #include "sim/process/shm/shm_fd.h"

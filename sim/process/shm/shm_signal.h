@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Signal generation and timers, as in signal(7). Both squall and the library link this module, and
- * the holder of the turn may call it. The library delivers the signals (preload/signal.c). */
-#ifndef SQUALL_MODELS_PROCESS_SHM_SIGNAL_H
-#define SQUALL_MODELS_PROCESS_SHM_SIGNAL_H
+ * the holder of the turn may call it. The library delivers the signals (core/signal.c). */
+#ifndef SQUALL_PROCESS_SHM_SIGNAL_H
+#define SQUALL_PROCESS_SHM_SIGNAL_H
 
 #include "sim/process/shm/shm.h"
 

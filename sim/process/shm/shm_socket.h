@@ -2,8 +2,8 @@
  *
  * Operations on descriptions, queues and sockets in the shared memory. shm_socket.c is compiled
  * into both the model and the library. */
-#ifndef SQUALL_MODELS_PROCESS_SHM_SOCKET_H
-#define SQUALL_MODELS_PROCESS_SHM_SOCKET_H
+#ifndef SQUALL_PROCESS_SHM_SOCKET_H
+#define SQUALL_PROCESS_SHM_SOCKET_H
 
 #include "sim/process/shm/shm.h"
 

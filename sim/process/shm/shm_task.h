@@ -2,8 +2,8 @@
  *
  * Threads, processes, signals and timers in the shared memory (shm.h). The host's kernel knows
  * none of this state, so it does not depend on the host and it survives a real execve(2). */
-#ifndef SQUALL_MODELS_PROCESS_SHM_TASK_H
-#define SQUALL_MODELS_PROCESS_SHM_TASK_H
+#ifndef SQUALL_PROCESS_SHM_TASK_H
+#define SQUALL_PROCESS_SHM_TASK_H
 
 #include "sim/process/shm/shm_base.h"
 #include "sim/process/shm/shm_handoff.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The types of the system call table, preload/syscalls.def. */
-#ifndef SQUALL_MODELS_PROCESS_SYSCALL_TABLE_H
-#define SQUALL_MODELS_PROCESS_SYSCALL_TABLE_H
+ * The types of the system call table, syscalls.def. */
+#ifndef SQUALL_PROCESS_SYSCALL_TABLE_H
+#define SQUALL_PROCESS_SYSCALL_TABLE_H
 
 #include <sys/syscall.h>
 
