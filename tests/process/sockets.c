@@ -216,6 +216,10 @@ static void check_unix(void)
     memcpy(&ends[1], CMSG_DATA(header), sizeof(int));
     CHECK(write(ends[1], "a", 1) == 1 && close(ends[1]) == 0);
     CHECK(events_of(ends[0], POLLIN, 0) == (POLLIN | POLLHUP));
+    static char *volatile nowhere = NULL; /* the socket must stay usable after this fault */
+    CHECK(write(pair[1], "a", 1) == 1 && write(pair[1], "b", 1) == 1);
+    FAILS(read(pair[0], nowhere, 1), EFAULT);
+    CHECK(read(pair[0], buffer, 1) == 1);
 }
 
 static void watch(int epoll, int file, uint32_t events)

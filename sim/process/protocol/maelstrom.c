@@ -341,6 +341,14 @@ static void add(struct results *results, uint64_t word)
     }
 }
 
+/* Fills in the length of the list that starts at `at`, if the results had room for it. */
+static void end_list(struct results *results, size_t at)
+{
+    if (at < results->count) {
+        results->words[at] = results->count - at - 1;
+    }
+}
+
 static void add_list(struct results *results, const char *list, const struct sq_step *step)
 {
     const size_t at = results->count;
@@ -351,7 +359,7 @@ static void add_list(struct results *results, const char *list, const struct sq_
             add(results, json_number(item));
         }
     }
-    results->words[at] = results->count - at - 1;
+    end_list(results, at);
 }
 
 static void add_value(struct results *results, const char *value)
@@ -375,7 +383,7 @@ static void add_records(struct results *results, const struct log_read *read,
          i < read->records.count && (step->other == 0 || i < first + step->other); i++) {
         add(results, read->records.items[i].value);
     }
-    results->words[at] = results->count - at - 1;
+    end_list(results, at);
 }
 
 static void add_transaction(struct results *results, const char *body, const struct asked *asked)

@@ -611,14 +611,14 @@ static size_t take_message(struct shm_socket *socket, struct socket_call *call, 
     const bool consumes = (call->flags & MSG_PEEK) == 0;
     const size_t size = call->io.size - done < message.size ? call->io.size - done : message.size;
     page = shm->net.page[page].next;
+    /* The queue changes only after the copy, which faults if the buffer is invalid. */
+    const size_t got = queue_peek(&page, (struct queue_span){&call->io, done, size});
+    const bool is_truncated = socket->type != SOCK_STREAM && got < message.size;
+    call->result_flags |= is_truncated ? MSG_TRUNC : 0;
     if (consumes) {
         shm_queue_pop(shm, &socket->queue);
         socket->local.messages--;
-    }
-    const size_t got = copy_data(socket, call, &page, (struct queue_span){&call->io, done, size});
-    if (socket->type != SOCK_STREAM && got < message.size) {
-        call->result_flags |= MSG_TRUNC;
-        copy_data(socket, call, &page, (struct queue_span){NULL, 0, message.size - got});
+        queue_read(&socket->queue, (struct queue_span){NULL, 0, is_truncated ? message.size : got});
     }
     if (socket->type != SOCK_DGRAM) { /* the peer may have bound a name since */
         message.sender = peer_of(socket)->local.name;
