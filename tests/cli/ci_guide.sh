@@ -7,7 +7,7 @@
 guide=$root/docs/guides/ci.md
 mkdir -p ci/scenarios installed/bin installed/lib/squall
 squall new redis-sentinel ci/scenarios/redis-sentinel.yaml >/dev/null
-if squall check ci/scenarios/redis-sentinel.yaml --allow-processes 2>&1 | grep -q 'not installed'; then
+if lacks_programs ci/scenarios/redis-sentinel.yaml; then
     skip "$topic" 'Redis or its Python client is not installed'
     finish
     exit

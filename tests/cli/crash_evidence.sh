@@ -12,23 +12,26 @@ faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 200ms}]
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..2
 END
-overwritten='no run read data from before a crash, because no read followed it or each key was overwritten first; use more keys'
-expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 2 of 2 runs$' "$overwritten" -- squall run rewritten.yaml
-expect 3 "$overwritten" -- squall gate rewritten
+overwritten='claims("check") | is({status: 3, gap: "no-read-after-crash"})'
+expect_outcome 3 "$overwritten" 'check("no-lost-acked-write").unknown == 2' -- squall run rewritten.yaml
+snapshot overwritten grep -A1 '? always'
+message=$(jq -r '.outcomes[0].claims[] | select(.gap != null).message | split("(")[0]' "$json")
+expect_outcome 3 "$overwritten" -- squall gate rewritten
 expect 0 ': pass$' -- squall replay rewritten --seed 1
-for format in json junit tap markdown; do
-    expect 3 "$overwritten" -- squall run rewritten.yaml --format "$format"
+for format in junit tap markdown; do
+    expect 3 "${message:?}" -- squall run rewritten.yaml --format "$format"
 done
 for action in kill power-loss; do
     sed "s/wipe/$action/; s/no-lost-acked-write/linearizable/" rewritten.yaml >action.yaml
-    expect 3 "$overwritten" -- squall run action.yaml --out "out/$action"
+    expect_outcome 3 "$overwritten" -- squall run action.yaml --out "out/$action"
 done
 sed 's/^checks: .*/thresholds: {"counter{name:client.lost-writes}": ["count < 1"]}/' rewritten.yaml >counted.yaml
-expect 3 "$overwritten" -- squall run counted.yaml --out out/counted
+expect 3 "$message" -- squall run counted.yaml --out out/counted
 
 # A later crash, after which older data is read, does not cover the wipe.
 sed 's/^faults: \[/&{name: late, kind: NodeChaos, action: kill, at: 2990ms, duration: 5ms}, /' rewritten.yaml >two.yaml
-expect 3 "no run read data from before the fault 'outage'" -- squall run two.yaml --out out/two
+expect_outcome 3 'claims("check") | .gap == "no-read-after-fault" and (.message | contains("outage"))' -- \
+    squall run two.yaml --out out/two
 sed 's/wipe/kill/; s/recordCount: 3/recordCount: 500/' two.yaml >both.yaml
 expect 0 '✓ always +no-lost-acked-write ' -- squall run both.yaml --out out/both
 
@@ -50,14 +53,13 @@ done
 
 # Each configuration needs its own evidence.
 sed 's/rate: 40\/s/&, startTime: 1500ms/; s/^seeds: .*/&\nsweep: {faults.outage.at: [1s, 2500ms]}/' killed.yaml >early.yaml
-expect 3 'not evaluated in 2 of 4 runs$' 'no run had an acknowledged update on a node before it crashed; inject the fault later' \
-    -- squall run early.yaml --out out/early
+expect_outcome 3 '[claims("check").gap] == ["no-update-before-crash", null]' 'check("no-lost-acked-write") | is({runs: 4, unknown: 2})' -- \
+    squall run early.yaml --out out/early
 
 # One run with the evidence is enough, and results without the metrics keep their verdict.
 edit()
 {
-    python3 -c 'import sqlite3, sys
-sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$1/results.sqlite" "$2"
+    sqlite3 "$1/results.sqlite" "$2"
 }
 edit out/kill "UPDATE metric SET value=1 WHERE name GLOB 'evidence.*' AND run_id=(SELECT min(run_id) FROM run)"
 expect 0 -- squall gate out/kill
@@ -74,23 +76,21 @@ faults: [{name: outage, kind: NodeChaos, action: power-loss, at: 800ms, duration
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..12
 END
-expect 1 'data at 12 of 12 power losses, and lost data at ([1-9]|1[01]) power loss(es)?$' -- squall run unsynced.yaml --out out/all
+expect_outcome 1 'fault("outage") | is({strikes: 12, unsynced: 12}) and (.discarded | between(1; 11))' -- squall run unsynced.yaml --out out/all
 kept="FROM run JOIN metric USING(run_id) WHERE name='power_loss.discarded.0' AND value=0"
 expect 0 '^0$' -- rows out/all/results.sqlite "SELECT count(*) $kept AND verdict<>'pass'"
 seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
-expect 0 ' data at 1 of 1 power loss, and lost data at 0 power losses$' \
-    'outage \.+ by chance, all unsynced data survived 1 power loss, so fsync was not tested; run more seeds' \
-    -- squall run unsynced.yaml --seed "$seed" --out out/kept
+expect_outcome 0 'fault("outage") | is({unsynced: 1, discarded: 0})' 'claim("outage") | is({open: true, gap: "unsynced-data-survived"})' -- \
+    squall run unsynced.yaml --seed "$seed" --out out/kept
+snapshot survived about outage
 # A power loss is not called ineffective if writes are lost after it, even though the disk has kept its data.
 sed 's/^faults: \[\(.*\)\]$/faults: [\1, {name: wipe, kind: NodeChaos, action: wipe, at: 950ms, duration: 10ms}]/' unsynced.yaml >lost.yaml
-expect 1 'lost data at 0 power losses' -- squall run lost.yaml --seed "$seed" --out out/lost --format json=lost.json
-holds 'no fault is left undecided' python3 -c 'import json, sys
-sys.exit(any(claim["open"] for claim in json.load(open("lost.json"))["outcomes"][0]["claims"] if claim["kind"] == "fault"))'
+expect_outcome 1 'fault("outage").discarded == 0' 'claims("fault").open == false' -- squall run lost.yaml --seed "$seed" --out out/lost
 
 # An injection counts once, however many disks it affects.
 sed 's/nodes: 1/nodes: 3/; s/model: sqlite-single/model: raft-sqlite/; s/, options: .*/}/; s/limit: 1s/limit: 4s/
     s/at: 800ms/mode: all, at: 3s/; s/1\.\.12/1/' unsynced.yaml >three.yaml
-expect 0 '3 processes powered off\. Nodes had unsynced data at [01] of 1 power loss,' -- squall run three.yaml --out out/three
+expect_outcome 0 'fault("outage") | is({strikes: 1, changed: 3}) and .unsynced <= 1' -- squall run three.yaml --out out/three
 
 # ---------------------------------------------------------------------------------------------- cells of a sweep
 scenario silent.yaml <<'END'
@@ -112,7 +112,7 @@ load: {web: {startRate: 20/s, stages: [{target: 20/s, duration: 2s}, {target: 50
 sweep: {system.nodes: [1, 2]}
 seeds: 1
 END
-expect 3 'nodes=1 \(also in 1 other configuration\)$' -- squall run late.yaml --out out/late
+expect 3 'nodes=1 \([a-z ]+ 1 [a-z ]+\)$' -- squall run late.yaml --out out/late
 
 # ---------------------------------------------------------------------------------------------- nodes and checks without work
 scenario spare.yaml <<'END'
@@ -125,19 +125,21 @@ checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..2
 END
 for action in kill pause power-loss wipe; do
-    expect 3 'its nodes served no request' -- squall run spare.yaml --set faults.outage.action=$action --out "out/spare-$action"
+    expect_outcome 3 'claim("outage").gap == "unused-nodes"' -- \
+        squall run spare.yaml --set faults.outage.action=$action --out "out/spare-$action"
 done
-expect 0 '!served no request' -- squall run spare.yaml --set faults.outage.selector.node=n1
+expect_outcome 0 'claim("outage") | .status == 0 and .gap != "unused-nodes"' -- squall run spare.yaml --set faults.outage.selector.node=n1
 # n2 redirects its clients to n1, so it is used but holds no data.
-expect 3 'select a node that holds data' -- squall run spare.yaml --set client.route=random --out out/redirected
+expect_outcome 3 'claims("check").gap == "no-update-before-crash"' -- \
+    squall run spare.yaml --set client.route=random --out out/redirected
 sed 's/invariant: no-lost-acked-write/consistency: serializable/' spare.yaml >isolation.yaml
-expect 0 'warning: no load has multi-key transactions' -- squall check isolation.yaml
+expect 0 @weak-check warning serializable -- squall check isolation.yaml
 expect 0 '!warning' -- squall check isolation.yaml --set load.shop.workload.type=list-append
 sed 's/no-lost-acked-write/linearizable/' rewritten.yaml >unread.yaml
-expect 0 'warning: no load reads' -- squall check unread.yaml
+expect 0 @weak-check linearizable -- squall check unread.yaml
 expect 0 '!warning' -- squall check unread.yaml --set load.shop.workload.updateProportion=50%
 sed 's/^faults: \[/&{name: liar, kind: IOChaos, action: lostFsync, at: 100ms, duration: 1s}, /' killed.yaml >liar.yaml
-expect 0 "warning: 'lostFsync' cannot lose data" -- squall check liar.yaml
+expect 0 @weak-check "'lostFsync'" -- squall check liar.yaml
 expect 0 '!warning' -- squall check liar.yaml --set faults.outage.action=power-loss
 
 scenario unseen.yaml <<'END'
@@ -149,7 +151,7 @@ load:
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..2
 END
-expect 3 "follows only register writes, and the load 'adds'" -- squall run unseen.yaml
+expect 3 '\? always +no-lost-acked-write ' "'adds'" -- squall run unseen.yaml
 expect 0 -- squall run unseen.yaml --set 'checks=[{always: no-lost-acked-write}, {always: counter}]' --out out/seen
 
 scenario sparse.yaml <<'END'
@@ -159,13 +161,13 @@ load: {shop: {rate: 40/s, workload: {recordCount: 16000000, requestDistribution:
 checks: [{always: {consistency: read-your-writes}}]
 seeds: 1..2
 END
-expect 3 'no run read a key that had been updated' -- squall run sparse.yaml
+expect_outcome 3 'claims("check").gap == "no-read-after-update"' -- squall run sparse.yaml
 expect 0 -- squall run sparse.yaml --set load.shop.workload.recordCount=5 --out out/dense
 
 # No ID is generated after the restart.
 sed 's/recordCount: 3/type: unique-ids/; s/rate: 40.s/&, duration: 900ms/; s/wipe/kill/; s/no-lost-acked-write/unique-ids/' \
     rewritten.yaml >ids.yaml
-expect 3 'no read followed it' -- squall run ids.yaml --out out/ids
+expect_outcome 3 "$overwritten" -- squall run ids.yaml --out out/ids
 expect 0 -- squall run ids.yaml --set load.shop.duration=3s --out out/more-ids
 
 finish

@@ -11,7 +11,7 @@ sequences=${DIFFERENTIAL_SEQUENCES:-250}
 first=${DIFFERENTIAL_SEED:-1}
 families='pipe unix tcp file'
 if ! printf '6.6\n%s\n' "$(uname -r)" | sort -C -V; then
-    echo 'not run: the comparison of file calls needs Linux 6.6 or later'
+    skip 'the comparison of file calls' 'it needs another version of Linux, 6.6 or later'
     families='pipe unix tcp'
 fi
 families=${DIFFERENTIAL_FAMILIES:-$families}

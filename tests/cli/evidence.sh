@@ -3,7 +3,11 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-unread='the final reads got no value for [0-9]+ of [0-9]+ keys with acknowledged writes'
+# unread CHECK [COUNTS]: a filter. The message counts the keys without a value, and all keys.
+unread()
+{
+    echo "claim(\"$1\") | .gap == \"missing-evidence\" and (.message | test(\"\\\\b${2:-[0-9]+ [a-z]+ [0-9]+} \"))"
+}
 
 # Every line of the list names the evidence of its check.
 expect 0 '^no-lost-acked-write .*\[evidence: comparison, update, read-back, read-after-crash\]$' \
@@ -19,23 +23,23 @@ faults: [{name: erase, kind: NodeChaos, action: wipe, mode: all, at: 4s, duratio
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
-expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 1 of 1 runs$' \
-    '^ +the final reads got no value for 4 of 4 keys with acknowledged writes$' -- squall run erased.yaml
-expect 3 'the final reads got no value for 4 of 4 keys with acknowledged writes' -- squall gate erased
-for format in json junit tap github markdown; do
-    expect 3 "$unread" -- squall run erased.yaml --format "$format"
+expect_outcome 3 "$(unread no-lost-acked-write '4 [a-z]+ 4')" -- squall run erased.yaml
+snapshot unread grep -A1 '? always'
+message=$(jq -r '.outcomes[0].claims[] | select(.gap != null).message' "$json")
+for format in text junit tap github markdown; do
+    expect 3 "${message:?}" -- squall gate erased --format "$format"
 done
 for type in set counter queue log bank; do
     sed "s/recordCount: 4/&, type: $type/; s/no-lost-acked-write/$type/" erased.yaml >typed.yaml
-    expect 3 "\? always +$type \.+ not evaluated" "$unread" -- squall run typed.yaml --out "out/$type"
+    expect_outcome 3 "$(unread $type)" -- squall run typed.yaml --out "out/$type"
 done
 sed 's/^checks: .*/thresholds: {"counter{name:client.lost-writes}": ["count < 1"]}/' erased.yaml >counted.yaml
-expect 3 'client.lost-writes \.+ not evaluated' "$unread" -- squall run counted.yaml --out out/counted
+expect 3 '\? always +client.lost-writes ' "$message" -- squall run counted.yaml --out out/counted
 
 # One shard of two is erased, so half of the keys are unread.
 sed 's/^system: .*/system: {groups: [{name: shard, model: raft-sqlite, nodes: 3, copies: 2}]}/
     s/mode: all/&, selector: {group: shard-2}/' erased.yaml >shard.yaml
-expect 3 'the final reads got no value for 2 of 4 keys with acknowledged writes' -- squall run shard.yaml --out out/shard
+expect_outcome 3 "$(unread no-lost-acked-write '2 [a-z]+ 4')" -- squall run shard.yaml --out out/shard
 
 # A correct store needs over a minute to return these keys. The final reads wait for it.
 scenario distant.yaml <<'END'
@@ -48,20 +52,20 @@ checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
 expect 0 '✓ always +no-lost-acked-write ' -- squall run distant.yaml
-holds 'the final reads took over a minute' test "$(rows out/distant/results.sqlite 'SELECT sim_ns FROM run')" -gt 70000000000
+stored out/distant 'SELECT sim_ns > 70e9 FROM run'
 
 # ---------------------------------------------------------------------------------------------- violations and expectations
 sed 's/^checks: \[/&{eventually: {predicate: goodput >= 0.9 * baseline, within: 2s}}, /
     s/warmup: 0s, limit: 5s/warmup: 3s, limit: 9s/' erased.yaml >stuck.yaml
-expect 1 '✗ eventually +recovers ' 'no-lost-acked-write \.+ not evaluated' -- squall run stuck.yaml --out out/stuck
+expect_outcome 1 'claim("recovers").status == 1' "$(unread no-lost-acked-write)" -- squall run stuck.yaml --out out/stuck
 echo 'expect: {violated: recovers}' >>stuck.yaml
-expect 0 'no-lost-acked-write \.+ not evaluated' "$unread" -- squall run stuck.yaml --out out/expected
+expect_outcome 0 "$(unread no-lost-acked-write)" -- squall run stuck.yaml --out out/expected
 sed 's/warmup: 0s, limit: 5s/warmup: 3s, limit: 14s/' erased.yaml >permanent.yaml
 cat >>permanent.yaml <<'END'
 metastability: {trigger: erase}
 expect: {verdicts: {permanent: all}}
 END
-expect 0 'no-lost-acked-write \.+ not evaluated' "$unread" -- squall run permanent.yaml --out out/permanent
+expect_outcome 0 "$(unread no-lost-acked-write)" -- squall run permanent.yaml --out out/permanent
 
 # ---------------------------------------------------------------------------------------------- updates and leaders
 scenario refused.yaml <<'END'
@@ -71,7 +75,7 @@ load: {shop: {rate: 30/s, workload: {type: set}}}
 checks: [{always: {invariant: convergence}}]
 seeds: 1
 END
-expect 3 '0 of [0-9]+ updates succeeded \(first error: not-supported\)' -- squall run refused.yaml
+expect_outcome 3 'claim("convergence") | .gap == "missing-evidence" and (.message | test("^0 .*not-supported"))' -- squall run refused.yaml
 scenario deposed.yaml <<'END'
 time: {warmup: 0s, limit: 30s}
 system: {model: raft, nodes: 3}
@@ -80,7 +84,8 @@ faults: [{name: gone, kind: NodeChaos, action: kill, mode: all, selector: {role:
 checks: [{always: {invariant: leader-stays}}]
 seeds: 1
 END
-expect 1 'leader-stays: there is no leader at the end of the run' -- squall run deposed.yaml
+expect 1 '✗ always +leader-stays ' -- squall run deposed.yaml
+snapshot no-leader about '^ +leader-stays: '
 
 # ---------------------------------------------------------------------------------------------- invariants of models
 scenario compaction.yaml <<'END'
@@ -91,17 +96,15 @@ checks:
   - always: {invariant: bolt.compacts}
 seeds: 1
 END
-expect 3 '\? always +bolt.compacts \.+ compared nothing' '!model.always' -- squall run compaction.yaml
+expect_outcome 3 '[claims("check") | [.name, .gap]] == [["bolt.compacts", "not-exercised"]]' -- squall run compaction.yaml
 expect 3 'line=7.*bolt.compacts' -- squall run compaction.yaml --format github
 sed 's/bolt.compacts/model.always/' compaction.yaml >pooled.yaml
-expect 3 '\? always +model.always \.+ compared nothing' -- squall run pooled.yaml --out out/pooled
+expect_outcome 3 'claim("model.always").gap == "not-exercised"' -- squall run pooled.yaml --out out/pooled
 echo 'faults: [{name: tidy, kind: AppChaos, action: signal, signal: compact, value: 1, at: 1s}]' >>compaction.yaml
-expect 0 '✓ always +bolt.compacts \.+ passed in 1 of 1 runs \(1 observation checked\)' -- squall run compaction.yaml
+expect_outcome 0 'check("bolt.compacts") | is({runs: 1, fail: 0, observations: 1})' -- squall run compaction.yaml
 
 # Earlier releases stored the invariants of a model as one row.
-python3 -c 'import sqlite3
-with sqlite3.connect("out/compaction/results.sqlite") as db:
-    db.execute("UPDATE check_count SET name = ?", ["model.always"])'
+sqlite3 out/compaction/results.sqlite "UPDATE check_count SET name = 'model.always'"
 expect 0 '✓ always +bolt.compacts ' -- squall gate compaction
 
 finish

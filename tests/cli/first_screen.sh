@@ -9,6 +9,12 @@ top()
     awk '/<h2/ && ++headings == 2 { exit } { print }' "$1/report/index.html"
 }
 
+# The distinct ends of the lines about requests.
+endings()
+{
+    sed -n 's/.* key [0-9 :=]*, //p' | sort -u
+}
+
 cat >unsynced.yaml <<'EOF'
 squall: 2
 name: unsynced
@@ -24,13 +30,12 @@ seeds: 1..4
 EOF
 expect 1 '^FAIL' -- squall run unsynced.yaml -j1 --out lost
 expect 0 index.html -- squall report lost
-expect 0 'class="question">A long text' 'class="answer">.*4 of 4 runs' 'System: sqlite-single \(1 node\)' \
-    'Injected faults: wipe' 'Timeline of a failed run' 'class="mark".*data loss detected' \
-    '!second sentence' '!different runs' -- top lost
-expect 0 'second sentence' 'failed in 4 of 4 runs' 'erase: wipe of n1, until 2.5s' -- cat lost/report/index.html
+expect 0 'class="question">A long text' 'class="answer">.*4 [a-z]+ 4 ' 'sqlite-single \(1 ' ': wipe' 'class="mark"' '!second sentence' -- top lost
+expect 0 'second sentence' 'erase: wipe [a-z]+ n1, .* 2.5s' -- cat lost/report/index.html
 first=$(top lost | sed -n 's/.*<figure id="plot-\([^"]*\)".*/\1/p')
-expect 0 'data loss detected' 'lost write sent' '^set arrow from first 2\.[5-9]' '^set arrow from first 1\.' -- \
+expect 0 '^set arrow from first 2\.[5-9]' '^set arrow from first 1\.' -- \
     cat "lost/report/plot/$first.gp"
+snapshot marks sh -c "sed -n '/^set arrow from first/,\$p' | grep '^set label' | cut -d \\' -f 2 | head -n 2"
 
 cat >storm.yaml <<'EOF'
 squall: 2
@@ -46,13 +51,15 @@ seeds: 1
 EOF
 expect 1 '^FAIL' -- squall run storm.yaml -j1 --out stalled
 expect 0 index.html -- squall report stalled
-expect 0 'class="question">Does server \(1 node\) recover' 'id="plot-arms-1-1"' \
+expect 0 'class="question">.* server \(1 ' 'id="plot-arms-1-1"' \
     '<path class="control" d="M[0-9. ]+L' '<path class="answered" d="M[0-9. ]+L' '!class="mark"' -- top stalled
 
 # Requests that are in flight when a run ends have not timed out.
-expect 0 ', cut off by the end of the run$' '!no response yet' -- squall trace storm.yaml --window 19.9s..21s
-expect 0 ', no response yet$' '!cut off' -- squall trace storm.yaml --window 15s..15.2s
-squall replay storm.yaml --arm trigger --trace text --from 19s >events 2>&1
-expect 0 ' -> cut off by the end of the run' ' -> timeout' -- cat events
+expect 0 -- squall trace storm.yaml --window 19.9s..21s
+snapshot end-of-run endings
+expect 0 -- squall trace storm.yaml --window 15s..15.2s
+snapshot end-of-window endings
+expect 0 ' -> timeout' -- squall replay storm.yaml --arm trigger --trace text --from 19s
+snapshot outcomes sh -c "grep -o ' -> [a-z][a-z ]*' | sort -u"
 
 finish

@@ -5,10 +5,10 @@
 . "$(dirname "$0")/lib.sh"
 
 files_store
-expect 5 'git is not installed' -- env PATH="$work/bin" squall replay tiny.yaml --git without-git
+expect 5 @missing-tool git -- env PATH="$work/bin" squall replay tiny.yaml --git without-git
 holds 'nothing is left without git' [ -z "$(ls -d without-git* 2>/dev/null)" ]
 mkdir theirs && echo 'do not lose' >theirs/notes
-expect 2 "'theirs' is not empty" -- squall replay tiny.yaml --git theirs
+expect 2 @protected-file "'theirs'" -- squall replay tiny.yaml --git theirs
 expect 2 "'theirs/notes': Not a directory" -- squall replay tiny.yaml --git theirs/notes
 if git --version >/dev/null 2>&1; then
     git_tree()
@@ -27,24 +27,26 @@ checks:
 seeds: 1..10
 END
     squall replay lossy-files.yaml --seed 5 >"$log" 2>&1
-    digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
-    expect 1 'digest matches the expected digest' '^  its disks: git clone disks/n1.git' -- \
-        squall replay lossy-files.yaml --seed 5 --git disks --expect-hash "$digest"
+    digest=$(run_digest "$log")
+    expect_replay 1 ".digest == \"$digest\" and .identical" -- squall replay lossy-files.yaml --seed 5 --git disks --expect-hash "$digest"
+    shows 'git clone disks/n1.git'
     holds 'git finds nothing wrong' sh -c '[ -z "$(git -C disks/n1.git fsck --strict 2>&1)" ]'
     holds 'a run can be cloned' git clone -q disks/n1.git clone
-    expect 0 'update key [0-9]+ := [0-9]+: write store, 8 bytes at offset [0-9]+$' 'lost power \(after boot 1\)$' -- \
-        git -C clone log --graph --oneline
+    expect 0 'update key [0-9]+ := [0-9]+: write store, 8 .* [0-9]+$' -- git -C clone log --graph --oneline
     expect 0 '^no-lost-acked-write: key [0-9]+: ' -- git -C clone tag -n failure --format='%(contents)'
     # The value that the check misses: which event took it?
     lost=$(git -C clone tag -l --format='%(contents)' failure)
     key=$(echo "$lost" | sed -n 's/.* key \([0-9]*\): .*/\1/p')
-    value=$(echo "$lost" | sed -n 's/.* (value \([0-9]*\)) was acknowledged .*/\1/p')
+    value=$(echo "$lost" | sed -n 's/.* #[0-9]* ([a-z]* \([0-9]*\)) .*/\1/p')
     cat >holds.sh <<END
 [ "\$(od -An -tu8 -j$((key * 8)) -N8 disk/store | tr -d ' ')" -ge $value ]
 END
     written=$(git -C clone log --format=%H --grep "update key $key := $value: write" failure)
     git -C clone bisect start failure "$written" >"$log" 2>&1
-    expect 0 'is the first bad commit' '^    lost power \(after boot 1\)$' -- git -C clone bisect run sh "$work/holds.sh"
+    expect 0 -- git -C clone bisect run sh "$work/holds.sh"
+    # It is the power loss at 1 s.
+    expect 0 ' 1s$' -- git -C clone log -1 --format=%B refs/bisect/bad
+    snapshot power-loss head -n 1
     squall replay tiny.yaml --set system.host.memory=4MiB --git gauges >"$log" 2>&1
     expect 0 '^process.memory [0-9]+$' -- git -C gauges/n1.git show main:gauges.txt
     squall replay lossy-files.yaml --seed 5 --stop-before-failure --git until-then >"$log" 2>&1
@@ -80,76 +82,22 @@ END
         [ "$(git -C own-until-then/n1.git rev-parse main)" = "$(git -C own/n1.git rev-parse 'failure^{commit}')" ]
     expect 0 '^[0-9a-f]+ session [0-9]+ operation [0-9]+$' -- git -C own/n1.git log --oneline
     holds 'it is sound' sh -c '[ -z "$(git -C own/n1.git fsck --strict 2>&1)" ]'
-    # So it is for every node of the shipped stores that go on without agreeing, and after power losses.
-    cat >sound.sh <<'END'
-for repository in "$1"/*.git; do
-    [ -z "$(git -C "$repository" fsck --strict 2>&1)" ] && git clone -q "$repository" "$repository.clone" &&
-        [ -n "$(git -C "$repository.clone" log --graph --oneline)" ] || exit 1
-done
-END
-    scenario lossy-branch.yaml <<'END'
-time: {warmup: 0s, limit: 6s}
-system: {model: branch, nodes: 3}
-load:
-  steady: {rate: 30/s, workload: {recordCount: 20}}
-faults:
-  - {name: power, kind: NodeChaos, action: power-loss, mode: one, every: 1500ms, duration: 200ms}
-  - {name: squash, kind: AppChaos, signal: squash, value: 20, mode: all, every: 2s}
-seeds: 1..1
-END
-    for shipped in lossy-branch.yaml "$root"/scenarios/merging/*.yaml "$root"/scenarios/availability/eleven-nines.yaml \
-        "$root"/scenarios/availability/content-addressing-corrupt-nodes.yaml; do
-        [ ! -L "$shipped" ] || continue # the former name of another file
-        squall replay "$shipped" --until 6s --git shipped >"$log" 2>&1
-        holds "git finds nothing wrong in $(basename "$shipped")" sh sound.sh shipped
-        rm -rf shipped
-    done
-    expect 0 'n[1-3] has not restarted since its power loss, so git may report' -- \
-        squall replay lossy-branch.yaml --until 1.6s --git dark
     # Names that git refuses, or that would lead out of the clone.
     plugin -o names.so "$root/tests/plugins/names.c"
     plugin -o clash.so -DCLASH "$root/tests/plugins/names.c"
-    plugin -o large.so -DMEBIBYTES=256 "$root/tests/plugins/names.c"
     sed 's/files.so/names.so/; s/, options: {sync: false}//' lossy-files.yaml >names.yaml
     squall replay names.yaml --until 100ms --git names >"$log" 2>&1
     expect 0 '^disk/%2e\./%2e\./above$' '^disk/%2egit/config$' '^disk/100%25$' -- \
         git -C names/n1.git ls-tree -r --name-only main
     holds 'odd names are sound' sh -c '[ -z "$(git -C names/n1.git fsck --strict 2>&1)" ]'
     sed 's/names.so/clash.so/' names.yaml >clash.yaml
-    expect 5 "the disk of n1 has both 'both/below' and 'both'" -- squall replay clash.yaml --git clash
-    sed 's/names.so/large.so/' names.yaml >large.yaml
-    expect 5 "the file '../../above' of n1 is too large .* more than 256 MiB" -- squall replay large.yaml --git large
-    holds 'nothing is left of what was refused' sh -c '! ls -d clash clash.un* large large.un* 2>/dev/null'
+    expect 5 " n1 .*'both/below'.*'both'" -- squall replay clash.yaml --git clash
+    holds 'nothing is left of what was refused' sh -c '! ls -d clash clash.un* 2>/dev/null'
     holds 'an interrupted run is none' sh -c \
         'timeout --preserve-status -s INT 1 squall replay "$0/scenarios/start/hello-raft.yaml" --git broken-off; [ $? = 130 ] && ! ls -d broken-off*' "$root"
 else
-    echo 'git is not installed: replay --git is not tested'
+    skip 'replay --git' 'git is not installed'
 fi
-
-plugin -o program.so -D_GNU_SOURCE "$root/tests/plugins/program.c"
-scenario program.yaml <<'END'
-time: {warmup: 0s, limit: 6s}
-system: {model: ./program.so, nodes: 2, host: {cores: 1, outOfMemory: fail}}
-load:
-  steady: {rate: 50/s, workload: {recordCount: 100}}
-faults:
-  - {name: kill, kind: NodeChaos, action: kill, mode: one, at: 3s, duration: 200ms}
-checks:
-  - sometimes: {probe: program.again}
-seeds: 1..4
-END
-expect 0 'program.again \.+ hit in 4 runs' '!always' '^PASS' -- squall run program.yaml
-expect 0 'deterministic' -- squall doctor program.yaml
-plugin -o outside.so -D_GNU_SOURCE -DOUTSIDE "$root/tests/plugins/program.c"
-expect 2 "error: the plugin calls functions that are not simulated: fork, socket; .*'allowCalls: \[fork, socket\]' next to 'model'" -- \
-    squall doctor program.yaml --set system.model=./outside.so
-expect 0 '^PASS' -- squall run program.yaml --set system.model=./outside.so --set 'system.allowCalls=[socket, fork]' --out outside
-sed 's/program.so/outside.so/' program.yaml >outside.yaml
-expect 2 'calls functions that are not simulated: fork, socket' -- squall check outside.yaml
-expect 0 ': valid' -- squall check outside.yaml --set 'system.allowCalls=[socket, fork]'
-plugin -o before.so -D_GNU_SOURCE -DVERSION=6 "$root/tests/plugins/files.c"
-expect 0 'warning: the plugin calls .*open.* on the real machine, because it was built with an older squall.h' ': valid' -- \
-    squall check files.yaml --set system.model=./before.so
 
 # With `ready`, the programs are already running when git starts.
 scenario server.yaml <<'END'

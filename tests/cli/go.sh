@@ -46,8 +46,9 @@ try()
     [ ! -x "$directory/go" ] || readlink -f "$directory/go"
 done | sort -u >compilers
 if [ ! -s compilers ]; then
-    echo 'not run: Go is not installed'
-    exit 0
+    skip "$topic" 'Go is not installed'
+    finish
+    exit
 fi
 while read -r go <&3; do
     try "$go" 0

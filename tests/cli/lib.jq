@@ -6,6 +6,7 @@ def outcome: if has("outcomes") then .outcomes | if length == 1 then .[0] else e
 # These yield every match. A filter that yields nothing fails, so `claim("x").result == "PASS"` also requires the claim.
 def claim($name): outcome | .claims[] | select(.name == $name);
 def claims($kind): outcome | .claims[] | select(.kind == $kind);
+def check($name): outcome | .checks[] | select(.name == $name);
 def fault($name): outcome | .faults[] | select(.name == $name);
 def finding($signature): outcome | .findings[] | select(.signature == $signature);
 def cell($text): outcome | .cells[] | select(.label == $text);

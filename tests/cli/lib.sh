@@ -118,29 +118,22 @@ expect()
     good
 }
 
-# false_filters FILE FILTER...: prints the jq filters that do not yield `true`, and only `true`, for the JSON in FILE.
-# One process evaluates all filters, because jq starts slowly.
-false_filters()
-(
-    file=$1
-    shift
-    program=
-    for filter; do
-        program="$program${program:+, }(try ([$subject | ($filter)] | unique) catch .)"
-    done
-    jq -rs -L "$root/tests/cli" --arg work "$work" --arg root "$root" "include \"lib\";
-        if length != 1 then \"not one JSON document\" else .[0] | [${program:-empty}] | to_entries[] | select(.value != [true]) |
-            \"\(\$ARGS.positional[.key]) yields \(.value)\" end" --args "$@" <"$file" 2>&1 || echo "jq failed on $file"
-)
-
-# check_json TEXT SUBJECT FILE FILTER...: reports one case.
+# check_json TEXT SUBJECT FILE FILTER...: reports one case. Each jq filter, applied to SUBJECT, must yield `true` and nothing
+# else. One process evaluates all filters, because jq starts slowly.
 check_json()
 {
-    json_text=$1
-    subject=$2
-    shift 2
-    json_problems=$(false_filters "$@" 2>&1)
-    if [ -z "$json_problems" ]; then good; else bad "$json_text: $json_problems"; fi
+    local text=$1 subject=$2 file=$3 filter program='' problems
+    shift 3
+    for filter; do
+        program+="${program:+, }(try ([$subject | ($filter)] | unique) catch .)"
+    done
+    if problems=$(jq -rs -L "$root/tests/cli" --arg work "$work" --arg root "$root" 'include "lib";
+        if length != 1 then "not one JSON document" else .[0] | ['"${program:-empty}"'] | to_entries[] | select(.value != [true]) |
+            "\($ARGS.positional[.key]) yields \(.value)" end' --args "${@/#/ }" 2>&1 <"$file") && [ -z "$problems" ]; then
+        good
+    else
+        bad "$text:$problems"
+    fi
 }
 
 # json FILE FILTER...: each jq filter is true for the JSON in FILE. Filters can use $work, $root and the functions of lib.jq.
@@ -150,59 +143,38 @@ json()
     check_json "$1" . "$@"
 }
 
-# run_for_json RUNNER SUBJECT STATUS FILTER... -- COMMAND...
+# run_for_json stdout|file SUBJECT STATUS FILTER... -- COMMAND...
 run_for_json()
 {
-    json_runner=$1
-    json_subject=$2
-    wanted=$3
+    local place=$1 subject=$2 wanted=$3 filters=()
     shift 3
-    json_filters=0
-    for json_word; do
-        [ "$json_word" != -- ] || break
-        json_filters=$((json_filters + 1))
-    done
-    rm -f "$json"
-    json_command=$(shift $((json_filters + 1)) && printf '%s ' "$@")
-    "$json_runner" "$@"
-    if [ "$status" -ne "$wanted" ]; then
-        bad "${json_command% }: exit status $status, expected $wanted"
-        return
-    fi
-    for json_word; do
+    while [ "$1" != -- ]; do
+        filters+=("$1")
         shift
-        json_filters=$((json_filters - 1))
-        [ "$json_filters" -lt 0 ] || set -- "$@" "$json_word"
     done
-    check_json "${json_command% }" "$json_subject" "$json" "$@"
-}
-
-json_on_stdout()
-{
-    shift $((json_filters + 1))
-    "$@" >"$json" 2>"$log"
+    shift
+    rm -f "$json"
+    if [ "$place" = file ]; then "$@" --format "json=$json"; else "$@" >"$json"; fi >"$log" 2>&1
     status=$?
-    cat "$json" >>"$log"
-}
-
-json_in_file()
-{
-    shift $((json_filters + 1))
-    "$@" --format "json=$json" >"$log" 2>&1
-    status=$?
+    [ "$place" = file ] || cat "$json" >>"$log"
+    if [ "$status" -eq "$wanted" ]; then
+        check_json "$*" "$subject" "$json" "${filters[@]}"
+    else
+        bad "$*: exit status $status, expected $wanted"
+    fi
 }
 
 # expect_json STATUS FILTER... -- COMMAND...: exit status, and filters for the JSON on standard output, which stays in $json.
 expect_json()
 {
-    run_for_json json_on_stdout . "$@"
+    run_for_json stdout . "$@"
 }
 
 # expect_outcome STATUS FILTER... -- COMMAND...: appends `--format json=$json` to a `squall run` or `squall gate`, and applies
 # the filters to the only outcome. The log has the text summary, so the same run serves `shows` and `snapshot`.
 expect_outcome()
 {
-    run_for_json json_in_file outcome "$@"
+    run_for_json file outcome "$@"
 }
 
 # shows PATTERN...: the patterns of `expect`, for the output of the last command.
@@ -217,13 +189,25 @@ mask()
 {
     sed -E -e "s|$work|WORK|g; s|$root|ROOT|g" -e 's/\b[0-9a-f]{16}\b/DIGEST/g' \
         -e 's/\b(squall|sqlite|SQLite|libraft|raft|glibc|Linux) [0-9]+(\.[0-9]+)+[-+~.a-z0-9]*/\1 VERSION/g' \
-        -e 's/[0-9.]+ ?(ms|s|min|h)( of)? (wall|CPU)/TIME\2 \3/g; s/ +$//'
+        -e 's/[0-9.]+ ?(ms|s|min|h)( of)? (wall|CPU)/TIME\2 \3/g; s/ +$//' -e '/^ +[0-9]+\/[0-9]+  [0-9]+ [a-z]+\/s/d'
 }
 
 # no_numbers: a filter for snapshots of runs whose figures depend on the host's SQLite, libraft or programs.
 no_numbers()
 {
     sed -E 's/\b0x[0-9a-f]+/SEED/g; s/\b[0-9a-f]{16}\b/DIGEST/g; s/\b[0-9]+([.,][0-9]+)*(e[-+]?[0-9]+)?/N/g; s/([^ ])  +/\1  /g'
+}
+
+# about PATTERN: a filter for snapshots. It keeps the distinct matching lines, without their numbers.
+about()
+{
+    grep -E -e "$1" | no_numbers | uniq
+}
+
+# answer: a filter for snapshots. It keeps the answer of a summary, without its numbers.
+answer()
+{
+    grep -A2 ' × ' | sed -n '3s/^  //p' | no_numbers
 }
 
 # stored_snapshot NAME: prints a section of the topic's snapshot file, and fails if there is none.
@@ -301,10 +285,48 @@ digest_of()
     sed -n 's/.*results\.sqlite .*\b\([0-9a-f]\{16\}\)\b.*/\1/p' "$1"
 }
 
+# run_digest FILE: the digest of the run in the saved output of a replay.
+run_digest()
+{
+    grep -Eom 1 '\b[0-9a-f]{16},' "$1" | tr -d ,
+}
+
+# rows FILE QUERY: prints the first row.
 rows()
 {
-    python3 -c 'import sqlite3, sys
-print(sqlite3.connect(sys.argv[1]).execute(sys.argv[2]).fetchone()[0])' "$1" "$2"
+    sqlite3 -batch -init /dev/null -cmd '.timeout 5000' -nullvalue None "$1" "$2" | awk 'NR == 1; END { exit NR == 0 }'
+}
+
+# stored DIRECTORY QUERY [VALUE]: the query's first row is VALUE, by default 1.
+stored()
+{
+    local value
+    value=$(rows "$1/results.sqlite" "$2" 2>&1)
+    if [ "$value" = "${3:-1}" ]; then good; else bad "$2: '$value', expected '${3:-1}'"; fi
+}
+
+# expect_replay STATUS FILTER... -- COMMAND...: like expect_outcome, for `squall replay`.
+expect_replay()
+{
+    run_for_json file . "$@"
+}
+
+# typed LINE [ARGUMENT...]: runs a command that squall has printed, with further arguments.
+typed()
+{
+    sh -c "${1:?} \"\$@\"" sh "${@:2}"
+}
+
+# lacks_programs SCENARIO: is a program that the scenario requires not installed?
+lacks_programs()
+{
+    squall check "$1" --allow-processes --format json 2>/dev/null | grep -q '"id":"missing-program"'
+}
+
+# broken_plugin: builds broken.so for broken.yaml.
+broken_plugin()
+{
+    plugin -o broken.so "$root/tests/plugins/broken.c"
 }
 
 # simulated COUNT DIRECTORY: the last `squall run` with these results simulated COUNT runs, and reused the others.
@@ -353,7 +375,7 @@ finish()
 
 # These topics test nothing but programs. Some of their sources compile only for x86-64.
 case $topic in
-programs* | ci_guide | client | differential | etcd | go | host_leaks | one_network | operate | placeholders | protocols* | ready | \
+programs* | ci_guide | client* | differential | etcd* | go | host_leaks | one_network | operate | placeholders | protocols* | ready | \
     requires | setup | sockets | system_files | tested_software)
     if ! has_programs; then
         skip "$topic" 'the build omits the model process'
@@ -399,7 +421,6 @@ checks:
 seeds: 1..10
 END
 sed 's/broken/leaky/; s/how: segfault, key: 3/what: nothing/' broken.yaml >leaky.yaml
-plugin -o broken.so "$root/tests/plugins/broken.c"
 sed 's/name: tiny/name: thresholds/' tiny.yaml >thresholds.yaml
 cat >>thresholds.yaml <<'END'
 thresholds:

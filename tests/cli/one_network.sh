@@ -42,7 +42,7 @@ END
 }
 
 calls 'web-1, 10.0.0.2'
-expect 0 '!calls the group' -- squall run calls.yaml --allow-processes
+expect 0 '!\.yaml:[0-9:]+ warning' -- squall run calls.yaml --allow-processes
 expect 0 'web-1 says web-1 greets 10.0.0.4' '10.0.0.2 says web-2 greets 10.0.0.4' -- \
     squall replay calls.yaml --allow-processes --log node=caller-1
 
@@ -50,10 +50,10 @@ calls 'web-1, web-2' '{name: cut, kind: NetworkChaos, action: partition, selecto
 expect 0 'web-1 fails: timed out' 'web-2 says' -- squall replay calls.yaml --allow-processes --log node=caller-1
 
 calls store-1
-expect 3 'node .store-1. has the model .sqlite-single.' 'refused-lookup: store-1' -- squall run calls.yaml --allow-processes
+expect 3 ".store-1. .* .sqlite-single." 'refused-lookup: store-1' -- squall run calls.yaml --allow-processes
 calls 10.0.0.3
-expect 3 'node .store-1. has the model .sqlite-single.' 'refused-connection' -- squall run calls.yaml --allow-processes
+expect 3 ".store-1. .* .sqlite-single." 'refused-connection' -- squall run calls.yaml --allow-processes
 calls 10.0.0.5
-expect 3 'address .10.0.0.5:80. is not a node' -- squall run calls.yaml --allow-processes
+expect 3 "refused-connection: .*10.0.0.5:80" "!.store-1. .* .sqlite-single." -- squall run calls.yaml --allow-processes
 
 finish

@@ -33,7 +33,7 @@ expect 99 'outage.* 3(\.0[0-9])?s' -- run 'max < 2s'
 # An outage that lasts until the end satisfies no limit, also in stored results and in JSON.
 expect 99 'outage.*never' -- run 'max < 1h, avg < 1h @ 95%' --set faults.long.duration=forever --out forever
 expect 99 'outage.*never' -- squall gate forever
-run 'max < 1h, avg < 1h @ 95%' --set faults.long.duration=forever --out forever --format=json=forever.json >"$log"
+run 'max < 1h, avg < 1h @ 95%' --set faults.long.duration=forever --out forever --format=json=forever.json >"$log" 2>&1
 expect 0 -- python3 -c 'import json; json.load(open("forever.json"), parse_constant=lambda name: 1 / 0)'
 
 # Operations that still hang at the end have waited for 5.5 s, which is longer than the first outage.

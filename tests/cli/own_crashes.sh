@@ -3,6 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+broken_plugin
 if [ "$(uname -m)" != x86_64 ] || [ -n "${EMULATED:-}" ] || ! has_programs; then
     skip "$topic" 'the build omits the model process'
     finish

@@ -25,11 +25,11 @@ checks:
 seeds: 1
 sweep: {system.nodes: [2, 3]}
 END
-expect 1 '\{n2\} n1=10.0.0.1 2 of 2\.' '!peers\.yaml:[0-9:]+ warning' -- squall run peers.yaml --allow-processes
+expect 1 '\{n2\} n1=10.0.0.1 2 of 2\.' '!\.yaml:[0-9:]+ warning' -- squall run peers.yaml --allow-processes
 expect 1 '\{n2\} n1=10.0.0.1,n3=10.0.0.3 2 of 3\.' -- \
     squall replay peers.yaml --allow-processes --seed 1 --cell nodes=3
 sed 's/{{name}}/{{nmae}}/' peers.yaml >typo.yaml
-expect 0 'typo.yaml:9:.*warning: command: .*did you mean [$]\{\{name\}\}' -- squall check typo.yaml
+expect 0 '\.yaml:[0-9:]+ warning' 'typo.yaml:9:.*warning: command: .* [$]\{\{name\}\}' -- squall check typo.yaml
 sed 's/{{size}}/{{size db}}/' peers.yaml >group.yaml
-expect 2 "group.yaml:12:.*error: files: .*unknown group 'db'" -- squall check group.yaml
+expect 2 "group.yaml:12:.*error: files: .*'db'" -- squall check group.yaml
 finish

@@ -4,6 +4,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+broken_plugin
 squall run -q tiny.yaml >"$log"
 squall run -q echo.yaml >"$log"
 squall run -q thresholds.yaml >"$log"

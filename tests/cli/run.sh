@@ -4,6 +4,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+broken_plugin
 # Whether a request arrives before the node has booted depends on SQLite's version.
 without_figures()
 {

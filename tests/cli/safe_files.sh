@@ -4,6 +4,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+broken_plugin
 mkdir mine
 cat >mine/base.yaml <<'END'
 time: {warmup: 0s, limit: 1s}

@@ -3,6 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+broken_plugin
 # check FILE EXPRESSION: the Python expression is true. `d` is the document, `o` its first outcome, and `p` that outcome's
 # programs by name.
 check()

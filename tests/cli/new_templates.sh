@@ -1,0 +1,23 @@
+# Every template of `squall new` is valid, and comes with its scripts.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+newest=$(squall explain squall | sed -n 's/^ *range: 1 [a-z]* //p')
+for template in $(squall new | awk '$1 == "squall" {print $3}'); do
+    squall new "$template" "listed-$template.yaml" >/dev/null
+    holds "$template has the newest format version" grep -qx "squall: $newest" "listed-$template.yaml"
+    # Templates of real servers are valid without the servers.
+    if lacks_programs "listed-$template.yaml"; then
+        expect 0 ': valid' -- squall check "listed-$template.yaml"
+    else
+        expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
+    fi
+    for source in "$root"/scenarios/servers/*; do
+        script=$(basename "$source")
+        if grep -qF "./$script" "listed-$template.yaml"; then
+            holds "$template comes with $script" cmp "$script" "$source"
+        fi
+    done
+done
+
+finish
