@@ -33,12 +33,13 @@ EXCEPTIONS = (
      "wire protocols and servers' logs"),
     (r"sim/input/source\.c|analysis/check/statement\.c", r"^mapping values|^no such ", "matches libyaml and SQLite"),
     (r"sim/input/|sim/cli/main\.c", r"^( [\w.]+)+ $", "lists of keys and of commands, and the syntax of predicates"),
+    (r"reports/", r"participant ", "Mermaid syntax"),
     (r"sim/import/script\.c", r"^(as|if) [a-z ]+$", "JavaScript keywords"),
     (r"sim/debug/disk_history\.c", r"\nfrom ", "commands of git fast-import"),
 )
 
 SQL = r"\b(SELECT|FROM|WHERE|INSERT|CREATE|UPDATE|DELETE|PRAGMA|JOIN|VALUES|AND|AS|BY|CASE|WHEN|THEN|INTEGER|TEXT)\b"
-GNUPLOT = (r"(^|\n) ?(set|unset|s?plot) |\b(linecolor|linewidth|linestyle|textcolor|notitle|using [\d(%])"
+GNUPLOT = (r"(^|\n) ?(set|unset|s?plot) |\b(linecolor|linewidth|linestyle|textcolor|notitle|rotate by|using [\d(%])"
            r"|\b(at|from|to) (graph|screen|first)\b|\bwith (yerror|lines\b|points\b|boxes|filledcurves|labels|steps\b)")
 YAML = r"(^|\n) *(squall: \d|- (run|uses): |kind: |apiVersion: )|^\w+ [<>]=? \d"
 SCRIPT = r"function ?\w*\(|=>|\b(const|var|let) \w+ ?=|[{;][a-z-]+:\S|\$\(|^#!"
