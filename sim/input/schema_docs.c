@@ -405,11 +405,11 @@ static bool walk(const char *path, const struct schema_key **found, struct err *
             break; /* the rest is a name of the scenario's, with anything in it */
         }
         if (object == NULL) {
-            return err_set(err, ERR_INPUT,
-                           key->form == SCHEMA_OPTIONS
-                               ? "'%s' is a model option; see `squall explain model.NAME`"
-                               : "'%s' continues after a key that has no subkeys",
-                           path);
+            return err_input(err, MISTAKE_INVALID_PATH,
+                             key->form == SCHEMA_OPTIONS
+                                 ? "'%s' is a model option; see `squall explain model.NAME`"
+                                 : "'%s' continues after a key that has no subkeys",
+                             path);
         }
         const struct schema_key *next = find_key(object, part);
         if (next == NULL && may_name) {

@@ -38,8 +38,8 @@ static bool compile(const struct upgrade *upgrade, const char *text, struct comp
         return true;
     }
     const struct diag_entry *first = &compiled->diag.entries[0];
-    err_set(upgrade->err, ERR_INPUT, "%s:%" PRIu32 ":%" PRIu32 ": %s", upgrade->file,
-            first->place.line, first->place.column, first->text);
+    err_input(upgrade->err, first->kind, "%s:%" PRIu32 ":%" PRIu32 ": %s", upgrade->file,
+              first->place.line, first->place.column, first->text);
     scenario_free(compiled->scenario);
     diag_release(&compiled->diag);
     return false;
@@ -122,11 +122,11 @@ static const char *remove_idle_keys(struct upgrade *upgrade, const char *text)
         if (demand != NULL &&
             (!demand->is_idle ||
              !edit_text(text, tree, without(&upgrade->arena, tree, demand), &edited))) {
-            err_set(upgrade->err, ERR_INPUT,
-                    "%s:%" PRIu32 ":%" PRIu32
-                    ": version %d does not accept this; fix it and upgrade again: %s",
-                    upgrade->file, demand->place.line, demand->place.column, VERSION_NEWEST,
-                    demand->text);
+            err_input(upgrade->err, demand->kind,
+                      "%s:%" PRIu32 ":%" PRIu32
+                      ": version %d does not accept this; fix it and upgrade again: %s",
+                      upgrade->file, demand->place.line, demand->place.column, VERSION_NEWEST,
+                      demand->text);
             text = NULL;
             is_mended = true;
         } else if (demand != NULL) {
@@ -194,10 +194,11 @@ static bool raise(struct upgrade *upgrade, const char *text, struct text *out)
     if (is_raised) {
         text_add(out, text_of(&raised));
     } else if (upgrade->err->code == ERR_NONE) {
-        err_set(upgrade->err, ERR_INPUT,
-                "%s: its layout cannot be edited in place; `squall check --normalise` prints it in "
-                "version %d",
-                upgrade->file, VERSION_NEWEST);
+        err_input(
+            upgrade->err, MISTAKE_UNSUPPORTED_YAML,
+            "%s: its layout cannot be edited in place; `squall check --normalise` prints it in "
+            "version %d",
+            upgrade->file, VERSION_NEWEST);
     }
     text_release(&raised);
     forget(&old);

@@ -303,7 +303,7 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     const yaml_node_t *from = yaml_document_get_node(&loader->document, id);
     ASSERT(from != NULL);
     if (depth > YAML_DEPTH_MAX) {
-        return fail(loader, from->start_mark, MISTAKE_FILE_TOO_LARGE, "nested too deeply");
+        return fail(loader, from->start_mark, MISTAKE_TOO_MANY, "nested too deeply");
     }
     if (++loader->node_count > YAML_NODES_MAX) {
         return refuse_count(loader, from->start_mark);
@@ -381,7 +381,7 @@ static bool check_shape(struct loader *loader, const char *text, size_t size)
         const bool is_end =
             event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
         if (open >= YAML_DEPTH_MAX && !is_end) {
-            fail(loader, event.start_mark, MISTAKE_FILE_TOO_LARGE, "nested too deeply");
+            fail(loader, event.start_mark, MISTAKE_TOO_MANY, "nested too deeply");
         }
         count += event.type >= YAML_ALIAS_EVENT && !is_end ? 1 : 0;
         if (count > YAML_NODES_MAX) {
