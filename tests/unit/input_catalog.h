@@ -8,6 +8,7 @@
 #include "analysis/measure/threshold.h"
 
 #include "sim/base/base.h"
+#include "sim/base/mistakes.h"
 #include "sim/spec/run.h"
 
 #include <string.h>
@@ -93,7 +94,7 @@ static inline const struct sq_model *catalog_find(void *context, const char *nam
     if (strcmp(name, "process") == 0) {
         return &catalog_process;
     }
-    err_set(err, ERR_INPUT, "unknown model '%s' in '%s'", name, base);
+    err_input(err, MISTAKE_UNKNOWN_MODEL, "unknown model '%s' in '%s'", name, base);
     return NULL;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/input/scenario.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
 #include "tests/unit/scripted_model.h"
 
 #include <stdio.h>
@@ -119,29 +120,28 @@ TEST(access_log, what_cannot_be_understood_says_why)
         const char *text;
         const char *wanted;
     } rows[] = {
-        {"a,b\n1,2\n", "has no column 'time'"},
-        {"time,key\n1,2\n", "the times have no unit"},
-        {"time_s,key\n01/05/2024 12:00,2\n", "may begin with the day or with the month"},
-        {"time_s,key\n31/13/2024 12:00,2\n", "'31/13/2024 12:00' is not a time"},
-        {"time\n2024-13-01T00:00:00\n", "'2024-13-01T00:00:00' is not a time"},
-        {"time\n9999-01-01T00:00:00\n", "'9999-01-01T00:00:00' is not a time"},
-        {"time_s,kind\n1,fly\n", "'fly' is neither a read nor an update"},
-        {"time_s;size\n1;1.200\n", "'1.200' is not a size"},
-        {"time_s\n", "the file has no requests"},
-        {"", "the file has no requests"},
-        {"::1 - - [31/Mai/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\n",
-         "is not a timestamp such as"},
+        {"a,b\n1,2\n", "missing-column 1:1 | 'time'"},
+        {"time,key\n1,2\n", "missing-unit 2:1"},
+        {"time_s,key\n01/05/2024 12:00,2\n", "invalid-row 2:1"},
+        {"time_s,key\n31/13/2024 12:00,2\n", "invalid-row 2:1 | '31/13/2024 12:00'"},
+        {"time\n2024-13-01T00:00:00\n", "invalid-row 2:1 | '2024-13-01T00:00:00'"},
+        {"time\n9999-01-01T00:00:00\n", "invalid-row 2:1 | '9999-01-01T00:00:00'"},
+        {"time_s,kind\n1,fly\n", "invalid-row 2:1 | 'fly'"},
+        {"time_s;size\n1;1.200\n", "invalid-row 2:1 | '1.200'"},
+        {"time_s\n", "empty-file 1:1"},
+        {"", "empty-file 1:1"},
+        {"::1 - - [31/Mai/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\n", "invalid-row 1:1"},
         {"::1 - - [31/May/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\nhello\n",
-         "the line does not match"},
+         "invalid-row 2:1"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         CHECK(!compile_log(rows[i].text, strlen(rows[i].text), ""));
         REQUIRE(diag.count > 0);
-        CHECK(strstr(diag.entries[0].text, rows[i].wanted) != NULL);
+        CHECK_ERROR(&diag, rows[i].wanted);
         release();
     }
     CHECK(!compile_log("time_s\n1\0\n2\n", 12, ""));
-    CHECK(strstr(diag.entries[0].text, "it contains a NUL byte") != NULL);
+    CHECK_ERROR(&diag, "not-text");
     release();
 }
 
@@ -160,7 +160,7 @@ LONG_TEST(access_log, a_long_log_is_read_and_one_that_is_too_long_refused)
         text_add(&text, "9\n");
     }
     CHECK(!compile_log(text_of(&text), text.length, ""));
-    CHECK(strstr(diag.entries[0].text, "more than 2000000 requests") != NULL);
+    CHECK_ERROR(&diag, "file-too-large 2000002:1 | 2000000");
     release();
     text_release(&text);
 }

@@ -4,6 +4,7 @@
 #include "sim/input/axis.h"
 
 #include "tests/unit/harness.h"
+#include "tests/unit/mistake.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -34,13 +35,11 @@ static const char *values(void)
     return text;
 }
 
-static void check_refused(const char *text, const char *part)
+static void check_refused(const char *text, const char *expected)
 {
     CHECK(!parse(text, 5));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    if (strstr(err.text, part) == NULL) {
-        CHECK_TEXT(err.text, part);
-    }
+    CHECK_ERR(&err, expected);
 }
 
 TEST(axis, a_range_has_both_ends_and_even_steps)
@@ -116,19 +115,19 @@ TEST(axis, every_printed_value_is_read_back_as_the_same_step)
 
 TEST(axis, what_makes_no_sense_is_refused_with_the_reason)
 {
-    check_refused("", "FROM..TO");
-    check_refused("=1..2", "missing path before '='");
-    check_refused("1s..2/s", "'2/s' has a different unit");
-    check_refused("5s..1s", "'5s' is greater than '1s'");
-    check_refused("1..3/9", "cannot fit 9 distinct values between 1 and 3");
-    check_refused("1s..2s/0", "1 to 5000");
-    check_refused("1s..2s/5001", "1 to 5000");
-    check_refused("1s..2s/1", "a single value cannot cover");
-    check_refused("1s,1s", "'1s' is not greater");
-    check_refused("3s,2s", "'2s' is not greater");
-    check_refused("1.5..2", "has no unit");
-    check_refused("-1s..2s", "negative");
-    check_refused("1s..", "");
-    check_refused("1s..2parsec", "");
+    check_refused("", "wrong-length | FROM..TO");
+    check_refused("=1..2", "invalid-override | '='");
+    check_refused("1s..2/s", "unknown-unit | '2/s'");
+    check_refused("5s..1s", "reversed-range | '5s' | '1s'");
+    check_refused("1..3/9", "inconsistent-values | 9 | 1 | 3");
+    check_refused("1s..2s/0", "invalid-value | 1 | 5000");
+    check_refused("1s..2s/5001", "invalid-value | 1 | 5000");
+    check_refused("1s..2s/1", "inconsistent-values");
+    check_refused("1s,1s", "reversed-range | '1s'");
+    check_refused("3s,2s", "reversed-range | '2s'");
+    check_refused("1.5..2", "missing-unit");
+    check_refused("-1s..2s", "too-small");
+    check_refused("1s..", "missing-value");
+    check_refused("1s..2parsec", "unknown-unit");
     arena_release(&arena);
 }

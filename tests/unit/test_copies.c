@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Groups with 'copies', from the scenario text to the node that receives a key's requests. */
+#include "tests/unit/mistake.h"
 #include "tests/unit/scripted_model.h"
 
 #include "analysis/measure/threshold.h"
@@ -154,7 +155,7 @@ TEST(copies, that_are_not_there_cannot_be_struck)
                    "faults: [{name: dead, kind: NodeChaos, action: kill, selector: {group: "
                    "shard-5}, at: 2s, duration: 1s}]\n"));
     REQUIRE(diag.count == 1);
-    CHECK_TEXT(diag.entries[0].text, "unknown group 'shard-5': 'shard' has 2 copies");
+    CHECK_ERROR(&diag, "unknown-group 5:72 | 'shard-5' | 'shard' | 2");
     release();
 }
 
@@ -162,10 +163,10 @@ TEST(copies, that_are_not_there_cannot_be_struck)
 TEST(copies, a_selector_by_the_wrong_word_is_told_the_right_one)
 {
     static const char *const cases[][2] = {
-        {"zone: rack", "unknown zone 'rack'; it is a region: write 'region: rack'"},
-        {"node: shard-2", "unknown node 'shard-2'; it is a group: write 'group: shard-2'"},
-        {"group: shard-2-1", "unknown group 'shard-2-1'; it is a node: write 'node: shard-2-1'"},
-        {"group: store", "unknown group 'store': there is 'shard'"},
+        {"zone: rack", "unknown-zone 6:57 | 'rack' | 'region: rack'"},
+        {"node: shard-2", "unknown-node 6:57 | 'shard-2' | 'group: shard-2'"},
+        {"group: shard-2-1", "unknown-group 6:58 | 'shard-2-1' | 'node: shard-2-1'"},
+        {"group: store", "unknown-group 6:58 | 'store' | 'shard'"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
         char yaml[400];
@@ -177,7 +178,7 @@ TEST(copies, a_selector_by_the_wrong_word_is_told_the_right_one)
             cases[i][0]);
         CHECK(!compile(yaml));
         REQUIRE(diag.count == 1);
-        CHECK_TEXT(diag.entries[0].text, cases[i][1]);
+        CHECK_ERROR(&diag, cases[i][1]);
         release();
     }
 }
@@ -186,8 +187,7 @@ TEST(copies, are_those_of_a_group)
 {
     CHECK(!compile("system: {model: x, nodes: 3, copies: 5}\n"));
     REQUIRE(diag.count == 1);
-    CHECK_TEXT(diag.entries[0].text,
-               "unknown key 'copies' in 'system'; did you mean 'groups[].copies'?");
+    CHECK_ERROR(&diag, "unknown-key 4:30 -> groups[].copies | 'copies' | 'system'");
     release();
 }
 

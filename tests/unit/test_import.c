@@ -166,17 +166,21 @@ static void mutate_tree(const struct sample *sample, const struct yaml_node *nod
     }
 }
 
-/* A start without an end only shifts an outage, and a machine's name only groups rows. Such cells
- * need not change the result, but their column must be named. */
+/* Some columns of the samples hold no measurement, such as a machine's name. Their cells need not
+ * change the result, but the output must name the column. */
 static bool names_cell(const struct sample *sample, struct sheet *table, uint32_t column)
 {
     const char *label = sheet_label(table, column);
+    static const char descriptive[] = "'Name' 'site' 'server' 'Server' 'host' 'node' 'Zeit' 'time' "
+                                      "'timeStamp' 'timestamp' 'Latency' "
+                                      "'label' 'responseCode' 'responseMessage' 'Incident' "
+                                      "'ticket' 'title' 'notes' 'Uptime (h)' 'n'";
+    if (strstr(descriptive, label) == NULL) {
+        return false;
+    }
     for (const char *at = sample->output; *at == '#'; at = strchr(at, '\n') + 1) {
         const char *line = arena_strndup(sample->arena, at, strcspn(at, "\n"));
-        const bool is_measure = strstr(line, "latencies come from") != NULL ||
-                                strstr(line, "has the end.") != NULL ||
-                                strstr(line, "has the duration.") != NULL;
-        if (strstr(line, label) != NULL && !is_measure) {
+        if (strstr(line, label) != NULL) {
             return true;
         }
     }
@@ -192,8 +196,8 @@ static void mutate_table(const struct sample *sample)
         const struct sheet_row *row = sheet_row(&table, i);
         const char *at = line_at(sample->text, row->line);
         const bool is_left_out =
-            strstr(sample->output, arena_printf(sample->arena, "line %u is left", row->line)) ||
-            (strstr(sample->output, "Only the rows of") && !strstr(row->cells[0], "req_duration"));
+            strstr(sample->output, arena_printf(sample->arena, "line %u ", row->line)) ||
+            (strstr(sample->text, "req_duration") && !strstr(row->cells[0], "req_duration"));
         for (uint32_t column = 0; column < row->count && !is_left_out; column++) {
             const size_t length = strlen(row->cells[column]);
             at = strstr(at, row->cells[column]);

@@ -5,6 +5,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
+#include "tests/unit/mistake.h"
 #include "tests/unit/planned.h"
 
 #ifdef HAVE_RAFT
@@ -32,10 +33,11 @@ static void check_refused(const struct refused *row, uint32_t version)
     struct scenario *scenario =
         scenario_parse("test.yaml", text, strlen(text), &planned_catalog, &diag);
     const bool is_sound = scenario != NULL && plan_build(&plan, scenario, &none, &diag);
-    const struct diag_entry *said = version == 1 ? diag.warnings : diag.entries;
     CHECK_EQUAL(is_sound, version == 1);
-    if (said[0].text == NULL || strstr(said[0].text, row->why) == NULL) {
-        CHECK_TEXT(said[0].text != NULL ? said[0].text : "", row->why);
+    if (version == 1) {
+        CHECK_WARNING(&diag, row->why);
+    } else {
+        CHECK_ERROR(&diag, row->why);
     }
     if (is_sound) {
         plan_release(&plan);
@@ -53,22 +55,22 @@ TEST(meanings, what_has_no_effect_is_refused_in_version_2_and_said_in_version_1)
 {
     static const struct refused rows[] = {
         {ONE_SERVER "client: {retry: {maxAttempts: 5, initialBackoff: 500ms, maxBackoff: 5s}}",
-         "'initialBackoff' has no effect without 'backoff: exponential'"},
+         "no-effect 5:50 | 'initialBackoff' | 'backoff: exponential'"},
         {ONE_SERVER "client: {circuitBreaker: {slidingWindowSize: 10}}",
-         "'slidingWindowSize' has no effect without 'enabled: true'"},
+         "no-effect 5:46 | 'slidingWindowSize' | 'enabled: true'"},
         {ONE_SERVER "client: {hedging: {hedgingDelay: 100ms}}",
-         "'hedgingDelay' has no effect without 'enabled: true'"},
+         "no-effect 5:34 | 'hedgingDelay' | 'enabled: true'"},
         {ONE_SERVER "faults: [{name: f, kind: NetworkChaos, action: delay, delay: 1s, at: 1s, "
                     "duration: 1s}]",
-         "a single node has no links to other nodes"},
+         "empty-selection 5:10"},
         {THREE_SERVERS "faults: [{name: f, kind: NetworkChaos, action: partition, selector: {node: "
                        "n1}, target: {node: n1}, at: 1s, duration: 1s}]",
-         "n1 has no link to itself"},
+         "empty-selection 5:89 | n1"},
         {"system: {model: bolt-log, nodes: 1}\nload: {a: {rate: 1/s}}\n"
          "faults: [{name: f, kind: AppChaos, signal: remove-voter, at: 1s}]",
-         "the model 'bolt-log' has no signal 'remove-voter'"},
+         "unsupported-by-model 5:44 | 'bolt-log' | 'remove-voter'"},
         {TIMED_SERVER "faults: [{name: f, kind: StressChaos, slowdown: 4x, at: 1s, duration: 1s}]",
-         "whose service time uses no CPU"},
+         "ineffective-fault 5:49"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         check_refused(&rows[i], 1);

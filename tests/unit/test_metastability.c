@@ -12,6 +12,7 @@
 #include "sim/run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
 #include "tests/unit/planned.h"
 #include "tests/unit/snapshot.h"
 
@@ -841,7 +842,7 @@ TEST(metastability, a_relief_holds_back_retries_or_operations_and_nothing_else)
 /* -------------------------------------------------------------------------------- language and
  * file */
 
-static void complains(const char *tail, const char *part)
+static void complains(const char *tail, const char *expected)
 {
     char yaml[4096];
     snprintf(yaml, sizeof(yaml), "%s%s", storm_plain, tail);
@@ -855,9 +856,7 @@ static void complains(const char *tail, const char *part)
     bool is_fine =
         scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &compiled, &diag);
     CHECK(!is_fine);
-    if (diag.kept == 0 || strstr(diag.entries[0].text, part) == NULL) {
-        CHECK_TEXT(diag.kept > 0 ? diag.entries[0].text : "", part);
-    }
+    CHECK_ERROR(&diag, expected);
     scenario_free(scenario);
     arena_release(&arena);
     diag_release(&diag);
@@ -865,14 +864,16 @@ static void complains(const char *tail, const char *part)
 
 TEST(metastability, wrong_blocks_are_refused_with_a_reason)
 {
-    complains("metastability: {trigger: spyke}\n", "did you mean 'spike'");
-    complains("metastability: {trigger: [pause, early]}\n", "'early' cannot be a trigger");
-    complains("metastability: {recovered: goodput >= 0.9 * baseline}\n", "0.9 * offered");
-    complains("metastability: {probe: reboot}\n", "restart");
-    complains("metastability: {}\nexpect: {violated: [metastabel]}\n", "'metastable'");
-    complains("metastability: {within: 0s}\n", "at least");
-    complains("expect: {violated: [metastable]}\n", "add 'metastability'");
-    complains("expect: {violated: [metastabel]}\n", "did you mean 'metastable'?");
+    complains("metastability: {trigger: spyke}\n", "unknown-fault 17:26 -> spike");
+    complains("metastability: {trigger: [pause, early]}\n", "invalid-trigger 17:34 | 'early'");
+    complains("metastability: {recovered: goodput >= 0.9 * baseline}\n",
+              "invalid-condition 17:28 | 0.9");
+    complains("metastability: {probe: reboot}\n", "unknown-value 17:24 | restart");
+    complains("metastability: {}\nexpect: {violated: [metastabel]}\n",
+              "unknown-check 18:21 -> metastable");
+    complains("metastability: {within: 0s}\n", "too-small 17:25");
+    complains("expect: {violated: [metastable]}\n", "missing-prerequisite 17:21 | 'metastability'");
+    complains("expect: {violated: [metastabel]}\n", "unknown-check 17:21 -> metastable");
 }
 
 TEST(metastability, a_verdict_needs_a_trigger)
@@ -888,7 +889,7 @@ TEST(metastability, a_verdict_needs_a_trigger)
         scenario_parse("t.yaml", text, strlen(text), &planned_catalog, &diag);
     CHECK(scenario == NULL || !scenario_compile(scenario, NULL, 0, &arena, &compiled, &diag));
     REQUIRE(diag.kept > 0);
-    CHECK(strstr(diag.entries[0].text, "there is no trigger") != NULL);
+    CHECK_ERROR(&diag, "missing-prerequisite 5:16");
     scenario_free(scenario);
     arena_release(&arena);
     diag_release(&diag);

@@ -7,6 +7,7 @@
 #include "sim/input/scenario.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
 
 #include <stdio.h>
 
@@ -41,8 +42,8 @@ static const char *const model_names[] = {"store", NULL};
 static const struct catalog catalog = {
     .find_model = find_model, .model_names = model_names, .check_names = catalog_checks};
 
-/* Checks what is said, as an error of version 2 and a warning of version 1; "": nothing. */
-static void check_said(const char *groups, const char *text)
+/* Expects an error in version 2 and a warning in version 1. `text` is "" for neither. */
+static void check_demand(const char *groups, const char *text)
 {
     for (uint32_t version = 1; version <= 2; version++) {
         struct arena arena;
@@ -55,10 +56,13 @@ static void check_said(const char *groups, const char *text)
             version, groups);
         struct scenario *scenario = scenario_parse("t", file, strlen(file), &catalog, &diag);
         const bool is_error = version == 2 && *text != '\0';
-        const struct diag_entry *said = version == 1 ? diag.warnings : diag.entries;
         CHECK((scenario == NULL) == is_error);
         CHECK_EQUAL(diag.count + diag.warning_count, *text != '\0');
-        CHECK_TEXT(said[0].text == NULL ? "" : said[0].text, text);
+        if (is_error) {
+            CHECK_ERROR(&diag, text);
+        } else if (*text != '\0') {
+            CHECK_WARNING(&diag, text);
+        }
         scenario_free(scenario);
         diag_release(&diag);
         arena_release(&arena);
@@ -69,19 +73,14 @@ static void check_said(const char *groups, const char *text)
 
 TEST(option, ranges_end_at_values_options_and_nodes)
 {
-    check_said(GROUP(""), "");
-    check_said(GROUP("copies: 3, quorum: 3, interval: 999ms, block: 512B"), "");
-    check_said(GROUP("copies: 0"),
-               "copies: '0' is too small: write at least '1' (nodes that have a key)");
-    check_said(GROUP("copies: 4"),
-               "copies: '4' is more than the number of nodes: write at most '3'");
-    check_said(GROUP("copies: 2, quorum: 3"),
-               "quorum: '3' is more than 'copies': write at most '2'");
-    check_said(GROUP("interval: 1s"),
-               "interval: '1s' is not less than 'timeout': write for example '500ms'");
-    check_said(GROUP("timeout: 999us, interval: 0"),
-               "timeout: '999us' is too small: write at least '1ms'");
-    check_said(GROUP("block: 1MB"), "block: '1MB' is too large: write at most '64KiB'");
+    check_demand(GROUP(""), "");
+    check_demand(GROUP("copies: 3, quorum: 3, interval: 999ms, block: 512B"), "");
+    check_demand(GROUP("copies: 0"), "invalid-option 3:71 | '0' | '1'");
+    check_demand(GROUP("copies: 4"), "invalid-option 3:71 | '4' | '3'");
+    check_demand(GROUP("copies: 2, quorum: 3"), "invalid-option 3:82 | '3' | 'copies' | '2'");
+    check_demand(GROUP("interval: 1s"), "invalid-option 3:73 | '1s' | 'timeout' | '500ms'");
+    check_demand(GROUP("timeout: 999us, interval: 0"), "invalid-option 3:72 | '999us' | '1ms'");
+    check_demand(GROUP("block: 1MB"), "invalid-option 3:70 | '1MB' | '64KiB'");
 }
 
 #define CALLER(options_, client_)                                                                  \
@@ -91,43 +90,38 @@ TEST(option, ranges_end_at_values_options_and_nodes)
 
 TEST(option, a_group_to_call_needs_a_client)
 {
-    check_said(CALLER("target: back", "back"), "");
-    check_said(CALLER("target: back, answers: 2", "back"), "");
-    check_said(CALLER("target: back, answers: 3", "back"),
-               "answers: '3' is more than the number of nodes in 'back': write at most '2'");
-    check_said(CALLER("target: bakc", "back"),
-               "target: 'a' has no client for 'bakc'; did you mean 'back'?");
-    check_said(CALLER("target: other", "back"),
-               "target: 'a' has no client for 'other'; did you mean 'back'?");
-    check_said(
-        CALLER("", "back"),
-        "target: 'a' has a client for 'back' but never calls it: write 'options: {target: back}'");
-    check_said(GROUP("target: back"), "target: 'a' has no client for 'back', which is not a group");
+    check_demand(CALLER("target: back", "back"), "");
+    check_demand(CALLER("target: back, answers: 2", "back"), "");
+    check_demand(CALLER("target: back, answers: 3", "back"),
+                 "invalid-option 3:86 | '3' | 'back' | '2'");
+    check_demand(CALLER("target: bakc", "back"), "missing-client 3:71 -> back | 'a' | 'bakc'");
+    check_demand(CALLER("target: other", "back"), "missing-client 3:71 -> back | 'a' | 'other'");
+    check_demand(CALLER("", "back"),
+                 "uncalled-group 3:62 | 'a' | 'back' | 'options: {target: back}'");
+    check_demand(GROUP("target: back"), "missing-client 3:71 | 'a' | 'back'");
 }
 
 #define SERVER(options_, host_)                                                                    \
     "{name: a, model: server, nodes: 1, options: {servers: 2" options_ "}, host: {" host_ "}}"
-#define NO_QUEUE                                                                                   \
-    ": requests in service occupy every core, so new requests wait for a CPU instead of in the "   \
-    "server's queue: write 'host: {cores: 3}' or 'uses: time'"
+#define NO_QUEUE " | {cores: 3} | 'uses: time'"
 
 TEST(option, a_server_whose_services_take_all_processors_has_no_queue_to_limit)
 {
-    check_said(SERVER(", queueLimit: 9", "cores: 2"), "queueLimit" NO_QUEUE);
-    check_said(SERVER(", shedFrom: 9, shedUntil: 20", ""), "shedFrom" NO_QUEUE);
-    check_said(SERVER(", limiter: vegas", ""), "limiter" NO_QUEUE);
-    check_said(SERVER(", queueLimit: 9", "cores: 3"), "");
-    check_said(SERVER(", queueLimit: 9, uses: time", ""), "");
-    check_said(SERVER(", queueLimit: 9", "cpu: {perMessage: 0s, perByte: 0ns}"), "");
-    check_said(SERVER(", queueLimit: 1", ""), "");
+    check_demand(SERVER(", queueLimit: 9", "cores: 2"), "too-few-cores | queueLimit" NO_QUEUE);
+    check_demand(SERVER(", shedFrom: 9, shedUntil: 20", ""), "too-few-cores | shedFrom" NO_QUEUE);
+    check_demand(SERVER(", limiter: vegas", ""), "too-few-cores | limiter" NO_QUEUE);
+    check_demand(SERVER(", queueLimit: 9", "cores: 3"), "");
+    check_demand(SERVER(", queueLimit: 9, uses: time", ""), "");
+    check_demand(SERVER(", queueLimit: 9", "cpu: {perMessage: 0s, perByte: 0ns}"), "");
+    check_demand(SERVER(", queueLimit: 1", ""), "");
 }
 
 TEST(option, what_belongs_to_a_switch_needs_it)
 {
-    check_said(SERVER(", burst: 9", ""), "'burst' has no effect without 'rate: 100/s'");
-    check_said(SERVER(", shedFrom: 9", ""), "'shedFrom' has no effect without 'shedUntil: 200'");
-    check_said(SERVER(", burst: 9, rate: 5/s", ""), "");
-    check_said(SERVER(", burst: 0, shedLaw: cubic", ""), "");
+    check_demand(SERVER(", burst: 9", ""), "no-effect 3:83 | 'burst' | 'rate: 100/s'");
+    check_demand(SERVER(", shedFrom: 9", ""), "no-effect 3:86 | 'shedFrom' | 'shedUntil: 200'");
+    check_demand(SERVER(", burst: 9, rate: 5/s", ""), "");
+    check_demand(SERVER(", burst: 0, shedLaw: cubic", ""), "");
 }
 
 /* An end that is misspelt would limit nothing. */

@@ -6,6 +6,7 @@
 #include "sim/input/preset.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,12 +47,10 @@ static void release(void)
 }
 
 static void check_refused(const char *extra, const char *const *sets, uint32_t set_count,
-                          const char *seeds, const char *part)
+                          const char *seeds, const char *expected)
 {
     CHECK(!build(extra, sets, set_count, seeds, false));
-    if (diag.kept == 0 || strstr(diag.entries[0].text, part) == NULL) {
-        CHECK_TEXT(diag.kept == 0 ? "" : diag.entries[0].text, part);
-    }
+    CHECK_ERROR(&diag, expected);
     release();
 }
 
@@ -126,7 +125,7 @@ TEST(plan, an_expected_verdict_of_no_cell_is_refused)
 {
     CHECK(!build_expecting("{stable: [nodes=1, nodes=7]}", NULL, 0));
     REQUIRE(diag.kept == 1);
-    CHECK(strstr(diag.entries[0].text, "no cell of the sweep has 'nodes=7'") != NULL);
+    CHECK_ERROR(&diag, "unknown-configuration 9:29 | 'nodes=7'");
     release();
     static const char *const sets[] = {"system.nodes=1"};
     CHECK(build_expecting("{stable: nodes=1, metastable: nodes=3}", sets, 1));
@@ -136,7 +135,7 @@ TEST(plan, an_expected_verdict_of_no_cell_is_refused)
     CHECK(!build_expecting("{stable: all, share: 0%}", NULL, 0));
     release();
     check_refused("expect: {verdicts: {stable: all}}\n", NULL, 0, NULL,
-                  "verdicts require 'metastability'");
+                  "missing-prerequisite 7:20 | 'metastability'");
 }
 
 #define PAUSE                                                                                      \
@@ -158,9 +157,9 @@ TEST(plan, the_longest_part_of_a_label_says_what_decides_a_verdict)
     CHECK_TEXT(plan.cells[1].because, "");
     release();
     check_refused(PAUSE "sweep: {system.nodes: [1, 3]}\nexpect: {because: {small: nodes=2}}\n",
-                  NULL, 0, NULL, "no cell of the sweep has 'nodes=2'");
+                  NULL, 0, NULL, "unknown-configuration 10:27 | 'nodes=2'");
     check_refused("expect: {because: {small: nodes=2}}\n", NULL, 0, NULL,
-                  "verdicts require 'metastability'");
+                  "missing-prerequisite 7:19 | 'metastability'");
 }
 
 TEST(plan, a_gate_is_for_the_cells_that_must_be_stable)
@@ -179,7 +178,7 @@ TEST(plan, a_gate_is_for_the_cells_that_must_be_stable)
     CHECK_EQUAL(plan.cells[0].spec.metastability.gate_error, 42949673); /* 1 % of 2^32 */
     release();
     snprintf(extra, sizeof(extra), text, "expect: {violated: [metastable]}\n");
-    check_refused(extra, NULL, 0, NULL, "the configurations that are not stable");
+    check_refused(extra, NULL, 0, NULL, "impossible-expectation 9:21");
 }
 
 TEST(plan, a_gate_tells_a_small_share_from_a_larger_one)
@@ -196,7 +195,9 @@ TEST(plan, a_gate_tells_a_small_share_from_a_larger_one)
                  "faults: [{name: f, kind: NodeChaos, action: pause, at: 5s, duration: 1s}]\n"
                  "metastability: {gate: %s}\n",
                  bad[i]);
-        check_refused(extra, NULL, 0, NULL, i < 4 ? "0% < accept < reject < 100%" : "above 0%");
+        check_refused(extra, NULL, 0, NULL,
+                      i < 4 ? "inconsistent-values 8:23 | 0% < accept < reject < 100%"
+                            : "out-of-range 8:31 | 0% | 50%");
     }
 }
 
@@ -204,7 +205,7 @@ TEST(plan, a_threshold_of_what_is_metastable_needs_the_four_arms)
 {
     static const char asked[] = "thresholds: {metastable: \"rate < 1%\"}\n";
     char extra[512];
-    check_refused(asked, NULL, 0, NULL, "add 'metastability'");
+    check_refused(asked, NULL, 0, NULL, "missing-prerequisite 7:14 | 'metastability'");
     snprintf(extra, sizeof(extra),
              "faults: [{name: f, kind: NodeChaos, action: pause, at: 5s, duration: 1s}]\n"
              "metastability: {}\n%s",
@@ -221,14 +222,15 @@ TEST(plan, a_threshold_of_an_unknown_service_suggests_a_known_one)
         const char *what;
         const char *metric;
         const char *value;
-        const char *part;
+        const char *expected;
     } cases[] = {
-        {"fleet", "downtime{service:reds}", "1h", "'reds'; did you mean 'reads'?"},
-        {"fleet", "downtime{service:zzzzzz}", "1h", "'zzzzzz'; write for example 'writes'"},
-        {"fleet", "downtime{service:reads,against:exact}", "1h", "applies only to unavailability"},
-        {"placement", "loss{service:copyset}", "1%", "no placement has the name 'copyset'; did"},
-        {"", "loss{service:x}", "1%", "availability.placement"},
-        {"", "downtime{service:x}", "1h", "availability.life"},
+        {"fleet", "downtime{service:reds}", "1h", "unknown-service 8:14 -> reads | 'reds'"},
+        {"fleet", "downtime{service:zzzzzz}", "1h", "unknown-service 8:14 | 'zzzzzz' | 'writes'"},
+        {"fleet", "downtime{service:reads,against:exact}", "1h", "invalid-tag 8:14"},
+        {"placement", "loss{service:copyset}", "1%",
+         "unknown-service 8:14 -> copysets | 'copyset'"},
+        {"", "loss{service:x}", "1%", "unknown-service 7:14 | availability.placement"},
+        {"", "downtime{service:x}", "1h", "unknown-service 7:14 | availability.life"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
         char extra[512];
@@ -237,7 +239,7 @@ TEST(plan, a_threshold_of_an_unknown_service_suggests_a_known_one)
                  : cases[i].what[0] != '\0' ? "availability: {placement: {policy: copysets}}\n"
                                             : "",
                  cases[i].metric, cases[i].value);
-        check_refused(extra, NULL, 0, NULL, cases[i].part);
+        check_refused(extra, NULL, 0, NULL, cases[i].expected);
     }
 }
 
@@ -255,11 +257,11 @@ TEST(plan, a_threshold_may_be_of_some_cells)
     }
     release();
     check_refused("thresholds: {\"latency{cell:nodes=4}\": \"avg < 1s\"}\n", NULL, 0, NULL,
-                  "no cell of the sweep has 'nodes=4'");
+                  "unknown-configuration 7:39 | 'nodes=4'");
     check_refused("thresholds: {\"latency{cell:nodes=4,name:x}\": \"avg < 1s\"}\n", NULL, 0, NULL,
-                  "'latency' accepts only the tags cell:");
+                  "invalid-tag 7:14 | 'latency'");
     check_refused("thresholds: {\"latency{name:x,cell:n}\": \"avg < 1s\"}\n", NULL, 0, NULL,
-                  "'latency' accepts only the tags cell:");
+                  "invalid-tag 7:14 | 'latency'");
 }
 
 TEST(plan, a_threshold_may_be_of_the_difference_to_another_cell)
@@ -285,11 +287,11 @@ TEST(plan, a_threshold_may_be_of_the_difference_to_another_cell)
 }
 
 static void check_than(const char *metric, const char *expression, const char *rest,
-                       const char *part)
+                       const char *expected)
 {
     char extra[1024];
     snprintf(extra, sizeof(extra), "thresholds: {\"%s\": \"%s\"}\n%s", metric, expression, rest);
-    check_refused(extra, NULL, 0, NULL, part);
+    check_refused(extra, NULL, 0, NULL, expected);
 }
 
 TEST(plan, differences_that_nobody_can_tell_are_refused)
@@ -299,53 +301,49 @@ TEST(plan, differences_that_nobody_can_tell_are_refused)
                                 "sweep: {availability.crews: [1, 2]}\n";
     char estimated[256];
     check_than("availability{cell:nodes=1,than:nodes=4}", "rate > -1%", nodes,
-               "no cell of the sweep has 'nodes=4'");
+               "unknown-configuration 7:57 | 'nodes=4'");
     check_than("availability{cell:rate=1/s,than:nodes=3}", "rate > -1%",
                "sweep: {load.a.rate: [1/s, 2/s], system.nodes: [1, 3]}\n",
-               "the cell 'rate=1/s nodes=3' has both");
+               "ambiguous-configuration 7:58 | 'rate=1/s nodes=3'");
     check_than("availability{cell:nodes=5,than:s=3}", "rate > -1%",
                "sweep: {system.nodes: [5, 3, 30]}\n",
-               "'nodes=5' could be compared with 'nodes=3' or 'nodes=30'");
+               "ambiguous-configuration 7:53 | 'nodes=5' | 'nodes=3' | 'nodes=30'");
     check_refused("sweep: {thresholds: [{success: \"rate > 1%\"}, {success: \"rate > 2%\", "
                   "\"availability{cell:#2,than:x}\": \"rate > -1%\"}]}\n",
-                  NULL, 0, NULL, "no other cell of the sweep has 'x' in its label");
-    check_than("availability{than:nodes=3}", "rate > -1%", nodes, "the first minus the second");
-    check_than("availability{cell:nodes=1,than:}", "rate > -1%", nodes, "the first minus");
+                  NULL, 0, NULL, "unknown-configuration 7:101 | 'x'");
+    check_than("availability{than:nodes=3}", "rate > -1%", nodes, "invalid-comparison 7:14");
+    check_than("availability{cell:nodes=1,than:}", "rate > -1%", nodes, "invalid-comparison 7:14");
     check_than("latency{cell:nodes=1,than:nodes=3}", "avg < 1s", nodes,
-               "'than:' supports only availability, unavailability{service:...} or "
-               "downtime{service:...}");
-    check_than("availability{cell:nodes=1}", "rate > -1%", nodes, "only a difference ('than:')");
+               "invalid-comparison 7:52 | 'than:'");
+    check_than("availability{cell:nodes=1}", "rate > -1%", nodes, "too-small 7:44 | 'than:'");
     snprintf(estimated, sizeof(estimated), fleet, "exact");
     check_than("downtime{service:majority,cell:crews=1,than:crews=2}", "value > 0s", estimated,
-               "have no seeds in common");
+               "invalid-comparison 7:70");
     snprintf(estimated, sizeof(estimated), fleet, "crude");
     check_than("availability{cell:crews=1,than:crews=2}", "rate > -1%", estimated,
-               "an availability estimate has no runs to compare");
+               "invalid-comparison 7:14");
     check_than("unavailability{service:majority,cell:crews=1,than:crews=2,against:exact}",
-               "value > 0", estimated, "'against:' (ratio to the exact model)");
+               "value > 0", estimated, "invalid-comparison 7:14 | 'against:'");
     check_than("downtime{service:none,cell:crews=1,than:crews=2}", "value > 0s", estimated,
-               "availability.services has no 'none'");
+               "unknown-service 7:14 | 'none'");
 }
 
-/* Where the first complaint is, and what it says. */
-static void check_unheeded(const char *extra, uint32_t line, uint32_t column, const char *part)
+static void check_unheeded(const char *extra, const char *expected)
 {
     REQUIRE(!build(extra, NULL, 0, NULL, false));
-    CHECK_EQUAL(diag.entries[0].place.line, line);
-    CHECK_EQUAL(diag.entries[0].place.column, column);
-    CHECK(strstr(diag.entries[0].text, part) != NULL);
+    CHECK_ERROR(&diag, expected);
     release();
 }
 
 TEST(plan, episodes_that_no_cell_heeds_are_refused)
 {
 #define FLEET "availability:\n  life: {mean: 99h}\n  repair: 1h\n"
-    check_unheeded(FLEET "  estimator: exact\n  episodes: {count: 8}\n", 11, 13,
-                   "'episodes' applies only to the estimator 'decompose', and this scenario");
-    check_unheeded(FLEET "  validate: {duration: 1h, life: 60s, repair: 10s}\n", 10, 13,
-                   "'validate' applies only to the estimator 'decompose', and this scenario");
+    check_unheeded(FLEET "  estimator: exact\n  episodes: {count: 8}\n",
+                   "unsupported-estimator 11:13 | 'episodes' | 'decompose'");
+    check_unheeded(FLEET "  validate: {duration: 1h, life: 60s, repair: 10s}\n",
+                   "unsupported-estimator 10:13 | 'validate' | 'decompose'");
     check_unheeded(FLEET "  episodes: {count: 8}\nsweep: {availability.estimator: [exact, is]}\n",
-                   10, 13, "and no configuration of the sweep uses it");
+                   "unsupported-estimator 10:13");
     CHECK(build(FLEET "  episodes: {count: 8}\n"
                       "sweep: {availability.estimator: [exact, decompose]}\n",
                 NULL, 0, NULL, false));
@@ -359,7 +357,7 @@ TEST(plan, episodes_that_no_cell_heeds_are_refused)
 TEST(plan, a_precision_of_exact_fleets_is_refused)
 {
 #define FLEET "availability: {life: {mean: 99h}, repair: 1h, precision: {halfWidth: 5%}"
-    check_unheeded(FLEET ", estimator: exact}\n", 7, 58, "'precision' has no effect with");
+    check_unheeded(FLEET ", estimator: exact}\n", "no-effect 7:58 | 'precision'");
     CHECK(build(FLEET "}\n", NULL, 0, NULL, false));
     release();
     CHECK(build(FLEET "}\nsweep: {availability.estimator: [exact, is]}\n", NULL, 0, NULL, false));
@@ -392,8 +390,9 @@ TEST(plan, a_bound_of_pushback_that_no_cell_heeds_is_refused)
         REQUIRE(scenario != NULL);
         is_built = plan_build(&plan, scenario, &options, &diag);
         CHECK_EQUAL(diag.count, rows[i].complaints);
-        CHECK(diag.count == 0 ||
-              strstr(diag.entries[0].text, "requires 'pushback: bounded'") != NULL);
+        if (diag.count > 0) {
+            CHECK_ERROR(&diag, "missing-prerequisite | bounded");
+        }
         release();
     }
 #undef BODY
@@ -405,7 +404,7 @@ TEST(plan, a_limit_on_fleets_of_a_size_that_no_cell_has_is_refused)
 #define FLEET                                                                                      \
     "availability: {life: {mean: 99h}, repair: 1h, estimator: exact}\n"                            \
     "thresholds: {\"unavailability{service:majority,machines:5}\": [\"value > 0\"]}\n"
-    check_unheeded(FLEET, 8, 62, "no configuration of the sweep has 5 machines");
+    check_unheeded(FLEET, "unknown-configuration 8:62 | 5");
     CHECK(build(FLEET "sweep: {system.nodes: [3, 5]}\n", NULL, 0, NULL, false));
     release();
     static const char *const sets[] = {"system.nodes=1"};
@@ -419,7 +418,7 @@ TEST(plan, a_time_to_recover_that_is_longer_than_the_run_is_refused)
 #define TRIGGER                                                                                    \
     "time: {limit: 40s}\nmetastability: {within: 20s}\nfaults:\n"                                  \
     "  - {name: f, kind: NodeChaos, action: pause, at: 15s, duration: 10s}\n"
-    check_unheeded(TRIGGER, 8, 25, "only 15s of time.limit remain after the trigger");
+    check_unheeded(TRIGGER, "run-too-short 8:25 | 15s");
     static const char *const sets[] = {"faults.f.duration=11s"};
     CHECK(build(TRIGGER, sets, 1, NULL, false));
     release();
@@ -747,21 +746,21 @@ TEST(plan, wrong_plans_are_refused)
     static const char *const bad_path[] = {"system.nods=5"};
     static const char *const bad_value[] = {"system.nodes=many"};
     static const char *const no_effect[] = {"client.retry={preset: none}"};
-    check_refused("", bad_path, 1, NULL, "did you mean 'nodes'?");
-    check_refused("", bad_value, 1, NULL, "not an integer");
-    check_refused("", NULL, 0, "1..x", "not a list of seeds");
+    check_refused("", bad_path, 1, NULL, "unknown-key 1:1 -> nodes");
+    check_refused("", bad_value, 1, NULL, "invalid-number 1:14");
+    check_refused("", NULL, 0, "1..x", "invalid-seeds");
     check_refused("sweep: {client.retry.preset: [none, grpc]}\n", no_effect, 1, NULL,
-                  "the cells 'preset=none' and 'preset=grpc' are identical");
-    check_refused("sweep: {system.nodes: [3, 3]}\n", NULL, 0, NULL, "are identical");
-    check_refused("sweep: {system.nodes: [1, 0]}\n", NULL, 0, NULL, "at least '1'");
-    check_refused("sweep: {system.nodes: [1, 99999]}\n", bad_path, 1, NULL, "at most '");
+                  "identical-configurations 7:9 | 'preset=none' | 'preset=grpc'");
+    check_refused("sweep: {system.nodes: [3, 3]}\n", NULL, 0, NULL, "identical-configurations 7:9");
+    check_refused("sweep: {system.nodes: [1, 0]}\n", NULL, 0, NULL, "too-small 7:27 | '1'");
+    check_refused("sweep: {system.nodes: [1, 99999]}\n", bad_path, 1, NULL, "too-large 7:27");
 }
 
 TEST(plan, a_combination_that_is_wrong_is_found)
 {
     /* Each value is fine with the first one of the other axis. */
     check_refused("sweep: {time.limit: [60s, 7s], time.warmup: [5s, 8s]}\n", NULL, 0, NULL,
-                  "the warm-up must be shorter than the run");
+                  "inconsistent-values 7:50");
 }
 
 TEST(plan, cells_have_a_limit)
@@ -777,7 +776,7 @@ TEST(plan, cells_have_a_limit)
         }
     }
     strcat(sweep, "}\n");
-    check_refused(sweep, NULL, 0, NULL, "more than 10000 configurations");
+    check_refused(sweep, NULL, 0, NULL, "too-many 7:206 | 10000");
 }
 
 /* ------------------------------------------------------------------------------- seeds */
@@ -829,15 +828,14 @@ TEST(seeds, a_list_that_looks_like_a_number_is_doubted)
     static const struct {
         const char *text;
         enum seeds_doubt doubt;
-        const char *part;
+        const char *expected;
     } rows[] = {
-        {"1,000", SEEDS_GROUPED, "write '1..1000' for that many seeds, or '1, 000' for the list"},
-        {"2,500", SEEDS_GROUPED, "write '1..2500' for that many seeds, or '2, 500' for the list"},
-        {"10,050,000", SEEDS_GROUPED, "write '1..10050000' for that many"},
-        {"1..100,000", SEEDS_GROUPED,
-         "write '1..100000' for that many seeds, or '1..100, 000' for the list"},
-        {"1_000", SEEDS_LONE, "write '1..1000' for that many"},
-        {"20", SEEDS_LONE, "write '1..20' for that many seeds, or '20..20' for this one"},
+        {"1,000", SEEDS_GROUPED, "ambiguous-seeds | '1..1000' | '1, 000'"},
+        {"2,500", SEEDS_GROUPED, "ambiguous-seeds | '1..2500' | '2, 500'"},
+        {"10,050,000", SEEDS_GROUPED, "ambiguous-seeds | '1..10050000'"},
+        {"1..100,000", SEEDS_GROUPED, "ambiguous-seeds | '1..100000' | '1..100, 000'"},
+        {"1_000", SEEDS_LONE, "ambiguous-seeds | '1..1000'"},
+        {"20", SEEDS_LONE, "ambiguous-seeds | '1..20' | '20..20'"},
         {"1", SEEDS_CLEAR, ""},
         {"0", SEEDS_CLEAR, ""},
         {"0x14", SEEDS_CLEAR, ""},
@@ -853,7 +851,9 @@ TEST(seeds, a_list_that_looks_like_a_number_is_doubted)
         uint64_t count = 0;
         CHECK(parse(rows[i].text, &count));
         CHECK_EQUAL(seeds_doubt(rows[i].text, &err), rows[i].doubt);
-        CHECK(strstr(err.text, rows[i].part) != NULL);
+        if (rows[i].doubt != SEEDS_CLEAR) {
+            CHECK_ERR(&err, rows[i].expected);
+        }
     }
 }
 
@@ -959,12 +959,12 @@ TEST(plan, an_override_picks_from_a_zip_or_takes_an_axis_out_of_it)
 TEST(plan, what_is_zipped_must_be_swept_and_of_one_length)
 {
     check_refused(ZIPPED "zip: {a: [client.timeout, client.dedline]}\n", NULL, 0, NULL,
-                  "did you mean 'client.deadline'");
+                  "unknown-axis 8:27 -> client.deadline");
     check_refused(ZIPPED "zip: {a: [client.timeout, system.nodes]}\n", NULL, 0, NULL,
-                  "'system.nodes' has 2 values but 'client.timeout' has 3");
-    check_refused("zip: {a: [client.timeout]}\n", NULL, 0, NULL, "is not an axis of the sweep");
+                  "wrong-length 8:27 | 'system.nodes' | 2 | 'client.timeout' | 3");
+    check_refused("zip: {a: [client.timeout]}\n", NULL, 0, NULL, "unknown-axis 7:11");
     check_refused(ZIPPED "zip: {a: [client.timeout, client.deadline], b: [client.timeout]}\n", NULL,
-                  0, NULL, "zipped twice");
+                  0, NULL, "duplicate-key 8:49");
     check_refused(ZIPPED "zip: [client.timeout, client.deadline]\n", NULL, 0, NULL,
-                  "a map of names");
+                  "wrong-type 8:6");
 }

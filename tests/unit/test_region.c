@@ -2,6 +2,7 @@
  *
  * Regions, from scenario text to request arrival: distances, measurements between two regions, and
  * the targets of a regional fault. */
+#include "tests/unit/mistake.h"
 #include "tests/unit/scripted_model.h"
 
 #include "analysis/measure/threshold.h"
@@ -162,7 +163,7 @@ TEST(region, nothing_is_faster_than_light)
         snprintf(link, sizeof(link), "{between: [virginia, ireland], latency: %s}", latencies[i]);
         CHECK(!compile_links(link));
         REQUIRE(diag.count > 0);
-        CHECK(strstr(diag.entries[0].text, "light in fiber takes 27.343 ms") != NULL);
+        CHECK_ERROR(&diag, "faster-than-light | 27.343");
         release();
     }
     CHECK(compile_links("{between: [virginia, ireland], latency: 27343us}"));
@@ -176,7 +177,7 @@ TEST(region, a_place_that_is_nowhere_is_named_once_and_two_may_be_in_one_town)
 #define THREE_NODES "system: {model: x, nodes: 3}\n"
     CHECK(!compile_among("a: {at: [1, 2]}, b: {at: [3, 4]}, c: {}", THREE_NODES));
     CHECK_EQUAL(diag.count, 1);
-    CHECK(strstr(diag.entries[0].text, "the distance from 'c'") != NULL);
+    CHECK_ERROR(&diag, "unknown-distance 4:48 | 'c'");
     release();
     CHECK(!compile_among("a: {at: [1, 2]}, b: {at: [300, 4]}", THREE_NODES));
     CHECK_EQUAL(diag.count, 1);
@@ -208,9 +209,9 @@ TEST(region, thresholds_of_a_place_need_clients_there)
         const char *wanted; /* NULL: it is fine */
     } rows[] = {
         {"latency{region:ireland}: 'p(99) < 1s'", NULL},
-        {"latency{region:tokyo}: 'p(99) < 1s'", "no load is in the region 'tokyo'"},
-        {"latency{region:irland}: 'p(99) < 1s'", "no load is in the region 'irland'"},
-        {"user-uptime{region:ireland}: 'rate > 9%'", "'region:' applies only to latency"},
+        {"latency{region:tokyo}: 'p(99) < 1s'", "unknown-region 8:3 | 'tokyo'"},
+        {"latency{region:irland}: 'p(99) < 1s'", "unknown-region 8:3 | 'irland'"},
+        {"user-uptime{region:ireland}: 'rate > 9%'", "invalid-condition 8:3 | 'region:'"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         char body[512];
@@ -218,7 +219,9 @@ TEST(region, thresholds_of_a_place_need_clients_there)
                  "system: {model: x}\nload: {a: {region: ireland, rate: 1/s}}\nthresholds:\n  %s\n",
                  rows[i].threshold);
         CHECK_EQUAL(compile(body), rows[i].wanted == NULL);
-        CHECK(rows[i].wanted == NULL || strstr(diag.entries[0].text, rows[i].wanted) != NULL);
+        if (rows[i].wanted != NULL) {
+            CHECK_ERROR(&diag, rows[i].wanted);
+        }
         release();
     }
 }
@@ -276,16 +279,16 @@ TEST(region, samples_that_are_left_out_or_doubtful_give_a_warning)
         const char *text;
         const char *wanted;
     } rows[] = {
-        {"host,rtt_ms\na,70\nb,70\nTotal,140\n", "line 4 is left out: a total"},
-        {"host,rtt_ms\na,\nb,70\n", "line 2 is left out: the time is missing"},
-        {"added (ms),latency\n70,200\n", "column 'latency' is named like a latency"},
-        {"delay_ms,elapsed (seconds)\n70,200\n", "only 'delay_ms' has a unit symbol"},
-        {"host;rtt_ms\na;70,000\n", "'70,000' may have a decimal separator"},
+        {"host,rtt_ms\na,70\nb,70\nTotal,140\n", "omitted-rows | 4"},
+        {"host,rtt_ms\na,\nb,70\n", "omitted-rows | 2"},
+        {"added (ms),latency\n70,200\n", "ambiguous-column 1:1 | 'latency'"},
+        {"delay_ms,elapsed (seconds)\n70,200\n", "ambiguous-column 1:1 | 'delay_ms'"},
+        {"host;rtt_ms\na;70,000\n", "suspicious-value 2:1 | '70,000'"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         REQUIRE(compile_samples(rows[i].text));
         REQUIRE(diag.warning_count == 1);
-        CHECK(strstr(diag.warnings[0].text, rows[i].wanted) != NULL);
+        CHECK_WARNING(&diag, rows[i].wanted);
         CHECK(is_near(quantile_of(&spec.link_rules[spec.link_rule_count - 1].link, 99),
                       35 * NS_PER_MS));
         release();
@@ -298,20 +301,20 @@ TEST(region, samples_that_cannot_be_understood_say_why)
         const char *text;
         const char *wanted;
     } rows[] = {
-        {"70\n71\n", "the times have no unit"},
-        {"a_ms,b_ms\n70,71\n", "more than one column contains times"},
-        {"rtt_ms\n70\n-\n", "'-' is not a time"},
-        {"rtt_ms\n", "the file has no times"},
-        {"", "the file has no times"},
-        {"hello world\nfoo\n", "no column has times"},
-        {"71,5 ms\n72,1 ms\n", "'71,5 ms' could be one number or two columns"},
-        {"\"71,5 ms\"\n", "could be one number or two columns"},
-        {"host,rtt_ms\na,70\na,71,5\n", "'a,71,5' has more columns than the first line"},
+        {"70\n71\n", "missing-unit 1:1"},
+        {"a_ms,b_ms\n70,71\n", "ambiguous-column 1:1"},
+        {"rtt_ms\n70\n-\n", "invalid-row 3:1 | '-'"},
+        {"rtt_ms\n", "empty-file"},
+        {"", "empty-file"},
+        {"hello world\nfoo\n", "missing-column 1:1"},
+        {"71,5 ms\n72,1 ms\n", "ambiguous-number 1:1 | '71,5 ms'"},
+        {"\"71,5 ms\"\n", "ambiguous-number 1:1"},
+        {"host,rtt_ms\na,70\na,71,5\n", "ambiguous-number 3:1 | 'a,71,5'"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         CHECK(!compile_samples(rows[i].text));
         REQUIRE(diag.count > 0);
-        CHECK(strstr(diag.entries[0].text, rows[i].wanted) != NULL);
+        CHECK_ERROR(&diag, rows[i].wanted);
         release();
     }
 }

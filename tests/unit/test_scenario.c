@@ -2,17 +2,18 @@
  *
  * Scenarios: what a file becomes as a run spec, inheritance, presets, and the text of every error.
  *
- * tests/unit/data/NAME.yaml are wrong scenarios, NAME.expected what is printed about them. With
- * UNIT_UPDATE=1 in the environment the expected texts are written anew, to be reviewed like code.
- */
+ * tests/unit/data/NAME.yaml are invalid scenarios. NAME.expected lists the identifier and location
+ * of each of their errors, and is edited by hand. The printed text is in a snapshot. */
 #include "sim/input/scenario.h"
 
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
+#include "tests/unit/snapshot.h"
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -68,8 +69,8 @@ static bool is_refused(const char *body)
     return !compile_quietly(text);
 }
 
-/* Checks that the text is refused and that the first error contains `part`. */
-static void check_refused(const char *body, const char *part)
+/* Checks that the text is refused, and checks its first error. */
+static void check_refused(const char *body, const char *expected)
 {
     char text[8192];
     snprintf(text, sizeof(text), "squall: 1\nname: t\n%s", body);
@@ -77,10 +78,7 @@ static void check_refused(const char *body, const char *part)
     diag_init(&diag);
     scenario = scenario_parse("t.yaml", text, strlen(text), &test_catalog, &diag);
     CHECK(scenario == NULL);
-    if (diag.kept > 0 && strstr(diag.entries[0].text, part) == NULL) {
-        CHECK_TEXT(diag.entries[0].text, part);
-    }
-    CHECK(diag.kept > 0);
+    CHECK_ERROR(&diag, expected);
     release();
 }
 
@@ -413,27 +411,23 @@ TEST(scenario, types_of_workloads_have_the_names_that_people_know)
 
 TEST(scenario, a_workload_needs_a_model_that_knows_its_steps)
 {
-    check_refused(
-        "system: {model: raft}\nload: {a: {rate: 1/s, workload: {type: queue}}}\n",
-        "the model 'raft' does not support the steps of this workload, 'append', 'take': use echo");
+    check_refused("system: {model: raft}\nload: {a: {rate: 1/s, workload: {type: queue}}}\n",
+                  "unsupported-workload 4:40 | 'raft' | 'append' | 'take' | echo");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s, workload: {scanProportion: 5%}}}\n",
-                  "workload, 'scan': use echo");
+                  "unsupported-workload 4:50 | 'scan' | echo");
 }
 
 TEST(scenario, keys_of_other_workloads_are_refused)
 {
     static const char *const wrong[][2] = {
-        {"type: set, insertProportion: 5%", "'insertProportion' requires the type register"},
-        {"type: set, maxSteps: 5",
-         "'maxSteps' requires the type list-append, rw-register or watch"},
-        {"type: rw-register, minSteps: 5, maxSteps: 4", "minSteps is greater than maxSteps"},
-        {"type: bank, recordCount: 65", "a bank must have 2 to 64 accounts"},
-        {"writesPerKey: 5",
-         "'writesPerKey' is not valid for the type register, which never replaces its keys"},
-        {"type: log, requestDistribution: latest", "'latest' requires the type register"},
+        {"type: set, insertProportion: 5%", "missing-prerequisite 4:63 | 'insertProportion'"},
+        {"type: set, maxSteps: 5", "missing-prerequisite 4:55 | 'maxSteps'"},
+        {"type: rw-register, minSteps: 5, maxSteps: 4", "reversed-range 4:63"},
+        {"type: bank, recordCount: 65", "out-of-range 4:59 | 2 | 64"},
+        {"writesPerKey: 5", "inapplicable-key 4:48 | 'writesPerKey'"},
+        {"type: log, requestDistribution: latest", "missing-prerequisite 4:66 | 'latest'"},
         {"readProportion: 50%, updateProportion: 50%, scanProportion: 5%",
-         "readProportion and updateProportion and the other proportions must sum to 100%, not 50% "
-         "+ 50% + 5%"},
+         "inconsistent-values 4:73 | 100% | 50% | 50% | 5%"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         char text[512];
@@ -514,12 +508,12 @@ TEST(scenario, a_load_overrides_the_client_and_its_own_preset_begins_anew)
 TEST(scenario, what_no_load_can_do_is_refused_with_the_most_that_it_can)
 {
     check_refused("system: {model: raft}\nload: {a: {rate: 68719477/s}}\n",
-                  "the maximum is 68719476/s");
+                  "too-large 4:18 | 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {rate: 69, timeUnit: 1us}}\n",
-                  "the maximum is 68719476/s");
+                  "too-large 4:18 | 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {executor: ramping-arrival-rate, "
                   "stages: [{target: 1/s, duration: 14d}]}}\n",
-                  "at most 13 days");
+                  "too-large 4:77 | 13");
     REQUIRE(compile_body("system: {model: raft}\nload: {a: {rate: 68719476/s}}\n"));
     CHECK(spec.loads[0].rate_per_1000s <= LOAD_RATE_MAX);
     release();
@@ -628,13 +622,13 @@ TEST(scenario, pushback_is_refused_where_it_means_nothing)
 {
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {retry: {pushback: exactly}}\n",
-                  "exact");
+                  "unknown-value 5:28 -> exact");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {retry: {pushback: bounded, pushbackMax: 2}}\n",
-                  "pushbackMax");
+                  "missing-unit 5:50 -> 2s | pushbackMax");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {deadline: none, retry: {preset: grpc, maxAttempts: unlimited}}\n",
-                  "unlimited attempts need a deadline when server pushback overrides the backoff");
+                  "zero-time-loop 5:33");
     REQUIRE(compile_body("system: {model: raft}\nload: {a: {rate: 1/s}}\nclient: {deadline: none, "
                          "retry: {preset: grpc, maxAttempts: unlimited, pushback: bounded}}\n"));
     release();
@@ -673,7 +667,7 @@ TEST(scenario, transparent_retries_are_grpcs)
     }
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {retry: {transparent: once}}\n",
-                  "transparent");
+                  "invalid-value 5:31 | transparent");
 }
 
 TEST(scenario, outlier_detection_has_the_defaults_of_envoy_and_grpc_and_outlives_a_preset)
@@ -697,10 +691,10 @@ TEST(scenario, outlier_detection_has_the_defaults_of_envoy_and_grpc_and_outlives
     check_refused(
         "system: {model: raft}\nload: {a: {rate: 1/s}}\n"
         "client: {route: random, outlierDetection: {enabled: true, consecutiveErrors: 0}}\n",
-        "consecutiveErrors");
+        "too-small 5:78 | consecutiveErrors");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {route: least-requests, choiceCount: 11}\n",
-                  "choiceCount");
+                  "too-large 5:46 | choiceCount");
 }
 
 TEST(scenario, who_names_a_preset_inherits_no_block_that_presets_write)
@@ -1180,7 +1174,7 @@ TEST(scenario, what_a_model_states_itself_can_be_named)
     release();
     check_refused("system: {model: echo}\n"
                   "checks: [{always: {invariant: raft.stays-available}}]\n",
-                  "unknown check 'raft.stays-available'");
+                  "unknown-check 4:31 | 'raft.stays-available'");
 }
 
 /* The model `echo` does not say what it shows. */
@@ -1314,18 +1308,21 @@ TEST(scenario, groups_of_several_kinds_are_a_list)
     CHECK_EQUAL(groups[3].count, 0);
     release();
     static const char *const bad[][2] = {
-        {"groups: [{count: 2, life: 1h, repair: 1h}, {count: 3, life: 1h, repair: 1h}]", "twice"},
-        {"groups: {count: 2}", "groups need 'mttf'"},
+        {"groups: [{count: 2, life: 1h, repair: 1h}, {count: 3, life: 1h, repair: 1h}]",
+         "duplicate-name 4:81"},
+        {"groups: {count: 2}", "missing-key 4:46 | 'mttf'"},
         {"groups: [{name: a, count: 2, shocks: 1%}, {count: 2, repair: 1h, shocks: 1%}]",
-         "groups need 'mttf'"},
-        {"groups: {count: 2, life: 1h, shocks: 1%}", "needs a repair time"},
-        {"groups: [{name: a, count: 2, shocks: 1%}, {count: 7, shocks: 1%}]", "more groups than"},
-        {"groups: 3", "a mapping, or a list of them"},
-        {"shocks: 60%, groups: {count: 2, shocks: 50%}", "add up to more than 100%"},
+         "missing-key 4:99 | 'mttf'"},
+        {"groups: {count: 2, life: 1h, shocks: 1%}", "missing-key 4:63"},
+        {"groups: [{name: a, count: 2, shocks: 1%}, {count: 7, shocks: 1%}]",
+         "inconsistent-values 4:88"},
+        {"groups: 3", "wrong-type 4:46"},
+        {"shocks: 60%, groups: {count: 2, shocks: 50%}", "inconsistent-values 4:78 | 100%"},
         {"groups: [{name: a, count: 6, shocks: 1%}, {name: b, count: 6, shocks: 1%}, {count: 5, "
          "shocks: 1%}]",
-         "17 groups of all kinds"},
-        {"groups: [{count: 1}, {count: 1}, {count: 1}, {count: 1}, {count: 1}]", "5 kinds"}};
+         "too-many 4:121 | 17"},
+        {"groups: [{count: 1}, {count: 1}, {count: 1}, {count: 1}, {count: 1}]",
+         "too-many 4:46 | 5"}};
     for (uint32_t i = 0; i < ARRAY_COUNT(bad); i++) {
         char body[512];
         snprintf(body, sizeof(body),
@@ -1644,31 +1641,25 @@ TEST(scenario, a_wrong_setting_points_into_its_text)
 {
     static const struct {
         const char *set;
-        uint32_t column;
-        const char *part;
+        const char *expected;
     } rows[] = {
-        {"system.nodes=banana", 14, "banana"},
-        {"system.nods=5", 1, "did you mean 'nodes'?"},
-        {"system.nodes", 1, "PATH=VALUE"},
-        {"=5", 1, "PATH=VALUE"},
-        {"system.nodes=", 14, "has no value"},
-        {"system.nodes=[1}", 16, "invalid YAML"},
-        {"seeds=5", 1, "cannot be set: write '--seeds"},
-        {"extends=x.yaml", 1, "cannot be set"},
-        {"system.nodes=~", 14, "has no value"},
-        {"system.nods=null", 1, "did you mean"},
-        {"load.a=null", 1, "unknown key 'a' in the path 'load.a': there is 'users'"},
-        {"load.rate=5/s", 1, "did you mean 'users.rate'?"},
+        {"system.nodes=banana", "invalid-number 1:14 | banana"},
+        {"system.nods=5", "unknown-key 1:1 -> nodes"},
+        {"system.nodes", "invalid-override 1:1 | PATH=VALUE"},
+        {"=5", "invalid-override 1:1 | PATH=VALUE"},
+        {"system.nodes=", "missing-value 1:14"},
+        {"system.nodes=[1}", "invalid-yaml 1:16"},
+        {"seeds=5", "fixed-key 1:1"},
+        {"extends=x.yaml", "fixed-key 1:1"},
+        {"system.nodes=~", "missing-value 1:14"},
+        {"system.nods=null", "unknown-key 1:1 -> nodes"},
+        {"load.a=null", "unknown-key 1:1 | 'a' | 'load.a' | 'users'"},
+        {"load.rate=5/s", "unknown-key 1:1 -> users.rate"},
     };
     for (uint32_t index = 0; index < ARRAY_COUNT(rows); index++) {
         CHECK(!compile_with("system: {model: raft}\nload: {users: {rate: 1/s}}\n", &rows[index].set,
                             1));
-        REQUIRE(diag.kept >= 1);
-        CHECK_EQUAL(diag.entries[0].place.line, 1);
-        CHECK_EQUAL(diag.entries[0].place.column, rows[index].column);
-        if (strstr(diag.entries[0].text, rows[index].part) == NULL) {
-            CHECK_TEXT(diag.entries[0].text, rows[index].part);
-        }
+        CHECK_ERROR(&diag, rows[index].expected);
         release();
     }
 }
@@ -1699,42 +1690,27 @@ TEST(scenario, a_link_is_a_connection_when_it_says_so_and_keeps_its_order)
 
 TEST(scenario, single_errors_say_what_to_do)
 {
-    check_refused("system: {}\n", "'model' is missing");
-    check_refused("system: {model: raft}\ntime: {warmup: 60s}\n", "must be shorter than the run");
-    check_refused("system: {model: raft}\nclient: {target: main}\n", "'target' belongs");
-    check_refused("system: {groups: []}\n", "at least one group");
+    check_refused("system: {}\n", "missing-key 3:9 | 'model'");
+    check_refused("system: {model: raft}\ntime: {warmup: 60s}\n", "inconsistent-values 4:16");
+    check_refused("system: {model: raft}\nclient: {target: main}\n",
+                  "misplaced-key 4:18 | 'target'");
+    check_refused("system: {groups: []}\n", "wrong-length 3:18");
     check_refused("system: {model: raft, nodes: 3}\nfaults: [{name: cut, kind: NetworkChaos, "
                   "action: partition, mode: all, at: 1s, duration: 1s}]\n",
-                  "isolates none of them");
+                  "empty-selection 4:67");
     check_refused("system: {model: raft, nodes: 2, zones: [{name: a}, {name: b}, {name: c}]}\n",
-                  "at least 3 nodes");
-    check_refused("system: {model: raft}\nexpect: {violated: []}\n", "name the check");
+                  "inconsistent-values 3:40 | 3");
+    check_refused("system: {model: raft}\nexpect: {violated: []}\n", "wrong-length 4:20");
     check_refused("system: {model: raft}\nexpect: {violated: [raft.log-matching]}\n",
-                  "'raft.log-matching' is not among this scenario's checks");
+                  "impossible-expectation 4:21 | 'raft.log-matching'");
     check_refused("system: {model: raft}\nexpect: {violated: [recovers]}\n",
-                  "'recovers' is not among this scenario's checks");
+                  "impossible-expectation 4:21 | 'recovers'");
     check_refused("system: {model: raft}\nexpect: {verdict: pass, violated: [x]}\n",
-                  "and 'violated' cannot be combined");
-    check_refused("system: {model: raft}\nseeds: 1,1\n", "seed 1 is listed twice");
-    check_refused("system: {model: raft}\nsweep: {system.nodes: 5}\n", "must be a list");
+                  "conflicting-keys 4:19 | 'violated'");
+    check_refused("system: {model: raft}\nseeds: 1,1\n", "invalid-seeds 4:8 | 1");
+    check_refused("system: {model: raft}\nsweep: {system.nodes: 5}\n", "wrong-type 4:23");
     check_refused("system: {model: raft}\nsweep: {system.nodes: [3], n=system.nodes: [5]}\n",
-                  "'system.nodes' is swept twice");
-}
-
-/* What is printed about a file. */
-static char *print_errors(const char *path)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    diag_init(&diag);
-    scenario = scenario_load(path, &test_catalog, &diag);
-    CHECK(scenario == NULL);
-    diag_print(&diag, out);
-    scenario_free(scenario);
-    diag_release(&diag);
-    fclose(out);
-    return text;
+                  "duplicate-key 4:28 | 'system.nodes'");
 }
 
 static char *read_file(const char *path)
@@ -1749,31 +1725,46 @@ static char *read_file(const char *path)
     return text;
 }
 
+static void list_entries(struct text *list, const char *severity, const struct diag_entry *entries,
+                         uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        text_printf(list, "%s ", severity);
+        mistake_describe(list, &entries[i], true);
+        text_add(list, "\n");
+    }
+}
+
+static void check_wrong_file(const char *path)
+{
+    diag_init(&diag);
+    CHECK(scenario_load(path, &test_catalog, &diag) == NULL);
+    struct text list = {0};
+    list_entries(&list, "error", diag.entries, diag.kept);
+    list_entries(&list, "warning", diag.warnings, diag.warnings_kept);
+    char expected_path[512];
+    snprintf(expected_path, sizeof(expected_path), "%.*s.expected", (int)(strlen(path) - 5), path);
+    char *expected = read_file(expected_path);
+    CHECK_TEXT(text_of(&list), expected);
+    char *printed = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&printed, &size);
+    diag_print(&diag, out);
+    fclose(out);
+    CHECK_SNAPSHOT(printed, path);
+    free(printed);
+    free(expected);
+    text_release(&list);
+    diag_release(&diag);
+}
+
 TEST(scenario, wrong_files_print_the_expected_errors)
 {
-    DIR *folder = opendir(DATA);
-    REQUIRE(folder != NULL);
-    uint32_t count = 0;
-    for (struct dirent *entry = NULL; (entry = readdir(folder)) != NULL;) {
-        size_t length = strlen(entry->d_name);
-        if (length < 6 || strcmp(entry->d_name + length - 5, ".yaml") != 0) {
-            continue;
-        }
-        char path[512];
-        char golden[512];
-        snprintf(path, sizeof(path), DATA "/%s", entry->d_name);
-        snprintf(golden, sizeof(golden), DATA "/%.*s.expected", (int)(length - 5), entry->d_name);
-        char *printed = print_errors(path);
-        if (getenv("UNIT_UPDATE") != NULL) {
-            write_file(golden, printed);
-        }
-        char *expected = read_file(golden);
-        CHECK_TEXT(printed, expected);
-        CHECK(printed[0] != '\0');
-        free(expected);
-        free(printed);
-        count++;
+    glob_t files;
+    REQUIRE(glob(DATA "/*.yaml", 0, NULL, &files) == 0);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        check_wrong_file(files.gl_pathv[i]);
     }
-    closedir(folder);
-    CHECK(count >= 20);
+    CHECK(files.gl_pathc >= 20);
+    globfree(&files);
 }

@@ -3,6 +3,7 @@
  * The schema: reading of every type, completion, paths, and the documents made from the table. The
  * table itself is walked: every default and example must be what its own key accepts. */
 #include "sim/input/json.h"
+#include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/input/schema.h"
 
@@ -11,6 +12,8 @@
 #include "sim/input/preset.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,11 +27,6 @@ static bool reads(struct schema_key key, const char *text)
     return schema_read(&key, text, &number, &err);
 }
 
-static bool says(const char *part)
-{
-    return strstr(err.text, part) != NULL;
-}
-
 TEST(schema, counts_are_whole_numbers_in_a_range)
 {
     struct schema_key key = {.name = "k", .type = SCHEMA_COUNT, .min = 1, .max = 64};
@@ -37,9 +35,9 @@ TEST(schema, counts_are_whole_numbers_in_a_range)
     CHECK(reads(key, "0x10"));
     CHECK_EQUAL(number, 16);
     CHECK(!reads(key, "65"));
-    CHECK(says("at most '64'"));
+    CHECK_ERR(&err, "too-large | '64'");
     CHECK(!reads(key, "0"));
-    CHECK(says("at least '1'"));
+    CHECK_ERR(&err, "too-small | '1'");
     CHECK(!reads(key, "1.5"));
     CHECK(!reads(key, "-1"));
     CHECK(!reads(key, "18446744073709551615"));
@@ -54,9 +52,9 @@ TEST(schema, durations_need_a_unit_and_fit_a_range)
     CHECK(reads(key, "250us"));
     CHECK_EQUAL(number, 250000);
     CHECK(!reads(key, "5"));
-    CHECK(says("5ms"));
+    CHECK_ERR(&err, "missing-unit -> 5ms");
     CHECK(!reads(key, "2s"));
-    CHECK(says("at most '1s'"));
+    CHECK_ERR(&err, "too-large | '1s'");
     CHECK(!reads(key, "-1ms"));
     struct schema_key own = {.name = "k", .type = SCHEMA_DURATION};
     CHECK(reads(own, "1000d"));
@@ -85,7 +83,7 @@ TEST(schema, percentages_need_their_sign)
     CHECK(reads(key, "50%"));
     CHECK_EQUAL(number, INT64_C(1) << 31);
     CHECK(!reads(key, "1"));
-    CHECK(says("'1%'"));
+    CHECK_ERR(&err, "missing-unit | '1%'");
     CHECK(!reads(key, "101%"));
 }
 
@@ -102,7 +100,7 @@ TEST(schema, decimals_and_factors_have_three_digits)
     CHECK(!reads(decimal, "1.2.3"));
     CHECK(!reads(decimal, ""));
     CHECK(!reads(decimal, "4.001"));
-    CHECK(says("at most '4'"));
+    CHECK_ERR(&err, "too-large | '4'");
     struct schema_key factor = {.name = "k", .type = SCHEMA_FACTOR, .min = 1001, .max = 9000};
     CHECK(reads(factor, "3x"));
     CHECK_EQUAL(number, 3000);
@@ -130,9 +128,9 @@ TEST(schema, choices_suggest_the_nearest)
     CHECK(reads(key, "first"));
     CHECK_EQUAL(number, 2);
     CHECK(!reads(key, "leadre"));
-    CHECK(says("did you mean 'leader'?"));
+    CHECK_ERR(&err, "unknown-value -> leader");
     CHECK(!reads(key, "zzz"));
-    CHECK(says("write leader, random or first"));
+    CHECK_ERR(&err, "unknown-value | leader | random | first");
 }
 
 TEST(schema, other_types_are_checked)
@@ -168,7 +166,7 @@ TEST(schema, other_types_are_checked)
     struct schema_key size = {.name = "k", .type = SCHEMA_SIZE, .max = 4096};
     CHECK(reads(size, "4KiB"));
     CHECK(!reads(size, "8KiB"));
-    CHECK(says("at most '4KiB'"));
+    CHECK_ERR(&err, "too-large | '4KiB'");
     struct schema_key bandwidth = {.name = "k", .type = SCHEMA_BANDWIDTH};
     CHECK(reads(bandwidth, "8mbit"));
     CHECK_EQUAL(number, 1000000);
@@ -221,7 +219,7 @@ static bool accepts(const struct schema_key *key, const char *yaml)
     return is_fine;
 }
 
-static void check_object(const struct schema_object *object, uint32_t depth)
+static void check_keys_of(const struct schema_object *object, uint32_t depth)
 {
     REQUIRE(depth < 12);
     REQUIRE(object->key_count > 0);
@@ -246,7 +244,7 @@ static void check_object(const struct schema_object *object, uint32_t depth)
         }
         has_short_key = has_short_key || strcmp(key->name, object->short_key) == 0;
         if (key->object != NULL) {
-            check_object(key->object, depth + 1);
+            check_keys_of(key->object, depth + 1);
         }
         for (uint32_t other = 0; other < index; other++) {
             CHECK(strcmp(key->name, object->keys[other].name) != 0);
@@ -258,7 +256,7 @@ static void check_object(const struct schema_object *object, uint32_t depth)
 TEST(schema, every_default_and_example_is_accepted_by_its_key)
 {
     keys_seen = 0;
-    check_object(schema_root(), 0);
+    check_keys_of(schema_root(), 0);
     CHECK(keys_seen > 150);
 }
 
@@ -372,31 +370,31 @@ TEST(schema, a_wrong_path_says_what_is_wrong)
     arena_init(&arena);
     diag_init(&diag);
     CHECK(set("{}", "system.nods", "5") == NULL);
-    CHECK(says("did you mean 'nodes'?"));
+    CHECK_ERR(&err, "unknown-key -> nodes");
     CHECK(set("{}", "sytem.nodes", "5") == NULL);
-    CHECK(says("did you mean 'system'?"));
+    CHECK_ERR(&err, "unknown-key -> system");
     CHECK(set("{load: {steady: {}}}", "load.stedy.rate", "5/s") == NULL);
-    CHECK(says("did you mean 'steady'?"));
+    CHECK_ERR(&err, "unknown-key -> steady");
     CHECK(set("{faults: [{name: stall}]}", "faults.stal.at", "5s") == NULL);
-    CHECK(says("did you mean 'stall'?"));
+    CHECK_ERR(&err, "unknown-key -> stall");
     CHECK(set("{faults: [{name: stall}]}", "faults.stall.latency", "5s") == NULL);
-    CHECK(says("did you mean 'delay'?")); /* the key of the action latency */
+    CHECK_ERR(&err, "unknown-key -> delay"); /* the key of the action latency */
     CHECK(set("{faults: [{name: stall}]}", "faults[7].at", "5s") == NULL);
-    CHECK(says("no item '7'"));
+    CHECK_ERR(&err, "invalid-path | '7'");
     CHECK(set("{faults: [{name: stall}]}", "faults[0", "5s") == NULL);
     CHECK(set("{faults: []}", "faults[-1].at", "5s") == NULL);
     CHECK(set("{}", "faults[0].at", "5s") == NULL);
-    CHECK(says("has no items"));
+    CHECK_ERR(&err, "invalid-path");
     CHECK(set("{}", "system.nodes.more", "5") == NULL);
-    CHECK(says("has no subkeys"));
+    CHECK_ERR(&err, "invalid-path");
     CHECK(set("{}", "system..nodes", "5") == NULL);
-    CHECK(says("empty part"));
+    CHECK_ERR(&err, "invalid-path");
     CHECK(set("{}", "system.", "5") == NULL);
     CHECK(set("{}", "", "5") == NULL);
     CHECK(set("{system: 5}", "system.nodes", "5") == NULL);
-    CHECK(says("not a mapping"));
+    CHECK_ERR(&err, "invalid-path");
     CHECK(set("{load: 5}", "load.a.rate", "5") == NULL);
-    CHECK(says("not a map"));
+    CHECK_ERR(&err, "invalid-path");
     diag_release(&diag);
     arena_release(&arena);
 }
@@ -418,14 +416,19 @@ static char *explain(const char *path)
     return text;
 }
 
-static void check_explained(const char *path, const char *part)
+/* docs/reference/scenario.md is the snapshot of the descriptions, so `data` quotes none of them. */
+static void check_explained(const char *path, const char *data)
 {
     char *text = explain(path);
-    CHECK(text != NULL);
-    if (text != NULL && strstr(text, part) == NULL) {
-        CHECK_TEXT(text, part);
-    }
+    CHECK_MENTIONS(text, data);
     free(text);
+}
+
+static void check_described(const char *path, const struct schema_object *object, const char *name)
+{
+    char start[21];
+    snprintf(start, sizeof(start), "%s", schema_key_of(object, name)->description);
+    check_explained(path, start);
 }
 
 TEST(schema, explain_shows_keys_subtrees_and_models)
@@ -434,59 +437,60 @@ TEST(schema, explain_shows_keys_subtrees_and_models)
     check_explained("load.*.rate", "rate (/s, /m, /h)");
     check_explained("load.steady.rate", "example: rate: 200/s");
     check_explained("load.rate", "constant-arrival-rate");
-    check_explained("faults", "faults[].kind: one of NodeChaos, NetworkChaos");
-    check_explained("faults[0].at", "a single injection");
-    check_explained("faults.stall.delay.jitter", "random variation");
+    check_explained("faults", "faults[].kind: ... NodeChaos, NetworkChaos");
+    check_described("faults[0].at", &fault_object, "at");
+    check_described("faults.stall.delay.jitter", schema_key_of(&fault_object, "delay")->object,
+                    "jitter");
     check_explained("client.retry.preset", "aws-standard, aws-standard-2026");
     check_explained("client.circuitBreaker", "client.circuitBreaker.slidingWindowSize");
-    check_explained("system.nodes", "range: 1 to 16384");
-    check_explained("client.deadline", "or none");
-    check_explained("thresholds.latency", "limits on metrics");
+    check_explained("system.nodes", "1 ... 16384");
+    check_explained("client.deadline", "client.deadline: ... none");
+    check_described("thresholds.latency", schema_root(), "thresholds");
     check_explained("", "squall: integer (required)");
-    check_explained("model.raft", "options.acks: one of async, one, all");
+    check_explained("model.raft", "options.acks: ... async, one, all");
     check_explained("model.raft", "libraft 0.15.0");
 }
 
 TEST(schema, explain_shows_presets_with_their_numbers_and_sources)
 {
     check_explained("preset", "preset.envoy-retry-budget\n    ");
-    check_explained("preset", "The defaults of the Java library resilience4j");
+    check_explained("preset", preset_find("resilience4j")->source);
     check_explained("preset.aws-standard-2026", "    client.retry.throttlingBackoff: 1s\n");
     check_explained("preset.aws-standard-2026", "    client.retry.budget.retryCost: 14\n");
     check_explained("preset.aws-standard-2026", "    client.retry.budget.throttlingCost: 5\n");
     check_explained("preset.aws-adaptive", "    client.rateLimiter.beta: 0.7\n");
     check_explained("preset.grpc-hedging", "    client.hedging.hedgingDelay: 500ms\n");
-    check_explained("preset.grpc", "source: The example retry policy of gRPC");
-    check_explained("preset.grpc", "Once per call, the client resends a request that the server");
+    check_explained("preset.grpc", preset_find("grpc")->source);
+    check_explained("preset.grpc", "    client.retry.transparent: true\n");
     check_explained("preset.grpc-hedging", "    client.retry.transparent: true\n");
     check_explained("preset.envoy", "    client.limits.maxRetries: 3\n");
     check_explained("preset.grpc",
                     "    client.retry.retryOn: [temporarily-unavailable, connection-refused]");
     CHECK(explain("preset.aws-standart") == NULL);
-    CHECK(says("did you mean 'aws-standard'?"));
+    CHECK_ERR(&err, "unknown-value -> aws-standard");
     CHECK(explain("preset.whatever") == NULL);
-    CHECK(says("unknown preset 'whatever'"));
+    CHECK_ERR(&err, "unknown-value | 'whatever'");
     CHECK(explain("preset.") == NULL);
 }
 
 TEST(schema, explain_of_a_wrong_path_suggests_a_right_one)
 {
     CHECK(explain("clint") == NULL);
-    CHECK(says("did you mean 'client'?"));
+    CHECK_ERR(&err, "unknown-key -> client");
     CHECK(explain("client.retri") == NULL);
-    CHECK(says("did you mean 'retry'?"));
+    CHECK_ERR(&err, "unknown-key -> retry");
     CHECK(explain("retry.pushback") == NULL);
-    CHECK(says("there are 'client.retry.pushback', 'faults.client.retry"));
+    CHECK_ERR(&err, "unknown-key | 'client.retry.pushback' | 'faults.client.retry.pushback'");
     CHECK(explain("cpu.perByte") == NULL);
-    CHECK(says("did you mean 'system.host.cpu.perByte'?"));
+    CHECK_ERR(&err, "unknown-key -> system.host.cpu.perByte");
     CHECK(explain("onFull") == NULL);
-    CHECK(says("did you mean 'system.host.queue.onFull'?"));
+    CHECK_ERR(&err, "unknown-key -> system.host.queue.onFull");
     CHECK(explain("system.nodes.more") == NULL);
-    CHECK(says("has no subkeys"));
+    CHECK_ERR(&err, "invalid-path");
     CHECK(explain("system.options.x") == NULL);
-    CHECK(says("model.NAME"));
+    CHECK_ERR(&err, "invalid-path | model.NAME");
     CHECK(explain("model.nonsense") == NULL);
-    CHECK(says("unknown model"));
+    CHECK_ERR(&err, "unknown-model");
 }
 
 TEST(schema, the_manual_holds_every_key_and_no_text_that_troff_takes_for_a_command)
@@ -629,7 +633,7 @@ TEST(predicate, only_what_a_model_shows_has_tags)
     CHECK(predicate_metric(&memory, "latency", &threshold, &err));
     CHECK(threshold.gauge.name == NULL);
     CHECK(!predicate_metric(&memory, "latency{phase:after}", &threshold, &err));
-    CHECK(says("accepts only the tags"));
+    CHECK_ERR(&err, "invalid-tag");
     static const char *const bad[] = {"gauge",
                                       "gauge{}",
                                       "gauge{node:n1}",
@@ -724,6 +728,6 @@ TEST(predicate, mcr_has_a_window)
         CHECK_EQUAL(err.code, ERR_INPUT);
     }
     CHECK(!predicate_metric(&memory, "user-uptime{window:1m}", &threshold, &err));
-    CHECK(says("accepts only the tags"));
+    CHECK_ERR(&err, "invalid-tag");
     arena_release(&memory);
 }

@@ -5,6 +5,8 @@
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/mistake.h"
+#include "tests/unit/snapshot.h"
 
 #include <math.h>
 #include <string.h>
@@ -20,15 +22,13 @@ static struct threshold parsed(const char *metric, const char *expression)
     return threshold;
 }
 
-static void check_refused(const char *metric, const char *expression, const char *part)
+static void check_refused(const char *metric, const char *expression, const char *expected)
 {
     struct threshold threshold;
     struct err err = {0};
     CHECK(!threshold_parse(metric, expression, &threshold, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    if (strstr(err.text, part) == NULL) {
-        CHECK_TEXT(err.text, part);
-    }
+    CHECK_ERR(&err, expected);
 }
 
 TEST(threshold, the_grammar_is_that_of_k6)
@@ -294,40 +294,41 @@ TEST(threshold, uptime_of_perfect_runs_is_no_proof)
 
 TEST(threshold, what_is_wrong_is_named)
 {
-    check_refused("downtime", "rate < 1s", "begins with value");
-    check_refused("downtime", "value < 1", "is not a downtime such as");
-    check_refused("downtime", "value < 1.2.3s", "is not a downtime such as");
-    check_refused("downtime", "value == 1s @ 95%", "has no confidence interval");
-    check_refused("unavailability", "value < 1e5", "is not a number such as");
-    check_refused("unavailability", "value < 1e-", "is not a number such as");
-    check_refused("unavailability", "value < 1%", "write 0.01 for 1%");
-    check_refused("latancy", "p(99) < 1s", "did you mean 'latency'");
-    check_refused("zzz", "p(99) < 1s", "unknown metric 'zzz': write latency, recovery, ");
-    check_refused("zzz", "p(99) < 1s", ", counter{name:...}, unavailability{service:...}, ");
-    check_refused("zzz", "p(99) < 1s", ", worst-shard, shards-out or outage");
-    check_refused("gauge", "count < 1", "begins with avg, min, max, med, p(N) or last, not");
-    check_refused("goodput", "avg < 1/s", "begins with rate or value, not 'avg'");
-    check_refused("latency", "rate < 1s", "begins with avg, min, max, med or p(N), not 'rate'");
-    check_refused("availability", "p(99) > 99%", "begins with rate, not 'p'");
-    check_refused("latency", "p < 1s", "percentile has no number: write 'p(99)'");
-    check_refused("success", "rate > 0.99", "write '99%' (0.99% lets nearly everything pass)");
-    check_refused("failures", "rate < 0.99", "write '0.99%' (99% lets nearly everything pass)");
-    check_refused("failures", "rate < 0.01", "write '1%' or '0.01%'");
-    check_refused("success", "rate > 99% @ 0.95", "write '95%'");
-    check_refused("latency", "p(100) < 1s", "not between 0 and 100");
-    check_refused("latency", "p(99 < 1s", "percentile");
-    check_refused("latency", "p() < 1s", "percentile");
-    check_refused("latency", "p(99) 1s", "needs an operator");
-    check_refused("latency", "p(99) <", "has no value");
-    check_refused("latency", "p(99) < 250", "250");
-    check_refused("availability", "rate > 0.999", "0.999");
-    check_refused("amplification", "value < 1.5x", "is not a number");
-    check_refused("latency", "p(99) < 1s @ 95%", "has no confidence interval");
-    check_refused("availability", "rate == 99% @ 95%", "has no confidence interval");
-    check_refused("availability", "rate > 99% @ 5%", "not between 50% and 100%");
-    check_refused("availability", "rate > 99% @", "confidence after '@' is missing");
-    check_refused("latency", "", "begins with");
-    check_refused("gauge", "rate > 1", "begins with avg, min, max, med, p(N) or last, not 'rate'");
+    check_refused("downtime", "rate < 1s", "invalid-aggregate | value");
+    check_refused("downtime", "value < 1", "invalid-value");
+    check_refused("downtime", "value < 1.2.3s", "invalid-value");
+    check_refused("downtime", "value == 1s @ 95%", "no-interval");
+    check_refused("unavailability", "value < 1e5", "invalid-number");
+    check_refused("unavailability", "value < 1e-", "invalid-number");
+    check_refused("unavailability", "value < 1%", "invalid-number | 0.01 | 1%");
+    check_refused("latancy", "p(99) < 1s", "unknown-metric -> latency");
+    check_refused("zzz", "p(99) < 1s",
+                  "unknown-metric | 'zzz' | latency, recovery | counter{name:...} | "
+                  "unavailability{service:...} | shards-out | outage");
+    check_refused("gauge", "count < 1", "invalid-aggregate | avg, min, max, med, p(N) | last");
+    check_refused("goodput", "avg < 1/s", "invalid-aggregate | rate | value | 'avg'");
+    check_refused("latency", "rate < 1s", "invalid-aggregate | avg, min, max, med | p(N) | 'rate'");
+    check_refused("availability", "p(99) > 99%", "invalid-aggregate | rate | 'p'");
+    check_refused("latency", "p < 1s", "invalid-condition | 'p(99)'");
+    check_refused("success", "rate > 0.99", "missing-unit -> 99% | 0.99%");
+    check_refused("failures", "rate < 0.99", "missing-unit -> 0.99% | 99%");
+    check_refused("failures", "rate < 0.01", "missing-unit | '1%' | '0.01%'");
+    check_refused("success", "rate > 99% @ 0.95", "missing-unit -> 95%");
+    check_refused("latency", "p(100) < 1s", "out-of-range | 0 | 100");
+    check_refused("latency", "p(99 < 1s", "invalid-condition");
+    check_refused("latency", "p() < 1s", "invalid-condition");
+    check_refused("latency", "p(99) 1s", "invalid-condition");
+    check_refused("latency", "p(99) <", "missing-value");
+    check_refused("latency", "p(99) < 250", "missing-unit -> 250ms | 250");
+    check_refused("availability", "rate > 0.999", "missing-unit -> 99.9% | 0.999");
+    check_refused("amplification", "value < 1.5x", "invalid-number");
+    check_refused("latency", "p(99) < 1s @ 95%", "no-interval");
+    check_refused("availability", "rate == 99% @ 95%", "no-interval");
+    check_refused("availability", "rate > 99% @ 5%", "out-of-range | 50% | 100%");
+    check_refused("availability", "rate > 99% @", "missing-value | '@'");
+    check_refused("latency", "", "invalid-aggregate");
+    check_refused("gauge", "rate > 1",
+                  "invalid-aggregate | avg, min, max, med, p(N) | last | 'rate'");
 }
 
 static void add_run(struct threshold_data *data, enum verdict verdict, int64_t up_ns,
@@ -483,7 +484,7 @@ TEST(threshold, most_operations_under_way_at_the_end_decide_nothing)
         outcome = judged(metrics[i], "rate > 40%", &data);
         CHECK_EQUAL(outcome.verdict, THRESHOLD_UNDECIDED);
         REQUIRE(outcome.reason != NULL);
-        CHECK(strstr(outcome.reason, "in flight") != NULL);
+        CHECK_SNAPSHOT(outcome.reason);
         CHECK(judged("latency", "p(99) < 1s", &data).reason != NULL);
         CHECK_EQUAL(judged("violations", "rate < 1%", &data).verdict, THRESHOLD_HELD);
         threshold_data_release(&data);
@@ -525,7 +526,7 @@ TEST(threshold, nothing_observed_is_undecided_and_says_why)
     struct threshold_data data;
     threshold_data_init(&data);
     CHECK_EQUAL(judged("latency", "p(99) < 1s", &data).verdict, THRESHOLD_UNDECIDED);
-    CHECK_TEXT(judged("latency", "p(99) < 1s", &data).reason, "no operation succeeded");
+    CHECK_SNAPSHOT(judged("latency", "p(99) < 1s", &data).reason);
     CHECK_EQUAL(judged("availability", "rate > 1%", &data).verdict, THRESHOLD_UNDECIDED);
     CHECK_EQUAL(judged("recovery", "p(50) < 1s", &data).verdict, THRESHOLD_UNDECIDED);
     CHECK(isnan(judged("violations", "rate < 1%", &data).observed));

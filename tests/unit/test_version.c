@@ -12,6 +12,8 @@
 #include "sim/input/upgrade.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
+#include "tests/unit/mistake.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -105,9 +107,7 @@ TEST(version, an_old_name_beside_the_new_one_is_an_error)
     init();
     raised(1, "squall: 1\ntime: {limit: 5s, length: 6s}\n");
     REQUIRE(diag.kept == 1);
-    CHECK_EQUAL(diag.entries[0].place.line, 2);
-    CHECK_EQUAL(diag.entries[0].place.column, 19);
-    CHECK(strstr(diag.entries[0].text, "'length' is the old name of 'limit'") != NULL);
+    CHECK_ERROR(&diag, "duplicate-key 2:19 | 'length' | 'limit'");
     release();
 }
 
@@ -253,12 +253,9 @@ TEST(version, what_was_different_is_explained)
     const struct schema_object *time = schema_key_of(schema_root(), "time")->object;
     const struct schema_object *load = schema_key_of(schema_root(), "load")->object;
     init();
-    CHECK_TEXT(explained(1, time, "limit"),
-               "    In version 1 of the scenario format, this key is called 'length'\n");
-    CHECK_TEXT(explained(1, load, "arrivals"),
-               "    In version 1 of the scenario format, the default is uniform\n");
-    CHECK_TEXT(explained(1, schema_root(), "thresholds"),
-               "    In version 1 of the scenario format, 'latency' is called 'lag'\n");
+    CHECK_SNAPSHOT(explained(1, time, "limit"), "1", "'length'");
+    CHECK_SNAPSHOT(explained(1, load, "arrivals"), "1", "uniform");
+    CHECK_SNAPSHOT(explained(1, schema_root(), "thresholds"), "1", "'latency'", "'lag'");
     CHECK_TEXT(explained(2, time, "limit"), "");
     CHECK_TEXT(explained(1, time, "warmup"), "");
     release();
@@ -421,22 +418,19 @@ TEST(version, labels_show_the_words_of_the_file)
 TEST(version, a_number_that_is_none_says_what_to_write)
 {
     static const char *const rows[][2] = {
-        {"description: x",
-         "the key 'squall' (the scenario format version) is missing: write 'squall: 2'"},
-        {"squall: two", "format version: write 'squall: 2'"},
-        {"squall: 1.5", "format version: write 'squall: 2'"},
-        {"squall: [1]", "format version: write 'squall: 2'"},
-        {"squall:", "format version: write 'squall: 2'"},
-        {"squall: 0", "there is no scenario format version 0"},
-        {"squall: 3", "uses format version 3, but this squall supports versions up to 2"},
+        {"description: x", "missing-version 1:1 | 'squall' | 'squall: 2'"},
+        {"squall: two", "unsupported-version 1:9 | 'squall: 2'"},
+        {"squall: 1.5", "unsupported-version 1:9 | 'squall: 2'"},
+        {"squall: [1]", "unsupported-version 1:9 | 'squall: 2'"},
+        {"squall:", "unsupported-version 1:8 | 'squall: 2'"},
+        {"squall: 0", "unsupported-version 1:9 | 0"},
+        {"squall: 3", "unsupported-version 1:9 | 3 | 2"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         init();
         CHECK(load(rows[i][0]) == NULL);
         CHECK_EQUAL(diag.count, 1);
-        if (diag.kept > 0 && strstr(diag.entries[0].text, rows[i][1]) == NULL) {
-            CHECK_TEXT(diag.entries[0].text, rows[i][1]);
-        }
+        CHECK_ERROR(&diag, rows[i][1]);
         release();
     }
 }
@@ -501,18 +495,18 @@ TEST(version, a_demand_is_an_error_in_version_2_and_a_warning_in_version_1)
     diag_set_version(&diag, "old.yaml", 1);
     diag_set_version(&diag, "new.yaml", 2);
     const struct spec_place old = {"old.yaml", 1, 4};
-    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' has no effect", "b"));
-    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' has no effect", "b"));
+    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' unused", "b"));
+    CHECK(diag_demand(&diag, old, 1, MISTAKE_NO_EFFECT, "'%s' unused", "b"));
     CHECK_EQUAL(diag.count, 0);
     CHECK(!diag_has(&diag, old));
-    CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' has no effect\n"
+    CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' unused\n"
                           "    1 | a: b\n      |    ^\n1 warning\n");
     CHECK(!diag_idle(&diag, (struct spec_place){"new.yaml", 1, 4}, 1, MISTAKE_NO_EFFECT,
-                     "'d' has no effect"));
+                     "'d' unused"));
     CHECK_EQUAL(diag.count, 1);
-    CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' has no effect\n"
+    CHECK_TEXT(printed(), "old.yaml:1:4: warning: 'b' unused\n"
                           "    1 | a: b\n      |    ^\n"
-                          "new.yaml:1:4: error: 'd' has no effect\n"
+                          "new.yaml:1:4: error: 'd' unused\n"
                           "    1 | c: d\n      |    ^\n1 warning\n1 error\n");
     release();
 }

@@ -3,7 +3,10 @@
  * Trees: what is read, what is refused and where, and that what is written reads back the same. */
 #include "sim/input/yaml.h"
 
+#include "sim/base/diagnostics.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/mistake.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,25 +33,16 @@ static void release(void)
 }
 
 /* Checks that the text is refused at a place with an error that contains `part`. */
-static void check_refused(const char *text, size_t size, uint32_t line, uint32_t column,
-                          const char *part)
+static void check_refused(const char *text, size_t size, const char *expected)
 {
-    const struct yaml_node *node = parse_bytes(text, size);
-    CHECK(node == NULL);
-    CHECK(diag.count >= 1);
-    if (diag.kept > 0) {
-        CHECK_EQUAL(diag.entries[0].place.line, line);
-        CHECK_EQUAL(diag.entries[0].place.column, column);
-        if (strstr(diag.entries[0].text, part) == NULL) {
-            CHECK_TEXT(diag.entries[0].text, part);
-        }
-    }
+    CHECK(parse_bytes(text, size) == NULL);
+    CHECK_ERROR(&diag, expected);
     release();
 }
 
-static void check_refused_text(const char *text, uint32_t line, uint32_t column, const char *part)
+static void check_refused_text(const char *text, const char *expected)
 {
-    check_refused(text, strlen(text), line, column, part);
+    check_refused(text, strlen(text), expected);
 }
 
 TEST(yaml, every_node_knows_its_place)
@@ -96,8 +90,8 @@ TEST(yaml, null_values_are_seen)
 
 TEST(yaml, duplicate_keys_are_refused_with_both_lines)
 {
-    check_refused_text("a: 1\nb: 2\na: 3\n", 3, 1, "key 'a' is already defined in line 1");
-    check_refused_text("x:\n  k: 1\n  k: 2\n", 3, 3, "key 'k' is already defined in line 2");
+    check_refused_text("a: 1\nb: 2\na: 3\n", "duplicate-key 3:1 | 'a' | 1");
+    check_refused_text("x:\n  k: 1\n  k: 2\n", "duplicate-key 3:3 | 'k' | 2");
 }
 
 TEST(yaml, all_duplicate_keys_are_reported_at_once)
@@ -131,9 +125,9 @@ TEST(yaml, merge_keys_bring_what_is_not_written)
                "{a: {x: 1}, b: {y: 2, x: 1}, c: {y: 2, x: 1}}");
     check_flow("a: {'<<': 1}\n", "{a: {\"<<\": 1}}");
     check_flow("a: {<<: {}}\n", "{a: {}}");
-    check_refused_text("a: {<<: 5}\n", 1, 9, "such as '*base'");
-    check_refused_text("a: {<<: [{b: 1}, 5]}\n", 1, 9, "such as '*base'");
-    check_refused_text("a: &a {<<: *a}\n", 1, 8, "nested too deeply");
+    check_refused_text("a: {<<: 5}\n", "invalid-yaml 1:9");
+    check_refused_text("a: {<<: [{b: 1}, 5]}\n", "invalid-yaml 1:9");
+    check_refused_text("a: &a {<<: *a}\n", "too-many 1:8");
 }
 
 /* The text in UTF-16, behind a byte order mark when `has_mark`. */
@@ -173,35 +167,32 @@ TEST(yaml, encodings_of_windows_are_read)
     REQUIRE(root != NULL);
     CHECK_TEXT(yaml_find(root, "a")->text, "\xf0\x9f\x98\x80");
     release();
-    check_refused(pair, 8, 1, 4, "incomplete UTF-16 character");
-    check_refused("a: \xe9\n", 5, 1, 4, "the byte 0xe9 is not UTF-8: save the file as UTF-8");
+    check_refused(pair, 8, "invalid-encoding 1:4 | UTF-16");
+    check_refused("a: \xe9\n", 5, "invalid-encoding 1:4 | 0xe9 | UTF-8");
 }
 
 TEST(yaml, characters_that_only_look_right_are_named_where_they_stand)
 {
-    check_refused_text("a:\n\t- b\n", 2, 1, "this line is indented with a tab: use spaces");
-    check_refused_text("a:\n  b: 1\n \tc: 2\n", 3, 2, "a tab");
-    check_refused_text("a: 1\nb:\xc2\xa0x\nc: 3\n", 2, 3,
-                       "a no-break space (U+00A0): write a plain space");
-    check_refused_text("a: \xe2\x80\x9cx: y\xe2\x80\x9d\n", 1, 4,
-                       "a typographic quotation mark (U+201C): write an ASCII one");
+    check_refused_text("a:\n\t- b\n", "tab-indentation 2:1");
+    check_refused_text("a:\n  b: 1\n \tc: 2\n", "tab-indentation 3:2");
+    check_refused_text("a: 1\nb:\xc2\xa0x\nc: 3\n", "lookalike-character 2:3 | U+00A0");
+    check_refused_text("a: \xe2\x80\x9cx: y\xe2\x80\x9d\n", "lookalike-character 1:4 | U+201C");
     check_refused_text("a\xef\xbc\x9a"
                        "5\nb: 1\n",
-                       1, 2, "a full-width character (U+FF1A): write ':'");
-    check_refused_text("a: 'it \xe2\x80\x9cis\xe2\x80\x9d' # \xc2\xa0text\nb: c: d\n", 2, 5,
-                       "mapping values");
-    check_refused_text("a: '1' \xc2\xa0# text\nb: 1\n", 1, 8, "a no-break space (U+00A0)");
-    check_refused_text("a: \xe2\x80\x93 text\nb: c: d\n", 2, 5, "mapping values");
-    check_refused_text("every: @every 30s\n", 1, 8, "begins with '@' needs quotes");
-    check_refused_text("a:\n\xc2\xa0 b: 1\n", 2, 1, "a no-break space (U+00A0)");
+                       "lookalike-character 1:2 | U+FF1A | ':'");
+    check_refused_text("a: 'it \xe2\x80\x9cis\xe2\x80\x9d' # \xc2\xa0text\nb: c: d\n",
+                       "invalid-yaml 2:5");
+    check_refused_text("a: '1' \xc2\xa0# text\nb: 1\n", "lookalike-character 1:8 | U+00A0");
+    check_refused_text("a: \xe2\x80\x93 text\nb: c: d\n", "invalid-yaml 2:5");
+    check_refused_text("every: @every 30s\n", "missing-quotes 1:8 | '@'");
+    check_refused_text("a:\n\xc2\xa0 b: 1\n", "lookalike-character 2:1 | U+00A0");
     check_refused_text("{a: 1, \xe2\x80\x8b"
                        "b: 2}\n",
-                       1, 8, "an invisible character (U+200B): remove it");
-    check_refused_text("{rate\xef\xbc\x9a 5}\n", 1, 6,
-                       "a full-width character (U+FF1A): write ':'");
-    check_refused_text("x: 1\na:{b: {c: 1}}\n", 2, 2, "add a space after the colon");
-    check_refused_text("x: 1\nseeds:5\ny: 1\n", 2, 6, "add a space after the colon");
-    check_refused_text("```yaml\na: 1\n```\n", 1, 1, "is a Markdown code fence");
+                       "lookalike-character 1:8 | U+200B");
+    check_refused_text("{rate\xef\xbc\x9a 5}\n", "lookalike-character 1:6 | U+FF1A | ':'");
+    check_refused_text("x: 1\na:{b: {c: 1}}\n", "missing-space 2:2");
+    check_refused_text("x: 1\nseeds:5\ny: 1\n", "missing-space 2:6");
+    check_refused_text("```yaml\na: 1\n```\n", "code-fence 1:1");
 }
 
 TEST(yaml, a_comma_inside_a_number_of_a_list_is_doubted)
@@ -209,50 +200,49 @@ TEST(yaml, a_comma_inside_a_number_of_a_list_is_doubted)
     CHECK(parse("a: [1,000, 2,050/s, 100,200, 5, 000, '1','000']\n") != NULL);
     CHECK_EQUAL(diag.count, 0);
     CHECK_EQUAL(diag.warning_count, 2);
-    CHECK_TEXT(diag.warnings[0].text,
-               "'1,000' is read as two list items: write '1000' for one number");
-    CHECK_TEXT(diag.warnings[1].text,
-               "'2,050/s' is read as two list items: write '2050/s' for one number");
+    CHECK_WARNING(&diag, "comma-in-number 1:5 | '1,000' | '1000'");
+    CHECK_TEXT(diag.warnings[1].kind.id, "comma-in-number");
+    CHECK_MENTIONS(diag.warnings[1].text, "'2,050/s'", "'2050/s'");
     release();
 }
 
 TEST(yaml, tags_and_odd_keys_are_refused)
 {
-    check_refused_text("a: !!python/object x\n", 1, 4, "tags");
-    check_refused_text("a: !!int 5\n", 1, 4, "tags");
-    check_refused_text("? [a, b]\n: c\n", 1, 3, "a key must be a scalar");
+    check_refused_text("a: !!python/object x\n", "unsupported-yaml 1:4");
+    check_refused_text("a: !!int 5\n", "unsupported-yaml 1:4");
+    check_refused_text("? [a, b]\n: c\n", "unsupported-yaml 1:3");
 }
 
 TEST(yaml, several_documents_and_empty_files_are_refused)
 {
-    check_refused_text("a: 1\n---\nb: 2\n", 3, 1, "second YAML document");
-    check_refused_text("", 0, 0, "empty");
-    check_refused_text("# only a comment\n", 0, 0, "empty");
+    check_refused_text("a: 1\n---\nb: 2\n", "several-documents 3:1");
+    check_refused_text("", "empty-file");
+    check_refused_text("# only a comment\n", "empty-file");
 }
 
 TEST(yaml, syntax_errors_have_a_place)
 {
-    check_refused_text("a: [1, 2\nb: 3\n", 2, 2, "invalid YAML");
-    check_refused_text("a: 'open\n", 2, 1, "invalid YAML");
-    check_refused_text("a: \"\\q\"\n", 1, 5, "invalid YAML");
-    check_refused_text("a: *unknown\n", 1, 4, "invalid YAML");
+    check_refused_text("a: [1, 2\nb: 3\n", "invalid-yaml 2:2");
+    check_refused_text("a: 'open\n", "invalid-yaml 2:1");
+    check_refused_text("a: \"\\q\"\n", "invalid-yaml 1:5");
+    check_refused_text("a: *unknown\n", "invalid-yaml 1:4");
 }
 
 TEST(yaml, bytes_that_are_no_text_are_refused_at_their_place)
 {
-    check_refused_text("a: 1\nb: \xff\n", 2, 4, "0xff is not UTF-8");
-    check_refused_text("a: \xc3(\n", 1, 4, "0xc3 is not UTF-8");
-    check_refused_text("a: \xed\xa0\x80\n", 1, 4, "not UTF-8"); /* a surrogate */
-    check_refused_text("a: \xc0\xaf\n", 1, 4, "not UTF-8");     /* overlong */
-    check_refused_text("a: \xf4\x90\x80\x80\n", 1, 4, "not UTF-8");
-    check_refused_text("a: \xe2\x82", 1, 4, "not UTF-8"); /* cut */
-    check_refused("a: \0\n", 5, 1, 4, "control character 0x00");
-    check_refused_text("a: \x1b[31m\n", 1, 4, "control character 0x1b");
+    check_refused_text("a: 1\nb: \xff\n", "invalid-encoding 2:4 | 0xff | UTF-8");
+    check_refused_text("a: \xc3(\n", "invalid-encoding 1:4 | 0xc3 | UTF-8");
+    check_refused_text("a: \xed\xa0\x80\n", "invalid-encoding 1:4 | UTF-8"); /* a surrogate */
+    check_refused_text("a: \xc0\xaf\n", "invalid-encoding 1:4 | UTF-8");     /* overlong */
+    check_refused_text("a: \xf4\x90\x80\x80\n", "invalid-encoding 1:4 | UTF-8");
+    check_refused_text("a: \xe2\x82", "invalid-encoding 1:4 | UTF-8"); /* cut */
+    check_refused("a: \0\n", 5, "invalid-encoding 1:4 | 0x00");
+    check_refused_text("a: \x1b[31m\n", "invalid-encoding 1:4 | 0x1b");
 }
 
 TEST(yaml, an_escaped_nul_is_refused)
 {
-    check_refused_text("a: \"x\\0y\"\n", 1, 4, "NUL");
+    check_refused_text("a: \"x\\0y\"\n", "unsupported-yaml 1:4 | NUL");
 }
 
 TEST(yaml, aliases_become_copies)
@@ -275,7 +265,7 @@ TEST(yaml, an_alias_bomb_is_refused)
     }
     CHECK(parse(text) == NULL);
     REQUIRE(diag.kept == 1);
-    CHECK(strstr(diag.entries[0].text, "too many values") != NULL);
+    CHECK_ERROR(&diag, "file-too-large 1:19");
     CHECK(arena.used_bytes < 32u << 20);
     release();
 }
@@ -289,7 +279,7 @@ TEST(yaml, many_values_are_refused_before_they_are_kept)
     }
     text_add(&text, "]"); /* no YAML, but behind the last value that is looked at */
     CHECK(parse_bytes(text_of(&text), text.length) == NULL);
-    CHECK(strstr(diag.entries[0].text, "too many values") != NULL);
+    CHECK_ERROR(&diag, "file-too-large 50000:3");
     CHECK_EQUAL(diag.entries[0].place.line, YAML_NODES_MAX);
     release();
     text_release(&text);
@@ -312,7 +302,7 @@ static void check_too_deep(const char *part, uint32_t count, uint32_t column)
     }
     CHECK(parse_bytes(text_of(&text), text.length) == NULL);
     CHECK_EQUAL(diag.count, 1);
-    CHECK_TEXT(diag.kept > 0 ? diag.entries[0].text : "", "nested too deeply");
+    CHECK_ERROR(&diag, "too-many");
     CHECK_EQUAL(diag.entries[0].place.column, column);
     release();
     text_release(&text);
@@ -354,7 +344,7 @@ TEST(yaml, depth_size_and_anchors_have_limits)
     }
     CHECK(parse(deep) == NULL);
     REQUIRE(diag.kept == 1);
-    CHECK_TEXT(diag.entries[0].text, "nested too deeply");
+    CHECK_ERROR(&diag, "too-many 1:27");
     release();
     size_t size = SOURCE_BYTES_MAX + 1;
     char *large = malloc(size);
@@ -365,7 +355,7 @@ TEST(yaml, depth_size_and_anchors_have_limits)
     release();
     memset(large, '&', SOURCE_ANCHORS_MAX + 1);
     CHECK(parse_bytes(large, SOURCE_ANCHORS_MAX + 1) == NULL);
-    CHECK(strstr(diag.entries[0].text, "'&'") != NULL);
+    CHECK_ERROR(&diag, "file-too-large | '&'");
     release();
     free(large);
 }
@@ -376,12 +366,11 @@ TEST(yaml, a_file_that_cannot_be_read_is_an_error_of_the_file)
     diag_init(&diag);
     CHECK(yaml_load("/nonexistent/x.yaml", &arena, &diag) == NULL);
     REQUIRE(diag.kept == 1);
-    CHECK_TEXT(diag.entries[0].text, "cannot open the file: No such file or directory");
+    CHECK_ERROR(&diag, "unreadable-file");
     CHECK_EQUAL(diag.entries[0].place.line, 0);
     CHECK(yaml_load("/", &arena, &diag) == NULL);
     REQUIRE(diag.kept == 2);
-    CHECK_TEXT(diag.entries[1].text, "this is a directory, not a file; to read results, use "
-                                     "`squall gate`, `report`, `trace` or `shrink`");
+    CHECK_TEXT(diag.entries[1].kind.id, "not-a-file");
     release();
 }
 
@@ -567,14 +556,14 @@ TEST(diag, errors_print_in_the_order_of_the_file_with_a_caret)
     diag_add_source(&diag, "t.yaml", source, sizeof(source) - 1);
     struct spec_place second = {"t.yaml", 2, 3};
     struct spec_place first = {"t.yaml", 1, 4};
-    CHECK(!diag_error(&diag, second, 7, MISTAKE_INVALID_VALUE, "unknown key '%s'", "latancy"));
+    CHECK(!diag_error(&diag, second, 7, MISTAKE_INVALID_VALUE, "odd '%s'", "latancy"));
     diag_error(&diag, first, 1, MISTAKE_INVALID_VALUE, "bad");
     diag_error(&diag, first, 1, MISTAKE_INVALID_VALUE, "bad");
     char *text = print_diag();
     CHECK_TEXT(text, "t.yaml:1:4: error: bad\n"
                      "    1 | a: 1\n"
                      "      |    ^\n"
-                     "t.yaml:2:3: error: unknown key 'latancy'\n"
+                     "t.yaml:2:3: error: odd 'latancy'\n"
                      "    2 |   latancy: 5ms\n"
                      "      |   ^~~~~~~\n"
                      "2 errors\n");
@@ -582,6 +571,23 @@ TEST(diag, errors_print_in_the_order_of_the_file_with_a_caret)
     CHECK(diag_has(&diag, first));
     struct spec_place other = {"u.yaml", 1, 4};
     CHECK(!diag_has(&diag, other));
+    diag_release(&diag);
+}
+
+TEST(diag, printed_messages_are_recorded_as_json)
+{
+    diag_init(&diag);
+    char name[] = "nodes";
+    diag_error(&diag, (struct spec_place){"a\"b", 2, 3}, 1, err_suggest(MISTAKE_UNKNOWN_KEY, name),
+               "x");
+    name[0] = '?'; /* the diag has a copy */
+    diag_warn(&diag, (struct spec_place){0}, 1, MISTAKE_NO_EFFECT, "y");
+    free(print_diag());
+    CHECK_MENTIONS(diagnostics_json(),
+                   "{\"severity\":\"warning\",\"id\":\"no-effect\",\"message\":\"y\",\"file\":null,"
+                   "\"line\":null,\"column\":null,\"suggestion\":null},",
+                   "{\"severity\":\"error\",\"id\":\"unknown-key\",\"message\":\"x\",\"file\":"
+                   "\"a\\\"b\",\"line\":2,\"column\":3,\"suggestion\":\"nodes\"}]");
     diag_release(&diag);
 }
 
@@ -596,7 +602,7 @@ TEST(diag, only_the_first_twenty_are_shown)
     char *text = print_diag();
     CHECK(strstr(text, "t.yaml:20:1:") != NULL);
     CHECK(strstr(text, "t.yaml:21:1:") == NULL);
-    CHECK(strstr(text, "25 errors, the first 20 shown\n") != NULL);
+    CHECK_SNAPSHOT(strstr(text, "t.yaml:20:1:"), "25", "20");
     free(text);
     diag_release(&diag);
 }
