@@ -4,14 +4,19 @@
 A case is "=== NAME", the file, "--- expect", and these lines:
 
   PATH: VALUE        a key of the scenario, or "absent"
-  missed: TEXT       part of an entry in the list of settings that were not imported
-  note: TEXT         any other part of the output
+  missed: LINES[: DATA]   the line numbers of an entry in the list of settings that were not imported
+  note: DATA         any other line of the output
   run: STATUS [--set PATH=VALUE]...   the exit status of one run of the scenario
-  error: TEXT        part of the message with which the file is refused
+  error: ID[: DATA]  an error with which the file is refused
   kind: KIND         passed to the command
+
+DATA are keys, names and numbers, separated by " ... ". They never quote a sentence. snapshots/KIND.txt holds the wording
+of the comments and errors, and SQUALL_UPDATE_SNAPSHOTS=1 rewrites it.
 
 Every scenario must be valid, and every omission must be expected. tests/unit/test_import.c mutates the same files."""
 
+import difflib
+import json
 import os
 import re
 import subprocess
@@ -52,18 +57,36 @@ def call(*command: str) -> 'subprocess.CompletedProcess[str]':
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
-def mismatches(squall: str, output: str, expected: list[tuple[str, str]]) -> Iterator[str]:
+def mentions(text: str, data: str) -> bool:
+    """Does one line of the text have the data in their order?"""
+    return re.search('.*'.join(map(re.escape, data.split(' ... '))), text) is not None
+
+
+def meets(expected: str, items: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    """The items, each a label and a text, that meet an expectation "LABEL[: DATA]"."""
+    label, _, data = expected.partition(': ')
+    return [item for item in items if item[0] == label and mentions(item[1], data)]
+
+
+def omissions(result: 'subprocess.CompletedProcess[str]') -> list[tuple[str, str]]:
+    """Line numbers and text of the settings that were not imported. They are listed first, and stderr has their count."""
+    count = re.search(r'(?m)^squall: \D*(\d+)', result.stderr)
+    return re.findall(r'(?m)^#   \w+ ([-\d, ]+): (.*)', result.stdout)[:int(count[1]) if count else 0]
+
+
+def mismatches(squall: str, result: 'subprocess.CompletedProcess[str]', expected: list[tuple[str, str]]) -> Iterator[str]:
     """The expectations that the scenario in out.yaml does not meet."""
-    tree = yaml.safe_load(output)
-    missed = [line for line in output.split('# Not needed for')[0].split('\n') if line.startswith('#   line')]
+    tree = yaml.safe_load(result.stdout)
+    missed = omissions(result)
     for path, value in expected:
         if path == 'missed':
-            if not any(value in remark for remark in missed):
+            if found := meets(value, missed):
+                missed.remove(found[0])
+            else:
                 yield f'not named: {value}; but {missed}'
-            missed = [remark for remark in missed if value not in remark]
         elif path == 'note':
-            if value not in output:
-                yield f'no comment "{value}" in\n{output}'
+            if not mentions(result.stdout, value):
+                yield f'no comment "{value}" in\n{result.stdout}'
         elif path == 'run':
             status, *sets = value.split(' --set ')
             run = call(squall, 'run', 'out.yaml', '--seed=1', '-j1', '--restart', *(f'--set={one}' for one in sets))
@@ -75,20 +98,24 @@ def mismatches(squall: str, output: str, expected: list[tuple[str, str]]) -> Ite
         yield f'not expected: {missed}'
 
 
-def problems(squall: str, name: str, lines: list[str]) -> Iterator[str]:
-    """What is wrong with the scenario that the file becomes."""
+def problems(squall: str, name: str, lines: list[str], wording: list[str]) -> Iterator[str]:
+    """What is wrong with the scenario that the file becomes. Appends squall's comments and messages to `wording`."""
     expected = [(line.split(': ', 1)[0], line.split(': ', 1)[1]) for line in lines]
-    result = call(squall, 'import', *(value for path, value in expected if path == 'kind'), name)
+    kind = [value for path, value in expected if path == 'kind']
+    result = call('env', 'SQUALL_DIAGNOSTICS=diagnostics.json', squall, 'import', *kind, name)
+    with open('diagnostics.json', encoding='utf-8') as file:
+        found = [(item['id'], f"{item['line']}: {item['message']}") for item in json.load(file)['diagnostics']]
+    wording += [f'=== {name}', *(line for line in result.stdout.splitlines() if '#' in line), *result.stderr.splitlines()]
     errors = [value for path, value in expected if path == 'error']
-    if result.returncode != (2 if errors else 0) or any(error not in result.stderr for error in errors):
-        yield f'exit {result.returncode}: {result.stderr}'
+    if result.returncode != (2 if errors else 0) or not all(meets(error, found) for error in errors):
+        yield f'exit {result.returncode}: {found}'
     elif not errors:
         with open('out.yaml', 'w', encoding='utf-8') as file:
             file.write(result.stdout)
         check = call(squall, 'check', 'out.yaml')
         if check.returncode != 0 or 'out.yaml' in check.stderr:
             yield check.stderr + result.stdout
-        yield from mismatches(squall, result.stdout, expected)
+        yield from mismatches(squall, result, expected)
 
 
 def encoding_problems(squall: str, name: str, content: str) -> Iterator[str]:
@@ -101,22 +128,34 @@ def encoding_problems(squall: str, name: str, content: str) -> Iterator[str]:
             yield f'another result in {encoding}'
 
 
+def check_snapshot(path: str, wording: list[str]) -> None:
+    """Compares the lines with the file, or rewrites it."""
+    lines = [line.rstrip() + '\n' for line in wording]
+    if os.environ.get('SQUALL_UPDATE_SNAPSHOTS') == '1':
+        with open(path, 'w', encoding='utf-8') as file:
+            file.writelines(lines)
+    with open(path, encoding='utf-8') as file:
+        difference = ''.join(difflib.unified_diff(file.readlines(), lines))
+    report.check(not difference, f'{path} differs; if that is intended, run `make snapshots`\n{difference}')
+
+
 def main() -> int:
     """Runs all cases."""
     squall = os.path.abspath(sys.argv[1])
     folder = os.path.dirname(os.path.abspath(__file__))
     with tempfile.TemporaryDirectory() as room:
         os.chdir(room)
-        for kind in sorted(os.listdir(folder)):
-            samples = cases(os.path.join(folder, kind)) if kind.endswith('.txt') else ()
-            for index, (name, content, expected) in enumerate(samples):
+        for kind in sorted(kind for kind in os.listdir(folder) if kind.endswith('.txt')):
+            wording: list[str] = []
+            for index, (name, content, expected) in enumerate(cases(os.path.join(folder, kind))):
                 with open(name, 'w', encoding='utf-8') as file:
                     file.write(content)
-                wrong = list(problems(squall, name, expected))
+                wrong = list(problems(squall, name, expected, wording))
                 wrong += encoding_problems(squall, name, content) if index == 0 else ()
                 with open(os.path.join(folder, kind), encoding='utf-8') as file:
                     line = file.read().split('\n').index(f'=== {name}') + 1
                 report.check(not wrong, f'{name}: ' + '\n'.join(wrong), f'tests/import/{kind}:{line}')
+            check_snapshot(os.path.join(folder, 'snapshots', kind), wording)
     return report.finish()
 
 

@@ -32,7 +32,8 @@ import report  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 CASES: dict[str, Any] = yaml.safe_load((HERE / 'cases.yaml').read_text())
-NO_EFFECT = re.compile(r"'([^']+)' has no effect|ignored-key: ([\w.]+):")
+# The key is the first quoted name of the message, or the subject that `accept` takes.
+NO_EFFECT = re.compile(r"no-effect: [^']*'([^']+)'|ignored-key: ignored-key: ([\w.]+):")
 ANYWHERE = 'anywhere'  # in an exception: the key changes the results in no kind of campaign
 
 
@@ -161,7 +162,7 @@ def settle(lab: Lab, cases: list[Case]) -> None:
 def false_warnings(lab: Lab, cases: list[Case]) -> list[str]:
     """Runs one case for each distinct warning that a key has no effect."""
     samples = {case.detail: case for case in reversed(cases)
-               if case.verdict == 'reported' and re.match(r"'[^']*' has no effect", case.detail)}
+               if case.verdict == 'reported' and case.detail.startswith('no-effect:')}
     lab.run([trial for case in samples.values() for trial in case.trials])
     return [f'{case.key.path} in {case.kind}: the results change, but squall warns: {case.detail}'
             for case in samples.values() if case.trials[0].result != case.trials[1].result]

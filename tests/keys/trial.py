@@ -61,12 +61,14 @@ class Lab:
             return list(pool.map(one, [files[first::JOBS] for first in range(min(JOBS, len(files)))]))
 
     def check(self) -> None:
-        """Collects the messages of `squall check` for the scenarios that were added."""
+        """Collects the diagnostics of `squall check`, as "ID: MESSAGE", for the scenarios that were added."""
         files = {trial.file: trial for trial in self.unchecked}
         self.unchecked = []
-        messages = ''.join(done.stderr for done in self.call(['check'], list(files)))
-        for file, level, text in re.findall(r'^(s\d+\.yaml)[:\d]*: (error|warning): (.*)', messages, re.M):
-            (files[file].errors if level == 'error' else files[file].warnings).add(text)
+        for done in self.call(['check', '--format=json'], list(files)):
+            for item in json.loads(done.stdout)['diagnostics']:
+                if trial := files.get(item['file']):
+                    messages = trial.errors if item['severity'] == 'error' else trial.warnings
+                    messages.add(f"{item['id']}: {item['message']}")
 
     def run(self, trials: list[Trial]) -> None:
         files = {trial.file: trial for trial in trials if trial.result is None and not trial.errors}
