@@ -31,10 +31,13 @@ EXCEPTIONS = (
     (r"sim/process/deploy/fatal_line\.c", "", "matches the output of language runtimes"),
     (r"sim/process/protocol/", r"\r\n|^Ready to|^ became |^require\w+ revision|^(requested )?lease (not|already)",
      "wire protocols and servers' logs"),
-    (r"sim/input/source\.c|analysis/check/statement\.c", r"^mapping values|^no such ", "matches libyaml and SQLite"),
+    (r"sim/input/source\.c|analysis/check/statement\.c", r"^mapping values|^no such |^expected ':'$",
+     "matches libyaml and SQLite"),
     (r"sim/input/|sim/cli/main\.c", r"^( [\w.]+)+ $", "lists of keys and of commands, and the syntax of predicates"),
     (r"reports/", r"participant ", "Mermaid syntax"),
-    (r"sim/import/script\.c", r"^(as|if) [a-z ]+$", "JavaScript keywords"),
+    (r"sim/import/script\.c", r"^(as|if|for) [A-Za-z ]+$", "JavaScript keywords"),
+    (r"sim/input/schema_docs\.c", r"^\d.*\|", "spellings of values that squall reads"),
+    (r"reports/tap\.c", r"^not $", "TAP syntax"),
     (r"sim/debug/disk_history\.c", r"\nfrom ", "commands of git fast-import"),
 )
 
