@@ -124,7 +124,7 @@ def simulate(squall: str, idle: int, writes: int) -> float:
     output = child.stdout.read()
     _, status, usage = os.wait4(child.pid, 0)
     child.returncode = os.waitstatus_to_exitcode(status)
-    succeeded = re.search(r"(\d+) succeeded", output)
+    succeeded = re.search(r"^  digest .* (\d+)[^\d\n]*$", output, re.MULTILINE)
     if child.returncode != 0 or succeeded is None or int(succeeded[1]) < writes:
         sys.exit(f"The simulated cluster did not serve {writes} writes:\n{output}")
     return usage.ru_utime + usage.ru_stime

@@ -351,22 +351,23 @@ TEST(units, a_missing_unit_is_the_one_that_fits)
         const char *usual;
         const char *fix;
     } cases[] = {
-        {UNITS_DURATION, "60", "1m", "write '60s' or '60m'"},
-        {UNITS_DURATION, "500", "1s", "write '500ms'"},
-        {UNITS_DURATION, "5", "20ms", "write '5ms'"},
-        {UNITS_DURATION, "1", "20ms", "write '1ms' or '1s'"},
-        {UNITS_DURATION, "8", "6h", "write '8h' or '8m'"},
-        {UNITS_SIZE, "4096", "4KiB", "write '4096B'"},
-        {UNITS_BANDWIDTH, "1", "10gbit", "write '1gbit' or '1tbit'"},
-        {UNITS_RATIO, "3", "300%", "write '300%' or '3%'"},
+        {UNITS_DURATION, "60", "1m", "'60s' ... '60m'"},
+        {UNITS_DURATION, "500", "1s", "'500ms'"},
+        {UNITS_DURATION, "5", "20ms", "'5ms'"},
+        {UNITS_DURATION, "1", "20ms", "'1ms' ... '1s'"},
+        {UNITS_DURATION, "8", "6h", "'8h' ... '8m'"},
+        {UNITS_SIZE, "4096", "4KiB", "'4096B'"},
+        {UNITS_BANDWIDTH, "1", "10gbit", "'1gbit' ... '1tbit'"},
+        {UNITS_RATIO, "3", "300%", "'300%' ... '3%'"},
     };
     for (uint32_t index = 0; index < ARRAY_COUNT(cases); index++) {
         const struct units_limits limits = {.usual = cases[index].usual, .max = INT64_MAX};
         struct err err = {0};
         int64_t value = 0;
         CHECK(!units_read(cases[index].family, cases[index].text, &limits, &value, NULL, &err));
-        const char *fix = strstr(err.text, "write");
-        CHECK_TEXT(fix != NULL ? fix : err.text, cases[index].fix);
+        CHECK_SNAPSHOT(err.text, cases[index].fix);
+        const bool is_only_fix = strstr(cases[index].fix, "...") == NULL;
+        CHECK_EQUAL(err.suggestion[0] != '\0', is_only_fix);
     }
     const struct units_limits small = {.usual = "2", .min = 1, .max = 16};
     struct err err = {0};

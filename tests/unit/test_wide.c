@@ -3,6 +3,7 @@
  * A simulation of a thousand nodes: faults affect the specified nodes and cut the specified links.
  * Each node greets the next one, and the one opposite it on the ring. */
 #include "tests/unit/scripted_model.h"
+#include "tests/unit/snapshot.h"
 
 #include "sim/worker/trace_format.h"
 
@@ -104,7 +105,7 @@ TEST(wide, of_many_names_the_first_are_told)
     CHECK_TEXT(text_of(&text), "n1,n2 | n3");
     text_clear(&text);
     trace_add_target(&text, "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q | z");
-    CHECK_TEXT(text_of(&text), "a,b,c,... (17 nodes) | z");
+    CHECK_SNAPSHOT(text_of(&text), "a,b,c,...", "17", " | z");
     text_release(&text);
 }
 

@@ -5,6 +5,7 @@
  * competing for a CPU. */
 #include "sim/worker/pool.h"
 #include "tests/unit/scripted_model.h"
+#include "tests/unit/snapshot.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -195,7 +196,7 @@ TEST(workers, what_the_machine_refuses_twice_is_no_result_but_an_error_with_the_
     struct err err = {0};
     CHECK(!run_seeds(boot_refused, &outcomes, 1, false, &err));
     CHECK_EQUAL(err.code, ERR_SYSTEM);
-    CHECK(strstr(err.text, "seed 0x0000000000000002 of 'fixture' with size=1") != NULL);
+    CHECK_MENTIONS(err.text, "0x0000000000000002", "'fixture'", "size=1");
     CHECK(strstr(err.text, "no room for 7 blocks") != NULL);
     CHECK_EQUAL(shared->boots[2], 2);
     CHECK_EQUAL(outcomes.delivered, 2);
