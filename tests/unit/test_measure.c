@@ -68,7 +68,7 @@ static void take(struct measures *measures)
                                            .step_count = ARRAY_COUNT(steps),
                                            .words = words,
                                            .word_count = ARRAY_COUNT(words)};
-    measure_takes.on_complete(&measures->all[MEASURE_takes], &operation);
+    measure_redeliveries.on_complete(&measures->all[MEASURE_redeliveries], &operation);
 }
 
 /* Of four shards the first answers all, the second one of three in time, the third nothing, and the
