@@ -10,8 +10,8 @@ A case is "=== NAME", the file, "--- expect", and these lines:
   error: ID[: DATA]  an error with which the file is refused
   kind: KIND         passed to the command
 
-DATA are keys, names and numbers, separated by " ... ". They never quote a sentence. snapshots/KIND.txt holds the wording
-of the comments and errors, and SQUALL_UPDATE_SNAPSHOTS=1 rewrites it.
+DATA are keys, names and numbers, separated by " ... ". They never quote a sentence. snapshots/KIND.txt holds the
+wording of the comments and errors, and SQUALL_UPDATE_SNAPSHOTS=1 rewrites it.
 
 Every scenario must be valid, and every omission must be expected. tests/unit/test_import.c mutates the same files."""
 
@@ -69,12 +69,13 @@ def meets(expected: str, items: list[tuple[str, str]]) -> list[tuple[str, str]]:
 
 
 def omissions(result: 'subprocess.CompletedProcess[str]') -> list[tuple[str, str]]:
-    """Line numbers and text of the settings that were not imported. They are listed first, and stderr has their count."""
+    """Line numbers and text of the settings that were not imported. They come first, and stderr counts them."""
     count = re.search(r'(?m)^squall: \D*(\d+)', result.stderr)
     return re.findall(r'(?m)^#   \w+ ([-\d, ]+): (.*)', result.stdout)[:int(count[1]) if count else 0]
 
 
-def mismatches(squall: str, result: 'subprocess.CompletedProcess[str]', expected: list[tuple[str, str]]) -> Iterator[str]:
+def mismatches(squall: str, result: 'subprocess.CompletedProcess[str]',
+               expected: list[tuple[str, str]]) -> Iterator[str]:
     """The expectations that the scenario in out.yaml does not meet."""
     tree = yaml.safe_load(result.stdout)
     missed = omissions(result)
@@ -105,7 +106,8 @@ def problems(squall: str, name: str, lines: list[str], wording: list[str]) -> It
     result = call('env', 'SQUALL_DIAGNOSTICS=diagnostics.json', squall, 'import', *kind, name)
     with open('diagnostics.json', encoding='utf-8') as file:
         found = [(item['id'], f"{item['line']}: {item['message']}") for item in json.load(file)['diagnostics']]
-    wording += [f'=== {name}', *(line for line in result.stdout.splitlines() if '#' in line), *result.stderr.splitlines()]
+    wording += [f'=== {name}', *(line for line in result.stdout.splitlines() if '#' in line)]
+    wording += result.stderr.splitlines()
     errors = [value for path, value in expected if path == 'error']
     if result.returncode != (2 if errors else 0) or not all(meets(error, found) for error in errors):
         yield f'exit {result.returncode}: {found}'
