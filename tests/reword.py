@@ -34,6 +34,7 @@ EXCEPTIONS = (
     (r"sim/input/source\.c|analysis/check/statement\.c", r"^mapping values|^no such |^expected ':'$",
      "matches libyaml and SQLite"),
     (r"sim/input/|sim/cli/main\.c", r"^( [\w.]+)+ $", "lists of keys and of commands, and the syntax of predicates"),
+    (r"sim/cli/new/templates\.def", r"^Will it|^Does my store", "`squall new` accepts these questions as names"),
     (r"reports/", r"participant ", "Mermaid syntax"),
     (r"sim/import/script\.c", r"^(as|if|for) [A-Za-z ]+$", "JavaScript keywords"),
     (r"sim/input/schema_docs\.c", r"^\d.*\|", "spellings of values that squall reads"),

@@ -24,7 +24,7 @@ for scenario in "$@"; do
         ./*) program=$(sed -n '1s/.*env //p' "$(dirname "$scenario")/$program") ;;
         esac
         missing=''
-        command -v "$program" >/dev/null || missing="$program is not installed"
+        command -v "$program" >/dev/null || missing="$program is not installed" # not squall's wording
         "$squall" list models | grep -q '^process ' || missing='the build omits the model process'
         if [ -n "$missing" ]; then
             skip "$scenario" "$missing"

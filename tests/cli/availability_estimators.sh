@@ -1,3 +1,4 @@
+#!/bin/bash
 # Estimators for lifetimes that are not exponential, and the determinism of each estimator.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

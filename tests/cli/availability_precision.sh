@@ -1,3 +1,4 @@
+#!/bin/bash
 # Estimates that stop when they are precise enough, and differences between configurations.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

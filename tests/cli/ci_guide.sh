@@ -7,7 +7,7 @@
 guide=$root/docs/guides/ci.md
 mkdir -p ci/scenarios installed/bin installed/lib/squall
 squall new redis-sentinel ci/scenarios/redis-sentinel.yaml >/dev/null
-if lacks_programs ci/scenarios/redis-sentinel.yaml; then
+if ! command -v redis-server >/dev/null || lacks_programs ci/scenarios/redis-sentinel.yaml; then
     skip "$topic" 'Redis or its Python client is not installed'
     finish
     exit

@@ -1,3 +1,4 @@
+#!/bin/bash
 # Clients that break `protocol: client`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,3 +1,4 @@
+#!/bin/bash
 # Every workload through `protocol: client`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall pinpoint` finds the moment that decides a failure.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall shrink`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -6,7 +7,7 @@ expect 1 'no-lost-acked-write' -- squall run -q lossy.yaml --out lossy
 expect 0 ' 1, [a-z]+ 1, [a-z]+ 1, [a-z]+ [0-9]+ms$' '^squall replay small.yaml --seed [0-9]+$' -- \
     squall shrink lossy -j2 -o small.yaml
 line=$(sed -n 's/^\(squall replay .*\)/\1/p' "$log")
-expect 1 'FAIL +no-lost-acked-write' -- $line
+expect 1 'FAIL +no-lost-acked-write' -- typed "$line"
 expect_outcome 1 '[.faults[] | [.name, .action, .strikes]] == [["blackout", "power-loss", 1]]' '[.checks[].name] == ["no-lost-acked-write"]' -- \
     squall run small.yaml --out small
 shows '!warning'

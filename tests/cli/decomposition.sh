@@ -1,3 +1,4 @@
+#!/bin/bash
 # The estimator `decompose`: downtime from separately simulated failures.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -84,6 +85,7 @@ snapshot too-few-nodes
 expect 2 @conflicting-options -- squall replay parts.yaml --episode quorum-lost:1-0 --stop-before-failure
 expect 2 @invalid-value "'leader-lost:2-3'" -- squall replay parts.yaml --episode leader-lost:2-3
 expect 2 @conflicting-options -- squall replay parts.yaml --episode quorum-lost:1-0 --arm control
+# shellcheck disable=SC2086 # an option and its value
 for other in '--episode quorum-lost:1-0' '--arm control' --stop-before-failure '--until 1s' '--until 5' '--record r'; do
     expect 2 @conflicting-options "42/3/0/1 .* ${other%% *} " -- \
         squall replay parts.yaml --seed 42/3/0/1 $other

@@ -1,3 +1,4 @@
+#!/bin/bash
 # The template `zones` with real code.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

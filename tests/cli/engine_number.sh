@@ -23,12 +23,12 @@ expect 0 '6 passed, 0 failed' -- $golden check "$fake"
 expect 0 'the engine has number 2' -- env changed=00000000000000aa $golden record "$fake"
 expect 0 '6 passed, 0 failed' -- env changed=00000000000000aa $golden check "$fake"
 printf 'c.yaml 3 4s 000000000000000b\n' >>engine/tests/golden/digests.txt
-expect 1 'number of the engine' -- env changed=00000000000000aa $golden check "$fake"
+expect 1 'number of the engine' -- env changed=00000000000000aa $golden check "$fake" # not squall's wording
 expect 0 'the engine keeps number 2' -- env changed=00000000000000aa $golden record "$fake"
 expect 0 '8 passed, 0 failed' -- env changed=00000000000000aa $golden check "$fake"
 sed -i 's/NUMBER 2/NUMBER 3/' engine/sim/core/engine.h
-expect 1 'number of the engine' -- env changed=00000000000000aa $golden check "$fake"
+expect 1 'number of the engine' -- env changed=00000000000000aa $golden check "$fake" # not squall's wording
 sed -i "s/^# engine 2 \\(.*\\)/&\n# engine 3 \\1/" engine/tests/golden/digests.txt
-expect 1 'digests of its own' -- env changed=00000000000000aa $golden check "$fake"
+expect 1 'digests of its own' -- env changed=00000000000000aa $golden check "$fake" # not squall's wording
 
 finish

@@ -1,3 +1,4 @@
+#!/bin/bash
 # The protocol `etcd` with a real server.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -6,7 +6,7 @@
 # unread CHECK [COUNTS]: a filter. The message counts the keys without a value, and all keys.
 unread()
 {
-    echo "claim(\"$1\") | .gap == \"missing-evidence\" and (.message | test(\"\\\\b${2:-[0-9]+ [a-z]+ [0-9]+} \"))"
+    printf 'claim("%s") | .gap == "missing-evidence" and (.message | test(" %s "))' "$1" "${2:-[0-9]+ [a-z]+ [0-9]+}"
 }
 
 # Every line of the list names the evidence of its check.

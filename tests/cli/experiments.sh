@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall tip` and `squall recovery`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

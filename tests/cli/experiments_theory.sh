@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall tip` and `squall recovery` agree with closed forms.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

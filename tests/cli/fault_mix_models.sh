@@ -1,3 +1,4 @@
+#!/bin/bash
 # `faultMix` with every built-in model.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -1,3 +1,4 @@
+#!/bin/bash
 # `faultMix` finds libraft's bugs.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

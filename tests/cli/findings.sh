@@ -18,7 +18,7 @@ accepted='[.findings[] | select(.accepted).signature] | sort'
 
 expect_outcome 1 "signatures == [\"common\", \"$compact\", \"$recover\", \"rare\"]" "finding(\"$recover\").first_in == 0" \
     '([.findings[].first_in] | add) == .failing' -- squall run two.yaml --format junit=all.xml
-snapshot causes sed -n '/^    common: /,$p'
+snapshot causes sed -n "/^    common: /,\$p"
 db=out/two/results.sqlite
 rare_runs=$(rows $db "SELECT count(*) FROM violation WHERE invariant='rare'")
 json "$json" "finding(\"rare\") | .first_in > 0 and is({runs: $rare_runs,

@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall replay --git` for the shipped stores, and for a large file.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

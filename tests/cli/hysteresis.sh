@@ -1,3 +1,4 @@
+#!/bin/bash
 # `squall hysteresis`.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -13,7 +14,7 @@ loop_digest=$(digest_of "$log")
 expect_replay 0 .identical -- typed "$(grep -om 1 'squall replay .*' "$log")"
 expect 0 "$loop_digest" -- squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 -j1
 stored out/hysteresis-hysteresis 'SELECT sum(runs) FROM shard' 2
-holds 'hysteresis: a picture for each cell' [ "$(ls out/hysteresis-hysteresis/report/img | grep -c hysteresis-)" -eq 2 ]
+holds 'hysteresis: a picture for each cell' [ "$(find out/hysteresis-hysteresis/report/img -name 'hysteresis-*' | wc -l)" -eq 2 ]
 holds 'hysteresis: its data' grep -q '^310,0,0,' out/hysteresis-hysteresis/report/data/hysteresis-1-up.csv
 cp -r out/hysteresis-hysteresis/report first-loop
 expect 0 'index.html' -- squall report out/hysteresis-hysteresis

@@ -77,7 +77,7 @@ system: {model: process, nodes: 2, options: {command: [sleep], protocol: none, a
 seeds: 1
 END
 expect 3 @unknown-node "'node3'.* n1 .* n2" 'accept: \[unknown-node: node3\]' '!unknown-node: n1' \
-    -- squall run program.yaml --allow-processes
+    -- squall run program.yaml --allow-processes # not squall's wording
 expect_outcome 0 "$(unmet 'unknown-node: node3' true)" -- squall run program.yaml --allow-processes --set 'accept=[unknown-node: node3]'
 
 # ---------------------------------------------------------------------------------------------- estimates

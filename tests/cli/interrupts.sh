@@ -1,3 +1,4 @@
+#!/bin/bash
 # Campaigns that are interrupted or killed, and resumed.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -20,7 +20,7 @@ expect 0 '"Two lines"' -- summary_of run inherits.yaml -j1
 expect 0 '"Two lines"' -- summary_of run summarized.yaml -j1
 expect 0 '"Two lines"' -- summary_of gate out/tiny
 holds 'a summary changes no run' [ "$(rows out/tiny/results.sqlite 'SELECT count(*) FROM run')" = 4 ]
-expect 0 '!summary|formerName' -- squall check --normalise tiny.yaml
+expect 0 '!summary|formerName' -- squall check --normalise tiny.yaml # not squall's wording
 
 # ---------------------------------------------------------------------------------------------- renaming
 mkdir -p scenarios/topic
@@ -43,7 +43,7 @@ done
 expect 0 '^old$' -- squall completion bash -- squall run ol
 
 printf 'extends: scenarios/topic/old.yaml\nname: child\n' >child.yaml
-expect 0 '^name: child' '!formerName' -- squall check --normalise child.yaml
+expect 0 '^name: child' '!formerName' -- squall check --normalise child.yaml # not squall's wording
 ln -s scenarios/topic/new.yaml current.yaml
 expect 0 '^name: new' -- squall check --normalise current.yaml
 

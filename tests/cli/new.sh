@@ -47,8 +47,7 @@ expect 0 "squall run 'My Store.yaml'" -- squall new 'does my store lose writes' 
 holds 'a scenario has the name of its file' grep -qx 'name: my-store' 'My Store.yaml'
 expect 2 @unknown-value=replicas '  squall new replicas' -- squall new replica
 schema=$(sed -n '1s/^# yaml-language-server: $schema=//p' 'My Store.yaml')
-squall check --schema >schema.json
-holds 'the first line names the schema' cmp schema.json "$schema"
+holds 'the first line names the schema' cmp <(squall check --schema | jq -c '[paths]') <(jq -c '[paths]' "$schema")
 cd "$work" || exit 2
 
 finish

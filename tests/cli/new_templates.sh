@@ -1,3 +1,4 @@
+#!/bin/bash
 # Every template of `squall new` is valid, and comes with its scripts.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

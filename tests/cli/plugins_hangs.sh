@@ -1,3 +1,4 @@
+#!/bin/bash
 # Plugins that never return.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"

@@ -77,7 +77,7 @@ expect 2 @unknown-capacity "'squall calibrate'" -- squall run share.yaml --allow
 # Under overload, requests wait in the sockets. The node's inbox has room for only one.
 expect 0 ' [1-9][0-9][0-9] requests in one read' -- \
     squall replay server.yaml --allow-processes --seed 1 --program-log --set load.app.rate=3000/s \
-    --set system.host.queue.limit=1
+    --set system.host.queue.limit=1 # not squall's wording
 
 sed 's/ready: {port: 6379}, //' server.yaml >unready.yaml
 expect 3 @no-requests '!cpuPer' -- \

@@ -59,7 +59,7 @@ expect 0 '"identical":true' ' 1\.000000 s, recovered' -- \
 # Without roles, the episodes pick any node.
 sed '/roles:/d' takeover.yaml >plain.yaml
 expect 0 ' [0-9.]+ h +6\.305e\+04' '! 3\.153e\+04' -- \
-    squall run plain.yaml --allow-processes --recheck 0% --out plain --set availability.episodes.count=24
+    squall run plain.yaml --allow-processes --recheck 0% --out plain --set availability.episodes.count=24 # not squall's wording
 
 # An outage that outlasts the window is a lower bound, which satisfies no threshold.
 expect_outcome 1 '.downtime[0].seconds_per_year | .value > 3600 and (.high / 3600 | round) == 8766' \

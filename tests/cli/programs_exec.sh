@@ -79,7 +79,7 @@ holds 'the program creates the file outside squall' sh -c './escape && rm escape
 expect 1 'result -13' -- replay --set 'system.options.command=[./escape]'
 for program in escape escape-static; do
     script "env -i \$HOST/$program; LD_PRELOAD= setsid \$HOST/$program"
-    expect 0 'result -13' '!result [0-9]' -- replay
+    expect 0 'result -13' '!result [0-9]' -- replay # not squall's wording
 done
 holds 'no program has written outside its node' [ ! -e escaped ]
 

@@ -34,7 +34,7 @@ run_natively()
 # The probe exits after its checks, so the report quotes its last line.
 expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -pthread -o files "$root/tests/process/files.c"
 expect 0 'all checks passed' -- run_natively
-expect 1 'all checks passed' '!line [0-9]+: errno' '!refused-' -- run_program ./files --seeds 1..3 --recheck 100%
+expect 1 'all checks passed' '!line [0-9]+: errno' '!refused-' -- run_program ./files --seeds 1..3 --recheck 100% # not squall's wording
 
 # ---------------------------------------------------------------------------------------------- files of the host
 mkdir inputs
@@ -83,8 +83,8 @@ expect 1 'data is new' -- read_back cached 'fault, methods: [fsync]'
 expect 1 'data is old' -- read_back evict 'fault, methods: [fsync]'
 expect 1 'data is old' -- read_back direct 'fault, methods: [fsync]'
 expect 1 'data is new' -- read_back cached bitRot
-expect 1 'data is corrupt' -- read_back evict bitRot
-expect 1 'data is corrupt' -- read_back direct bitRot
+expect 1 'data is corrupt' -- read_back evict bitRot # not squall's wording
+expect 1 'data is corrupt' -- read_back direct bitRot # not squall's wording
 expect 1 'data is new' -- read_back 'evict, dirty' bitRot
 
 # ---------------------------------------------------------------------------------------------- databases

@@ -147,7 +147,7 @@ fails_with()
     cause=$1
     shift
     others=$(echo "$causes" | tr '|' '\n' | grep -vxF "$cause" | paste -sd '|')
-    expect 5 "$cause" "!$others" -- replay "$@"
+    expect 5 "$cause" "!$others" -- replay "$@" # not squall's wording
 }
 fails_with 'seccomp filter' ./dynamic env REFUSE=317 like-docker
 fails_with PR_SET_TSC ./dynamic env REFUSE=157,26 like-docker
@@ -156,7 +156,7 @@ compile -shared -o libgone.so -xc /dev/null
 compile -o needy memory.o -L. -Wl,--no-as-needed -lgone
 fails_with 'libgone\.so' ./needy
 expect 5 'libgone' '!libother' -- squall replay node.yaml --allow-processes --out none \
-    --set 'system.options.command=[./needy]' --set system.options.environment.LD_PRELOAD=libother.so
+    --set 'system.options.command=[./needy]' --set system.options.environment.LD_PRELOAD=libother.so # not squall's wording
 compile -o foreign memory.o -Wl,--dynamic-linker=/lib/gone/ld-linux-x86-64.so.2
 fails_with /lib/gone ./foreign
 fails_with 'ulimit -d' "sh, -c, 'ulimit -d 1000; exec \$0', ./dynamic"

@@ -37,7 +37,7 @@ fn main() {
 END
 if command -v go >/dev/null; then
     holds 'Go builds a static program' env CGO_ENABLED=0 go build -o parent-go parent.go
-    expect 0 '/parent-go 2026 .*no such file or directory 1000$' -- replay parent-go
+    expect 0 '/parent-go 2026 .*no such file or directory 1000$' -- replay parent-go # not squall's wording
 else
     skip Go 'go is not installed'
 fi

@@ -14,7 +14,7 @@ END
 # The probe exits after its checks, so the report quotes its last line.
 expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -pthread -o timers "$root/tests/process/timers.c"
 expect 0 'all checks passed' -- timeout 60 ./timers
-expect 1 'all checks passed' '!failed: ' '!refused-' -- squall run timers.yaml --allow-processes -j1 --recheck 100%
+expect 1 'all checks passed' '!failed: ' '!refused-' -- squall run timers.yaml --allow-processes -j1 --recheck 100% # not squall's wording
 
 # An echo server. Each request moves its timeout.
 cat >node.py <<'END'

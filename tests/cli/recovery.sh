@@ -81,7 +81,7 @@ holds 'TAP 13 skips the comparison' grep -q '^ok [0-9]* - storm: baseline: goodp
 expect 0 -- run --set client.retry.maxAttempts=1 --out before --format tap13=good13.tap
 if command -v prove >/dev/null; then
     expect 0 '^Result: PASS' -- prove -e cat good13.tap
-    expect 1 '^Result: FAIL' '!Parse errors' -- prove -e cat worse13.tap
+    expect 1 '^Result: FAIL' '!Parse errors' -- prove -e cat worse13.tap # not squall's wording
 else
     skip 'TAP 13' 'prove is not installed'
 fi

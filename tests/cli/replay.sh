@@ -89,7 +89,7 @@ done
 digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
 expect 0 '  n2       puts$' '  n2       log$' '!  n1  ' -- \
     squall replay prints.yaml --log node=n2,n3 --expect-hash "$digest"
-expect 0 ' [0-9]+  n1       log      puts$' '!^   0.001000000  n1 ' -- squall replay prints.yaml --trace text
+expect 0 ' [0-9]+  n1       log      puts$' '!^   0.001000000  n1 ' -- squall replay prints.yaml --trace text # not squall's wording
 expect 2 @missing-prerequisite '--no-syscalls.*--log' -- squall replay prints.yaml --no-syscalls
 cat >greets.c <<'END'
 #include <unistd.h>

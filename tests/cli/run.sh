@@ -121,7 +121,7 @@ expect 0 'rate=40/s +4 +0 ' 'rate=60/s +4 +0 +[0-9.]+%' -- squall run thresholds
 sed 's/^sweep: .*/sweep: {client.retry.pushback: [ignore, exact]}/' thresholds.yaml >same.yaml
 expect 0 ': pushback=ignore .* pushback=exact ' -- squall run same.yaml --set 'thresholds={}' --out th6
 snapshot identical-configurations grep ': pushback=ignore .* pushback=exact '
-expect 0 '!: rate=40/s .* rate=60/s ' -- squall run thresholds.yaml --out th2 --set 'thresholds={}'
+expect 0 '!: rate=40/s .* rate=60/s ' -- squall run thresholds.yaml --out th2 --set 'thresholds={}' # not squall's wording
 expect_outcome 0 '[.cells[].runs] == [4]' -- \
     squall run thresholds.yaml --out th3 --set 'thresholds={}' --set load.steady.rate=60/s
 
@@ -209,7 +209,7 @@ faults:
 seeds: 1..2
 END
 formats 3 idle.yaml
-expect 3 "\? fault +log \.+ .*'log\*'.* 8 " '!fault +slow' '^UNKNOWN' -- squall run idle.yaml
+expect 3 "\? fault +log \.+ .*'log\*'.* 8 " '!fault +slow' '^UNKNOWN' -- squall run idle.yaml # not squall's wording
 expect 3 "^::warning file=idle.yaml,line=[0-9]+,.*::fault: log: .*'log\*'" '!slow' -- \
     squall run -q idle.yaml --format github
 # while a campaign writes, a gate judges one state of the file: each check has as many runs as the cell

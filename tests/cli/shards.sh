@@ -23,7 +23,7 @@ whole=$(digest_of "$log")
 expect 0 ' 2/3' ' parts/shard-2-of-3/results.sqlite' '!PASS' -- part --shard 2/3
 expect 0 ' 3/3, .*GitLab .CI_NODE_INDEX=3' -- env CI_NODE_INDEX=3 CI_NODE_TOTAL=3 \
     squall run two.yaml --seed 1..20 --out parts --record-only --shard auto
-expect 0 @missing-runs ' 1/3 [^0-9]+ [0-9]+ ' '! 2/3 ' -- squall merge parts
+expect 0 @missing-runs ' 1/3 [^0-9]+ [0-9]+ ' '! 2/3 ' -- squall merge parts # not squall's wording
 snapshot missing-shard
 expect 3 ' 1/3 ' UNKNOWN -- squall gate parts
 expect 0 -- part --shard 1/3 -q

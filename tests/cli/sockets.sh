@@ -24,7 +24,7 @@ checks:
   - always: {invariant: process.runs}
 seeds: 2
 END
-    expect 1 'all checks passed' '!line [0-9]+: .*errno' -- squall run sockets.yaml --allow-processes --restart -j1
+    expect 1 'all checks passed' '!line [0-9]+: .*errno' -- squall run sockets.yaml --allow-processes --restart -j1 # not squall's wording
 }
 
 probe local pause 10s

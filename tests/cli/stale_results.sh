@@ -123,7 +123,7 @@ expect 0 @replaced-results -- squall merge earlier/store
 cp "$merged" before.sqlite
 : >empty.sqlite
 expect 2 @missing-results "'empty.sqlite'" -- squall merge --restart store empty.sqlite
-unchanged 'merge --restart with an empty file'
+unchanged 'merge --restart with an empty file' # not squall's wording
 expect 2 @different-campaign -- squall merge --restart store out/store/shard-1-of-2 earlier/store/shard-2-of-2
 unchanged 'merge --restart with mixed shards'
 expect 5 'results.sqlite' -- sh -c 'ulimit -f 8; squall merge --restart store'
@@ -138,7 +138,7 @@ for table in run run_share run_cost outcome; do
     shard=damaged/shard-2-of-2/results.sqlite
     page=$(rows $shard "SELECT rootpage FROM sqlite_schema WHERE name='$table'")
     dd if=/dev/zero of=$shard bs="$(rows $shard 'PRAGMA page_size')" count=1 seek=$((page - 1)) conv=notrunc status=none
-    expect 2 @corrupt-results "'$shard'" "!'damaged/results" -- squall merge --restart damaged
+    expect 2 @corrupt-results "'$shard'" "!'damaged/results" -- squall merge --restart damaged # not squall's wording
     holds "a damaged table $table leaves the results as they were" cmp damaged/results.sqlite before.sqlite
 done
 

@@ -36,7 +36,7 @@ replays types 3
 expect 0 ' append [0-9]+ .* 0' -- squall trace stored --seed 1 --cell type=queue
 expect 0 ' --model queue$' -- squall history stored --seed 1 --cell type=queue
 expect 0 ' linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
-expect 0 'type: queue' '!recordCount: 1000' -- squall shrink stored --seed 1 --cell type=queue -j1 -q --max-runs 20
+expect 0 'type: queue' '!recordCount: 1000' -- squall shrink stored --seed 1 --cell type=queue -j1 -q --max-runs 20 # not squall's wording
 echo 'sweep: {load.web.workload.updateProportion: [20%, 90%]}' | sweep proportions
 replays proportions 2
 echo 'sweep: {client.retry.preset: [none, aws-standard, envoy]}' | sweep presets

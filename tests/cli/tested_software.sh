@@ -67,7 +67,7 @@ run()
 }
 
 # ---------------------------------------------------------------------------------------------- what was tested
-expect 0 '/deb/usr/bin/store .*store-server 1:2\.4\.10-3\+b1' '!warning' '!/sleep' -- run
+expect 0 '/deb/usr/bin/store .*store-server 1:2\.4\.10-3\+b1' '!warning' '!/sleep' -- run # not squall's wording
 check run.json 'p["store"] == dict(name="store", path=work + "/deb/usr/bin/store", package="store-server", version="1:2.4.10-3+b1",
                                   main=True, other="", cells=[0])'
 check run.json 'p["store-init"]["package"] == "store-server" and not p["store-init"]["main"] and "sleep" in p and "cmp" not in p'

@@ -76,6 +76,6 @@ expect 0 'web \(preset=none\) +1 +1s +none +none +none$' \
     'web \(preset=aws-standard\) +3 +1s +none +50ms .* 20s, jitter +500 tokens$' -- squall run presets.yaml
 sed 's/name: known/name: rates/' known.yaml >rates.yaml
 echo 'sweep: {load.web.rate: [10/s, 20/s]}' >>rates.yaml
-expect 0 '^    web +4 +1s ' '!web \(rate' 'main CPU \(rate=20/s\) +20\.0% ' -- squall run rates.yaml
+expect 0 '^    web +4 +1s ' '!web \(rate' 'main CPU \(rate=20/s\) +20\.0% ' -- squall run rates.yaml # not squall's wording
 
 finish

@@ -15,7 +15,7 @@ expect 0 'api -> store +[0-9]+ +[0-9]+ +4\.00$' -- squall run api-tier.yaml --ou
     --set system.groups.store.options.errors=100% --set metastability=null --set faults=null
 expect 0 '^capacity (99\.[0-9]|10[01])/s' ' 1s, 3 ' '^  - .* (99\.[0-9]|10[01])/s ' -- \
     squall predict api-tier.yaml --set load.users.rate=70/s
-expect 0 '^capacity 50/s' '!^  - .* (50|99\.[0-9]|10[01])/s ' -- squall predict api-tier.yaml --set load.users.rate=7/s --capacity 50/s
+expect 0 '^capacity 50/s' '!^  - .* (50|99\.[0-9]|10[01])/s ' -- squall predict api-tier.yaml --set load.users.rate=7/s --capacity 50/s # not squall's wording
 
 # A short queue rejects most requests of the measurement, but does not change the capacity.
 expect 0 '^    users +(9[789]|10[0-3])[.0-9]*/s +70.0%' -- \

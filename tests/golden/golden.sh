@@ -116,9 +116,9 @@ expect()
     if [ "$1" = "$2" ] && [ -n "$1" ]; then good; else bad "$3: expected $1, got $2"; fi
 }
 expect "$(sed -n 's/^#define ENGINE_NUMBER //p' "$header") $(hash_of "$file")" \
-    "$(sed -n 's/^# engine //p' "$file" | tail -n 1)" "number of the engine and hash of its digests: use \`make golden\`"
+    "$(sed -n 's/^# engine //p' "$file" | tail -n 1)" "number of the engine and hash of its digests: use \`make golden\`" # not squall's wording
 expect "$(grep -c '^# engine ' "$file")" "$(sed -n 's/^# engine [0-9]* //p' "$file" | sort -u | wc -l)" \
-    'each number of the engine has digests of its own'
+    'each number of the engine has digests of its own' # not squall's wording
 cases >"$work/cases"
 while read -r scenario seed until golden libraries; do
     if ! can_run "$scenario" "$libraries"; then

@@ -56,6 +56,7 @@ def tidy_items(build):
     for check in re.findall(r"^ +'([\w-]+)':", table, re.M):
         yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
                      tier='extra' if check in SLOW_TIDY else 'quick', targets=('all',) * (check in ('symbols', 'cycles')))
+    yield script('tidy/patterns', 'tests/patterns.py', tier='quick', targets=())
     yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', targets=())
 
 
