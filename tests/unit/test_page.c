@@ -249,10 +249,10 @@ TEST(page, shows_the_answer_and_an_expected_failure_outside_the_fold)
     struct judged judged;
     stage_open(&stage);
     judge(&judged, EXIT_HELD);
-    judged.outcome.answer.remark = "expected failure reproduced";
+    judged.outcome.answer.remark = "a remark";
     stage.page.outcome = &judged.outcome;
     CHECK(section_outcome(&stage.page, NULL));
-    CHECK(shows(&stage, "PASS: expected failure reproduced <small> ... 0<"));
+    CHECK(shows(&stage, "PASS: a remark <small> ... 0<"));
     CHECK(shows(&stage, "<p class=\"answer\">The answer.</p>\n<details>"));
     stage_close(&stage);
 }

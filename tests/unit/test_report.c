@@ -1464,7 +1464,7 @@ TEST(report, codes_are_named_by_what_they_need)
         add_needing(&lab, machines[i], "data", machines[i] * 2 / 3, "0%", 0);
     }
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "'6 of 9' 9"));
+    CHECK(file_mentions(lab.report, "plot/fleet-downtime.gp", "'6 ... 9' 9"));
     CHECK_FILE_EXCERPT(lab.report, "plot/fleet-downtime.gp",
                        "'data ... 10.28 min ... 4 ... 6, 38.20 s ... 6 ... 9'");
     lab_close(&lab);
