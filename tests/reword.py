@@ -38,13 +38,15 @@ EXCEPTIONS = (
     (r"reports/", r"participant ", "Mermaid syntax"),
     (r"sim/import/script\.c", r"^(as|if|for) [A-Za-z ]+$", "JavaScript keywords"),
     (r"sim/input/schema_docs\.c", r"^\d.*\|", "spellings of values that squall reads"),
+    (r"reports/html/", r"^no long$", "CSS classes"),
     (r"reports/tap\.c", r"^not $", "TAP syntax"),
     (r"sim/debug/disk_history\.c", r"\nfrom ", "commands of git fast-import"),
 )
 
 SQL = r"\b(SELECT|FROM|WHERE|INSERT|CREATE|UPDATE|DELETE|PRAGMA|JOIN|VALUES|AND|AS|BY|CASE|WHEN|THEN|INTEGER|TEXT)\b"
 GNUPLOT = (r"(^|\n) ?(set|unset|s?plot) |\b(linecolor|linewidth|linestyle|textcolor|notitle|rotate by|using [\d(%])"
-           r"|\b(at|from|to) (graph|screen|first)\b|\bwith (yerror|lines\b|points\b|boxes|filledcurves|labels|steps\b)")
+           r"|\b(at|from|to) (graph|screen|first)\b"
+           r"|\bwith (yerror|lines\b|linespoints|points\b|boxes|filledcurves|labels|steps\b)")
 YAML = r"(^|\n) *(squall: \d|- (run|uses): |kind: |apiVersion: )|^\w+ [<>]=? \d"
 SCRIPT = r"function ?\w*\(|=>|\b(const|var|let) \w+ ?=|[{;][a-z-]+:\S|\$\(|^#!"
 CODE = re.compile("|".join((GNUPLOT, SQL, YAML, SCRIPT)))
