@@ -162,14 +162,14 @@ replay()
 expect 1 -- replay
 check replay.json 'd["identical"] and d["failure_recurred"] and d["expected_digest"] == d["digest"] and not changes'
 expect 0 -- replay --stop-before-failure
-expect 0 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
+expect 0 -- sh -c "${command/ replay / trace }"
 
 rm mode
 expect 4 " $work/mode" -- replay
 snapshot failure-did-not-recur no_numbers
 check replay.json "changes == {('file', '$work/mode'): ('present', 'missing')}"
 check replay.json 'd["failure_recurred"] is d["identical"] is d["nondeterministic"] is False and d["stored"]["reason"] == "process.runs"'
-expect 4 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
+expect 4 -- sh -c "${command/ replay / trace }"
 expect 0 -- replay --bisect
 # Without the expected digest, the exit status is that of the replay itself.
 expect 0 -- sh -c 'squall replay ci --allow-processes --format json --log all >replay.json'

@@ -32,24 +32,31 @@ static void *doze(void *nothing)
 }
 static void *sleep_on(void *nothing)
 {
-    while (nothing == NULL) sleep(1);
+    while (nothing == NULL)
+        sleep(1);
     return nothing;
 }
 int main(int count, char **words)
 {
     pthread_t thread;
-    for (long i = 0; i < 4; i++) pthread_create(&thread, NULL, work, (void *)i);
-    for (int i = 0; i < 1000; i++) poll(NULL, 0, 1);
+    for (long i = 0; i < 4; i++)
+        pthread_create(&thread, NULL, work, (void *)i);
+    for (int i = 0; i < 1000; i++)
+        poll(NULL, 0, 1);
     pthread_create(&thread, NULL, sleep_on, NULL);
     pthread_cancel(thread);
     pthread_join(thread, NULL);
     pthread_create(&thread, NULL, doze, NULL);
     pthread_join(thread, NULL);
-    struct timespec now; /* who asks often for the time, and works meanwhile, does not wait for it to pass */
-    for (int i = 0; i < 30000; i++) getppid() > 0 && clock_gettime(CLOCK_MONOTONIC, &now);
-    if (fopen("/proc/interrupts", "r") != NULL || fopen("/sys/class/net/lo/mtu", "r") != NULL) return 4;
+    struct timespec
+        now; /* who asks often for the time, and works meanwhile, does not wait for it to pass */
+    for (int i = 0; i < 30000; i++)
+        getppid() > 0 && clock_gettime(CLOCK_MONOTONIC, &now);
+    if (fopen("/proc/interrupts", "r") != NULL || fopen("/sys/class/net/lo/mtu", "r") != NULL)
+        return 4;
     printf("%s on %d is tired\n", words[0], sched_getcpu());
     fflush(stdout);
-    while (count < 2) poll(NULL, 0, 1);
+    while (count < 2)
+        poll(NULL, 0, 1);
     return 3;
 }
