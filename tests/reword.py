@@ -48,7 +48,7 @@ GNUPLOT = (r"(^|\n) ?(set|unset|s?plot) |\b(linecolor|linewidth|linestyle|textco
            r"|\b(at|from|to) (graph|screen|first)\b"
            r"|\bwith (yerror|lines\b|linespoints|points\b|boxes|filledcurves|labels|steps\b)")
 YAML = r"(^|\n) *(squall: \d|- (run|uses): |kind: |apiVersion: )|^\w+ [<>]=? \d"
-SCRIPT = r"function ?\w*\(|=>|\b(const|var|let) \w+ ?=|[{;][a-z-]+:\S|\$\(|^#!"
+SCRIPT = r"function ?\w*\(|=>|\b(const|var|let) \w+ ?=|[{;][a-z-]+:\S|\$\(|^#!|COMP_LINE"
 CODE = re.compile("|".join((GNUPLOT, SQL, YAML, SCRIPT)))
 
 WORDS = """
