@@ -7,7 +7,11 @@
 guide=$root/docs/guides/ci.md
 mkdir -p ci/scenarios installed/bin installed/lib/squall
 squall new redis-sentinel ci/scenarios/redis-sentinel.yaml >/dev/null
-if ! command -v redis-server >/dev/null || lacks_programs ci/scenarios/redis-sentinel.yaml; then
+is_missing()
+{
+    squall run "$1" --allow-processes --time-budget 0s --out probe --format json 2>/dev/null | grep -q '"id":"missing-program"'
+}
+if ! command -v redis-server >/dev/null || is_missing ci/scenarios/redis-sentinel.yaml; then
     skip "$topic" 'Redis or its Python client is not installed'
     finish
     exit

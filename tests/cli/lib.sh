@@ -317,12 +317,6 @@ typed()
     sh -c "${1:?} \"\$@\"" sh "${@:2}"
 }
 
-# lacks_programs SCENARIO: is a program that the scenario requires not installed?
-lacks_programs()
-{
-    squall check "$1" --allow-processes --format json 2>/dev/null | grep -q '"id":"missing-program"'
-}
-
 # broken_plugin: builds broken.so for broken.yaml.
 broken_plugin()
 {

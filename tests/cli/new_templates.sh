@@ -7,12 +7,7 @@ newest=$(squall explain squall | sed -n 's/^ *range: 1 [a-z]* //p')
 for template in $(squall new | awk '$1 == "squall" {print $3}'); do
     squall new "$template" "listed-$template.yaml" >/dev/null
     holds "$template has the newest format version" grep -qx "squall: $newest" "listed-$template.yaml"
-    # Templates of real servers are valid without the servers.
-    if lacks_programs "listed-$template.yaml"; then
-        expect 0 ': valid' -- squall check "listed-$template.yaml"
-    else
-        expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
-    fi
+    expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
     for source in "$root"/scenarios/servers/*; do
         script=$(basename "$source")
         if grep -qF "./$script" "listed-$template.yaml"; then
