@@ -37,6 +37,7 @@ EXCEPTIONS = (
     (r"sim/cli/new/templates\.def", r"^Will it|^Does my store", "`squall new` accepts these questions as names"),
     (r"reports/", r"participant ", "Mermaid syntax"),
     (r"sim/import/script\.c", r"^(as|if|for) [A-Za-z ]+$", "JavaScript keywords"),
+    (r"sim/cli/synonyms\.def", "", "words that users search for"),
     (r"sim/input/schema_docs\.c", r"^\d.*\|", "spellings of values that squall reads"),
     (r"reports/html/", r"^no long$", "CSS classes"),
     (r"reports/tap\.c", r"^not $", "TAP syntax"),
