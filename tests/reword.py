@@ -38,6 +38,7 @@ EXCEPTIONS = (
     (r"reports/", r"participant ", "Mermaid syntax"),
     (r"sim/import/script\.c", r"^(as|if|for) [A-Za-z ]+$", "JavaScript keywords"),
     (r"sim/cli/synonyms\.def", "", "words that users search for"),
+    (r"sim/search/shrink\.[ch]", r"^# |^\0 '%s', seed", "the first line marks a file that squall shrink may replace"),
     (r"sim/input/schema_docs\.c", r"^\d.*\|", "spellings of values that squall reads"),
     (r"reports/html/", r"^no long$", "CSS classes"),
     (r"reports/tap\.c", r"^not $", "TAP syntax"),
