@@ -17,9 +17,10 @@ chmod 755 "$copy"
 
 git ls-files -zco --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$copy"
 git -C "$copy" init -q && git -C "$copy" add -A || exit 2
-mkdir "$copy/build"
+mkdir -p "$copy/build/original"
+find "$build" -maxdepth 1 -type f -exec cp -t "$copy/build/original" {} +
 ln -s "$PWD/build/servers" "$build/../share" "$copy/build"
-holds 'the build is reworded' tests/reword.py "$build" "$copy/build/release"
+tests/reword.py "$copy/build/original" "$copy/build/release" || exit 2
 cd "$copy" || exit 2
 # This is `make docs`, which would build squall again.
 for page in $(build/release/squall list pages | cut -d ' ' -f 1); do

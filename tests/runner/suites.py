@@ -55,7 +55,8 @@ def tidy_items(build):
     table = re.search(r'^ *checks = \{$(.*?)^ *\}', (ROOT / 'tests/tidy/tidy.py').read_text(), re.M | re.S)[1]
     for check in re.findall(r"^ +'([\w-]+)':", table, re.M):
         yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
-                     tier='extra' if check in SLOW_TIDY else 'quick', targets=('all',) * (check in ('symbols', 'cycles')))
+                     tier='extra' if check in SLOW_TIDY else 'quick',
+                     targets=('all',) * (check in ('symbols', 'cycles')))
     yield script('tidy/patterns', 'tests/patterns.py', tier='quick', targets=())
     yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', targets=())
 
