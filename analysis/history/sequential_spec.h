@@ -26,11 +26,11 @@ struct sequential_spec_ends {
 struct sequential_spec {
     const struct op_history *op_history;
     struct sequential_spec_cell *cells; /* by key */
-    uint32_t *habits;           /* by key: the step kinds used on it, bits 1 << enum sq_step_kind */
-    uint32_t *seen;             /* by key: length of the longest list that was read */
+    uint32_t *habits; /* by key: the step kinds used on it, bits 1 << enum sq_step_kind */
+    uint32_t *seen;   /* by key: length of the longest list that was read */
     struct sequential_spec_ends *ends; /* by key */
-    uint32_t *element_of;       /* by step: APPEND and INCLUDE */
-    uint32_t *ranked;           /* keys in order of their numbers, for SCAN; NULL: there is none */
+    uint32_t *element_of;              /* by step: APPEND and INCLUDE */
+    uint32_t *ranked; /* keys in order of their numbers, for SCAN; NULL: there is none */
     uint32_t *rank_of;
     int64_t *items;
     bool has_learned;    /* observed list contents constrain the steps */

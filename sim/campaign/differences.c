@@ -31,9 +31,9 @@ struct search {
     const struct run_spec *spec;
     struct arena *arena;
     struct vec *differences;
-    struct vec files;    /* struct stored_file */
-    struct vec programs; /* struct named_program */
-    struct map hashes;   /* for inputs_state */
+    struct vec files;             /* struct stored_file */
+    struct vec programs;          /* struct named_program */
+    struct map hashes;            /* for inputs_state */
     const char *directory;        /* directory of the scenario file */
     const char *stored_directory; /* the same for the stored run; NULL: unknown */
 };

@@ -12,10 +12,10 @@
 #include "sim/input/plan.h"
 
 struct shard_merge {
-    uint64_t added;   /* runs */
-    uint64_t known;   /* runs that were already present */
+    uint64_t added;         /* runs */
+    uint64_t known;         /* runs that were already present */
     uint64_t of_other_cpus; /* as in struct merge */
-    uint64_t dropped; /* surplus runs: a gate has decided, or estimates are precise enough */
+    uint64_t dropped;       /* surplus runs: a gate has decided, or estimates are precise enough */
     uint64_t asked;
     uint64_t missing;
     char digest[17];

@@ -11,7 +11,7 @@
 
 struct keys {
     uint32_t count;
-    struct zipf ranked;         /* count is 0 if unused */
+    struct zipf ranked;              /* count is 0 if unused */
     struct scrambled_zipf scrambled; /* count is 0 if unused */
 };
 

@@ -59,7 +59,8 @@ static void *acknowledge(void *argument)
     return NULL;
 }
 
-/* The reader looks 1 ms after each acknowledgment, so no order of the threads alone shows the bug. */
+/* The reader looks 1 ms after each acknowledgment, so no order of the threads alone shows the bug.
+ */
 static void race(void)
 {
     static int ends[2];

@@ -10,7 +10,7 @@
 
 #define STORE_THAT_WAITS(interval, nodes, options)                                                 \
     "system:\n  model: tree\n  nodes: " nodes "\n  options: {interval: " interval ", " options "}" \
-                                                                                               "\n"
+    "\n"
 #define STORE(nodes, options) STORE_THAT_WAITS("100ms", nodes, options)
 
 #define LOAD(workload)                                                                             \

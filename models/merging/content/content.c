@@ -30,11 +30,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define POINTER       "newest" /* file on non-publishers; not a ref, since they lack objects */
-#define CACHED        256      /* objects */
-#define READS_MAX     10000
-#define JOBS_MAX      10000
-#define REMEMBERED    1000 /* commits that are searched for sessions */
+#define POINTER    "newest" /* file on non-publishers; not a ref, since they lack objects */
+#define CACHED     256      /* objects */
+#define READS_MAX  10000
+#define JOBS_MAX   10000
+#define REMEMBERED 1000 /* commits that are searched for sessions */
 
 /* Fields in the commit message of an update. */
 #define MESSAGE_SESSION   "session "

@@ -40,13 +40,28 @@ static const char *const foreign[] = {
     "sysinfo", "getloadavg", "sched_getaffinity", "sched_getcpu", "getppid"};
 
 /* These calls are simulated only for plugins built with a newer header. */
-static const char *const hosted[] = {
-    "open", "open64", "openat", "creat", "fopen", "fopen64", "opendir", "mkstemp", "unlink",
-    "rename", "poll", "select", "getenv", "getpid", "gethostname", "localtime", "pthread_create",
-    "pthread_cond_timedwait", "sem_timedwait", "link", "linkat", "symlink", "symlinkat", "chdir",
-    "fchdir", "sendfile", "sendfile64", "copy_file_range", "statfs", "statfs64", "fstatfs",
-    "renameat", "renameat2", "mkdirat", "faccessat", "preadv", "preadv64", "pwritev", "pwritev64",
-    "sync", "syncfs", "fallocate", "fallocate64"};
+static const char *const hosted[] = {"open",           "open64",
+                                     "openat",         "creat",
+                                     "fopen",          "fopen64",
+                                     "opendir",        "mkstemp",
+                                     "unlink",         "rename",
+                                     "poll",           "select",
+                                     "getenv",         "getpid",
+                                     "gethostname",    "localtime",
+                                     "pthread_create", "pthread_cond_timedwait",
+                                     "sem_timedwait",  "link",
+                                     "linkat",         "symlink",
+                                     "symlinkat",      "chdir",
+                                     "fchdir",         "sendfile",
+                                     "sendfile64",     "copy_file_range",
+                                     "statfs",         "statfs64",
+                                     "fstatfs",        "renameat",
+                                     "renameat2",      "mkdirat",
+                                     "faccessat",      "preadv",
+                                     "preadv64",       "pwritev",
+                                     "pwritev64",      "sync",
+                                     "syncfs",         "fallocate",
+                                     "fallocate64"};
 
 struct search {
     struct vec names; /* const char * */
