@@ -37,6 +37,7 @@
 #define PHRASE_STDERR    "its stderr: "
 #define PHRASE_NO_STDERR "its stderr is empty"
 
+#define PHRASE_NAME_END      "' failed"
 #define PHRASE_BAD_ASSERTION "malformed assertion line: %s"
 #define PHRASE_NOT_OBJECT    "it is not a JSON object"
 #define PHRASE_NOT_BOOLEAN   "'hit', 'must_hit' and 'condition' must be true or false"

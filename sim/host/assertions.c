@@ -76,7 +76,11 @@ static void report_failure(struct sq_env *env, const char *assertion, const char
     (void)snprintf(text, sizeof(text), "the assertion '%s' failed%s%s%s%s%s%s", message,
                    has_file ? " at " : "", file, has_file && line[0] != '\0' ? ":" : "",
                    has_file ? line : "", details[0] != '\0' ? ": " : "", details);
-    violate(env, message, text);
+    char name[MESSAGE_SIZE]; /* released signatures end before these words */
+    const char *end = strstr(message, PHRASE_NAME_END);
+    (void)snprintf(name, sizeof(name), "%.*s", end != NULL ? (int)(end - message) : MESSAGE_SIZE,
+                   message);
+    violate(env, name, text);
 }
 
 static bool is_boolean(const char *value)

@@ -197,10 +197,14 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
     struct run_result result;
     result_init(&result);
     const bool is_done = fork_run(search, &copy, load, spec->cpu_limit_ns, &result);
+    const bool has_failed = !is_done && result.verdict == VERDICT_ERROR;
     const bool is_cut = result.is_cut;
     const bool is_unbounded = result.verdict == VERDICT_UNKNOWN;
     *per_1000s = is_done && !is_cut ? (int64_t)result.ok : 0;
     result_release(&result);
+    if (has_failed) {
+        return err_set(err, ERR_SYSTEM, "squall could not measure the capacity");
+    }
     if (!is_done || is_cut) {
         return err_set(err, ERR_INPUT, "the capacity measurement %s",
                        is_done ? "exceeded time.cpuLimit" : "crashed, hung or was interrupted");

@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/bug.h"
 #include "sim/host/node.h"
+#include "sim/spec/program.h"
 #include "sim/worker/checker_guard.h"
 #include "sim/worker/symbol.h"
 
@@ -40,6 +41,7 @@ struct scene {
     uint32_t count;
     struct symbol frames[NAMES_MAX]; /* of the code under test */
     struct symbol own;               /* squall's innermost function, if `is_squall` */
+    bool is_in_callback; /* that function has called through a pointer, and left no frame above */
 };
 
 /* Writes ": f in libx.so, called by g, h" with at most `count` functions. */
@@ -59,6 +61,22 @@ static void describe(const struct scene *scene, uint32_t count, char *text, size
     }
 }
 
+#if defined(__x86_64__)
+#define PLACE(context) ((uintptr_t)(context)->uc_mcontext.gregs[REG_RIP])
+/* After a call to an invalid address, the return address is on top of the stack. */
+#define CALLER(context) (*(void **)(context)->uc_mcontext.gregs[REG_RSP])
+/* Is the instruction before a return address a call of a named function, also through the GOT? */
+#define FOLLOWS_DIRECT_CALL(code) ((code)[-5] == 0xe8 || ((code)[-6] == 0xff && (code)[-5] == 0x15))
+#elif defined(__aarch64__)
+#define PLACE(context)            ((uintptr_t)(context)->uc_mcontext.pc)
+#define CALLER(context)           ((void *)(context)->uc_mcontext.regs[30])
+#define FOLLOWS_DIRECT_CALL(code) (((code)[-1] & 0xfc) == 0x94)
+#else
+#define PLACE(context)            ((uintptr_t)0)
+#define CALLER(context)           NULL
+#define FOLLOWS_DIRECT_CALL(code) true
+#endif
+
 /* `has_said`: the code has asked squall to end it, so squall's frames on top of it do not count. */
 static void look_at(struct scene *scene, void *const *frames, int count, bool has_said)
 {
@@ -69,6 +87,7 @@ static void look_at(struct scene *scene, void *const *frames, int count, bool ha
         symbol_find((uintptr_t)frames[i] - (i > 0 ? 1 : 0), &symbol);
         if (symbol.owner == SYMBOL_SQUALL && !is_decided) {
             *scene = (struct scene){.is_squall = true, .own = symbol};
+            scene->is_in_callback = i > 0 && !FOLLOWS_DIRECT_CALL((const uint8_t *)frames[i]);
         }
         const bool is_code = symbol.owner == SYMBOL_CODE && symbol.file[0] != '\0';
         is_decided = is_decided || scene->is_squall || (is_code && !symbol.is_dependency);
@@ -78,18 +97,6 @@ static void look_at(struct scene *scene, void *const *frames, int count, bool ha
         }
     }
 }
-
-#if defined(__x86_64__)
-#define PLACE(context) ((uintptr_t)(context)->uc_mcontext.gregs[REG_RIP])
-/* After a call to an invalid address, the return address is on top of the stack. */
-#define CALLER(context) (*(void **)(context)->uc_mcontext.gregs[REG_RSP])
-#elif defined(__aarch64__)
-#define PLACE(context)  ((uintptr_t)(context)->uc_mcontext.pc)
-#define CALLER(context) ((void *)(context)->uc_mcontext.regs[30])
-#else
-#define PLACE(context)  ((uintptr_t)0)
-#define CALLER(context) NULL
-#endif
 
 static void look(struct scene *scene, const ucontext_t *context, bool has_said)
 {
@@ -217,8 +224,10 @@ static void on_crash(int number, const siginfo_t *info, const ucontext_t *contex
         snprintf(what, sizeof(what), "died of SIG%s", sigabbrev_np(first_number));
         end_guest(what, &scene);
     }
-    /* A recursion of the code under test may overflow the stack in one of squall's functions. */
-    if (is_node && (!scene.is_squall || (has_overflowed && scene.count > 0))) {
+    /* A recursion of the code under test may overflow the stack in one of squall's functions. A
+     * model's callback has no frame during its tail call. */
+    if (is_node && (!scene.is_squall || (has_overflowed && scene.count > 0) ||
+                    (scene.is_in_callback && !spec_runs_programs(node->group)))) {
         crash_node(node, first_number, has_overflowed, &scene);
     }
     if (scene.is_squall || scene.count == 0) {

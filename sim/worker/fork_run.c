@@ -82,6 +82,7 @@ bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit
               struct run_result *result)
 {
     int pair[2];
+    int status = 0;
     const pid_t parent = getpid();
     fflush(stdout);
     fflush(stderr);
@@ -104,8 +105,11 @@ bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit
     close(pair[0]);
     if (pid > 0) {
         kill(pid, SIGKILL);
-        while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+        while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
         }
+    }
+    if (!is_answered && WIFEXITED(status) && WEXITSTATUS(status) == MACHINE_REFUSED) {
+        result->verdict = VERDICT_ERROR;
     }
     return is_answered;
 }

@@ -18,7 +18,8 @@
 typedef void fork_run_fn(void *context, uint32_t way, struct run_result *result);
 
 /* Returns false if there is no result, for example because the code under test crashed or hung, or
- * fork failed. The finding is then the result of the same run made on its own. */
+ * fork failed. The finding is then the result of the same run made on its own. The verdict
+ * becomes VERDICT_ERROR if squall or the host has failed in the twin, which has reported that. */
 bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
               struct run_result *result);
 

@@ -45,6 +45,9 @@ for function in yaml_load:check net_answer:run world_run:run judge_finish:run ou
     expect 5 "SIGSEGV.* ${function%:*}" '!^FAIL' -- crashing/squall "${function#*:}" echo.yaml
 done
 snapshot in-the-command
+plant squall world_run null
+sed 's|rate: 50/s|utilization: 50%|' tiny.yaml >loaded.yaml
+expect 5 'SIGSEGV.* world_run' -- crashing/squall run loaded.yaml
 for function in launch_begin log_write; do
     plant squall $function null
     for command in run 'replay --seed 1'; do
@@ -61,6 +64,11 @@ done
 
 # The tested code's own crashes remain findings.
 expect 1 '^FAIL' 'crash:SIGSEGV in break_down|crash:SIGSEGV in request' -- squall run broken.yaml --seed 1..10
+sed 's/mine\.so/tail.so/' echo.yaml >tail.yaml
+for place in IN_LIBC AT_ZERO; do
+    plugin -O2 -D$place -o tail.so "$root/tests/plugins/tail_call.c"
+    expect 1 '^FAIL' 'crash:SIGSEGV' -- squall run tail.yaml --restart
+done
 sed 's/sleep 10/kill -SEGV $$/' program.yaml >dying.yaml
 expect 1 '^FAIL' 'process\.runs' -- squall run dying.yaml --allow-processes
 finish

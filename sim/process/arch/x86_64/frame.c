@@ -27,7 +27,6 @@ uintptr_t arch_copy_context(struct arch_context *copy, const ucontext_t *context
     }
     memcpy(extension, state + EXTENSION_AT, sizeof(extension));
     const size_t size = extension[0] == EXTENSION_MARK ? extension[1] : LEGACY_BYTES;
-    SHM_ASSERT(size >= LEGACY_BYTES);
     top = (top - size) & ~(uintptr_t)63;
     copy->machine.fpregs = memmove(POINTER(void, top), state, size);
     return top;

@@ -201,14 +201,13 @@ static void emulate_counter(mcontext_t *machine)
     arch_finish_counter(machine, (uint64_t)time_add(0, &now));
 }
 
-/* A handler's access to an invalid address is the program's EFAULT, unless the address is one that
- * only the library uses. */
+/* A handler's access to an invalid address is the program's EFAULT, unless the library has
+ * overflowed its own stack. */
 static bool is_bad_pointer(const siginfo_t *info)
 {
     const uintptr_t address = (uintptr_t)info->si_addr;
     return private_self()->recovery != NULL &&
-           (info->si_signo == SIGSEGV || info->si_signo == SIGBUS) &&
-           (address < STACKS_ADDRESS || address >= OWN_MAPPINGS_START);
+           (info->si_signo == SIGSEGV || info->si_signo == SIGBUS) && !is_in_stacks(address);
 }
 
 static void on_fault(int signal, siginfo_t *info, void *argument)
