@@ -330,7 +330,7 @@ static void print_difference(struct bracket bracket, double theory)
         printf("  theory is %.2g%% below", 100 * (1 - theory / bracket.low));
     } else if (bracket.high == bracket.high && theory > bracket.high) {
         printf("  theory is %.2g%% above", 100 * (theory / bracket.high - 1));
-    } else {
+    } else if (bracket.low == bracket.low || bracket.high == bracket.high) {
         printf("  %s", has_both ? "theory is within the range" : "theory agrees");
     }
 }

@@ -203,7 +203,7 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
     *per_1000s = is_done && !is_cut ? (int64_t)result.ok : 0;
     result_release(&result);
     if (has_failed) {
-        return err_set(err, ERR_SYSTEM, "squall could not measure the capacity");
+        machine_refused("cannot measure the capacity of the system");
     }
     if (!is_done || is_cut) {
         return err_set(err, ERR_INPUT, "the capacity measurement %s",
