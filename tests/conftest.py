@@ -53,8 +53,10 @@ class Plan:
         if not shard or not 1 <= int(shard[1]) <= int(shard[2]):
             raise pytest.UsageError('--shard must be I/N, with I from 1 to N')
         try:
-            chosen = known if option.failed and not option.select else selection.select(
-                known, option.select or ['check'])
+            if option.failed and not option.select:
+                chosen = known + selection.singles(known, self.records.failed_names())
+            else:
+                chosen = selection.select(known, option.select or ['check'])
         except LookupError as error:
             raise pytest.UsageError(str(error)) from error
         self.items = selection.in_order(selection.shard(chosen, int(shard[1]), int(shard[2])))

@@ -47,8 +47,12 @@ class Records:
 
     def load(self, name):
         """Returns None if the item has no complete record."""
+        return self.load_file(self.path(name, '.json'))
+
+    @staticmethod
+    def load_file(path):
         try:
-            return Result(**json.loads(self.path(name, '.json').read_text()))
+            return Result(**json.loads(path.read_text()))
         except (OSError, ValueError, TypeError):
             return None
 
@@ -58,3 +62,8 @@ class Records:
     def has_failed(self, name):
         result = self.load(name)
         return result is not None and bool(result.failures)
+
+    def failed_names(self):
+        """Returns the items and single cases, such as cli/run:42, that failed when they last ran."""
+        results = (self.load_file(path) for path in sorted(self.directory.glob('*.json')))
+        return [result.name for result in results if result and result.failures]

@@ -46,6 +46,19 @@ def select(items, words):
     return list(chosen.values())
 
 
+def singles(items, names):
+    """Returns the single unit tests and cases among the names. A name that no longer exists is left out."""
+    whole = {item.name: item for item in items}
+    found = []
+    for name in set(names) - set(whole):
+        script, _, line = name.partition(':')
+        if script in whole and line.isdigit():
+            found.append(dataclasses.replace(whole[script], name=name, line=int(line)))
+        else:
+            found += [item for item in by_name(items, name) if item.name == name]
+    return found
+
+
 def in_order(items):
     """The longest item starts first. One that runs alone starts last, when it has the least to wait for."""
     return sorted(items, key=lambda item: (item.is_alone, -item.seconds, item.name))

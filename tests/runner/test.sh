@@ -91,6 +91,7 @@ run 0 '1 passed, 0 failed' tests/fake/fails.sh:2
 holds 'the script stops after the selected case' test ! -e build/reached
 run 1 '0 passed, 1 failed' tests/fake/fails.sh:5
 shows 'fails.sh:4: first'
+holds 'a failed single case is rerun' grep -q '^fake/fails:5' <(tests/run --failed --list)
 tests/run fake/missing >"$log" 2>&1
 holds 'an unknown name is an error' test $? -eq 4
 holds 'two shards have each item once' test "$({ tests/run --list --shard=1/2 && tests/run --list --shard=2/2; } | cut -f1 | sort)" = \

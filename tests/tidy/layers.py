@@ -85,11 +85,13 @@ SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/creden
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():
     is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/'))
-    LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + (SHARED if is_in_program else ENGINE + OPTIONS)
+    outside = SHARED if is_in_program else ENGINE + OPTIONS
+    LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + outside
 # A part may reach a higher one only through these: a table of handlers or operations, or a function that each
 # executable defines for itself.
 CALLBACKS = re.compile(r'sys_\w+|\w+_ops|shm_assert_failed|loader_main')
-CPU_SPECIFIC = re.compile(r'\bREG_[RE][A-Z0-9]{1,2}\b|\bgregs\b|\b(?:EM|AUDIT_ARCH)_X86_64\b|__asm__(?: volatile)?\("[^"]')
+CPU_SPECIFIC = re.compile(r'\bREG_[RE][A-Z0-9]{1,2}\b|\bgregs\b|\b(?:EM|AUDIT_ARCH)_X86_64\b|'
+                          r'__asm__(?: volatile)?\("[^"]')
 
 
 def layer_of(name, table):
