@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-cc -o "ticking$$" "$root/tests/process/ticking.c" -pthread || exit 2
+cc -o "ticking$$" "$root/tests/process/ticking.c" -D_GNU_SOURCE -pthread || exit 2
 cat >ticking.yaml <<END
 squall: 2
 name: ticking

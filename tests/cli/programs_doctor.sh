@@ -3,8 +3,8 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-${CC:-cc} -o dynamic "$root/tests/process/ticking.c" -pthread || exit 2
-${CC:-cc} -static -o static "$root/tests/process/ticking.c" -pthread || exit 2
+${CC:-cc} -o dynamic "$root/tests/process/ticking.c" -D_GNU_SOURCE -pthread || exit 2
+${CC:-cc} -static -o static "$root/tests/process/ticking.c" -D_GNU_SOURCE -pthread || exit 2
 cat >ticking.yaml <<'END'
 squall: 2
 name: ticking

@@ -2,7 +2,6 @@
  *
  * Threads that take turns, for tests/cli/programs.sh and programs_doctor.sh. With an argument, the
  * program exits with status 3. */
-#define _GNU_SOURCE
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
@@ -48,15 +47,15 @@ int main(int count, char **words)
     pthread_join(thread, NULL);
     pthread_create(&thread, NULL, doze, NULL);
     pthread_join(thread, NULL);
-    struct timespec
-        now; /* who asks often for the time, and works meanwhile, does not wait for it to pass */
+    /* Frequent clock readings between other calls must not count as waiting. */
+    struct timespec now;
     for (int i = 0; i < 30000; i++)
         getppid() > 0 && clock_gettime(CLOCK_MONOTONIC, &now);
     if (fopen("/proc/interrupts", "r") != NULL || fopen("/sys/class/net/lo/mtu", "r") != NULL)
         return 4;
     printf("%s on %d is tired\n", words[0], sched_getcpu());
     fflush(stdout);
-    while (count < 2)
+    while (count < 2) /* NOLINT(bugprone-infinite-loop): without an argument, it never ends */
         poll(NULL, 0, 1);
     return 3;
 }

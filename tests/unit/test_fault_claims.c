@@ -57,7 +57,7 @@ static void without_numbers(const char *text, char *out, size_t size)
     size_t length = 0;
     while (*text != '\0' && length + 1 < size) {
         const size_t digits = isdigit((unsigned char)*text) ? strspn(text, "0123456789,.") : 0;
-        out[length++] = digits > 0 ? 'N' : *text;
+        out[length++] = *(digits > 0 ? "N" : text);
         text += digits > 0 ? digits : 1;
     }
     out[length] = '\0';
