@@ -7,7 +7,7 @@ from runner.item import ROOT
 EXPECTED = (
     r'it needs another version',  # of a library or a server than the installed one
     r'the host cannot ',  # a kernel feature or a privilege is missing
-    r'it cannot run under an emulator',
+    r'it cannot run (under an emulator|with sanitizers)',
     r'(etcd-3\.4\.16|Kubernetes) is not installed',  # Debian has neither
 )
 

@@ -39,11 +39,12 @@ def built_tests(program):
 @dataclasses.dataclass(frozen=True)
 class UnitItem(Item):
     tests: tuple = ()
+    absence: str = 'the build omits its model'  # why the program may lack a test
 
     def resolve(self):
         built = built_tests(self.command[0])
         names = [test.name for test in self.tests if test.name in built]
-        skips = [f'{test.name}: the build omits its model' for test in self.tests if test.name not in built]
+        skips = [f'{test.name}: {self.absence}' for test in self.tests if test.name not in built]
         return (*self.command, *names) if names else (), skips
 
     def only(self, test):
@@ -78,4 +79,5 @@ def sanitized_items():
     """The build with sanitizers has no LONG_TEST."""
     for module, tests in modules().items():
         if short := tuple(test for test in tests if not test.is_long):
-            yield UnitItem(f'sanitized/{module}', ('build/debug/unit',), 'extra', ('build-debug',), tests=short)
+            yield UnitItem(f'sanitized/{module}', ('build/debug/unit',), 'extra', ('build-debug',), tests=short,
+                           absence='it cannot run with sanitizers')
