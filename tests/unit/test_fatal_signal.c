@@ -2,6 +2,7 @@
  *
  * Code under test that ends its own process: the report, the rest of the run, and restarts. */
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 #include "tests/unit/world_fixture.h"
 
 #include "sim/host/node.h"
@@ -88,11 +89,14 @@ static struct seen {
     uint32_t deaths; /* findings */
     char name[32];
     char text[512];
+    struct signature signature;
     sq_time boots[64]; /* of node 0 */
     uint32_t boot_count;
     uint32_t restarted;
     uint32_t given_up;
 } seen;
+
+static const struct world *running;
 
 static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
                       const char *text)
@@ -104,6 +108,7 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     seen.deaths++;
     snprintf(seen.name, sizeof(seen.name), "%s", name);
     snprintf(seen.text, sizeof(seen.text), "%s", text);
+    seen.signature = running->signature != NULL ? *running->signature : (struct signature){""};
 }
 
 static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
@@ -132,6 +137,7 @@ static uint64_t run(struct world *world, const struct run_spec *spec, struct scr
 {
     seen = (struct seen){0};
     script = what;
+    running = world;
     world_reset(world, spec, 1, &observer);
     world_run(world, until_ns, UINT64_MAX);
     return world_digest(world);
@@ -141,15 +147,17 @@ TEST(fatal_signal, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
 {
     static const struct {
         const char *name;
-        const char *text;
+        const char *signature;
+        const char *data; /* of the message */
     } expected[HOW_COUNT] = {
-        [CRASH] = {"crash:SIGSEGV", "n2 died of SIGSEGV: end_it in the model"},
-        [OVERFLOW] = {"crash:SIGSEGV", "stack overflow in n2"},
-        [ABORT] = {"crash:SIGABRT", "n2 aborted: end_it in the model"},
-        [ASSERTION] = {"crash:SIGABRT", "n2 failed an assertion, start == 1 (tests/unit/"},
-        [EXIT] = {"exit:3", "n2 called exit(3)"},
-        [FREE_TWICE] = {"crash:SIGABRT", "n2 freed a block twice"},
-        [FREE_NOTHING] = {"crash:SIGABRT", "n2 freed an invalid pointer"},
+        [CRASH] = {"crash:SIGSEGV", "crash:SIGSEGV in end_it from timer", "n2 ... end_it"},
+        [OVERFLOW] = {"crash:SIGSEGV", "crash:SIGSEGV stack overflow", "n2"},
+        [ABORT] = {"crash:SIGABRT", "crash:SIGABRT in end_it from timer", "n2 ... end_it"},
+        [ASSERTION] = {"crash:SIGABRT", "crash:SIGABRT assertion start == N",
+                       "n2 ... start == 1 ... tests/unit/"},
+        [EXIT] = {"exit:3", "exit:3", "n2 ... 3"},
+        [FREE_TWICE] = {"crash:SIGABRT", "crash:SIGABRT freed a block twice", "n2"},
+        [FREE_NOTHING] = {"crash:SIGABRT", "crash:SIGABRT freed an invalid pointer", "n2"},
     };
     if (!fatal_signal_watch(NULL)) {
         return; /* the sanitizer tells */
@@ -164,7 +172,8 @@ TEST(fatal_signal, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
         CHECK_EQUAL(seen.deaths, 1);
         CHECK_EQUAL(fatal_signal_count(), before + 1);
         CHECK_TEXT(seen.name, expected[how].name);
-        CHECK(strstr(seen.text, expected[how].text) == seen.text);
+        CHECK_TEXT(seen.signature.text, expected[how].signature);
+        CHECK_MENTIONS(seen.text, expected[how].data);
         CHECK_EQUAL(world->nodes[0].state, NODE_UP);
         CHECK_EQUAL(world->nodes[1].state, NODE_DOWN);
         CHECK_EQUAL(world_now(world), 5 * NS_PER_S);
@@ -197,7 +206,8 @@ TEST(fatal_signal, who_needs_more_than_its_memory_is_killed)
     run(world, &fixture.spec, (struct script){0}, 11 * NS_PER_S);
     CHECK_EQUAL(seen.deaths, 1);
     CHECK_TEXT(seen.name, "crash:SIGKILL");
-    CHECK_TEXT(seen.text, "n1 was killed: out of memory (limit 10 MiB)");
+    CHECK_TEXT(seen.signature.text, "crash:SIGKILL was killed: out of memory (limit N MiB)");
+    CHECK_MENTIONS(seen.text, "n1 ... 10");
     CHECK_EQUAL(world->nodes[0].state, NODE_DOWN);
     world_free(world);
 }
