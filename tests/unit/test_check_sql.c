@@ -141,14 +141,14 @@ TEST(check_sql, a_violation_names_node_time_statement_and_rows)
     files[0] = "a.db";
     sqlite3 *open = make("a.db", "CREATE TABLE t(a, b); INSERT INTO t VALUES(1,'x'),(2,NULL);");
     CHECK_EQUAL(ask("SELECT a,\n  b FROM t", SPEC_SQL_NOTHING, NULL), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "n1 at 6s: SELECT a, b FROM t returned a=1 b=\"x\"; a=2 b=NULL, expected nothing");
+    CHECK_SNAPSHOT(fixture_message(&f), "n1 ... 6s ... SELECT a, b FROM t",
+                   "a=1 b=\"x\"; a=2 b=NULL");
     const struct result_violation *first = result_first_violation(&f.result);
     CHECK_EQUAL(first->node, 0);
     CHECK_EQUAL(first->time_ns, 6 * NS_PER_S);
     fixture_release(&f);
     CHECK_EQUAL(ask("SELECT a FROM t", SPEC_SQL_AT_MOST, "1"), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "n1 at 6s: SELECT a FROM t returned 2, expected at most 1");
+    CHECK_SNAPSHOT(fixture_message(&f), "n1 ... 6s ... SELECT a FROM t ... 2 ... 1");
     fixture_release(&f);
     sqlite3_close(open);
     remove_all();

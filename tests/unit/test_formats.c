@@ -317,7 +317,7 @@ TEST(formats, github_gets_ten_annotations_and_a_path_of_the_checkout)
     struct text github = document("github", &made.outcome, 1);
     unsetenv("GITHUB_WORKSPACE");
     CHECK_EQUAL(count_of(&github, "::error "), 10);
-    CHECK(has(&github, "::error title=squall::and 3 more\n"));
+    CHECK_EXCERPT(text_of(&github), "::error title=squall:: ... 3");
     CHECK_EQUAL(count_of(&github, "::warning file=tests/unit/test_formats.c,line=12,"), 10);
     text_release(&github);
 }

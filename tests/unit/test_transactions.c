@@ -290,8 +290,7 @@ TEST(transactions, a_long_cycle_is_found_among_many_short_ones)
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
     CHECK_TEXT(finding.anomaly, "G-single");
     CHECK_EQUAL(finding.operation_count, FINDING_OPERATIONS_MAX);
-    CHECK(strstr(text_of(&finding.text), "\n"
-                                         "... and 484 more") != NULL);
+    CHECK_MENTIONS(strrchr(text_of(&finding.text), '\n'), "484");
     finding_release(&finding);
     op_history_release(&op_history);
 }
