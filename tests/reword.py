@@ -24,6 +24,7 @@ COPIED = ("squall-node.so", "squall-load")  # squall looks for these beside its 
 # Literals that look like English and must stay: file, literal, reason. Both patterns are searched for.
 EXCEPTIONS = (
     (r"/signature(_phrases|_stored)?\.[ch]", "", "failure signatures are released, and old results are parsed"),
+    (r"sim/input/schema_page\.c", r"## Spellings of values", "a link names this heading"),
     (r"analysis/results/store\.c", r"^\w+(, \w+)+$", "lists of SQL columns"),
     (r"analysis/check/evidence\.h", r"^not evaluated: $", "a tag in results files"),
     (r"models/merging/", r"^(first edition|nothing yet|key %llu|%llu requests|%llu transaction%s)$",
