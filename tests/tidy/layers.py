@@ -163,8 +163,12 @@ def symbols_of(directory, names):
 
 def check_cycles(build, names):
     yield from check_order(PARTS)
-    for directory in (build, build + '/preload'):
-        yield from check_calls(list(symbols_of(directory, names)))
+    has_programs = not os.path.exists(f'{build}/{PROCESS}omitted.o') or os.path.exists(f'{build}/squall-node.so')
+    for directory in (build, build + '/preload') if has_programs else (build,):
+        symbols = list(symbols_of(directory, names))
+        if not any(is_defined for _, _, is_defined in symbols):
+            yield f'{directory}: has no objects of {PROCESS} to check'
+        yield from check_calls(symbols)
 
 
 def check_checker():
@@ -191,6 +195,7 @@ def check_checker():
     cases += [
         ('a call from host/ to deploy/', check_calls([(log, 'f', True), (host, 'f', False)]), False),
         ('a call from deploy/ to host/', check_calls([(host, 'f', True), (log, 'f', False)]), True),
+        ('a build without objects', check_cycles('missing', [host]), False),
         ('a cycle of parts', check_order({'a/': ['b/'], 'b/': ['a/']}), False),
         ('a register outside arch/', check_cpu(tcp, 'machine->gregs[REG_RAX] = 0;'), False),
     ]
