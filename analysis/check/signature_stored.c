@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recovers a signature from the message that squall 0.3.0 or earlier stored. Today's messages never
- * come here, so these phrases stay as they are when a message is reworded. */
+ * Recovers a signature from the message that squall 0.3.0 or earlier stored. squall's current
+ * messages never come here, so these phrases stay as they are when a message is reworded. */
 #include "analysis/check/signature.h"
 
 #include "analysis/result.h"

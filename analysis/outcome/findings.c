@@ -44,8 +44,7 @@ static const char violations_sql[] =
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
     "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL FROM run r WHERE verdict<>'pass' "
-    "AND "
-    "verdict='error'";
+    "AND verdict='error'";
 
 static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
                         bool is_death)
@@ -87,9 +86,12 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
     const bool is_accepted = values[AT_KNOWN].integer != 0;
     const bool is_first = values[AT_FIRST].integer != 0;
     const bool is_death = values[AT_TIME].type == RESULTS_NULL;
-    const struct signature recovered = signature_of_stored(check, values[AT_MESSAGE].text);
-    const char *signature =
-        values[AT_SIGNATURE].type == RESULTS_NULL ? recovered.text : values[AT_SIGNATURE].text;
+    struct signature recovered;
+    const char *signature = values[AT_SIGNATURE].text;
+    if (values[AT_SIGNATURE].type == RESULTS_NULL) {
+        recovered = signature_of_stored(check, values[AT_MESSAGE].text);
+        signature = recovered.text;
+    }
     struct outcome_finding *finding =
         finding_for(judging, signature, is_accepted,
                     !is_accepted && is_expected(judging, cell, check, is_death));

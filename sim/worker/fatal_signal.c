@@ -25,8 +25,8 @@
 
 #define STACK_BYTES     65536
 #define FRAMES_MAX      64
-#define ASSERTION_BYTES 138
-#define NAMES_MAX       4 /* functions that a finding names */
+#define ASSERTION_BYTES 138 /* fixed by released signatures */
+#define NAMES_MAX       4   /* functions that a finding names */
 
 static char handler_stack[STACK_BYTES];
 static void (*on_other)(int number);
