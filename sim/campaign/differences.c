@@ -180,13 +180,14 @@ static bool compare_input(void *context, const struct results_row *row)
         search->stored_directory != NULL ? below(search->stored_directory, values[0].text) : NULL;
     const char *path = rest != NULL ? arena_printf(search->arena, "%s%s", search->directory, rest)
                                     : values[0].text;
-    const uint64_t current =
-        inputs_state(&search->hashes, input_rows_kind(values[4].text), path, NULL);
-    if (current != stored) {
+    const struct result_input input = {
+        .kind = input_rows_kind(values[4].text), .state = stored, .path = path};
+    if (!inputs_seem_same(&search->hashes, &input)) {
+        const uint64_t current = inputs_state(&search->hashes, input.kind, path, NULL);
         add_file(search, values, path,
-                 inputs_is_missing(current)  ? "missing"
-                 : inputs_is_missing(stored) ? "present"
-                                             : "changed");
+                 inputs_is_missing(current) == inputs_is_missing(stored) ? "changed"
+                 : inputs_is_missing(current)                            ? "missing"
+                                                                         : "present");
     }
     return true;
 }

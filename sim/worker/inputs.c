@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The state of an input is a hash of a file's contents or of a directory's names, or one of the
- * constants below. Times, owners and permissions are not part of it. */
+ * The state of an input is a hash of all that a program can learn from its path: the target of each
+ * symbolic link on the way, the error or the status (host_status.h), the right to read and execute,
+ * and the contents of a file or the names and types in a listed directory. Inode numbers are not
+ * part of it. */
 #include "sim/worker/inputs.h"
 
 #include "analysis/results/input_rows.h"
@@ -10,18 +12,26 @@
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
+#include "sim/host/fs/host_status.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/code_hash.h"
 #include "sim/worker/cpu_features.h"
 #include "sim/base/order.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define LINKS_MAX 40 /* in one lookup, as in Linux */
+/* The upper bits of the state of a failed lookup. */
+#define MISSING_TAG (UINT64_C(0xffffff) << 40)
 
 enum {
     STATE_UNSTABLE, /* it changed during the run; no file has this state */
@@ -64,8 +74,17 @@ static bool is_package(DIR *parent, const char *name)
     return has_module;
 }
 
-/* A sum, so that the order of the names does not matter. */
-static uint64_t state_of_listing(const char *path, bool is_for_modules)
+static uint64_t type_of(DIR *directory, const struct dirent *entry)
+{
+    struct stat status;
+    return entry->d_type == DT_UNKNOWN &&
+                   fstatat(dirfd(directory), entry->d_name, &status, AT_SYMLINK_NOFOLLOW) == 0
+               ? IFTODT(status.st_mode)
+               : entry->d_type;
+}
+
+/* Sums, so that the order of the names does not matter. The types are added to `types`. */
+static uint64_t state_of_listing(const char *path, bool is_for_modules, uint64_t *types)
 {
     DIR *directory = opendir(path);
     if (directory == NULL) {
@@ -76,6 +95,7 @@ static uint64_t state_of_listing(const char *path, bool is_for_modules)
          entry = readdir(directory)) {
         if (!is_for_modules || is_module(entry->d_name) || is_package(directory, entry->d_name)) {
             state += hash_text(entry->d_name);
+            *types += hash_mix(hash_text(entry->d_name), type_of(directory, entry));
         }
     }
     closedir(directory);
@@ -103,27 +123,101 @@ static bool is_later(const struct timespec *left, const struct timespec *right)
                                          : left->tv_nsec > right->tv_nsec;
 }
 
+static bool is_changed(const struct stat *status, const struct timespec *since)
+{
+    return since != NULL && is_later(&status->st_ctim, since);
+}
+
+/* Resolves the path as the kernel does, and adds each symbolic link to `hash`. False: one of them
+ * has changed after `since`. */
+static bool hash_links(const char *path, const struct timespec *since, uint64_t *hash)
+{
+    char name[2 * PATH_MAX];
+    char target[2 * PATH_MAX];
+    size_t start = 0; /* of the next component; those before it are no links */
+    (void)snprintf(name, sizeof(name), "%s", path);
+    for (uint32_t links = 0;
+         links < LINKS_MAX && name[start += strspn(name + start, "/")] != '\0';) {
+        const size_t end = start + strcspn(name + start, "/");
+        const char separator = name[end];
+        struct stat status;
+        name[end] = '\0';
+        const ssize_t length = readlink(name, target, PATH_MAX);
+        if (length > 0 && lstat(name, &status) == 0 && is_changed(&status, since)) {
+            return false;
+        }
+        name[end] = separator;
+        if (length <= 0) {
+            start = end;
+            continue;
+        }
+        links++;
+        (void)snprintf(target + length, sizeof(target) - (size_t)length, "%s", name + end);
+        *hash = hash_mix(hash_mix(*hash, strlen(name + end)), hash_bytes(target, (size_t)length));
+        start = target[0] == '/' ? 0 : start;
+        (void)snprintf(name + start, sizeof(name) - start, "%s", target);
+    }
+    return true;
+}
+
+static uint64_t hash_status(const char *path, struct stat status)
+{
+    host_status_normalize(&status);
+    const int64_t seen[] = {status.st_mode,        (int64_t)status.st_nlink, status.st_uid,
+                            status.st_gid,         (int64_t)status.st_rdev,  status.st_size,
+                            status.st_blksize,     status.st_blocks,         status.st_atim.tv_sec,
+                            status.st_mtim.tv_sec, status.st_ctim.tv_sec,    access(path, R_OK),
+                            access(path, X_OK)};
+    return hash_bytes(seen, sizeof(seen));
+}
+
+/* squall 0.3.0 stored `contents` alone. */
+struct state {
+    uint64_t contents;
+    uint64_t whole;
+};
+
+static struct state state_of(struct map *hashes, enum sq_input kind, const char *path,
+                             const struct timespec *since)
+{
+    struct stat status;
+    uint64_t rest = 0;
+    uint64_t contents = STATE_SPECIAL;
+    if (!hash_links(path, since, &rest)) {
+        return (struct state){STATE_UNSTABLE, STATE_UNSTABLE};
+    }
+    if (stat(path, &status) != 0) {
+        return (struct state){STATE_MISSING, MISSING_TAG | hash_mix(rest, (uint64_t)errno)};
+    }
+    /* Python's listing ignores most entries, so the directory's time says nothing about it. */
+    if ((S_ISREG(status.st_mode) || kind == SQ_INPUT_LISTING) && is_changed(&status, since)) {
+        return (struct state){STATE_UNSTABLE, STATE_UNSTABLE};
+    }
+    if (S_ISREG(status.st_mode)) {
+        contents = state_of_file(hashes, path, &status);
+    } else if (S_ISDIR(status.st_mode)) {
+        contents = kind == SQ_INPUT_FILE
+                       ? STATE_DIRECTORY
+                       : state_of_listing(path, kind == SQ_INPUT_PYTHON_MODULES, &rest);
+    }
+    return (struct state){contents, hash_mix(hash_mix(contents, rest), hash_status(path, status))};
+}
+
 uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since)
 {
-    struct stat status;
-    if (stat(path, &status) != 0) {
-        return STATE_MISSING;
-    }
-    if (S_ISDIR(status.st_mode)) {
-        return kind == SQ_INPUT_FILE ? STATE_DIRECTORY
-                                     : state_of_listing(path, kind == SQ_INPUT_PYTHON_MODULES);
-    }
-    if (!S_ISREG(status.st_mode)) {
-        return STATE_SPECIAL;
-    }
-    return since != NULL && is_later(&status.st_ctim, since) ? STATE_UNSTABLE
-                                                             : state_of_file(hashes, path, &status);
+    return state_of(hashes, kind, path, since).whole;
+}
+
+bool inputs_seem_same(struct map *hashes, const struct result_input *stored)
+{
+    const struct state state = state_of(hashes, stored->kind, stored->path, NULL);
+    return stored->state == state.whole || stored->state == state.contents;
 }
 
 bool inputs_is_missing(uint64_t state)
 {
-    return state == STATE_MISSING;
+    return state == STATE_MISSING || (state & MISSING_TAG) == MISSING_TAG;
 }
 
 /* ------------------------------------------------------------------------------------- new runs */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Inputs are the files of the host that the programs of a run have read or looked for. A stored
- * run is reused only while each of its inputs has the same contents. Inputs enter no digest. */
+ * run is reused only while each of its inputs looks the same to a program. Inputs enter no
+ * digest. */
 #ifndef SQUALL_WORKER_INPUTS_H
 #define SQUALL_WORKER_INPUTS_H
 
@@ -24,6 +25,9 @@ struct inputs {
  * changed after `since`, which may be NULL, gets a state that never matches. */
 uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since);
+/* True if the input has this state, or had it by the rules of squall 0.3.0. That is enough for a
+ * message, but not for reuse. */
+bool inputs_seem_same(struct map *hashes, const struct result_input *stored);
 bool inputs_is_missing(uint64_t state);
 
 /* The struct lives as long as its worker. */

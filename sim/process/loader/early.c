@@ -29,6 +29,18 @@ static long restart_hosted(void)
     loader_fail(START_NO_MEMORY);
 }
 
+/* The library reports it as an input. */
+static void keep_path(const char *path)
+{
+    for (uint32_t at = RESIDENT->paths_size; at < RESIDENT_PATHS; at++, path++) {
+        RESIDENT->paths[at] = *path;
+        if (*path == '\0') {
+            RESIDENT->paths_size = at + 1;
+            return;
+        }
+    }
+}
+
 static long look_up(long number, const struct syscall_args *args, const char *path)
 {
     if (path[0] != '/' && path[0] != '\0' && !RESIDENT->handoff.is_exec) {
@@ -37,7 +49,11 @@ static long look_up(long number, const struct syscall_args *args, const char *pa
     const bool is_simulated = (path[0] != '/' && path[0] != '\0') ||
                               text_begins(path, "/squall-node/") || text_begins(path, "/proc/") ||
                               text_begins(path, "/sys/") || text_begins(path, "/dev/");
-    return is_simulated ? restart_hosted() : real_syscall(number, args);
+    const long result = is_simulated ? restart_hosted() : real_syscall(number, args);
+    if (path[0] == '/' && (result < 0 || text_begins(path, "/etc/ld.so."))) {
+        keep_path(path);
+    }
+    return result;
 }
 
 /* The dynamic linker expands $ORIGIN with /proc/self/exe. */

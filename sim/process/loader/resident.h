@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 
 #define RESIDENT_FILES 1024
+#define RESIDENT_PATHS (256 << 10) /* bytes */
 #define LINKER_DEVICE  0x803
 
 /* On the program's stack, this variable replaces the handoff, which has numbers of the host. */
@@ -35,6 +36,9 @@ struct resident {
         uint64_t inode;
     } file[RESIDENT_FILES]; /* that the dynamic linker has examined */
     struct space space;
+    /* Inputs of the dynamic linker other than the libraries that it has loaded. A NUL ends each. */
+    uint32_t paths_size;
+    char paths[RESIDENT_PATHS];
 };
 
 #define RESIDENT POINTER(struct resident, RESIDENT_ADDRESS)

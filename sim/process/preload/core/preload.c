@@ -126,6 +126,9 @@ __attribute__((noinline)) static bool join(char **variables)
     task_begin();
     arch_patch_add_program(vector);
     dl_iterate_phdr(report_library, NULL);
+    for (size_t at = 0; at < RESIDENT->paths_size; at += strlen(RESIDENT->paths + at) + 1) {
+        outbox_input(RESIDENT->paths + at, false);
+    }
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
      * randomized timeouts would be equal, and elections would always end in split votes. */
     scheduler_delay((int64_t)(shm_random(&shm->entropy) % START_NS_MAX));

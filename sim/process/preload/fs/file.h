@@ -6,10 +6,9 @@
 #ifndef SQUALL_PRELOAD_FILE_H
 #define SQUALL_PRELOAD_FILE_H
 
+#include "sim/host/fs/host_status.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/fs/mount.h"
-
-#define HOST_DATE 946684800 /* of all files of the host: 2000-01-01 */
 
 /* Create or find the file of a Unix socket. -EXDEV: the path is not on the simulated disk. */
 long file_make_socket(const char *text, uint64_t *inode);

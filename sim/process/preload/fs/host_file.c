@@ -13,8 +13,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#define HOST_DEVICE   0x802 /* /dev/sda2 */
-#define BLOCK_BYTES   4096
+#define HOST_DEVICE   0x802       /* /dev/sda2 */
 #define LISTING_BYTES (64L << 20) /* address space for the entries of one directory */
 #define ENTRY_MIN     24          /* bytes of the shortest entry */
 
@@ -146,17 +145,7 @@ static void normalize(struct stat *status)
         status->st_ino = number_of(status);
         status->st_dev = HOST_DEVICE;
     }
-    if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) {
-        status->st_mode &= ~(mode_t)(S_IWGRP | S_IWOTH); /* they depend on the user's umask */
-    }
-    if (S_ISDIR(status->st_mode)) {
-        status->st_size = BLOCK_BYTES;
-    }
-    status->st_nlink = 1; /* for a directory, it means "unknown", as on btrfs */
-    status->st_atim = status->st_ctim = status->st_mtim = (struct timespec){HOST_DATE, 0};
-    status->st_uid = status->st_gid = 0;
-    status->st_blksize = BLOCK_BYTES;
-    status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
+    host_status_normalize(status);
 }
 
 static long stat_host(struct path *path, const struct fs_call *call)

@@ -177,6 +177,7 @@ static void claim_overlay(struct path *path, const char *rest)
     char text[POINT_SIZE + SHM_NAME + 1];
     struct stat status;
     first_name(path->upper, rest, text);
+    outbox_input(text, false);
     if (REAL(SYS_stat, ARG(text), ARG(&status)) != 0 || !S_ISDIR(status.st_mode)) {
         path->mount = path->upper;
         path->upper = NULL;
