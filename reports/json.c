@@ -208,6 +208,7 @@ static void add_fault(struct text *out, const struct outcome_fault *fault)
     add_integer(out, "line", fault->line);
     add_integer(out, "strikes", fault->strikes);
     add_number(out, "mean_s", fault->mean_s);
+    add_number(out, "batch_mean_s", fault->batch_mean_s);
     add_integer(out, "passed", (int64_t)fault->passed);
     add_integer(out, "changed", (int64_t)fault->changed);
     add_number(out, "asked", fault->asked);

@@ -404,15 +404,29 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     }
 }
 
-/* cell, name, total duration of the injections, action */
+/* Results store a rolling fault as one injection, so its batches have the configured duration. */
+static double total_of_batches_s(const struct run_spec *spec, const struct results_row *row)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->mode == SPEC_MODE_ROLLING && strcmp(fault->name, row->values[1].text) == 0) {
+            return fmin(row->values[2].real,
+                        (double)dist_mean(&fault->duration) / 1e9 * (double)row->values[4].integer);
+        }
+    }
+    return row->values[2].real;
+}
+
+/* cell, name, total duration of the injections, action, their number */
 static void take_time(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     struct outcome *outcome = judging->outcome;
-    (void)cell;
+    const double batches_s = total_of_batches_s(judging->asked->cells[cell].spec, row);
     for (uint32_t i = 0; i < outcome->fault_count; i++) {
         struct outcome_fault *fault = &outcome->faults[i];
         if (fault->strikes > 0 && is_row(fault, row->values[1].text, row->values[3].text)) {
             fault->mean_s += row->values[2].real / (double)fault->strikes;
+            fault->batch_mean_s += batches_s / (double)fault->strikes;
         }
     }
 }
@@ -582,8 +596,8 @@ void judge_faults(struct judging *judging)
         }
     }
     judging_ask(judging,
-                "SELECT r.cell_id, f.name, sum(f.end_ns - f.start_ns) / 1e9, f.action FROM "
-                "fault f CROSS JOIN run r USING(run_id) WHERE f.end_ns IS NOT NULL GROUP BY "
+                "SELECT r.cell_id, f.name, sum(f.end_ns - f.start_ns) / 1e9, f.action, count(*) "
+                "FROM fault f CROSS JOIN run r USING(run_id) WHERE f.end_ns IS NOT NULL GROUP BY "
                 "r.cell_id, f.name, f.action ORDER BY r.cell_id, f.name",
                 take_time);
 }

@@ -161,10 +161,11 @@ struct outcome_fault {
     const char *action; /* "loss" */
     uint32_t line;
     int64_t strikes;
-    double mean_s;    /* how long each lasted; 0: no time */
-    uint64_t passed;  /* messages, calls, ... that it could have changed, */
-    uint64_t changed; /* and those that it did change */
-    double asked;     /* the configured fraction of them, ... */
+    double mean_s;       /* how long each lasted; 0: no time */
+    double batch_mean_s; /* how long a batch of a rolling fault lasts; else equal to mean_s */
+    uint64_t passed;     /* messages, calls, ... that it could have changed, */
+    uint64_t changed;    /* and those that it did change */
+    double asked;        /* the configured fraction of them, ... */
     /* ... up to this in a sweep; NaN: all of them, or no fraction is configured */
     double asked_most;
     const char *effect; /* "9.98% of 10341 messages lost, 10% asked for" */

@@ -170,13 +170,13 @@ static void print_check(const struct page *page, const struct outcome_check *che
 static void print_checks(const struct page *page)
 {
     heading(page, "CHECKS");
-    if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
-        fputs(
-            page->asked->cells[0].spec->metastability.is_asked
-                ? "    This scenario tests only whether the system recovers. It has no other "
-                  "checks.\n"
-                : "    No checks are configured. `squall list checks` shows the available ones.\n",
-            page->out);
+    const struct run_spec *spec = page->asked->cells[0].spec;
+    if (spec->check_count == 0 && spec->metastability.is_asked && !page->is_quiet) {
+        fputs("    This scenario tests only whether the system recovers. It has no other checks.\n",
+              page->out);
+    } else if (spec->check_count == 0 && page->outcome->check_count == 0 && !page->is_quiet) {
+        fputs("    No checks are configured. `squall list checks` shows the available ones.\n",
+              page->out);
     }
     for (uint32_t i = 0; i < page->outcome->check_count; i++) {
         const struct outcome_check *check = &page->outcome->checks[i];
@@ -462,9 +462,16 @@ static void print_effect(const struct outcome_fault *fault, FILE *out)
     }
     fprintf(out, ": injected %lld %s", (long long)fault->strikes,
             fault->strikes == 1 ? "time" : "times");
-    if (fault->mean_s >= 0.005 && strcmp(fault->action, "signal") != 0) {
-        fprintf(out, ", %s %.2fs%s", stops_nodes ? "with the nodes down for" : "for", fault->mean_s,
-                fault->strikes == 1 ? "" : " on average");
+    const bool is_rolling = fault->mean_s - fault->batch_mean_s >= 0.005;
+    const char *average = fault->strikes == 1 ? "" : " on average";
+    if (is_rolling) {
+        fprintf(out, ", in batches over %.2fs%s", fault->mean_s, average);
+    }
+    if (fault->batch_mean_s >= 0.005 && strcmp(fault->action, "signal") != 0) {
+        const char *words = !is_rolling   ? (stops_nodes ? "with the nodes down for" : "for")
+                            : stops_nodes ? "with each node down for"
+                                          : "on each node for";
+        fprintf(out, ", %s %.2fs%s", words, fault->batch_mean_s, average);
     }
     fprintf(out, ". Total effect: %s\n", fault->effect);
 }

@@ -225,6 +225,13 @@ expect 2 @missing-prerequisite "'upgrade" -- run
 given 2 'command: [./service], upgrade: [no-such-server]' "$upgrade"
 expect 2 "upgrade: .*'no-such-server'" -- run
 
+given 3 'command: [./service]' '{name: deploy, kind: NodeChaos, action: kill, mode: rolling, duration: 300ms, interval: 1s, at: 1s}'
+expect_outcome 0 'fault("deploy") | (.mean_s | between(2.89; 2.91)) and (.batch_mean_s | between(0.29; 0.31))' -- run
+snapshot rolling-summary grep "'deploy'"
+given 1 'command: [./service, "exit:3"]'
+expect 1 -- run --set checks=null
+snapshot unlisted-check sh -c 'grep -A1 CHECKS | cut -c1-30'
+
 # ---------------------------------------------------------------------------------------------- thread stalls
 stall='name: stall, kind: StressChaos, action: stall, percent: 30%, maxDelay: 4ms'
 seeds=1..20
