@@ -385,8 +385,9 @@ static void suggest_tails(const char *path, struct err *err)
 }
 
 /* Follows a path from key to key. Names in maps and places in lists may be there or not:
- * "faults.at" and "faults[0].at" are the same key. */
-static bool walk(const char *path, const struct schema_key **found, struct err *err)
+ * "faults.at" and "faults[0].at" are the same key. The last part is a key or "*", unless
+ * `is_prefix`. */
+static bool walk(const char *path, bool is_prefix, const struct schema_key **found, struct err *err)
 {
     const struct schema_object *object = schema_root();
     const struct schema_key *key = NULL;
@@ -412,7 +413,7 @@ static bool walk(const char *path, const struct schema_key **found, struct err *
                              path);
         }
         const struct schema_key *next = find_key(object, part);
-        if (next == NULL && may_name) {
+        if (next == NULL && may_name && (is_prefix || *at != '\0' || strcmp(part, "*") == 0)) {
             may_name = false;
             continue;
         }
@@ -438,30 +439,13 @@ static void add_below(char *below, size_t size, const char *path, const struct s
     snprintf(below, size, "%s%s", path, !is_open ? "" : key->form == SCHEMA_MAP ? ".*" : "[]");
 }
 
-/* "faults.moode" is all of the fault 'moode': that may not be what was asked for. */
-static void doubt_name(struct text *out, const char *path, const struct schema_key *key)
-{
-    const char *dot = strrchr(path, '.');
-    const char *nearest = dot == NULL || key == NULL || key->object == NULL ||
-                                  find_key(key->object, dot + 1) != NULL ||
-                                  strcmp(dot + 1, key->name) == 0
-                              ? NULL
-                              : find_meant(key->object, dot + 1);
-    if (nearest != NULL) {
-        text_printf(out,
-                    "'%s' is read as the name of an item here. Did you mean the key '%.*s.%s'?\n\n",
-                    dot + 1, (int)(dot - path), path, nearest);
-    }
-}
-
 static bool explain_path(struct text *out, const char *path, const struct schema_key **key,
                          struct err *err)
 {
-    if (!walk(path, key, err)) {
+    if (!walk(path, false, key, err)) {
         suggest_tails(path, err);
         return false;
     }
-    doubt_name(out, path, *key);
     if (*key != NULL) {
         explain_key(out, *key, path);
         explain_spellings(out, *key);
@@ -568,7 +552,7 @@ bool schema_brief(const char *path, const struct catalog *catalog, FILE *out, st
     text_init(&text);
     if (*path == '\0') {
         add_overview(&text);
-    } else if (!walk(path, &key, NULL) || !explain_path(&text, path, &key, err)) {
+    } else if (!walk(path, false, &key, NULL) || !explain_path(&text, path, &key, err)) {
         text_release(&text);
         return schema_explain(path, catalog, out,
                               err); /* no key of the language: a model, or wrong */
@@ -579,7 +563,6 @@ bool schema_brief(const char *path, const struct catalog *catalog, FILE *out, st
     }
     if (lines > SCREEN_LINES && key != NULL) {
         text_clear(&text);
-        doubt_name(&text, path, key);
         explain_key(&text, key, path);
         text_add(&text, "\n");
         add_gists(&text, key->object, true);
@@ -605,7 +588,7 @@ void schema_continue(const char *typed,
     }
     memcpy(before, typed, length);
     before[length] = '\0';
-    if (!walk(before, &key, NULL) || (key != NULL && key->object == NULL)) {
+    if (!walk(before, true, &key, NULL) || (key != NULL && key->object == NULL)) {
         return;
     }
     const struct schema_object *object = key == NULL ? schema_root() : key->object;

@@ -181,7 +181,11 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
         return NULL;
     }
     if (key->form == SCHEMA_MAP_OF_LISTS || key->form == SCHEMA_SWEEP || key->object == NULL) {
-        return yaml_with(setting->arena, map, key_node(setting, rest), setting->value);
+        /* An option that is not set keeps its null, so that build_options checks its name. */
+        const bool removes = yaml_is_removal(setting->value) &&
+                             (key->form != SCHEMA_OPTIONS || yaml_find(map, rest) != NULL);
+        return yaml_with(setting->arena, map, key_node(setting, rest),
+                         removes ? NULL : setting->value);
     }
     const char *name = next_part(setting, &rest);
     if (name == NULL) {
@@ -354,7 +358,9 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
     if (value == NULL) {
         return NULL;
     }
-    if (*rest == '\0' && yaml_is_removal(setting->value)) {
+    /* A removal must not create the mappings on its path, because an empty one can be a switch. */
+    const bool is_absent = old == NULL && value->kind == YAML_MAPPING && value->count == 0;
+    if ((*rest == '\0' || is_absent) && yaml_is_removal(setting->value)) {
         return yaml_with(setting->arena, node, key_node(setting, name), NULL);
     }
     bool is_restart = object->restart_key != NULL && strcmp(object->restart_key, name) == 0;

@@ -21,9 +21,12 @@ holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
 expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all
 expect 0 '^squall: integer \(required\)' 'thresholds' -- squall explain
 expect 2 @unknown-key=retry "'retyr'" -- squall explain client.retyr
-expect 0 "^'[a-z]+' " "^'latency' .*'faults.delay'" -- squall explain faults.latency
-expect 0 "!^'[a-z]+' " '^faults.crash.at: duration' -- squall explain faults.crash.at
-expect 0 "!^'[a-z]+' " -- squall explain load.users
+expect 2 @unknown-key=delay -- squall explain faults.latency
+for path in faults.nosuchkey faults.order 'faults[0].order' load.nosuchkey system.groups.nosuchkey checks.nosuchkey; do
+    expect 2 @unknown-key "'${path##*.}'" -- squall explain "$path"
+done
+expect 0 '^faults.crash.at: duration' -- squall explain faults.crash.at
+expect 0 '^load.\*.rate: ' -- squall explain 'load.*'
 expect 0 ' hello-raft .*/start/hello-raft.yaml' 'squall run hello-raft$' -- squall explain hello-raft
 expect 2 @unknown-model -- squall explain model.nothing
 expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain preset

@@ -133,4 +133,20 @@ END
 expect 0 -- squall run presence.yaml
 expect 99 -- squall run presence.yaml --set system.options.downPeriod=30s
 
+# null removes a setting at any depth. It creates no mapping on its path, and a misspelt name is an error.
+scenario removal.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+labels: {tier: pr}
+system: {groups: [{name: db, model: server, nodes: 1, options: {errors: 100%}}]}
+load: {web: {rate: 20/s}}
+thresholds: {success: ["rate > 99%"]}
+seeds: 1
+END
+expect 99 -- squall run removal.yaml
+expect 0 -- squall run removal.yaml --set system.groups.db.options.errors=null --set system.groups.db.options.servers=null \
+    --set labels.tier=null --set metastability.probe.for=null
+expect 0 -- squall replay removal.yaml --set system.groups.db.options.errors=null
+expect_outcome 0 'none(claims("threshold"))' -- squall run removal.yaml --set thresholds.success=null --set system.groups.db.options.errors=50%
+expect 2 @unknown-key=errors -- squall check removal.yaml --set system.groups.db.options.erors=null
+
 finish

@@ -85,6 +85,19 @@ struct completion {
     const char *folder;
 };
 
+/* Removes the model's options whose value is null. */
+static const struct yaml_node *without_removed(const struct yaml_node *options,
+                                               const struct sq_model *model, struct arena *arena)
+{
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        const char *name = model->options[i].name;
+        if (yaml_find(options, name) != NULL && yaml_is_removal(yaml_find(options, name))) {
+            options = yaml_with(arena, options, yaml_find_key(options, name), NULL);
+        }
+    }
+    return options;
+}
+
 /* Returns `node`, which is the system or a group, with its options completed. */
 static const struct yaml_node *complete_options(const struct completion *completion,
                                                 const struct yaml_node *node, const char *path,
@@ -97,6 +110,10 @@ static const struct yaml_node *complete_options(const struct completion *complet
      * and accepts any options. */
     if (model == NULL || model->abi_version == 0) {
         return node;
+    }
+    if (yaml_find(node, "options") != NULL) {
+        node = yaml_with(arena, node, yaml_find_key(node, "options"),
+                         without_removed(yaml_find(node, "options"), model, arena));
     }
     node = mix_declare_options(completion->tree, node, model, arena);
     struct schema_object object = option_object(model, arena);
