@@ -152,7 +152,8 @@ static const struct check_row *pooled_row(const struct judging *judging, uint32_
 {
     static const char pool[] = "model.always";
     const bool is_invariant = check->word == SPEC_ALWAYS && check->sql == NULL &&
-                              check->checker == NULL && checks_evidence(check->name) == 0;
+                              check->command == NULL && check->checker == NULL &&
+                              checks_evidence(check->name) == 0;
     const bool is_old = asked_named(judging->asked->cells[cell].spec, pool) == NULL ||
                         judging->outcome->cells[cell].pass > 0;
     return is_invariant && is_old && judging_find_row(judging, cell, check->name) == NULL

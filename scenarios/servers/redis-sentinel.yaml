@@ -52,6 +52,7 @@ system:
         # A Sentinel that starts before the replicas learns of them only 10 s later.
         command: [sh, -c, sleep 0.5; exec redis-server sentinel.conf --sentinel]
         ready: {log: '\+sentinel '}
+        readyAfterRestart: {port: 26379}  # a restarted Sentinel already knows the others
         commands:
           failover: redis-cli -p 26379 sentinel failover main
       faultModel:

@@ -19,6 +19,7 @@
 
 #define PHRASE_ENDED_EARLY   "ended before all nodes were ready"
 #define PHRASE_NOT_READY     "was not ready after %.32s (readyTimeout): %s"
+#define PHRASE_RESTARTED     "restarted, and "
 #define PHRASE_NO_LISTENER   "nothing listens on port %.20s"
 #define PHRASE_NO_LOG_LINE   "no log line matches '%.100s'"
 #define PHRASE_COMMAND       "its command %s"

@@ -37,6 +37,10 @@ const char *fault_refuse(struct fault_set *set, const char *signal);
 void fault_tell_swarm(const struct fault_set *set, struct text *out);
 /* Boots a node that is down, unless its host is off or an active fault holds it down. */
 void fault_start_again(const struct fault_set *set, struct node *node);
+/* True while a fault is active that can slow down a running node. */
+bool fault_can_delay(const struct fault_set *set);
+/* The number of injections so far. */
+uint32_t fault_injections(const struct fault_set *set);
 /* Number of the next thing that strikes: dense from 0 in order of start. */
 uint32_t fault_next_id(struct fault_set *set);
 /* The hosts of these nodes lose their power, until they are given back; whatever faults do. */

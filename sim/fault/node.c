@@ -73,6 +73,22 @@ static bool is_held(const struct fault_set *set, sq_node node)
     return is_held;
 }
 
+/* The state of a node shows the effect of a NodeChaos fault. */
+bool fault_can_delay(const struct fault_set *set)
+{
+    for (uint32_t i = 0; i < set->count; i++) {
+        if (set->processes[i].is_active && set->processes[i].fault->kind != SPEC_NODE_CHAOS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t fault_injections(const struct fault_set *set)
+{
+    return set->next_id;
+}
+
 bool fault_may_start(const struct fault_set *set, const struct node *node)
 {
     return node->state == NODE_DOWN && !node->host->is_off && !is_held(set, node->index);

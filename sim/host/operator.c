@@ -2,11 +2,14 @@
 #include "sim/host/operator.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
+#include "sim/host/operator_check.h"
 #include "sim/host/operator_compare.h"
+#include "sim/host/operator_ready.h"
 #include "sim/spec/program.h"
 
 struct operator_node {
@@ -16,12 +19,14 @@ struct operator_node {
     bool is_upgraded;
     bool is_swapped; /* its options are those of an upgraded node */
     struct operator_stalls stalls;
+    struct ready_watch watch;
 };
 
 struct operator_state {
     struct operator_node *nodes;
     struct operator_job *jobs;       /* jobs of faults, the latest first */
     struct comparison **comparisons; /* by group; NULL before the closing, or for no `compare` */
+    struct command_checks *checks;   /* NULL before time 0, or for no such check */
     uint32_t stop_count;             /* stop signals sent */
 };
 
@@ -51,8 +56,30 @@ struct operator_stalls *operator_attach(struct sq_env *env, const struct operato
         values[upgrade_option] = env->options[command_option];
         env->options = values;
         own->is_swapped = own->is_upgraded;
+        own->watch.is_new_version = true;
+    }
+    if (node->world->operator_state->checks != NULL && env->incarnation > 1) {
+        command_checks_after_restart(node->world->operator_state->checks, node);
     }
     return &own->stalls;
+}
+
+bool operator_has_new_version(struct sq_env *env)
+{
+    return state_of(node_of(env))->watch.is_new_version;
+}
+
+void operator_await_ready(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    if (node->world->startup == NULL) {
+        ready_watch_begin(&state_of(node)->watch, node, state_of(node)->ops);
+    }
+}
+
+bool operator_awaits_ready(struct node *node)
+{
+    return ready_watch_is_active(&state_of(node)->watch);
 }
 
 bool operator_set_upgraded(struct node *node, bool is_upgraded)
@@ -70,20 +97,25 @@ struct operator_stalls *operator_stalls(struct node *node)
 
 /* ------------------------------------------------------------------------------------ commands */
 
-struct operator_job *operator_run(struct node *node, const char *command, const char *fault)
+struct operator_job *operator_issue(const struct operator_job *wanted)
 {
+    struct node *node = wanted->node;
     const struct operator_node *own = state_of(node);
     struct operator_state *state = node->world->operator_state;
-    struct operator_job *job = arena_alloc(&node->world->arena, sizeof(*job));
+    struct operator_job *job = arena_memdup(&node->world->arena, wanted, sizeof(*job));
     ASSERT(node->state == NODE_UP && own->ops != NULL);
-    *job =
-        (struct operator_job){.node = node, .life = node->life, .command = command, .fault = fault};
-    if (fault != NULL) {
+    job->life = node->life;
+    if (job->fault != NULL) {
         job->next = state->jobs;
         state->jobs = job;
     }
     node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->run, .argument = job});
     return job;
+}
+
+struct operator_job *operator_run(struct node *node, const char *command, const char *fault)
+{
+    return operator_issue(&(struct operator_job){.node = node, .command = command, .fault = fault});
 }
 
 bool operator_job_is_running(const struct operator_job *job)
@@ -112,6 +144,52 @@ void operator_job_done(struct operator_job *job, const char *failure, const char
     } else if (failure != NULL) {
         note_failure(job, failure);
     }
+    if (job->check != NULL) {
+        command_check_job_done(job->check, job);
+    }
+}
+
+static bool has_running_job(const struct operator_state *state)
+{
+    const struct operator_job *job = state->jobs;
+    while (job != NULL && !operator_job_is_running(job)) {
+        job = job->next;
+    }
+    return job != NULL;
+}
+
+bool operator_is_busy(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (operator_is_stopping(&world->nodes[i]) || operator_awaits_ready(&world->nodes[i])) {
+            return true;
+        }
+    }
+    return has_running_job(world->operator_state);
+}
+
+/* -------------------------------------------------------------------------------------- checks */
+
+void operator_start(struct world *world)
+{
+    struct command_checks *checks = command_checks_new(world);
+    if (checks != NULL) {
+        state_of(&world->nodes[0]); /* no program may have attached yet */
+        world->operator_state->checks = checks;
+    }
+}
+
+void operator_after_fault(struct world *world, const struct spec_fault *fault)
+{
+    if (world->operator_state != NULL && world->operator_state->checks != NULL) {
+        command_checks_after_fault(world->operator_state->checks, fault->name);
+    }
+}
+
+bool operator_has_checks(const struct node *node)
+{
+    const struct command_checks *checks = node->world->operator_state->checks;
+    return checks != NULL && command_checks_select(checks, node);
 }
 
 /* --------------------------------------------------------------------------------------- stops */
@@ -177,11 +255,13 @@ bool operator_has_closed(const struct world *world)
             return false;
         }
     }
-    const struct operator_job *job = state->jobs;
-    while (job != NULL && !operator_job_is_running(job)) {
-        job = job->next;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (ready_watch_prolongs_run(&state->nodes[i].watch)) {
+            return false;
+        }
     }
-    return job == NULL;
+    return !has_running_job(state) &&
+           (state->checks == NULL || command_checks_are_over(state->checks));
 }
 
 bool operator_begin_closing(struct world *world)
@@ -201,11 +281,19 @@ bool operator_begin_closing(struct world *world)
             state->comparisons[i] = comparison_new(world, group, start_ns);
         }
     }
+    if (state->checks != NULL) {
+        command_checks_at_end(state->checks, start_ns);
+    }
     if (operator_has_closed(world)) {
         return false;
     }
-    /* The last round of a comparison starts within one timeout, and ends within another. */
-    world->closing_ns = time_add(start_ns, time_add(time_add(longest_ns, longest_ns), NS_PER_S));
+    int64_t ready_ns = start_ns;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        ready_ns = max_i64(ready_ns, ready_watch_latest_ns(&state->nodes[i].watch, start_ns));
+    }
+    /* The last round of a comparison starts within one timeout, and ends within another. A check
+     * may wait for a command in the same way. */
+    world->closing_ns = time_add(ready_ns, time_add(time_add(longest_ns, longest_ns), NS_PER_S));
     return true;
 }
 
@@ -243,6 +331,12 @@ void operator_finish(struct world *world)
     state->jobs = NULL;
     if (world->end == WORLD_TIME_LIMIT) {
         note_unfinished_stops(world);
+        for (uint32_t i = 0; i < world->node_count; i++) {
+            ready_watch_give_up(&state->nodes[i].watch);
+        }
+        if (state->checks != NULL) {
+            command_checks_give_up(state->checks);
+        }
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (state->nodes[i].ops != NULL && world->nodes[i].state == NODE_UP) {

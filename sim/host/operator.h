@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What an operator does to the nodes of the model `process`: commands, orderly stops and upgrades.
- * Also holds the settings of thread stalls. This state outlives the boots of a node.
+ * Also holds the settings of thread stalls, and connects the model to operator_ready.h and
+ * operator_check.h. This state outlives the boots of a node.
  *
  * A command counts as failed until its node reports success, so a crash or the end of the run
  * cannot hide it. */
@@ -10,6 +11,7 @@
 
 #include "squall.h"
 
+struct command_check;
 struct node;
 struct spec_fault;
 struct world;
@@ -19,15 +21,28 @@ struct operator_job {
     struct operator_job *next;
     struct node *node;
     uint32_t life;       /* the node's incarnation when the job was issued */
-    const char *command; /* a name from the option `commands`; NULL: the option `compare` */
+    const char *command; /* a name from `commands` or of a check; NULL: the option `compare` */
     const char *fault;   /* the name of the fault that issued it */
+    struct command_check *check; /* that issued it, or NULL */
+    const char *text;            /* the shell command of `check` */
     bool is_done;
+    bool has_timed_out;  /* the model sets this and the next before it calls operator_job_done */
+    bool is_unstarted;   /* the shell or the command cannot be executed */
     const char *failure; /* NULL: it has succeeded, or is not done */
-    const char *output;  /* standard output of `compare`, followed by a NUL */
+    const char *output;  /* standard output of `compare`, or a check's last lines; and a NUL */
     size_t size;
 };
 
-/* `stop` and `run` are called on the node's main fiber. */
+/* How far a restarted node is from meeting its conditions of readiness. */
+struct operator_readiness {
+    bool is_ready;
+    /* Only conditions that may describe the first start are unmet: log lines and commands. */
+    bool is_lenient;
+    bool has_sent;       /* data to another node or a client, since its start */
+    bool awaits_command; /* only commands are left, and the next one is due */
+};
+
+/* `stop`, `run` and `test_ready` are called on the node's main fiber. */
 struct operator_ops {
     /* Sends the stop signal. The model calls sq_fiber_ops.exit when the program has ended. */
     void (*stop)(struct sq_env *env, void *unused);
@@ -35,6 +50,11 @@ struct operator_ops {
     void (*run)(struct sq_env *env, void *job);
     /* The run has ended while the node is up. The program must not run again. */
     void (*finish)(struct sq_env *env);
+    /* These three apply after operator_await_ready. The program does not notice the first two. */
+    struct operator_readiness (*readiness)(struct sq_env *env);
+    void (*report_unready)(struct sq_env *env);
+    /* Starts the command of a condition. */
+    void (*test_ready)(struct sq_env *env, void *unused);
 };
 
 struct operator_stalls {
@@ -51,6 +71,10 @@ struct operator_stalls {
  * node's stall settings, which faults change between events. */
 struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
                                         uint32_t command_option, uint32_t upgrade_option);
+/* True from an upgrade or a downgrade until the node has been ready. */
+bool operator_has_new_version(struct sq_env *env);
+/* The node has restarted, and must become ready again. */
+void operator_await_ready(struct sq_env *env);
 /* `failure` completes a sentence that starts with the command's name; NULL: it has succeeded. */
 void operator_job_done(struct operator_job *job, const char *failure, const char *output,
                        size_t size);
@@ -59,8 +83,20 @@ _Noreturn void operator_expected_exit(struct sq_env *env);
 
 /* ------------------------------------------------------------------------------ for the engine */
 
+/* Call at time 0, after all nodes have booted. */
+void operator_start(struct world *world);
+/* An injection of the fault has ended, or has begun and will not end. */
+void operator_after_fault(struct world *world, const struct spec_fault *fault);
 /* Issues a command to a node that is up. */
 struct operator_job *operator_run(struct node *node, const char *command, const char *fault);
+/* The same for a job whose node, command and issuer are set. Returns its copy. */
+struct operator_job *operator_issue(const struct operator_job *wanted);
+/* True if a program is stopping or not yet ready, or the command of a fault is running. */
+bool operator_is_busy(const struct world *world);
+/* True from the node's restart until it is ready or has failed to be. */
+bool operator_awaits_ready(struct node *node);
+/* True if a check runs a command on the node. */
+bool operator_has_checks(const struct node *node);
 /* True until the job is done or its node has gone down. */
 bool operator_job_is_running(const struct operator_job *job);
 /* Stops a program, and kills it after the fault's grace period. The node then boots unless a fault
@@ -72,10 +108,10 @@ bool operator_set_upgraded(struct node *node, bool is_upgraded);
 struct operator_stalls *operator_stalls(struct node *node);
 
 /* Call where the run would end. True: it continues until world->closing_ns at most, to finish
- * commands and to compare outputs. */
+ * commands, await restarted nodes, run checks and compare outputs. */
 bool operator_begin_closing(struct world *world);
 bool operator_has_closed(const struct world *world);
-/* Reports the commands, stops and comparisons that have not finished. */
+/* Reports the commands, stops, restarts, checks and comparisons that have not finished. */
 void operator_finish(struct world *world);
 
 #endif

@@ -109,6 +109,16 @@ void program_print(struct sq_env *env, const char *line)
     }
 }
 
+bool program_is_observed(struct sq_env *env)
+{
+    return node_of(env)->world->observer->on_always != NULL;
+}
+
+void program_count_probe(struct sq_env *env, const char *name)
+{
+    world_probe(node_of(env)->world, env->self, name);
+}
+
 void program_violate(struct sq_env *env, const char *text, struct signature signature)
 {
     node_violate(node_of(env), (struct node_death){"process.runs", text, &signature});

@@ -33,6 +33,11 @@ void program_escape(const char *data, size_t size, char *out);
 /* Adds an escaped line to the node's log. */
 void program_print(struct sq_env *env, const char *line);
 
+/* False while the nodes of a finished run are removed. Their options may be gone by then. */
+bool program_is_observed(struct sq_env *env);
+/* Hits a probe without triggering the faults that wait for it. */
+void program_count_probe(struct sq_env *env, const char *name);
+
 /* Report a violation of process.runs. program_fail also crashes the node. */
 void program_violate(struct sq_env *env, const char *text, struct signature signature);
 _Noreturn void program_fail(struct sq_env *env, const char *text, struct signature signature);

@@ -57,6 +57,19 @@ void program_options_expand(struct sq_env *env)
     env->options = values;
 }
 
+const char *program_expand(struct sq_env *env, const char *text)
+{
+    const struct node *node = node_of(env);
+    const struct placeholder_scope scope = scope_of(node);
+    struct placeholder_report report = {0};
+    struct text expanded;
+    text_init(&expanded);
+    placeholder_expand(text, &scope, &expanded, &report);
+    const char *copy = arena_strdup(&node->world->arena, text_of(&expanded));
+    text_release(&expanded);
+    return copy;
+}
+
 bool program_options_vary(struct sq_env *env, uint32_t option, int64_t index)
 {
     const struct node *node = node_of(env);

@@ -8,6 +8,8 @@
 
 /* Expands the placeholders in env->options, at most once per run. */
 void program_options_expand(struct sq_env *env);
+/* Expands the placeholders in any text. The result lives as long as the run. */
+const char *program_expand(struct sq_env *env, const char *text);
 /* True if the index-th string of a list or map option differs between the nodes of the group. */
 bool program_options_vary(struct sq_env *env, uint32_t option, int64_t index);
 

@@ -412,19 +412,17 @@ static void check_ready(const struct subject *subject)
 /* ------------------------------------------------------------------------- placeholders */
 
 /* Checks the scalars in and below `node`. The YAML parser limits the depth. */
-static void check_placeholders_in(const struct subject *subject,
+static void check_placeholders_in(struct diag *diag, const char *option,
                                   const struct placeholder_scope *scope,
                                   const struct yaml_node *node)
 {
-    const char *option = subject->group->model->options[subject->option].name;
-    struct diag *diag = subject->build->diag;
     struct placeholder_report report = {0};
     struct text expanded;
     for (uint32_t i = 0; node->kind != YAML_SCALAR && i < node->count; i++) {
         if (node->kind == YAML_MAPPING) {
-            check_placeholders_in(subject, scope, node->keys[i]);
+            check_placeholders_in(diag, option, scope, node->keys[i]);
         }
-        check_placeholders_in(subject, scope, node->items[i]);
+        check_placeholders_in(diag, option, scope, node->items[i]);
     }
     text_init(&expanded);
     placeholder_expand(node->kind == YAML_SCALAR ? node->text : "", scope, &expanded, &report);
@@ -440,26 +438,24 @@ static void check_placeholders_in(const struct subject *subject,
     }
 }
 
-static void check_placeholders(const struct subject *subject)
+void option_check_placeholders(struct build *build, const struct spec_group *group, const char *key,
+                               const struct yaml_node *node)
 {
-    struct build *build = subject->build;
     const struct run_spec *spec = build->spec;
-    const struct sq_model *model = subject->group->model;
-    const struct yaml_node *node = view_node(subject->view, model->options[subject->option].name);
     if (node == NULL || build->diag->ignores_demands || build->catalog->is_program == NULL ||
-        !build->catalog->is_program(model)) {
+        !build->catalog->is_program(group->model)) {
         return;
     }
     struct placeholder_group *groups =
         arena_alloc_array(build->arena, spec->group_count, sizeof(*groups));
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
-        groups[i] = (struct placeholder_group){group->name != NULL ? group->name : "", group->first,
-                                               group->count};
+        const struct spec_group *other = &spec->groups[i];
+        groups[i] = (struct placeholder_group){other->name != NULL ? other->name : "", other->first,
+                                               other->count};
     }
     const struct placeholder_scope scope = {groups, spec->group_count,
-                                            (uint32_t)(subject->group - spec->groups), 0};
-    check_placeholders_in(subject, &scope, node);
+                                            (uint32_t)(group - spec->groups), 0};
+    check_placeholders_in(build->diag, key, &scope, node);
 }
 
 void option_check_range(struct build *build, struct view view, const struct spec_group *group,
@@ -487,7 +483,8 @@ void option_check(struct build *build, struct view view, const struct spec_group
         check_ranges(&subject);
         check_effect(&subject);
         check_file_names(&subject);
-        check_placeholders(&subject);
+        const char *name = model->options[index].name;
+        option_check_placeholders(build, group, name, view_node(subject.view, name));
         check_ready(&subject);
         if (model->options[index].type == SQ_OPTION_GROUP) {
             check_target(&subject);

@@ -17,6 +17,9 @@ struct schema_object option_object(const struct sq_model *model, struct arena *a
 /* Demands that a group's options are within its model's ranges (sq_option.choices). `view` is
  * the group. Call it after all groups are built. */
 void option_check(struct build *build, struct view view, const struct spec_group *group);
+/* Checks the placeholders in a value for the nodes of a group. `key` names it in messages. */
+void option_check_placeholders(struct build *build, const struct spec_group *group, const char *key,
+                               const struct yaml_node *node);
 /* Like option_check, for the range of one option. */
 void option_check_range(struct build *build, struct view view, const struct spec_group *group,
                         uint32_t option);

@@ -140,7 +140,7 @@ static enum sq_status boot(struct sq_env *env)
 
 static void end(struct sq_env *env)
 {
-    log_end(process_of(env));
+    operate_end(env);
     if (process_of(env)->shm != NULL) {
         timestamp_restore();
     }

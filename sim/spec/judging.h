@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The checks and known bugs of a run_spec, which only points to them: run.h does not include this
- * header. In the engine only the audit reads them, to see whether a check needs it. */
+ * header. The engine reads them to run their commands, and to see whether one needs the audit. */
 #ifndef SQUALL_SPEC_JUDGING_H
 #define SQUALL_SPEC_JUDGING_H
 
@@ -39,6 +39,17 @@ struct spec_sql {
     struct spec_place place;
 };
 
+/* A shell command that must succeed on each of its nodes. */
+struct spec_command {
+    const char *text; /* with placeholders */
+    struct node_set nodes;
+    int64_t at_ns;     /* INT64_MAX: none */
+    const char *after; /* a pattern for the names of faults, or NULL */
+    int64_t every_ns;  /* INT64_MAX: none */
+    bool is_after_restart;
+    bool is_at_end;
+};
+
 struct sq_checker;
 
 /* A checker plugin. */
@@ -60,8 +71,9 @@ struct spec_check {
     int64_t hold_ns; /* minimum duration; 0: one availability window */
     /* minimum success rate before the first fault, out of 2^32; below it the result is unknown */
     uint64_t baseline_min;
-    /* ALWAYS: both are NULL for a built-in check. */
+    /* ALWAYS: all are NULL for a built-in check. */
     const struct spec_sql *sql;
+    const struct spec_command *command;
     const struct spec_checker *checker;
     struct spec_place place;
 };

@@ -45,9 +45,10 @@ struct trailer {
 /* The group's options without those that only concern its program. */
 static struct sq_value *options_for_setup(const struct spec_group *group, struct arena *arena)
 {
-    static const char *const unused[] = {"command", "arguments",   "ready",    "readyTimeout",
-                                         "roles",   "roleCommand", "commands", "compare",
-                                         "upgrade", "expectedExit"};
+    static const char *const unused[] = {
+        "command",          "arguments", "ready",   "readyTimeout", "roles",
+        "roleCommand",      "commands",  "compare", "upgrade",      "expectedExit",
+        "readyAfterRestart"};
     const struct sq_model *model = group->model;
     struct sq_value *values =
         arena_memdup(arena, group->options, model->option_count * sizeof(*values));

@@ -398,6 +398,13 @@ contexts:
   - {keys: "checks[].always.{plugin,options}", with: {checks: [{always: {plugin: ./late.so, options: 900}}]}}
   - {keys: "checks[].always.plugin", values: [./copy.so]}
   - {keys: "checks[].always.database", values: [other.db]}
+  - keys: "checks[].always.{command,at,after}"
+    with:
+      system: {model: process, nodes: 3, options: {command: [./node], protocol: maelstrom}}
+      checks: [{always: {command: echo checked}}]
+  - {keys: "checks[].always.command", values: ["false"]}
+  - {keys: "checks[].always.at", values: [200ms]}
+  - {keys: "checks[].always.after", values: [blow]}
   - keys: "checks[].eventually.*"
     with: {checks: [{eventually: {predicate: goodput >= 0.9 * baseline, within: 200ms}}], "faults[].mode": all}
   - {keys: "checks[].eventually.name", values: [is-back]}
@@ -714,6 +721,7 @@ contexts:
   - {keys: model.process.files, values: [{log: more}]}
   - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}
   - {keys: model.process.ready, values: [{command: sleep 1}]}
+  - {keys: model.process.readyAfterRestart, values: [{command: echo ready}]}
   - {keys: model.process.readyTimeout, with: {system.options.ready: {command: sleep 1}}, values: [100ms]}
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
   - keys: "model.process.{copies,stuckTimeout}"

@@ -12,7 +12,7 @@ hold, unless a rule in exceptions.py gives the reason why not:
 
 A rule that excuses nothing fails the test. To save time, checks share a run if their controls have the same digest.
 A violation can keep other checks from deciding, so the undecided checks of a failed run are run again without it.
-replicas.py covers the invariant process.agrees, which needs no workload.
+replicas.py covers the invariant process.agrees and checks that are commands, which need no workload.
 """
 
 import argparse

@@ -2,6 +2,7 @@
 
 The invariant reads a replica through a shell command, so each breakage is a command with that output.
 No breakage of one replica may pass. If all replicas are equally broken, only those that still print data may pass.
+A check that is a command compares each replica with the healthy output, so no breakage may pass it.
 """
 
 import contextlib
@@ -14,6 +15,7 @@ import tempfile
 import stores
 
 CHECK = 'process.agrees'
+COMMAND_CHECK = 'command'
 HEALTHY = 'echo k1=5; echo k2=6'
 WRONG_DATA = {
     'forgets': 'echo k2=6',
@@ -33,17 +35,21 @@ OUTAGES = {
 PLACES = {'first': '1', 'last': '3', 'all': '*'}  # shell patterns for a node's index
 
 
-def run(squall: pathlib.Path, commands: list[str]) -> list[int]:
-    """Returns the exit status that the invariant gives each command."""
+def run(squall: pathlib.Path, check: str, commands: list[str]) -> list[int]:
+    """Returns the exit status that the check gives each command."""
+    is_command = check == COMMAND_CHECK
+    key = 'checks[0].always.command' if is_command else 'system.options.compare'
+    if is_command:
+        commands = [f'seen=$({command}) && test "$seen" = "$({HEALTHY})"' for command in commands]
     scenario = {
         'squall': 2,
         'name': 'replicas',
         'time': {'warmup': '0s', 'limit': '1s'},
         'system': {'model': 'process', 'nodes': 3, 'options': {
-            'command': ['sleep', '1000'], 'protocol': 'none', 'compare': HEALTHY, 'commandTimeout': '100ms'}},
-        'checks': [{'always': CHECK}],
-        'sweep': {'labels.case': [str(index) for index in range(len(commands))], 'system.options.compare': commands},
-        'zip': {'case': ['labels.case', 'system.options.compare']},
+            'command': ['sleep', '1000'], 'protocol': 'none', 'commandTimeout': '100ms'}},
+        'checks': [{'always': {'command': 'true'} if is_command else check}],
+        'sweep': {'labels.case': [str(index) for index in range(len(commands))], key: commands},
+        'zip': {'case': ['labels.case', key]},
         'seeds': '1..1',
     }
     with tempfile.TemporaryDirectory() as directory:
@@ -53,11 +59,11 @@ def run(squall: pathlib.Path, commands: list[str]) -> list[int]:
                                '--allow-processes'],
                               check=False, capture_output=True, text=True, timeout=stores.HANG_SECONDS)
         if done.returncode not in (0, 1, 3):
-            raise RuntimeError(f'{CHECK}: exit {done.returncode}\n{done.stderr}{done.stdout}')
+            raise RuntimeError(f'{check}: exit {done.returncode}\n{done.stderr}{done.stdout}')
         with contextlib.closing(sqlite3.connect(pathlib.Path(directory, 'results.sqlite'))) as database:
             return [status for status, in database.execute(
                 'SELECT claim.status FROM outcome_cell JOIN claim USING(cell_id) WHERE claim.name = ? '
-                'ORDER BY outcome_cell.ord', (CHECK,))]
+                'ORDER BY outcome_cell.ord', (check,))]
 
 
 def find_failures(squall: pathlib.Path, breakages: list[str]) -> list[str]:
@@ -69,7 +75,10 @@ def find_failures(squall: pathlib.Path, breakages: list[str]) -> list[str]:
             is_different = name in WRONG_DATA or name == 'empty'
             expected = (0 if name in WRONG_DATA else 3) if place == 'all' else 1 if is_different else 3
             cases.append((name, place, f'case ${{{{index}}}} in {pattern}) {command};; *) {HEALTHY};; esac', expected))
-    statuses = run(squall, [case[2] for case in cases])
-    return failures + [f'{CHECK}, {name} on {place}: status {status}, expected {expected}'
-                       for (name, place, _, expected), status in zip(cases, statuses, strict=True)
-                       if status != expected]
+    for check in CHECK, COMMAND_CHECK:
+        statuses = run(squall, check, [case[2] for case in cases])
+        for (name, place, _, agreement), status in zip(cases, statuses, strict=True):
+            expected = agreement if check == CHECK else int(name != 'none')
+            if status != expected:
+                failures.append(f'{check}, {name} on {place}: status {status}, expected {expected}')
+    return failures

@@ -5,6 +5,7 @@
 
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
+#include "sim/input/lint/accept_subject.h"
 #include "sim/input/lint/no_effect.h"
 #include "sim/input/lint/unmet.h"
 #include "sim/input/version.h"
@@ -379,5 +380,6 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_baseline(&build);
     build_accept(&build);
     unmet_find(&build);
+    accept_subject_check(&build);
     return diag->count == 0;
 }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads `always`: built-in checks, and the scenario's own invariants, `always: {sql: ...}`. This
- * layer does not use SQLite, so sim/campaign/open.c validates the statements. */
+ * Reads `always`: built-in checks, and the scenario's own queries, commands and plugins. This layer
+ * does not use SQLite, so sim/campaign/open.c validates the statements. */
 #include "sim/input/build/build.h"
 
 #include "sim/input/language.h"
+#include "sim/input/option.h"
+#include "sim/spec/client_group.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -63,23 +66,40 @@ static const struct schema_key always_keys[] = {
      .description = "Database file name, for nodes with several databases (for a check with an "
                     "'sql' query)",
      .example = "store.db"},
+    {.name = "command",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Shell command that must exit with status 0 on each node that runs a real program. It "
+         "runs at the end of the run, unless 'at' or 'after' is set. It waits until its node is up "
+         "and ready. A command that is not found or never runs makes the verdict UNKNOWN",
+     .example = "sqlite3 backup.db 'SELECT count(*) FROM kv'"},
+    {.name = "at",
+     .type = SCHEMA_DURATION,
+     .max = 365 * DAY,
+     .description = "Time at which the check's 'command' runs, instead of at the end of the run",
+     .example = "2s"},
+    {.name = "after",
+     .type = SCHEMA_TEXT,
+     .description = "Name of a fault, or a pattern with * and ?. The check's 'command' runs each "
+                    "time the fault has ended, instead of at the end of the run. It waits for "
+                    "the commands of faults to finish, and for restarted nodes to be ready",
+     .example = "backup"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "Nodes whose databases are queried (for a check with an 'sql' query). "
-                    "Default: all nodes",
+     .description = "Nodes on which the 'sql' query or the 'command' runs. Default: all nodes. A "
+                    "command skips client nodes by default",
      .example = "{group: store}"},
     {.name = "every",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = 365 * DAY,
-     .description = "Interval between queries (for a check with an 'sql' query). The query also "
-                    "runs at the end of the run. The query skips a node whose database does not "
-                    "have the queried table yet",
+     .description = "Interval between additional runs of the 'sql' query or the 'command'. A query "
+                    "skips a node whose database does not have the queried table yet",
      .example = "500ms"},
     {.name = "afterRestart",
      .type = SCHEMA_BOOLEAN,
-     .description = "Also query a node after each restart (for a check with an 'sql' query)",
+     .description = "Also run the 'sql' query or the 'command' on a node after each restart",
      .example = "true"},
     {.name = "plugin",
      .type = SCHEMA_TEXT,
@@ -93,8 +113,8 @@ static const struct schema_key always_keys[] = {
      .example = "250"},
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "Name under which the results list an SQL check or a plugin's check. Default: "
-                    "'sql', or the plugin's file name",
+     .description = "Name under which the results list an SQL check, a command or a plugin's "
+                    "check. Default: 'sql', 'command', or the plugin's file name",
      .example = "no-negative-value"},
 };
 const struct schema_object always_object = OBJECT_SHORT("always", always_keys, "invariant");
@@ -144,16 +164,15 @@ static void read_wanted(struct build *build, struct view view, struct spec_sql *
     }
 }
 
-static void read_nodes(struct build *build, struct view view, struct spec_sql *sql)
+static struct node_set read_nodes(struct build *build, struct view view)
 {
     struct spec_selector selector;
     build_selector(build, view, &selector);
-    sql->nodes = selector.nodes;
     if (selector.role != SQ_ROLE_NONE || view_has(view, "as")) {
-        build_complain(
-            build, view, NULL, MISTAKE_INAPPLICABLE_KEY,
-            "'role' and 'as' apply only to faults: select databases by node, zone or group");
+        build_complain(build, view, NULL, MISTAKE_INAPPLICABLE_KEY,
+                       "'role' and 'as' apply only to faults: select nodes by name, zone or group");
     }
+    return selector.nodes;
 }
 
 /* Rejects keys that belong to another kind of check. */
@@ -161,20 +180,26 @@ static void refuse_others(struct build *build, struct view view)
 {
     static const struct {
         const char *key;
-        const char *word;
-        const char *other;
+        const char *words[3]; /* it needs one of them */
     } rows[] = {
-        {"returns", "sql", NULL},  {"equals", "sql", NULL},       {"atMost", "sql", NULL},
-        {"atLeast", "sql", NULL},  {"database", "sql", NULL},     {"selector", "sql", NULL},
-        {"every", "sql", NULL},    {"afterRestart", "sql", NULL}, {"options", "plugin", NULL},
-        {"name", "sql", "plugin"},
+        {"returns", {"sql"}},          {"equals", {"sql"}},
+        {"atMost", {"sql"}},           {"atLeast", {"sql"}},
+        {"database", {"sql"}},         {"selector", {"sql", "command"}},
+        {"every", {"sql", "command"}}, {"afterRestart", {"sql", "command"}},
+        {"at", {"command"}},           {"after", {"command"}},
+        {"options", {"plugin"}},       {"name", {"sql", "command", "plugin"}},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
-        const bool has_word = view_has(view, rows[i].word) ||
-                              (rows[i].other != NULL && view_has(view, rows[i].other));
+        const char *const *words = rows[i].words;
+        const char *list = "";
+        bool has_word = false;
+        for (uint32_t k = 0; k < ARRAY_COUNT(rows[i].words) && words[k] != NULL; k++) {
+            has_word = has_word || view_has(view, words[k]);
+            list = arena_printf(build->arena, "%s%s'%s'", list, k > 0 ? " or " : "", words[k]);
+        }
         if (view_has(view, rows[i].key) && !has_word) {
             build_complain(build, view, rows[i].key, MISTAKE_MISSING_PREREQUISITE,
-                           "'%s' requires '%s'", rows[i].key, rows[i].word);
+                           "'%s' requires %s", rows[i].key, list);
         }
     }
 }
@@ -183,7 +208,8 @@ static uint32_t count_own(const struct run_spec *spec)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < spec->check_count; i++) {
-        count += spec->checks[i].sql != NULL || spec->checks[i].checker != NULL ? 1 : 0;
+        const struct spec_check *check = &spec->checks[i];
+        count += check->sql != NULL || check->command != NULL || check->checker != NULL ? 1 : 0;
     }
     return count;
 }
@@ -219,9 +245,79 @@ static void read_sql(struct build *build, struct view view, struct spec_check *c
         .place = view_node(view, "sql")->place,
     };
     read_wanted(build, view, sql);
-    read_nodes(build, view_at(view, "selector"), sql);
+    sql->nodes = read_nodes(build, view_at(view, "selector"));
     name_check(build, view, NAME_USUAL, check);
     check->sql = sql;
+}
+
+/* The selected nodes that run programs. */
+static struct node_set read_command_nodes(struct build *build, struct view view)
+{
+    const struct run_spec *spec = build->spec;
+    struct node_set nodes = read_nodes(build, view_at(view, "selector"));
+    struct node_set programs = {{0}};
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        const struct node_set own = node_set_range(group->first, group->count);
+        if (spec_runs_programs(group) && node_set_meets(&own, &nodes)) {
+            node_set_join(&programs, &own);
+            option_check_placeholders(build, group, "command", view_node(view, "command"));
+        }
+    }
+    node_set_keep(&nodes, &programs);
+    if (!view_has(view, "selector")) {
+        spec_spare_clients(spec, &nodes);
+    }
+    if (node_set_is_empty(&nodes) && build->diag->count == 0) {
+        build_complain(build, view, "command", MISTAKE_UNSUPPORTED_BY_MODEL,
+                       "a 'command' needs nodes that run real programs: write 'model: process', "
+                       "or select such nodes with 'selector'");
+    }
+    return nodes;
+}
+
+static void check_after(struct build *build, struct view view, const char *pattern)
+{
+    const struct run_spec *spec = build->spec;
+    const char **names = arena_alloc_array(build->arena, spec->fault_count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        names[i] = spec->faults[i].name != NULL ? spec->faults[i].name : "";
+        if (text_glob(pattern, names[i])) {
+            return;
+        }
+    }
+    build_complain(
+        build, view, "after",
+        err_suggest(MISTAKE_UNKNOWN_FAULT, text_nearest(pattern, names, spec->fault_count)),
+        "no fault has the name '%s'%s", pattern,
+        schema_name_few(build->arena, names, spec->fault_count));
+}
+
+static void read_command(struct build *build, struct view view, struct spec_check *check)
+{
+    struct spec_command *command = arena_alloc(build->arena, sizeof(*command));
+    *command = (struct spec_command){
+        .text = view_text(view, "command"),
+        .nodes = read_command_nodes(build, view),
+        .at_ns = view_number(view, "at", INT64_MAX),
+        .after = view_text(view, "after"),
+        .every_ns = view_number(view, "every", INT64_MAX),
+        .is_after_restart = view_number(view, "afterRestart", 0) != 0,
+        .is_at_end = !view_has(view, "at") && !view_has(view, "after"),
+    };
+    if (command->text[strspn(command->text, " \t\n")] == '\0') {
+        build_complain(build, view, "command", MISTAKE_MISSING_VALUE,
+                       "'command' is empty; write a shell command");
+    }
+    if (view_has(view, "at") && command->at_ns >= build->spec->limit_ns) {
+        build_complain(build, view, "at", MISTAKE_PAST_END,
+                       "'at' must be before 'time.limit'; remove it to run the command at the end");
+    }
+    if (command->after != NULL) {
+        check_after(build, view, command->after);
+    }
+    name_check(build, view, "command", check);
+    check->command = command;
 }
 
 /* Derives a check's name from its file: "./My_Check.so" becomes "my-check". */
@@ -261,7 +357,7 @@ static void read_plugin(struct build *build, struct view view, struct spec_check
 
 void build_always(struct build *build, struct view view, struct spec_check *check)
 {
-    static const char *const words[] = {"invariant", "consistency", "sql", "plugin"};
+    static const char *const words[] = {"invariant", "consistency", "sql", "command", "plugin"};
     uint32_t count = 0;
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         count += view_has(view, words[i]) ? 1 : 0;
@@ -269,13 +365,15 @@ void build_always(struct build *build, struct view view, struct spec_check *chec
     check->word = SPEC_ALWAYS;
     if (count != 1) {
         build_complain(build, view, NULL, MISTAKE_MISSING_KEY,
-                       "write one of 'invariant: NAME', 'consistency: MODEL', 'sql: STATEMENT' and "
-                       "'plugin: FILE'");
+                       "write one of 'invariant: NAME', 'consistency: MODEL', 'sql: STATEMENT', "
+                       "'command: SHELL' and 'plugin: FILE'");
         return;
     }
     refuse_others(build, view);
     if (view_has(view, "sql")) {
         read_sql(build, view, check);
+    } else if (view_has(view, "command")) {
+        read_command(build, view, check);
     } else if (view_has(view, "plugin")) {
         read_plugin(build, view, check);
     } else {

@@ -108,6 +108,54 @@ static void check_shown(struct build *build, const struct yaml_node *node, enum 
     }
 }
 
+static bool is_named_in_log(const struct spec_group *group, const char *name)
+{
+    struct names names = {.count = 0};
+    add_log_names(&names, SQ_NAME_PROBE, group);
+    for (uint32_t i = 0; i < names.count; i++) {
+        if (strcmp(names.items[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* squall derives some probes from reports that only programs, or only other models, make. */
+static void check_reachable(struct build *build, const struct yaml_node *node, const char *name)
+{
+    static const struct {
+        const char *name;
+        bool needs_program;
+        const char *instead;
+        const char *advice;
+    } rows[] = {
+        {"raft.leader-changed", false, "leader.changed", "write 'leader.changed'"},
+        {"log.truncated", false, NULL, "give it a pattern in the option 'probes'"},
+        {"leader.several-at-end", true, NULL, "it needs 'model: process'"},
+        {"process.stop-timed-out", true, NULL, "it needs 'model: process'"},
+    };
+    uint32_t row = 0;
+    while (row < ARRAY_COUNT(rows) && strcmp(rows[row].name, name) != 0) {
+        row++;
+    }
+    if (row == ARRAY_COUNT(rows)) {
+        return;
+    }
+    bool is_reachable = false;
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct spec_group *group = &build->spec->groups[i];
+        is_reachable |= spec_runs_programs(group)
+                            ? rows[row].needs_program || is_named_in_log(group, name)
+                            : !rows[row].needs_program;
+    }
+    diag_effect(build->diag, node->place, node->width,
+                err_suggest(MISTAKE_UNKNOWN_OBSERVATION, rows[row].instead), "reachable",
+                is_reachable ? NULL
+                             : arena_printf(build->arena,
+                                            "no node of this system can hit the probe '%s'; %s",
+                                            name, rows[row].advice));
+}
+
 void build_check_shown(struct build *build, const struct yaml_node *node, enum sq_name_kind kind,
                        const char *name)
 {
@@ -115,6 +163,9 @@ void build_check_shown(struct build *build, const struct yaml_node *node, enum s
         struct diag_thing *outer = diag_begin(build->diag, node->place);
         check_shown(build, node, kind, name);
         diag_end(build->diag, outer);
+        if (kind == SQ_NAME_PROBE) {
+            check_reachable(build, node, name);
+        }
     }
 }
 

@@ -10,7 +10,7 @@ static const struct schema_key sometimes_keys[] = {
      .is_required = true,
      .description =
          "Coverage probe (a named event, such as a leader change) that at least one run must reach",
-     .example = "raft.leader-changed"},
+     .example = "leader.changed"},
 };
 static const struct schema_object sometimes_object = OBJECT("sometimes", sometimes_keys);
 
@@ -69,7 +69,7 @@ static const struct schema_key check_keys[] = {
      .object = &sometimes_object,
      .description = "Coverage check. At least one run must reach the given coverage probe. A probe "
                     "is a named event, such as a leader change",
-     .example = "{probe: raft.leader-changed}"},
+     .example = "{probe: leader.changed}"},
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
      .object = &eventually_object,

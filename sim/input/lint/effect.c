@@ -12,6 +12,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 
 #include <inttypes.h>
@@ -392,6 +393,17 @@ static bool enter_options(struct lint *lint, const struct yaml_node *group, stru
     return true;
 }
 
+/* The NEEDS rows see only the other options of a program. */
+static bool is_used_by_checks(const struct run_spec *spec, const char *option)
+{
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].command != NULL) {
+            return strcmp(option, "commandTimeout") == 0;
+        }
+    }
+    return false;
+}
+
 /* Moves `at` from a mapping to one of its keys, and finds out why the key has no effect. */
 static void enter_key(struct lint *lint, const struct walk_step *step, struct position *at)
 {
@@ -405,7 +417,7 @@ static void enter_key(struct lint *lint, const struct walk_step *step, struct po
     if (at->why == NULL) {
         apply_context(lint, at);
     }
-    if (at->why == NULL && !at->is_unconditional) {
+    if (at->why == NULL && !at->is_unconditional && !is_used_by_checks(lint->cell->spec, key)) {
         at->why = why_unneeded(lint, at->owner, step->parent, key);
     }
     if (at->why == NULL && at->is_program) {

@@ -53,6 +53,26 @@ static void keep_bytes(struct sq_env *env, struct log_splitter *splitter, const 
     }
 }
 
+/* `line` follows the previous part, if there is one. `is_split`: another part follows it. */
+static void check_seam(struct process *process, struct log_splitter *splitter, const char *line,
+                       bool is_split)
+{
+    struct sq_env *env = process->env;
+    if (splitter->seam != NULL) {
+        const size_t before = strlen(splitter->seam);
+        (void)snprintf(splitter->seam + before, LOG_SEAM_BYTES + 1, "%.*s", LOG_SEAM_BYTES, line);
+        log_checks_read_seam(process, splitter->seam, before);
+        env->mem->free(env, splitter->seam);
+        splitter->seam = NULL;
+    }
+    if (is_split && splitter->is_checked) {
+        const size_t length = strlen(line);
+        SHM_ASSERT(length >= LOG_SEAM_BYTES);
+        splitter->seam = env->mem->alloc(env, 2 * LOG_SEAM_BYTES + 1);
+        memcpy(splitter->seam, line + length - LOG_SEAM_BYTES, LOG_SEAM_BYTES + 1);
+    }
+}
+
 void log_split(struct process *process, struct log_splitter *splitter, const char *data,
                size_t size)
 {
@@ -73,6 +93,7 @@ void log_split(struct process *process, struct log_splitter *splitter, const cha
             line = escape(splitter->data, splitter->size);
             splitter->size = 0;
         }
+        check_seam(process, splitter, line, end == NULL);
         splitter->on_line(process, splitter->context, line);
         data += length + (end != NULL ? 1 : 0);
         size -= length + (end != NULL ? 1 : 0);
@@ -88,6 +109,21 @@ void log_split_end(struct process *process, struct log_splitter *splitter)
     process->env->mem->free(process->env, splitter->data);
     splitter->data = NULL;
     splitter->capacity = 0;
+}
+
+void log_split_abandon(struct process *process, struct log_splitter *splitter)
+{
+    if (splitter->size == 0) {
+        return;
+    }
+    const char *line = escape(splitter->data, splitter->size);
+    splitter->size = 0;
+    program_print(process->env, line);
+    if (splitter->is_checked && program_is_observed(process->env)) {
+        process->has_ended_log = true;
+        check_seam(process, splitter, line, false);
+        log_checks_read_line(process, line);
+    }
 }
 
 static bool is_inside_character(char byte)
@@ -173,9 +209,9 @@ void log_write(struct process *process, struct shm_writer writer, bool is_assert
     }
     if (*link == NULL) {
         *link = env->mem->alloc(env, sizeof(struct source));
-        **link = (struct source){
-            .key = source,
-            .splitter = {.on_line = (source & LOG_ASSERTIONS) != 0 ? on_assertion : on_line}};
+        **link = (struct source){.key = source,
+                                 .splitter = {.on_line = is_assertions ? on_assertion : on_line,
+                                              .is_checked = !is_assertions}};
     }
     log_split(process, &(*link)->splitter, data, size);
     if ((*link)->splitter.size == 0) {
@@ -199,10 +235,7 @@ void log_end(struct process *process)
 {
     struct source *source = process->log != NULL ? process->log->sources : NULL;
     for (; source != NULL; source = source->next) {
-        if (source->splitter.size > 0) {
-            program_print(process->env, escape(source->splitter.data, source->splitter.size));
-        }
-        source->splitter.size = 0;
+        log_split_abandon(process, &source->splitter);
     }
 }
 

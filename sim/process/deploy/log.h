@@ -10,27 +10,31 @@
 
 #define LOG_LINE_MAX (1U << 20) /* bytes; a longer line is split */
 
-/* Splits one stream into lines. Zero `data`, `size` and `capacity` at first. */
+/* Splits one stream into lines. Zero the members from `data` on at first. */
 struct log_splitter {
     /* Gets each line, escaped and without its line ending. It must not run the program. */
     void (*on_line)(struct process *process, void *context, const char *line);
     void *context;
-    char *data; /* the incomplete line */
+    bool is_checked; /* on_line passes the lines to log_checks.h */
+    char *data;      /* the incomplete line */
     size_t size;
     size_t capacity;
+    char *seam; /* the escaped end of the previous part of a split line, or NULL */
 };
 
 void log_split(struct process *process, struct log_splitter *splitter, const char *data,
                size_t size);
 /* Passes on the incomplete line, and frees the splitter's memory. */
 void log_split_end(struct process *process, struct log_splitter *splitter);
+/* Prints and checks the incomplete line of a program that does not run again, without on_line. */
+void log_split_abandon(struct process *process, struct log_splitter *splitter);
 
 /* Adds output to the log. Lines of assertions (sim/host/assertions.h) are evaluated instead. */
 void log_write(struct process *process, struct shm_writer writer, bool is_assertions,
                const char *data, size_t size);
 /* Completes the last lines of a process that has ended; pid 0: of all processes. */
 void log_flush(struct process *process, int32_t pid);
-/* Prints the incomplete lines of a node that has gone down. They have no other effect. */
+/* Calls log_split_abandon for each stream of the log. */
 void log_end(struct process *process);
 /* The last nonempty line since the boot, possibly shortened, or "none". */
 const char *log_last_line(const struct process *process);

@@ -111,7 +111,7 @@ const char *models_check_program_options(const struct sq_value *values)
     }
     const char *wrong = roles_refuse(values);
     wrong = wrong != NULL ? wrong : log_checks_refuse(values);
-    return wrong != NULL ? wrong : ready_refuse(&values[OPTION_READY]);
+    return wrong != NULL ? wrong : ready_refuse(values);
 }
 
 /* ------------------------------------------------------------------------------------ commands */
@@ -132,14 +132,21 @@ static void on_job_done(struct process *process, void *context, const struct she
 {
     struct operator_job *job = context;
     print_event(process, label_of(job), result->failure != NULL ? result->failure : "succeeded");
-    operator_job_done(job, result->failure, result->output, result->size);
+    job->has_timed_out = result->has_timed_out;
+    job->is_unstarted = result->is_unstarted;
+    if (job->check != NULL && result->failure != NULL && !result->is_unstarted) {
+        operator_job_done(job, result->ending, result->tail, strlen(result->tail));
+    } else {
+        operator_job_done(job, result->failure, result->output, result->size);
+    }
 }
 
 static void run_job(struct sq_env *env, void *argument)
 {
     struct process *process = process_of(env);
     struct operator_job *job = argument;
-    const char *command = job->command != NULL
+    const char *command = job->check != NULL ? job->text
+                          : job->command != NULL
                               ? next_value(&env->options[OPTION_COMMANDS], job->command, NULL)
                               : env->options[OPTION_COMPARE].text;
     SHM_ASSERT(command != NULL);
@@ -240,15 +247,21 @@ void operate_exit(struct process *process)
     abort();
 }
 
-static void finish(struct sq_env *env)
+void operate_end(struct sq_env *env)
 {
     log_end(process_of(env));
+    shell_end(process_of(env));
 }
 
 void operate_begin(struct process *process)
 {
     SHM_ASSERT(process->stalls == NULL);
-    static const struct operator_ops ops = {.stop = stop, .run = run_job, .finish = finish};
+    static const struct operator_ops ops = {.stop = stop,
+                                            .run = run_job,
+                                            .finish = operate_end,
+                                            .readiness = ready_observe,
+                                            .report_unready = ready_report_timeout,
+                                            .test_ready = ready_run_command};
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
 }

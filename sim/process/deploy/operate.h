@@ -12,6 +12,8 @@ const char *operate_refuse(const struct sq_value *values);
 /* Call at boot, before anything reads the option `command`. */
 void operate_begin(struct process *process);
 void operate_read_line(struct process *process, const char *line);
+/* Handles the incomplete lines of a node that goes down, or whose run ends. */
+void operate_end(struct sq_env *env);
 /* Ends the node, whose program has ended. */
 _Noreturn void operate_exit(struct process *process);
 

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A fiber wakes periodically and lets the main fiber test the conditions. Commands run last and
- * one at a time, because only they cost real CPU time and are visible to the program. */
+ * In the startup phase, a fiber wakes periodically and lets the main fiber test the conditions.
+ * After a restart, the engine asks. Commands run last and one at a time, because only they cost
+ * real CPU time and are visible to the program. */
 #include "sim/process/deploy/ready.h"
 
+#include "sim/host/program.h"
 #include "sim/host/startup.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/pattern.h"
@@ -24,6 +26,9 @@
 #define MARKS_BYTES     40       /* that ready_fail adds to 10 lines */
 
 struct ready {
+    const struct sq_value *conditions;
+    bool is_restart;
+    bool is_lenient;  /* the conditions were written for the first start of this version */
     uint64_t held;    /* a bit for each condition that has held */
     uint32_t command; /* the condition whose command started last */
     bool is_running;  /* that command */
@@ -37,16 +42,10 @@ struct condition {
     const char *value;
 };
 
-static void **slot_of(struct process *process)
-{
-    static const char key = 0;
-    return process->env->mem->slot(process->env, &key);
-}
-
 static struct ready *ready_of(struct process *process)
 {
-    SHM_ASSERT(*slot_of(process) != NULL);
-    return *slot_of(process);
+    SHM_ASSERT(process->ready != NULL);
+    return process->ready;
 }
 
 static uint32_t count_of(const struct sq_value *conditions)
@@ -77,11 +76,14 @@ static uint32_t port_of(const char *text)
     return *end == '\0' && port > 0 && port <= PORT_MAX ? (uint32_t)port : 0;
 }
 
-const char *ready_refuse(const struct sq_value *conditions)
+static const char *refuse_option(const char *option, const struct sq_value *conditions)
 {
     static char reason[512];
     if (count_of(conditions) > CONDITIONS_MAX) {
-        return "ready: there are more than 64 conditions; combine some in one command";
+        (void)snprintf(reason, sizeof(reason),
+                       "%s: there are more than 64 conditions; combine some in one command",
+                       option);
+        return reason;
     }
     for (uint32_t i = 0; i < count_of(conditions); i++) {
         const struct condition condition = condition_at(conditions, i);
@@ -97,12 +99,19 @@ const char *ready_refuse(const struct sq_value *conditions)
             wrong = "the keys are port, log and command";
         }
         if (wrong != NULL) {
-            (void)snprintf(reason, sizeof(reason), "ready: '%.64s: %.200s' is invalid: %s",
+            (void)snprintf(reason, sizeof(reason), "%s: '%.64s: %.200s' is invalid: %s", option,
                            condition.kind, condition.value, wrong);
             return reason;
         }
     }
     return NULL;
+}
+
+const char *ready_refuse(const struct sq_value *values)
+{
+    const char *reason = refuse_option("ready", &values[OPTION_READY]);
+    return reason != NULL ? reason
+                          : refuse_option("readyAfterRestart", &values[OPTION_READY_AFTER_RESTART]);
 }
 
 void ready_fail(struct process *process, const char *what, struct signature_program cause)
@@ -127,14 +136,18 @@ void ready_fail(struct process *process, const char *what, struct signature_prog
         length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
                                    (int)strcspn(line, "\n"), line);
     }
-    startup_fail(process->env, text, signature_of_program(&cause));
+    if (process->ready != NULL && process->ready->is_restart) {
+        program_violate(process->env, text, signature_of_program(&cause));
+    } else {
+        startup_fail(process->env, text, signature_of_program(&cause));
+    }
 }
 
 static void report_timeout(struct process *process, struct condition condition)
 {
     const struct ready *ready = ready_of(process);
     char reason[320];
-    char phrase[400];
+    char phrase[420];
     char text[VIOLATION_BYTES];
     if (is_kind(condition, "port")) {
         (void)snprintf(reason, sizeof(reason), PHRASE_NO_LISTENER, condition.value);
@@ -144,7 +157,8 @@ static void report_timeout(struct process *process, struct condition condition)
         (void)snprintf(reason, sizeof(reason), PHRASE_COMMAND,
                        ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
     }
-    (void)snprintf(phrase, sizeof(phrase), PHRASE_NOT_READY,
+    (void)snprintf(phrase, sizeof(phrase), "%s" PHRASE_NOT_READY,
+                   ready->is_restart ? PHRASE_RESTARTED : "",
                    process->env->options[OPTION_READY_TIMEOUT].text, reason);
     (void)snprintf(text, sizeof(text), "%.63s %s", process->env->name, phrase);
     ready_fail(process, text, (struct signature_program){.phrase = phrase});
@@ -166,11 +180,17 @@ static void end_command(struct process *process, void *context, const struct she
     ready->pause_ns = longer_ns < PAUSE_NS_MAX ? longer_ns : PAUSE_NS_MAX;
 }
 
+static bool is_command_due(struct process *process)
+{
+    const struct ready *ready = ready_of(process);
+    return !ready->is_running && process->env->clock->monotonic(process->env) >= ready->due_ns;
+}
+
 static void start_command(struct process *process, uint32_t index, const char *command)
 {
     struct ready *ready = ready_of(process);
     SHM_ASSERT(index < CONDITIONS_MAX && (ready->held >> index & 1) == 0);
-    if (!ready->is_running && process->env->clock->monotonic(process->env) >= ready->due_ns) {
+    if (is_command_due(process)) {
         ready->is_running = true;
         ready->command = index;
         shell_start(process, &(struct shell_options){
@@ -195,7 +215,7 @@ static bool is_listening(const struct process *process, uint32_t port)
  * number of conditions if all have held. */
 static uint32_t find_unmet(struct process *process)
 {
-    const struct sq_value *conditions = &process->env->options[OPTION_READY];
+    const struct sq_value *conditions = ready_of(process)->conditions;
     uint32_t command = count_of(conditions);
     for (uint32_t i = 0; i < count_of(conditions); i++) {
         const struct condition condition = condition_at(conditions, i);
@@ -214,7 +234,7 @@ static uint32_t find_unmet(struct process *process)
 static void test_conditions(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
-    const struct sq_value *conditions = &env->options[OPTION_READY];
+    const struct sq_value *conditions = ready_of(process)->conditions;
     (void)unused;
     if (!startup_awaits(env)) {
         return;
@@ -239,26 +259,88 @@ static void poll_conditions(struct sq_env *env, void *unused)
     }
 }
 
+/* ------------------------------------------------------------------------------------ restarts */
+
+static bool has_closed_port(struct process *process)
+{
+    const struct ready *ready = ready_of(process);
+    for (uint32_t i = 0; i < count_of(ready->conditions); i++) {
+        const struct condition condition = condition_at(ready->conditions, i);
+        if (is_kind(condition, "port") && (ready->held >> i & 1) == 0 &&
+            !is_listening(process, port_of(condition.value))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct operator_readiness ready_observe(struct sq_env *env)
+{
+    struct process *process = process_of(env);
+    const struct ready *ready = ready_of(process);
+    const uint32_t index = find_unmet(process);
+    const bool is_ready = index == count_of(ready->conditions);
+    return (struct operator_readiness){
+        .is_ready = is_ready,
+        .is_lenient = ready->is_lenient && !has_closed_port(process),
+        .has_sent = process->has_sent,
+        .awaits_command = !is_ready && is_kind(condition_at(ready->conditions, index), "command") &&
+                          is_command_due(process)};
+}
+
+void ready_report_timeout(struct sq_env *env)
+{
+    struct process *process = process_of(env);
+    report_timeout(process, condition_at(ready_of(process)->conditions, find_unmet(process)));
+}
+
+void ready_run_command(struct sq_env *env, void *unused)
+{
+    struct process *process = process_of(env);
+    (void)unused;
+    if (ready_observe(env).awaits_command) {
+        const uint32_t index = find_unmet(process);
+        start_command(process, index, condition_at(ready_of(process)->conditions, index).value);
+    }
+}
+
+/* --------------------------------------------------------------------------------- every start */
+
 void ready_begin(struct process *process)
 {
     struct sq_env *env = process->env;
-    if (startup_awaits(env)) {
-        SHM_ASSERT(*slot_of(process) == NULL);
-        *slot_of(process) = env->mem->alloc(env, sizeof(struct ready));
-        *ready_of(process) = (struct ready){.pause_ns = PAUSE_NS_MIN};
+    struct ready ready = {.conditions = &env->options[OPTION_READY],
+                          .is_restart = !startup_awaits(env),
+                          .pause_ns = PAUSE_NS_MIN};
+    if (ready.is_restart && env->options[OPTION_READY_AFTER_RESTART].number > 0) {
+        ready.conditions = &env->options[OPTION_READY_AFTER_RESTART];
+    } else {
+        ready.is_lenient = ready.is_restart && !operator_has_new_version(env);
+    }
+    /* A client has no program that could hang at its start. */
+    if (ready.is_restart && (env->incarnation == 1 || ready.conditions->number == 0 ||
+                             (ready.is_lenient && process->is_client))) {
+        return;
+    }
+    process->ready = env->mem->alloc(env, sizeof(ready));
+    *process->ready = ready;
+    if (ready.is_restart) {
+        operator_await_ready(env);
+    } else {
         env->fiber->spawn(env, poll_conditions, NULL);
     }
 }
 
 void ready_see_line(struct process *process, const char *line)
 {
-    const struct sq_value *conditions = &process->env->options[OPTION_READY];
-    if (conditions->number == 0 || !startup_awaits(process->env)) {
+    if (process->ready == NULL) {
         return;
     }
+    const struct sq_value *conditions = process->ready->conditions;
     for (uint32_t i = 0; i < count_of(conditions); i++) {
         const struct condition condition = condition_at(conditions, i);
-        if (is_kind(condition, "log") && pattern_matches(condition.value, line)) {
+        if ((process->ready->held >> i & 1) == 0 && is_kind(condition, "log") &&
+            pattern_matches(condition.value, line)) {
             ready_of(process)->held |= UINT64_C(1) << i;
         }
     }

@@ -1,19 +1,27 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The option `ready`: tests a node during the startup phase of a run (sim/host/startup.h) until
- * all its conditions hold. */
+ * The options `ready` and `readyAfterRestart`: tests a node until all its conditions hold, during
+ * the startup phase of a run (sim/host/startup.h) and after a restart (sim/host/operator_ready.h).
+ */
 #ifndef SQUALL_PROCESS_READY_H
 #define SQUALL_PROCESS_READY_H
 
+#include "sim/host/operator.h"
 #include "sim/process/host/process.h"
 
-/* Returns NULL if the option is valid, else a message that is valid until the next call. */
-const char *ready_refuse(const struct sq_value *conditions);
-/* Starts the tests, if the run waits for this node. */
+/* Returns NULL if the options are valid, else a message that is valid until the next call. */
+const char *ready_refuse(const struct sq_value *values);
+/* Starts the tests, if this start of the node must become ready. */
 void ready_begin(struct process *process);
 /* The program has logged a line. */
 void ready_see_line(struct process *process, const char *line);
-/* Ends the run with a violation that consists of `what` and the node's last lines of output. */
+/* Reports a violation that consists of `what` and the node's last lines of output. In the startup
+ * phase, it also ends the run. */
 void ready_fail(struct process *process, const char *what, struct signature_program cause);
+
+/* The members of struct operator_ops. */
+struct operator_readiness ready_observe(struct sq_env *env);
+void ready_report_timeout(struct sq_env *env);
+void ready_run_command(struct sq_env *env, void *unused);
 
 #endif

@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/log.h"
+#include "sim/process/deploy/log_checks.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/wait.h>
 
 #define TEXT_OF(number) #number
 #define MAINPID(pid)    "MAINPID=" TEXT_OF(pid) /* as systemd sets it */
+#define TAIL_SIZE       380                     /* a violation's message has room for it */
+#define TAIL_MARK       "\n      | "
+#define CANNOT_EXECUTE  126 /* statuses of a POSIX shell */
+#define NOT_FOUND       127
 
 struct shell {
     struct shell *next;
@@ -21,24 +27,48 @@ struct shell {
     struct log_splitter out;
     struct log_splitter errors;
     char last_line[200];
+    char tail[TAIL_SIZE];
     char *output;
     size_t size;
     size_t capacity;
 };
 
+/* Drops the oldest lines to make room. */
+static void keep_line(struct shell *shell, const char *line)
+{
+    size_t length = strnlen(line, sizeof(shell->last_line) - 1);
+    while (((unsigned char)line[length] & 0xc0) == 0x80) { /* inside a character */
+        length--;
+    }
+    (void)snprintf(shell->last_line, sizeof(shell->last_line), "%.*s", (int)length, line);
+    const char *kept = shell->tail;
+    while (strlen(kept) + sizeof(TAIL_MARK) + length > TAIL_SIZE) {
+        kept = strchrnul(kept + 1, '\n');
+    }
+    const size_t size = strlen(kept);
+    memmove(shell->tail, kept, size);
+    (void)snprintf(shell->tail + size, TAIL_SIZE - size, TAIL_MARK "%.*s", (int)length, line);
+}
+
+static void print_line(struct process *process, const struct shell *shell, const char *line)
+{
+    struct sq_env *env = process->env;
+    const size_t size = strlen(shell->options.label) + strlen(line) + sizeof("[] ");
+    char *text = env->mem->alloc(env, size);
+    (void)snprintf(text, size, "[%s] %s", shell->options.label, line);
+    program_print(env, text);
+    env->mem->free(env, text);
+}
+
 static void on_line(struct process *process, void *context, const char *line)
 {
     struct shell *shell = context;
-    struct sq_env *env = process->env;
     if (line[0] != '\0') {
-        (void)snprintf(shell->last_line, sizeof(shell->last_line), "%s", line);
+        keep_line(shell, line);
     }
     if (shell->options.label != NULL) {
-        const size_t size = strlen(shell->options.label) + strlen(line) + sizeof("[] ");
-        char *text = env->mem->alloc(env, size);
-        (void)snprintf(text, size, "[%s] %s", shell->options.label, line);
-        program_print(env, text);
-        env->mem->free(env, text);
+        print_line(process, shell, line);
+        log_checks_read_line(process, line);
     }
 }
 
@@ -94,7 +124,14 @@ static void on_exit_status(struct process *process, void *context, int status)
     (void)snprintf(failure, sizeof(failure), "%s%s%s", how, shell->last_line[0] != '\0' ? ": " : "",
                    shell->last_line);
     const bool has_failed = status != 0 || shell->has_timed_out || shell->has_overflowed;
-    const struct shell_result result = {has_failed ? failure : NULL, shell->output, shell->size};
+    const struct shell_result result = {.failure = has_failed ? failure : NULL,
+                                        .output = shell->output,
+                                        .size = shell->size,
+                                        .has_timed_out = shell->has_timed_out,
+                                        .is_unstarted = status == W_EXITCODE(CANNOT_EXECUTE, 0) ||
+                                                        status == W_EXITCODE(NOT_FOUND, 0),
+                                        .ending = how,
+                                        .tail = shell->tail};
     shell->options.on_done(process, shell->options.context, &result);
     env->mem->free(env, shell->output);
     env->mem->free(env, shell);
@@ -107,10 +144,11 @@ void shell_start(struct process *process, const struct shell_options *options)
     const char *const words[] = {"/bin/sh", "-c", options->command, NULL};
     struct sq_env *env = process->env;
     struct shell *shell = env->mem->alloc(env, sizeof(*shell));
-    *shell = (struct shell){.next = process->shells,
-                            .options = *options,
-                            .out = {.on_line = on_line, .context = shell},
-                            .errors = {.on_line = on_line, .context = shell}};
+    *shell = (struct shell){
+        .next = process->shells,
+        .options = *options,
+        .out = {.on_line = on_line, .context = shell, .is_checked = options->label != NULL}};
+    shell->errors = shell->out;
     shell->pid = launch_spawn(process, &(struct spawn_options){.words = words,
                                                                .variables = variables,
                                                                .on_stdout = on_stdout,
@@ -119,7 +157,8 @@ void shell_start(struct process *process, const struct shell_options *options)
                                                                .context = shell});
     if (shell->pid < 0) {
         const struct shell_result result = {.failure = shell->pid == -EAGAIN ? PHRASE_NO_PROCESS
-                                                                             : PHRASE_NO_SHELL};
+                                                                             : PHRASE_NO_SHELL,
+                                            .is_unstarted = true};
         env->mem->free(env, shell);
         options->on_done(process, options->context, &result);
         return;
@@ -128,6 +167,16 @@ void shell_start(struct process *process, const struct shell_options *options)
     shell->deadline = env->clock->monotonic(env) + timeout;
     shell->timer = env->clock->start(env, timeout, TIMER_SHELL);
     process->shells = shell;
+}
+
+void shell_end(struct process *process)
+{
+    for (struct shell *shell = process->shells; shell != NULL; shell = shell->next) {
+        if (shell->options.label != NULL) {
+            log_split_abandon(process, &shell->out);
+            log_split_abandon(process, &shell->errors);
+        }
+    }
 }
 
 void shell_expire(struct process *process)

@@ -12,11 +12,16 @@ struct shell_result {
     const char *failure; /* "exited with status 1: LAST LINE" or similar; NULL: it has succeeded */
     const char *output;  /* standard output, if collected */
     size_t size;
+    bool has_timed_out;
+    bool is_unstarted;  /* the shell or the command cannot be executed */
+    const char *ending; /* unless is_unstarted: `failure` without the last line */
+    const char *tail;   /* likewise: the last uncollected lines, each after a line break */
 };
 
 struct shell_options {
     const char *command;
-    const char *label; /* precedes the command's lines in the log; NULL: they are not logged */
+    const char *label; /* precedes the command's lines in the log; NULL: they are not logged, and
+                          no probe or forbidden pattern sees them */
     bool collects;     /* standard output goes to the result instead of the log */
     /* Called once, unless the node goes down first. The result is valid during the call. */
     void (*on_done)(struct process *process, void *context, const struct shell_result *result);
@@ -27,5 +32,7 @@ struct shell_options {
 void shell_start(struct process *process, const struct shell_options *options);
 /* Handles TIMER_SHELL: kills the commands that have timed out. */
 void shell_expire(struct process *process);
+/* Handles the incomplete lines of the running commands, as log_end does. */
+void shell_end(struct process *process);
 
 #endif

@@ -75,12 +75,15 @@ struct process {
     struct connection *connections; /* of the clients; NULL until the first one is needed */
     struct log *log;                /* NULL until the first output */
     struct shell *shells;           /* a list of the running shell commands */
+    struct ready *ready;            /* NULL: this start need not become ready */
     struct operator_stalls *stalls;
     char probe_result[256];  /* the latest log line about `roleCommand` */
     bool has_announced_exit; /* a log line has matched the option `expectedExit` */
+    bool has_ended_log;      /* the node goes down or the run ends, so no fault may follow */
     int stop_signal;         /* that an orderly stop has sent; 0: none */
     int end_status;          /* as from wait(2) */
     bool has_status;         /* false: a protocol has ended the program, or it is running */
+    bool has_sent;           /* data to another node or a client */
     bool is_running;
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */

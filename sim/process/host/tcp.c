@@ -498,6 +498,8 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
+    process->has_sent |= stream->kind == STREAM_CLIENT ||
+                         (stream->kind == STREAM_NODE && stream->peer != process->env->self);
     if (stream->kind == STREAM_CLIENT) {
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         process->hooks->on_client_data(process, stream->client, data.data, data.size);
@@ -526,6 +528,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
 {
     const uint32_t socket = record->net.socket;
     if (socket == CONSOLE) {
+        process->has_sent = true;
         process->hooks->on_console(process, data, record->size);
         return;
     }

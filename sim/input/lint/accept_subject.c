@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/input/lint/accept_subject.h"
+
+#include "sim/base/base.h"
+#include "sim/base/vec.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/program.h"
+
+#include <string.h>
+
+static void add(struct vec *subjects, const char *subject)
+{
+    const char *const *names = subjects->items;
+    for (uint32_t i = 0; i < subjects->count; i++) {
+        if (strcmp(names[i], subject) == 0) {
+            return;
+        }
+    }
+    vec_append(subjects, (const void *)&subject);
+}
+
+/* An orderly stop that does not finish also counts as a failed command. */
+static void add_faults(const struct run_spec *spec, bool has_stops, struct vec *subjects)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->action == SPEC_ACTION_SIGNAL || (has_stops && fault->grace_ns > 0)) {
+            add(subjects, fault->name);
+        }
+    }
+}
+
+static void add_commands(const struct run_spec *spec, struct vec *subjects)
+{
+    add_faults(spec, true, subjects);
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].command != NULL) {
+            add(subjects, spec->checks[i].name);
+        }
+    }
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        if (spec_program_option(group, "compare").text[0] != '\0') {
+            add(subjects, "compare");
+        }
+        if (spec_program_option(group, "ready").number > 0 ||
+            spec_program_option(group, "readyAfterRestart").number > 0) {
+            add(subjects, "ready");
+        }
+    }
+}
+
+/* Returns false if the scenario does not determine the subjects of this kind. */
+static bool find_subjects(const struct run_spec *spec, enum spec_unmet_kind kind,
+                          struct vec *subjects)
+{
+    for (uint32_t i = 0; i < spec->unmet_count; i++) {
+        if (spec->unmet[i].kind == kind) {
+            add(subjects, spec->unmet[i].subject);
+        }
+    }
+    if (kind == SPEC_UNMET_FAILED_COMMAND) {
+        add_commands(spec, subjects);
+    } else if (kind == SPEC_UNMET_REJECTED_TELL) {
+        add_faults(spec, false, subjects);
+    }
+    return kind == SPEC_UNMET_FAILED_COMMAND || kind == SPEC_UNMET_REJECTED_TELL ||
+           kind == SPEC_UNMET_UNKNOWN_NODE || kind == SPEC_UNMET_PAST_END ||
+           kind == SPEC_UNMET_IGNORED_KEY;
+}
+
+static void check_entry(struct build *build, const struct spec_accept *entry,
+                        const struct yaml_node *node)
+{
+    struct vec subjects; /* const char * */
+    vec_init(&subjects, sizeof(const char *), UINT32_MAX);
+    bool can_occur =
+        !find_subjects(build->spec, entry->kind, &subjects) || strcmp(entry->subject, "*") == 0;
+    const char *const *names = subjects.items;
+    for (uint32_t i = 0; i < subjects.count; i++) {
+        can_occur = can_occur || text_glob(entry->subject, names[i]);
+    }
+    const char *text =
+        arena_printf(build->arena, "accept: no '%s' of this scenario can have the subject '%s'%s",
+                     spec_unmet_word(entry->kind), entry->subject,
+                     schema_name_few(build->arena, names, subjects.count));
+    diag_effect(build->diag, node->place, node->width,
+                err_suggest(MISTAKE_NO_EFFECT, text_nearest(entry->subject, names, subjects.count)),
+                "subject", can_occur ? NULL : text);
+    vec_release(&subjects);
+}
+
+void accept_subject_check(struct build *build)
+{
+    const struct run_spec *spec = build->spec;
+    const struct yaml_node *list = view_node(build->root, "accept");
+    for (uint32_t i = 0; i < spec->accepted_count && build->diag->count == 0; i++) {
+        ASSERT(list->count == spec->accepted_count);
+        check_entry(build, &spec->accepted[i], list->items[i]);
+    }
+}
