@@ -4,6 +4,7 @@
 #include "analysis/result.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/interference.h"
 
 #include <math.h>
 #include <stddef.h>
@@ -88,13 +89,28 @@ bool result_next_input(const struct run_result *result, uint32_t *at, struct res
     return true;
 }
 
-const char *note_kind_name(enum sq_note kind)
+const char *note_kind_name(uint32_t kind)
 {
     static const char *const names[] = {"refused-call",  "refused-connection", "refused-lookup",
                                         "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
-    ASSERT((unsigned)kind < SQ_NOTE_COUNT);
-    return names[kind];
+    ASSERT(kind < NOTE_KIND_COUNT);
+    return kind < SQ_NOTE_COUNT ? names[kind] : interference_row_of(kind - SQ_NOTE_COUNT)->word;
+}
+
+void result_add_note(struct run_result *result, const struct result_note *note)
+{
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        struct result_note *known = vec_at(&result->notes, i);
+        if (known->kind == note->kind && strcmp(known->node, note->node) == 0 &&
+            strcmp(known->subject, note->subject) == 0) {
+            known->count += note->count;
+            return;
+        }
+    }
+    if (result->notes.count < RESULT_NOTES_MAX) {
+        vec_append(&result->notes, note);
+    }
 }
 
 struct result_check *result_check_row(struct run_result *result, const char *name)

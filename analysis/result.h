@@ -211,7 +211,7 @@ struct result_call {
 
 /* How often a node reported one kind of note about one subject (sq_trace_ops.note). */
 struct result_note {
-    enum sq_note kind;
+    uint32_t kind; /* enum sq_note, or interference_note() */
     uint64_t count;
     char node[RESULT_NAME_SIZE];
     char subject[RESULT_TARGET_SIZE];
@@ -394,7 +394,7 @@ struct run_result {
 #define RESULT_CHECKS_MAX        256
 #define RESULT_WINDOWS_MAX       (1u << 20)
 #define RESULT_ARM_WINDOWS_MAX   (1u << 22)
-#define RESULT_METRICS_MAX       256
+#define RESULT_METRICS_MAX       (1u << 20)
 #define RESULT_ESTIMATES_MAX     64
 #define RESULT_EPISODES_MAX      65536
 #define RESULT_CALLS_MAX         (1u << 17)
@@ -421,7 +421,9 @@ void result_add_input(struct run_result *result, const struct result_input *inpu
 /* Iterates over the inputs; *at starts at 0. The path points into the result. */
 bool result_next_input(const struct run_result *result, uint32_t *at, struct result_input *input);
 /* "refused-call", "refused-lookup", ...: as in results.sqlite and in a scenario's `accept`. */
-const char *note_kind_name(enum sq_note kind);
+const char *note_kind_name(uint32_t kind);
+/* Adds a note, or adds its count to the one with the same kind, node and subject. */
+void result_add_note(struct run_result *result, const struct result_note *note);
 /* Marks the rows of the checks that `violations` are of; one that has none yet, such as a model's
  * own invariant, gets one. */
 void result_mark_violated(struct run_result *result);

@@ -15,6 +15,7 @@
 #include "analysis/result_flat.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/interference.h"
 #include "sim/base/hash.h"
 
 #include <string.h>
@@ -170,7 +171,7 @@ static const struct field regions_fields[] = {
 
 #define RECORD struct result_note
 static const struct field notes_fields[] = {
-    BELOW(kind, SQ_NOTE_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text), {0}};
+    BELOW(kind, NOTE_KIND_COUNT), FIELD(count), FIELD(node), FIELD(subject), FIELD(text), {0}};
 #undef RECORD
 /* clang-format on */
 

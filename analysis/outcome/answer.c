@@ -57,13 +57,16 @@ void answer_cite(struct answering *answering, enum outcome_question question,
 static bool is_about_setup(const struct outcome_claim *claim)
 {
     return claim->kind == OUTCOME_UNMET || claim->kind == OUTCOME_FAULT ||
-           claim->kind == OUTCOME_LOAD;
+           claim->kind == OUTCOME_LOAD || claim->kind == OUTCOME_INTERFERENCE;
 }
 
 /* A cause ranks above its consequences. */
 static uint32_t rank_of(const struct outcome_claim *claim)
 {
     if (claim->kind == OUTCOME_SEEDS) {
+        return 6;
+    }
+    if (claim->kind == OUTCOME_INTERFERENCE) {
         return 5;
     }
     if (is_about_setup(claim)) {

@@ -135,6 +135,8 @@ static const char *clause_of(struct answering *answering, const struct outcome_c
         return arena_printf(arena, "part of the scenario did not take effect (%s)", claim->name);
     case OUTCOME_FINDING:
         return arena_printf(arena, "the failure '%s' occurred", claim->name);
+    case OUTCOME_INTERFERENCE:
+        return arena_printf(arena, "%s: %s", claim->observed, claim->message);
     case OUTCOME_KIND_COUNT:
         break;
     }

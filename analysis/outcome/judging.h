@@ -143,6 +143,10 @@ void judge_unmet(struct judging *judging);
  * file has it; NULL: none. */
 void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
                    const char *seed);
+/* The entry of `accept` for a kind and its subject, as YAML. */
+const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
+/* interference_found.c: squall's own interference (interference.h). It needs the thresholds. */
+void judge_interference(struct judging *judging);
 /* notes.c: refused calls and errors that nodes reported. */
 void judge_notes(struct judging *judging);
 /* changes.c: regressions and improvements against the baseline, if there is one. */

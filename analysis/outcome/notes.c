@@ -6,6 +6,7 @@
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 
 #include <string.h>
@@ -18,6 +19,9 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     const struct results_value *values = row->values;
     struct arena *arena = &judging->outcome->arena;
     const char *word = values[1].text;
+    if (interference_find(word) < INTERFERENCE_KIND_COUNT) {
+        return; /* judge_interference reads these */
+    }
     const char *subject = values[2].text[0] != '\0' ? values[2].text : "(empty)";
     const long long count = values[4].integer;
     const char *runs =

@@ -19,8 +19,8 @@
 const char *outcome_kind_name(enum outcome_kind kind)
 {
     static const char *const names[] = {
-        "check", "probe", "threshold",   "expectation", "decomposition", "fault",  "load",
-        "runs",  "seeds", "determinism", "baseline",    "unmet",         "finding"};
+        "check", "probe", "threshold",   "expectation", "decomposition", "fault",   "load",
+        "runs",  "seeds", "determinism", "baseline",    "unmet",         "finding", "interference"};
     static_assert(ARRAY_COUNT(names) == OUTCOME_KIND_COUNT, "one name for each");
     ASSERT(kind < OUTCOME_KIND_COUNT);
     return names[kind];
@@ -292,40 +292,6 @@ static const char *describe_gone(struct outcome *outcome)
                               (long long)gone, gone == 1 ? "process exited" : "processes exited");
 }
 
-static const char *describe_dropped(struct outcome *outcome)
-{
-    int64_t dropped = 0;
-    int64_t offered = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        dropped += outcome->cells[i].dropped;
-        offered += outcome->cells[i].offered;
-    }
-    return dropped == 0 ? ""
-                        : arena_printf(&outcome->arena,
-                                       "%lld requests were dropped at the client's maxConcurrency "
-                                       "limit and are not among the %lld offered",
-                                       (long long)dropped, (long long)offered);
-}
-
-/* Describes the cut-off operations of the cells in which they exceed 5%. */
-static const char *describe_cut_off(struct outcome *outcome)
-{
-    int64_t cut_off = 0;
-    int64_t all = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        const struct outcome_cell *cell = &outcome->cells[i];
-        if (cell->cut_off > cell->offered / 20) {
-            cut_off += cell->cut_off;
-            all += cell->cut_off + cell->offered;
-        }
-    }
-    return cut_off == 0 ? ""
-                        : arena_printf(&outcome->arena,
-                                       "%lld of %lld requests were in flight when their runs ended "
-                                       "and are not counted: raise time.limit",
-                                       (long long)cut_off, (long long)all);
-}
-
 static void load_unanswered(struct judging *judging)
 {
     judging_ask(judging,
@@ -342,8 +308,6 @@ static void load_unanswered(struct judging *judging)
     judging->outcome->unanswered = describe_unanswered(judging->outcome);
     judging->outcome->conflicts = describe_conflicts(judging->outcome);
     judging->outcome->gone = describe_gone(judging->outcome);
-    judging->outcome->dropped = describe_dropped(judging->outcome);
-    judging->outcome->cut_off = describe_cut_off(judging->outcome);
 }
 
 static void load_cells(struct judging *judging)
@@ -693,8 +657,6 @@ static void begin(struct judging *judging)
                                 .unanswered = "",
                                 .conflicts = "",
                                 .gone = "",
-                                .dropped = "",
-                                .cut_off = "",
                                 .explored = "",
                                 .is_estimate = true,
                                 .cell_count = count};
@@ -750,6 +712,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_faults(&judging);
     judge_calls(&judging);
     judge_unmet(&judging);
+    judge_interference(&judging);
     judge_notes(&judging);
     judge_baseline(&judging);
     judge_explored(&judging);
@@ -817,8 +780,6 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
                                 .unanswered = "",
                                 .conflicts = "",
                                 .gone = "",
-                                .dropped = "",
-                                .cut_off = "",
                                 .explored = "",
                                 .status = status};
     arena_init(&outcome->arena);

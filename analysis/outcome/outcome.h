@@ -41,6 +41,8 @@ enum outcome_kind {
     OUTCOME_BASELINE,    /* nothing got worse than in an earlier campaign (baseline.h) */
     OUTCOME_UNMET,       /* something requested did not happen (sim/spec/unmet.h) */
     OUTCOME_FINDING,     /* a cause of failures that the claims of checks do not tell apart */
+    /* squall changed the test (interference.h); unless it is unknown or expected: a warning */
+    OUTCOME_INTERFERENCE,
     OUTCOME_KIND_COUNT
 };
 
@@ -74,6 +76,12 @@ struct outcome_claim {
     const char *replay;       /* the command that repeats that run; "" */
     const char *gap;          /* stable identifier of what a check or fault lacked; NULL: nothing */
 };
+
+/* Interference that changed no verdict, and that the scenario does not accept. */
+static inline bool outcome_is_warning(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_INTERFERENCE && claim->status == EXIT_HELD && !claim->is_expected;
+}
 
 enum {
     OUTCOME_STABLE,
@@ -226,8 +234,6 @@ struct outcome {
     const char *unanswered;  /* "12 of 5700 operations: 9 timeout, 3 overloaded"; "": none */
     const char *gone;        /* "2 processes have ended by themselves, ..."; "": none */
     const char *conflicts;   /* "36 when replicas merged, 54 for 1000 operations"; "": none */
-    const char *dropped;     /* number of operations that clients had no capacity for; "": none */
-    const char *cut_off;     /* how many operations the end of runs cut off, if over 5%; else "" */
     /* the possible and observed numbers of distinct runs, as sentences without the last full stop;
      * "": nothing to report */
     const char *explored;

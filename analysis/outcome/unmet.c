@@ -9,15 +9,13 @@
 
 #include <string.h>
 
-/* The entry of `accept` as YAML. */
-static const char *entry_of(struct judging *judging, const struct spec_unmet *unmet)
+const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject)
 {
     static const char plain[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/-";
-    const char *subject = unmet->subject;
     struct text entry;
     text_init(&entry);
-    text_printf(&entry, "%s: ", spec_unmet_word(unmet->kind));
+    text_printf(&entry, "%s: ", word);
     if (subject[0] != '-' && subject[strspn(subject, plain)] == '\0') {
         text_add(&entry, subject);
     } else {
@@ -35,13 +33,13 @@ void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unm
     ASSERT(unmet->kind < SPEC_UNMET_KIND_COUNT);
     ASSERT(unmet->subject[0] != '\0');
     const char *word = spec_unmet_word(unmet->kind);
-    const char *entry = entry_of(judging, unmet);
+    const char *entry = judging_accept_entry(judging, word, unmet->subject);
     if (unmet->text == NULL) {
         judging_take_effect(judging, word, entry);
         return;
     }
     struct arena *arena = &judging->outcome->arena;
-    const bool is_excused = spec_accepts(judging->asked->cells[cell].spec, unmet);
+    const bool is_excused = spec_accepts(judging->asked->cells[cell].spec, word, unmet->subject);
     judging_claim(
         judging,
         (struct outcome_claim){

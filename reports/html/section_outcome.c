@@ -177,6 +177,31 @@ static void add_expectation(struct page *page)
     }
 }
 
+/* One paragraph for each name, which shows the first cell's text. */
+static void add_warnings(struct page *page)
+{
+    struct map seen;
+    map_init(&seen);
+    for (uint32_t i = 0; i < page->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &page->outcome->claims[i];
+        if (!outcome_is_warning(claim) || map_find(&seen, hash_text(claim->name)) != NULL) {
+            continue;
+        }
+        map_put(&seen, hash_text(claim->name), 0);
+        text_add(&page->text, "<p><b>Warning:</b> ");
+        if (page->outcome->cell_count > 1) {
+            text_add(&page->text, "with ");
+            html_escape(&page->text, page_name(page, &page->outcome->cells[claim->cell]));
+            text_add(&page->text, ", ");
+        }
+        html_escape(&page->text, claim->observed);
+        text_add(&page->text, ": ");
+        html_escape(&page->text, claim->message);
+        text_add(&page->text, ".</p>\n");
+    }
+    map_release(&seen);
+}
+
 bool section_outcome(struct page *page, struct err *err)
 {
     (void)err;
@@ -195,7 +220,9 @@ bool section_outcome(struct page *page, struct err *err)
     text_printf(&page->text, " <small>exit status %d</small></p>\n<p class=\"answer\">",
                 outcome->status);
     html_escape(&page->text, outcome->answer.text);
-    text_add(&page->text, "</p>\n<details><summary>What was evaluated</summary>\n");
+    text_add(&page->text, "</p>\n");
+    add_warnings(page);
+    text_add(&page->text, "<details><summary>What was evaluated</summary>\n");
     add_asked(page);
     add_groups(page);
     add_expectation(page);

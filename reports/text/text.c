@@ -232,9 +232,7 @@ static void print_cells(const struct page *page)
     const struct outcome *outcome = page->outcome;
     const char *const notes[][2] = {{"Failed requests in all runs: ", outcome->unanswered},
                                     {"conflicts: ", outcome->conflicts},
-                                    {"", outcome->gone},
-                                    {"", outcome->dropped},
-                                    {"", outcome->cut_off}};
+                                    {"", outcome->gone}};
     struct optional shown = {false, false};
     struct layout layout;
     if (page->is_quiet) {
@@ -684,6 +682,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     }
     print_expectations(page);
     print_determinism(page);
+    text_warnings(outcome, is_quiet, out);
     return true;
 }
 

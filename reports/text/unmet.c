@@ -11,6 +11,8 @@
 
 #include <string.h>
 
+static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\t', " "}, {0, NULL}};
+
 static uint64_t key_of(const struct outcome_claim *claim)
 {
     return hash_mix(hash_text(claim->name), (uint64_t)claim->status);
@@ -19,7 +21,6 @@ static uint64_t key_of(const struct outcome_claim *claim)
 static void print_entry(const struct outcome *outcome, const struct outcome_claim *claim,
                         uint64_t cell_count, FILE *out)
 {
-    static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\t', " "}, {0, NULL}};
     const char *label = outcome->cells[claim->cell].name;
     struct text text;
     text_init(&text);
@@ -47,38 +48,83 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     text_release(&text);
 }
 
-/* Prints either the error responses of servers, which faults normally cause, or all other entries.
- */
-static void print_section(const struct outcome *outcome, struct map *counts, bool is_errors,
-                          const char *heading, FILE *out)
+enum section {
+    SECTION_NONE,
+    SECTION_UNMET,
+    SECTION_INTERFERENCE,
+    SECTION_ERRORS,
+    SECTION_WARNINGS
+};
+
+/* Faults normally cause the error responses of servers, so these have a section of their own. */
+static enum section section_of(const struct outcome_claim *claim)
 {
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        const uint64_t *count =
-            claim->kind == OUTCOME_UNMET ? map_find(counts, key_of(claim)) : NULL;
-        if (count != NULL && *count > 0 &&
-            (strcmp(claim->topic, "server-error") == 0) == is_errors) {
-            fputs(heading, out);
-            heading = "";
-            print_entry(outcome, claim, *count, out);
-            map_put(counts, key_of(claim), 0);
-        }
+    if (claim->kind == OUTCOME_INTERFERENCE) {
+        return outcome_is_warning(claim) ? SECTION_WARNINGS : SECTION_INTERFERENCE;
     }
+    if (claim->kind != OUTCOME_UNMET) {
+        return SECTION_NONE;
+    }
+    return strcmp(claim->topic, "server-error") == 0 ? SECTION_ERRORS : SECTION_UNMET;
 }
 
-void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
+static void print_warning(const struct outcome *outcome, const struct outcome_claim *claim,
+                          uint64_t cell_count, FILE *out)
+{
+    struct text text;
+    text_init(&text);
+    text_add(&text, "  warning: ");
+    if (outcome->cell_count > 1) {
+        text_printf(&text, "with %s", outcome->cells[claim->cell].name);
+        if (cell_count > 1) {
+            text_printf(&text, " (and %llu more)", (unsigned long long)cell_count - 1);
+        }
+        text_add(&text, ", ");
+    }
+    text_add_escaped(&text, claim->observed, escapes);
+    text_add(&text, ": ");
+    text_add_escaped(&text, claim->message, escapes);
+    fprintf(out, "%s.\n", text_of(&text));
+    text_release(&text);
+}
+
+static void print_section(const struct outcome *outcome, enum section section, bool is_quiet,
+                          const char *heading, FILE *out)
 {
     struct map counts; /* by key_of: cells; 0 once the entry is printed */
     map_init(&counts);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
-        if (claim->kind == OUTCOME_UNMET && (claim->status != EXIT_HELD || !is_quiet)) {
+        if (section_of(claim) == section &&
+            (claim->status != EXIT_HELD || !is_quiet || section == SECTION_WARNINGS)) {
             const uint64_t *count = map_find(&counts, key_of(claim));
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
         }
     }
-    print_section(outcome, &counts, false, is_quiet ? "" : "\n  REQUESTED BUT NOT DONE\n", out);
-    print_section(outcome, &counts, true,
-                  is_quiet ? "" : "\n  ERROR RESPONSES (N stands for a number)\n", out);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        const uint64_t *count =
+            section_of(claim) == section ? map_find(&counts, key_of(claim)) : NULL;
+        if (count != NULL && *count > 0) {
+            fputs(is_quiet ? "" : heading, out);
+            heading = "";
+            (section == SECTION_WARNINGS ? print_warning : print_entry)(outcome, claim, *count,
+                                                                        out);
+            map_put(&counts, key_of(claim), 0);
+        }
+    }
     map_release(&counts);
+}
+
+void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
+{
+    print_section(outcome, SECTION_UNMET, is_quiet, "\n  REQUESTED BUT NOT DONE\n", out);
+    print_section(outcome, SECTION_INTERFERENCE, is_quiet, "\n  INTERFERENCE BY SQUALL\n", out);
+    print_section(outcome, SECTION_ERRORS, is_quiet,
+                  "\n  ERROR RESPONSES (N stands for a number)\n", out);
+}
+
+void text_warnings(const struct outcome *outcome, bool is_quiet, FILE *out)
+{
+    print_section(outcome, SECTION_WARNINGS, is_quiet, "", out);
 }

@@ -11,5 +11,7 @@
 /* Prints each unmet request once, however many cells have it. Quiet: only those that decide the
  * exit status, without a heading. */
 void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out);
+/* The warnings about interference, which belong next to the verdict. */
+void text_warnings(const struct outcome *outcome, bool is_quiet, FILE *out);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/spec/interference.h"
 
 #include <stdio.h>
 
@@ -36,10 +37,11 @@ static uint64_t key_of(uint32_t kind, sq_node node, const char *subject)
     return hash_mix(hash_text(subject), (uint64_t)kind << 32 | node);
 }
 
-void notes_add(struct notes *notes, enum sq_note kind, sq_node node, const char *subject,
+void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
                const char *text)
 {
-    ASSERT((unsigned)kind < SQ_NOTE_COUNT);
+    static_assert(NOTE_KIND_COUNT <= NOTES_KINDS_MAX, "one count for each kind");
+    ASSERT(kind < NOTE_KIND_COUNT);
     const uint64_t *index = map_find(&notes->known, key_of(kind, node, subject));
     if (index == NULL && notes->counts[kind] >= NOTES_PER_KIND) {
         subject = NOTES_OTHERS;

@@ -10,12 +10,13 @@
 #include "squall.h"
 
 #define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
+#define NOTES_KINDS_MAX    64
 #define NOTES_OTHERS       "(others)"
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384
 
 struct notes_item {
-    enum sq_note kind;
+    uint32_t kind; /* enum sq_note, or interference_note() */
     sq_node node;
     uint64_t count;
     char subject[NOTES_SUBJECT_SIZE];
@@ -27,14 +28,14 @@ struct notes {
         items; /* struct notes_item, one per kind, node and subject, in order of appearance */
     struct vec inputs; /* char; per input: the digit of its enum sq_input, its path, and a NUL */
     struct map known;  /* hash of a note or input -> index in `items` */
-    uint32_t counts[SQ_NOTE_COUNT];
+    uint32_t counts[NOTES_KINDS_MAX];
 };
 
 void notes_init(struct notes *notes);
 void notes_release(struct notes *notes);
 void notes_clear(struct notes *notes);
-/* Texts are copied, and cut to fit. */
-void notes_add(struct notes *notes, enum sq_note kind, sq_node node, const char *subject,
+/* `node` may be SQ_NODE_NONE. Texts are copied, and cut to fit. */
+void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
                const char *text);
 void notes_add_input(struct notes *notes, enum sq_input kind, const char *path);
 

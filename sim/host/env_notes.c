@@ -10,6 +10,7 @@
 void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const char *text)
 {
     const struct node *node = node_of(env);
+    ASSERT((unsigned)kind < SQ_NOTE_COUNT);
     if (kind == SQ_NOTE_REJECTED_SIGNAL) {
         subject =
             node->last_signal == NULL ? NULL : fault_refuse(node->world->faults, node->last_signal);

@@ -375,12 +375,12 @@ static inline bool spec_is_detector(const struct run_spec *spec, uint32_t load)
     return detector->is_asked && detector->load == load;
 }
 
-/* Does the scenario's `accept` list cover the unmet request? */
-static inline bool spec_accepts(const struct run_spec *spec, const struct spec_unmet *unmet)
+/* Does the scenario's `accept` list cover this unmet request or interference? */
+static inline bool spec_accepts(const struct run_spec *spec, const char *word, const char *subject)
 {
     for (uint32_t i = 0; i < spec->accepted_count; i++) {
         const struct spec_accept *entry = &spec->accepted[i];
-        if (entry->kind == unmet->kind && text_glob(entry->subject, unmet->subject)) {
+        if (strcmp(entry->word, word) == 0 && text_glob(entry->subject, subject)) {
             return true;
         }
     }

@@ -24,7 +24,7 @@ struct spec_unmet {
 
 /* An entry of `accept`. */
 struct spec_accept {
-    enum spec_unmet_kind kind;
+    const char *word;    /* of unmet.def or interference.def */
     const char *subject; /* a glob pattern; "*" when the entry names only the kind */
 };
 

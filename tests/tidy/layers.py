@@ -17,7 +17,7 @@ LAYERS = {
     'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
-             'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',
+             'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h', 'sim/spec/interference.',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
     'sim/process/': [],  # see PARTS
@@ -79,7 +79,8 @@ PARTS = {
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
     'preload/libc/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/', 'preload/net/'],
 }
-ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/host/', 'models/models.h', 'sim/include/squall.h']
+ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/host/', 'models/models.h',
+          'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/fs/host_status.h']
 # Every part may include the tables of options, which are plain data.

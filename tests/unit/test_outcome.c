@@ -66,6 +66,17 @@ static int status_of(const char *yaml, uint64_t bad, enum verdict verdict, const
     return status;
 }
 
+/* The text of the claim about this kind of interference; "": there is none. */
+static const char *interference(const struct outcome *outcome, const char *word)
+{
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        if (strcmp(outcome->claims[i].topic, word) == 0) {
+            return outcome->claims[i].observed;
+        }
+    }
+    return "";
+}
+
 TEST(outcome, runs_that_pass_hold)
 {
     CHECK_EQUAL(status_of(HEAD CHECKED, 0, VERDICT_PASS, ""), EXIT_HELD);
@@ -250,7 +261,7 @@ TEST(outcome, operations_are_limited_by_how_they_failed)
             CHECK_TEXT(cases[i].threshold, judged.outcome.claims[1].observed);
         }
         CHECK_SNAPSHOT(judged.outcome.unanswered, "12 ... 40", "8 overloaded", "4 timeout");
-        CHECK_TEXT(judged.outcome.cut_off, "");
+        CHECK_TEXT(interference(&judged.outcome, "unfinished-requests"), "");
         outcome_release(&judged.outcome);
         close_judged(&judged);
     }
@@ -332,7 +343,7 @@ TEST(outcome, what_was_dropped_is_told_apart_from_failures)
     }
     CHECK(results_commit(judged.results, &err));
     CHECK_EQUAL(judge(&judged), EXIT_HELD);
-    CHECK_SNAPSHOT(judged.outcome.dropped, "10");
+    CHECK_SNAPSHOT(interference(&judged.outcome, "unsent-requests"), "10");
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }
@@ -369,10 +380,11 @@ TEST(outcome, says_so_where_the_end_cut_off_most_operations)
         REQUIRE(open_judged(&judged, HEAD CHECKED "thresholds: {success: 'rate > 50%'}\n"));
         add_failures(&judged, cut_off);
         CHECK_EQUAL(judge(&judged), cut_off == 10 ? EXIT_HELD : EXIT_UNKNOWN);
+        const char *unfinished = interference(&judged.outcome, "unfinished-requests");
         if (cut_off == 11) {
-            CHECK_SNAPSHOT(judged.outcome.cut_off, "44 ... 84");
+            CHECK_SNAPSHOT(unfinished, "44 ... 84");
         } else {
-            CHECK(!snapshot_mentions(judged.outcome.cut_off, "44 ... 84"));
+            CHECK(!snapshot_mentions(unfinished, "44 ... 84"));
         }
         outcome_release(&judged.outcome);
         close_judged(&judged);

@@ -141,8 +141,6 @@ static void judge(struct judged *judged, int status)
         .conflicts = "",
         .gone = "",
         .explored = "",
-        .dropped = "",
-        .cut_off = "",
         .status = status,
         .cells = judged->cells,
         .cell_count = 2,

@@ -229,12 +229,16 @@ static const struct schema_key root_keys[] = {
      .has_pairs = true,
      .description =
          "Problems to tolerate. If squall cannot do something that the scenario or a tested "
-         "program asks for, the result is normally 'unknown' instead of pass or fail. A problem "
+         "program asks for, or if its own limits could have changed a verdict, the result is "
+         "normally 'unknown' instead of pass. A problem "
          "listed under 'accept' is still reported, but does not change the result. Each entry of "
          "'accept' names a kind of problem. To tolerate only some cases, add a colon and a filter, "
          "as in 'refused-lookup: *.example.com'. In a filter, '*' matches any text"
 #define UNMET(kind, word, description) ".\n      The kind '" word "' means that " description
 #include "sim/spec/unmet.def"
+#define INTERFERENCE(kind, word, key, rule, remedy, description)                                   \
+    ".\n      The kind '" word "' means that " description
+#include "sim/spec/interference.def"
      ,
      .example = "[refused-lookup, \"past-end: load.replay\"]"},
     {.name = "metastability",

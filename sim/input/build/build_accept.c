@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads `accept`: each entry is a kind of unmet request, optionally followed by ": SUBJECT". */
+ * Reads `accept`: each entry is a kind of unmet request or of interference, optionally followed by
+ * ": SUBJECT". */
 #include "sim/input/build/build.h"
 
 #include "sim/base/base.h"
@@ -10,6 +11,8 @@
 static const char *const words[] = {
 #define UNMET(kind, word, description) word,
 #include "sim/spec/unmet.def"
+#define INTERFERENCE(kind, word, ...) word,
+#include "sim/spec/interference.def"
 };
 
 /* False after an error message. */
@@ -21,7 +24,7 @@ static bool read_entry(struct build *build, const struct yaml_node *node, struct
     subject += strspn(subject, " ");
     for (uint32_t kind = 0; kind < ARRAY_COUNT(words); kind++) {
         if (text_is_same_word(word, words[kind])) {
-            *entry = (struct spec_accept){(enum spec_unmet_kind)kind, subject};
+            *entry = (struct spec_accept){words[kind], subject};
             return *subject != '\0' ||
                    diag_error(build->diag, node->place, node->width, MISTAKE_MISSING_VALUE,
                               "accept: '%s' has no subject: add one, or remove the colon", word);

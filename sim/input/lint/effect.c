@@ -481,7 +481,8 @@ void effect_check(const struct effect_cell *cell, struct diag *diag)
     walk_tree(cell->complete, &root, visit, &lint);
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         const struct spec_unmet *unmet = &spec->unmet[i];
-        const bool is_quiet = unmet->text == NULL || spec_accepts(spec, unmet);
+        const bool is_quiet =
+            unmet->text == NULL || spec_accepts(spec, spec_unmet_word(unmet->kind), unmet->subject);
         diag_effect(diag, unmet->place, 1, mistake_of(unmet->kind), unmet->subject,
                     is_quiet ? NULL
                              : arena_printf(&lint.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Claims for squall's own interference (sim/spec/interference.def), as a part of outcome_judge. If
+ * it could have changed a verdict, the claim is unknown. Otherwise it is a warning. A claim that
+ * the scenario accepts is neither. */
+#ifndef SQUALL_ANALYSIS_INTERFERENCE_H
+#define SQUALL_ANALYSIS_INTERFERENCE_H
+
+#include "analysis/outcome/judging.h"
+#include "sim/spec/interference.h"
+
+struct interference {
+    enum interference_kind kind;
+    const char *subject; /* what `accept` can filter by; NULL: the kind has no subject */
+    const char *text;    /* what squall did, as a clause: "squall discarded 3 of 8 episodes" */
+    const char *seed;    /* of a run that shows it, as the results file has it; NULL: none */
+    int64_t requests;    /* RULE_REJECTED and RULE_UNSENT: how many it affected */
+    bool is_harmless;    /* the caller knows that it changed no verdict, whatever the rule says */
+};
+
+/* Adds the claim. Call it once per cell, kind and subject, after judge_limits. Texts are copied. */
+void judging_interference(struct judging *judging, uint32_t cell,
+                          const struct interference *interference);
+
+/* interference_requests.c: the name of a passed threshold of the cell that these rejected or unsent
+ * requests could have crossed; NULL: there is none. */
+const char *interference_doubted_threshold(struct judging *judging, uint32_t cell,
+                                           const struct interference *interference);
+/* Does the scenario limit the capacity of programs, raise the load, or test recovery from that? */
+bool interference_is_about_overload(const struct run_spec *spec);
+bool interference_has_cpu_costs(const struct run_spec *spec);
+/* The claim of a threshold, if it passed in the cell; else NULL. */
+const struct outcome_claim *interference_passed_threshold(const struct judging *judging,
+                                                          uint32_t cell,
+                                                          const struct spec_threshold *threshold);
+
+#endif
