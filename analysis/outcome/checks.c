@@ -414,6 +414,7 @@ void judge_checks(struct judging *judging)
         take_counts);
     vec_sort(&judging->rows, compare_rows);
     add_pooled_rows(judging);
+    judge_cut_runs(judging);
     judging_ask(judging,
                 "SELECT r.cell_id, d.invariant, r.seed, d.message, "
                 "min(printf('%020d%s', r.events, r.seed)) FROM doubt d CROSS JOIN run r "

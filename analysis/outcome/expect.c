@@ -159,7 +159,10 @@ static void claim_violation(struct judging *judging, uint32_t index)
                      " AND r.cell_id=CAST(?1 AS INTEGER) UNION SELECT run_id, reason FROM "
                      "run WHERE verdict='error' AND cell_id=CAST(?1 AS INTEGER) ORDER BY 1, 2",
                      index, take_violation);
-    const bool is_missed = expectation->unexpected > 0 || (runs > 0 && expectation->expected == 0);
+    const struct cell_sums *sums = &judging->sums[index];
+    const bool is_open =
+        expectation->expected == 0 && (runs == 0 || sums->cut > sums->cut_accepted);
+    const bool is_missed = expectation->unexpected > 0 || (expectation->expected == 0 && !is_open);
     judging_claim(
         judging,
         (struct outcome_claim){
@@ -170,9 +173,9 @@ static void claim_violation(struct judging *judging, uint32_t index)
             .observed = arena_printf(arena, "seen in %lld of %lld runs",
                                      (long long)expectation->expected, (long long)runs),
             .line = spec->expect_place.line,
-            .status = is_missed   ? EXIT_CHECK_FAILED
-                      : runs == 0 ? EXIT_UNKNOWN
-                                  : EXIT_HELD,
+            .status = is_missed ? EXIT_CHECK_FAILED
+                      : is_open ? EXIT_UNKNOWN
+                                : EXIT_HELD,
             .message = expectation->unexpected == 0
                            ? ""
                            : arena_printf(arena, "%lld %s that the scenario does not expect",
@@ -191,8 +194,9 @@ static void claim_runs(struct judging *judging, uint32_t index)
     const struct asked_cell *asked = &judging->asked->cells[index];
     const struct outcome_cell *cell = &judging->outcome->cells[index];
     const bool is_violated = expects_violations(asked);
-    const int64_t open =
-        asked->spec->verdicts_expected != 0 ? judging->expectations[index].vague : cell->unknown;
+    const int64_t open = asked->spec->verdicts_expected != 0
+                             ? judging->expectations[index].vague
+                             : cell->unknown - judging->sums[index].cut_accepted;
     const struct outcome_claim *worst = &judging->unfinished[index];
     struct arena *arena = &judging->outcome->arena;
     struct outcome_claim claim = {

@@ -33,6 +33,7 @@ struct effect {
     enum fault_reach reach;
     struct power_total power;
     int64_t failed_runs; /* runs in which a check failed after it had changed something */
+    bool is_retested;    /* a run passed again when its power losses discarded everything */
 };
 
 /* The items that a fault counts. */
@@ -446,7 +447,8 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         .line = effect->fault->place.line,
     };
     /* A power loss also discards memory, so it can cause a failure without any loss on disk. */
-    if (effect->power.unsynced > 0 && effect->power.discarded == 0 && effect->failed_runs == 0) {
+    if (effect->power.unsynced > 0 && effect->power.discarded == 0 && effect->failed_runs == 0 &&
+        !effect->is_retested) {
         judging_take_effect(judging, claim.topic, claim.name);
         claim.observed = arena_printf(
             arena,
@@ -506,6 +508,7 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
         .reach = (enum fault_reach)values[6].integer,
         .power = {values[8].integer, values[9].integer, values[10].integer},
         .failed_runs = values[11].integer,
+        .is_retested = values[12].integer > 0,
     };
     claim_effect(judging, cell, &effect);
     add_effect(judging, &effect, values[7].integer);
@@ -584,7 +587,10 @@ void judge_faults(struct judging *judging)
                 "sum(iif(d.value IS NULL, 0, e.began)), CAST(total(u.value) AS INTEGER), "
                 "CAST(total(d.value) AS INTEGER), sum(r.verdict='fail' AND e.changed>0 AND EXISTS "
                 "(SELECT 1 FROM fault f JOIN violation v USING(run_id) WHERE f.run_id=e.run_id AND "
-                "f.name=e.name AND v.sim_ns>=f.start_ns)) FROM fault_effect e CROSS JOIN run r "
+                "f.name=e.name AND v.sim_ns>=f.start_ns)), "
+                "sum(u.value>0 AND EXISTS (SELECT 1 FROM metric t WHERE t.run_id=e.run_id AND "
+                "t.name='" POWER_METRIC_RETEST "' AND t.value=1)) "
+                "FROM fault_effect e CROSS JOIN run r "
                 "USING(run_id) LEFT JOIN metric u ON u.run_id=e.run_id AND "
                 "u.name='" POWER_METRIC_UNSYNCED "'||e.ord LEFT JOIN metric d ON "
                 "d.run_id=e.run_id AND d.name='" POWER_METRIC_DISCARDED "'||e.ord "

@@ -4,6 +4,7 @@
  * stays a failure, and so does a failure that the scenario expects. */
 #include "analysis/outcome/interference.h"
 
+#include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
@@ -31,7 +32,11 @@ static const char *doubted_check(struct judging *judging, uint32_t cell, enum sp
                        : arena_printf(&judging->outcome->arena, "the check '%s'", check->name);
         }
     }
-    return NULL;
+    /* A threshold on lost writes has a row too. */
+    return word == SPEC_ALWAYS && judging_find_row(judging, cell, FRESHNESS_LOST) != NULL &&
+                   !expects_violations(asked)
+               ? "the threshold on lost writes"
+               : NULL;
 }
 
 static const char *threshold_named(struct judging *judging, const char *name)

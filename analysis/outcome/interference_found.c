@@ -1,23 +1,110 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds interference in the stored runs. */
+ * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
 #include "analysis/outcome/interference.h"
 
-#define UNFINISHED_ONE_IN 20 /* requests; a few are in flight at the end of every run */
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/spec/fault_power.h"
+#include "sim/spec/program.h"
+#include "sim/spec/threshold.h"
 
-/* cell, kind, subject, count, runs, seed, text */
+#define UNFINISHED_ONE_IN 20 /* requests; a few are in flight at the end of every run */
+/* A host.cpu.perMessage from here on is a chosen capacity. It is 10 times the default. */
+#define COSTLY_MESSAGE_NS (100 * NS_PER_US)
+
+#define IS_CUT "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit')"
+
+/* ---------------------------------------------------------------------------- runs that were cut
+ */
+
+/* A cell needs a complete run, whatever it accepts. */
+static bool accepts_limit(const struct judging *judging, uint32_t cell, const char *reason)
+{
+    return judging->outcome->cells[cell].pass > 0 &&
+           spec_accepts(judging->asked->cells[cell].spec, reason, "");
+}
+
+/* cell, reason, runs */
+static void take_cut(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct cell_sums *sums = &judging->sums[cell];
+    sums->cut += row->values[2].integer;
+    sums->cut_accepted +=
+        accepts_limit(judging, cell, row->values[1].text) ? row->values[2].integer : 0;
+}
+
+/* cell, reason, check, runs in which it is undecided */
+static void take_cut_check(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct check_row *check = judging_find_row(judging, cell, row->values[2].text);
+    if (check != NULL && accepts_limit(judging, cell, row->values[1].text)) {
+        check->runs -= row->values[3].integer;
+        check->unknown -= row->values[3].integer;
+    }
+}
+
+void judge_cut_runs(struct judging *judging)
+{
+    judging_ask(
+        judging,
+        "SELECT r.cell_id, r.reason, count(*) FROM run r WHERE r.verdict<>'pass' AND " IS_CUT
+        " GROUP BY 1, 2",
+        take_cut);
+    judging_ask(judging,
+                "SELECT r.cell_id, r.reason, d.invariant, count(*) FROM doubt d CROSS JOIN run r "
+                "USING(run_id) WHERE " IS_CUT " GROUP BY 1, 2, 3",
+                take_cut_check);
+}
+
+/* ----------------------------------------------------------------------------------------- notes
+ */
+
+static bool has_unknown_claim(const struct judging *judging, uint32_t cell)
+{
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        const struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (claim->cell == cell && claim->status == EXIT_UNKNOWN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* cell, kind, subject, count, runs, seed, text, notes of runs without a verdict */
 static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct results_value *values = row->values;
-    const struct interference interference = {.kind = interference_find(values[1].text),
-                                              .subject = values[2].text,
-                                              .text = values[6].text,
-                                              .seed = values[5].text,
-                                              .requests = values[3].integer};
-    if (interference.kind < INTERFERENCE_KIND_COUNT) {
-        judging_interference(judging, cell, &interference);
+    const enum interference_kind kind = interference_find(values[1].text);
+    const long long count = values[3].integer;
+    const long long runs = values[4].integer;
+    const long long all = judging->outcome->cells[cell].runs;
+    const bool is_limit = kind == INTERFERENCE_CPU_LIMIT || kind == INTERFERENCE_EVENT_LIMIT;
+    if (kind == INTERFERENCE_KIND_COUNT || (kind == INTERFERENCE_UNTESTED_RESTART && runs < all)) {
+        return;
     }
+    struct arena *arena = &judging->outcome->arena;
+    const char *times = count > runs && !is_limit ? arena_printf(arena, "%lld times ", count) : "";
+    const char *text = values[6].text;
+    if (all > 1) {
+        text = arena_printf(arena, "%s (%sin %lld of %lld runs)", text, times, runs, all);
+    } else if (times[0] != '\0') {
+        text = arena_printf(arena, "%s (%lld times)", text, count);
+    }
+    /* A limit leaves its run without a verdict. The other claims decide whether that matters. */
+    const bool is_harmless =
+        is_limit && (values[7].integer == 0 || !has_unknown_claim(judging, cell));
+    judging_interference(judging, cell,
+                         &(struct interference){.kind = kind,
+                                                .subject = values[2].text,
+                                                .text = text,
+                                                .seed = values[5].text,
+                                                .requests = count,
+                                                .is_harmless = is_harmless});
 }
+
+/* -------------------------------------------------------------------------------------- requests
+ */
 
 static void find_uncounted(struct judging *judging, uint32_t index)
 {
@@ -26,31 +113,137 @@ static void find_uncounted(struct judging *judging, uint32_t index)
     if (cell->dropped > 0) {
         const char *text = arena_printf(
             arena, "squall left out %lld of %lld requests, which clients dropped at maxConcurrency",
-            (long long)cell->dropped, (long long)(cell->dropped + cell->offered));
+            (long long)cell->dropped, (long long)cell->dropped + cell->offered);
         judging_interference(judging, index,
                              &(struct interference){.kind = INTERFERENCE_UNSENT_REQUESTS,
                                                     .text = text,
                                                     .requests = cell->dropped});
     }
-    if (cell->cut_off > cell->offered / UNFINISHED_ONE_IN) {
+    if (cell->cut_off > cell->offered / UNFINISHED_ONE_IN && judging->sums[index].cut == 0) {
         const char *text = arena_printf(
             arena, "squall left out %lld of %lld requests, which were in flight at the end",
-            (long long)cell->cut_off, (long long)(cell->cut_off + cell->offered));
+            (long long)cell->cut_off, (long long)cell->cut_off + cell->offered);
         judging_interference(
             judging, index,
             &(struct interference){.kind = INTERFERENCE_UNFINISHED_REQUESTS, .text = text});
     }
 }
 
+/* ------------------------------------------------------------------------------------- CPU costs
+ */
+
+static bool depends_on_cpu(const struct run_spec *spec)
+{
+    bool depends = spec->metastability.is_asked;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const enum threshold_metric metric = spec->thresholds[i].limit.metric;
+        depends = depends || metric == THRESHOLD_LATENCY || metric == THRESHOLD_GOODPUT;
+    }
+    return depends;
+}
+
+/* A run that did not recover shows that something else limits the system, such as a link. */
+static bool has_bottleneck(const struct outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_arms *arms = &outcome->cells[i].arms;
+        if (arms->stuck + arms->verdicts[OUTCOME_UNSTABLE] + arms->verdicts[OUTCOME_DEGRADED] > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void find_free_programs(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    uint32_t programs = 0;
+    bool has_costs = interference_has_cpu_costs(spec);
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        if (spec_runs_programs(&spec->groups[i])) {
+            programs++;
+            has_costs = has_costs || spec->groups[i].host.per_message_ns >= COSTLY_MESSAGE_NS;
+        }
+    }
+    if (programs == 0 || has_costs || !depends_on_cpu(spec) ||
+        judging->outcome->cells[cell].pass == 0) {
+        return;
+    }
+    judging_interference(
+        judging, cell,
+        &(struct interference){
+            .kind = INTERFERENCE_NO_CPU_COST,
+            .text = "no program has a CPU cost, and no load can overload a CPU that costs nothing",
+            .is_harmless = programs < spec->group_count || has_bottleneck(judging->outcome)});
+}
+
+/* ---------------------------------------------------------------------------------- power losses
+ */
+
+/* Power losses, those with unsynced data, those that discarded some, a seed, the retest's metric.
+ *
+ * A power loss without unsynced data tests as much as one that discards it. Random faults need not
+ * occur at all, so their luck is only a warning. */
+static void take_power(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const long long unsynced = values[1].integer;
+    const bool is_retested = values[4].type != RESULTS_NULL;
+    struct interference interference = {.kind = INTERFERENCE_UNSYNCED_DATA_SURVIVED};
+    bool is_planned = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_planned = is_planned || spec_is_planned_power_loss(&spec->faults[i]);
+    }
+    if (is_retested && values[4].real == 0) {
+        interference.text = "all unsynced data survived in seed 1 by chance, and a check failed "
+                            "when squall repeated that run and discarded the data";
+    } else if (!is_retested && unsynced > 0 && values[2].integer == 0) {
+        interference.text =
+            arena_printf(&judging->outcome->arena, "all unsynced data survived %lld %s by chance",
+                         unsynced, unsynced == 1 ? "power loss" : "power losses");
+        interference.seed = values[3].text;
+        interference.is_harmless = !is_planned || unsynced < values[0].integer;
+    } else {
+        return;
+    }
+    judging_interference(judging, cell, &interference);
+}
+
+static void find_lucky_power_losses(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct outcome_cell *counts = &judging->outcome->cells[cell];
+    bool has_power_loss = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_power_loss = has_power_loss || spec->faults[i].action == SPEC_ACTION_POWER_LOSS;
+    }
+    if (!has_power_loss || counts->fail + counts->error > 0 || counts->pass == 0) {
+        return;
+    }
+    judging_ask_cell(
+        judging,
+        "SELECT CAST(total(e.began) AS INTEGER), CAST(total(u.value) AS INTEGER), "
+        "CAST(total(d.value) AS INTEGER), min(iif(u.value>0, r.seed, NULL)), min(t.value) FROM run "
+        "r CROSS JOIN fault_effect e USING(run_id) CROSS JOIN metric u ON u.run_id=e.run_id AND "
+        "u.name='" POWER_METRIC_UNSYNCED "'||e.ord CROSS JOIN metric d ON d.run_id=e.run_id AND "
+        "d.name='" POWER_METRIC_DISCARDED "'||e.ord LEFT JOIN metric t ON t.run_id=e.run_id AND "
+        "t.name='" POWER_METRIC_RETEST "' WHERE r.cell_id=?1",
+        cell, take_power);
+}
+
+/* The first unknown claim of a cell gives the answer, so causes come before their consequences. */
 void judge_interference(struct judging *judging)
 {
     /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
     judging_ask(judging,
                 "SELECT r.cell_id, t.kind, t.subject, sum(t.n), count(DISTINCT run_id), "
-                "min(r.seed), t.text FROM note t CROSS JOIN run r USING(run_id) GROUP BY 1, 2, 3 "
-                "ORDER BY 1, 2, 3",
+                "min(r.seed), t.text, sum(r.verdict='unknown') FROM note t CROSS JOIN run r "
+                "USING(run_id) GROUP BY 1, 2, 3 ORDER BY 1, t.kind NOT GLOB '*-limit', 2, 3",
                 take_note);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         find_uncounted(judging, i);
+        find_free_programs(judging, i);
+        find_lucky_power_losses(judging, i);
     }
 }

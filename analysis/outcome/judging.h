@@ -50,8 +50,10 @@ struct cell_sums {
     struct share unanswered; /* operations that did not succeed */
     double recovery_ns;      /* sum over the runs that recovered */
     int64_t recoveries;
-    double observed_s;  /* the shortest observation of a run that failed the recovery test */
-    struct vec digests; /* uint64_t, of runs that ended by themselves */
+    int64_t cut;          /* runs that time.cpuLimit or time.eventLimit left without a verdict */
+    int64_t cut_accepted; /* of these: the scenario accepts that limit */
+    double observed_s;    /* the shortest observation of a run that failed the recovery test */
+    struct vec digests;   /* uint64_t, of runs that ended by themselves */
 };
 
 struct judging {
@@ -145,6 +147,9 @@ void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unm
                    const char *seed);
 /* The entry of `accept` for a kind and its subject, as YAML. */
 const char *judging_accept_entry(struct judging *judging, const char *word, const char *subject);
+/* interference_found.c: counts the runs that a limit has cut, and takes accepted ones out of the
+ * rows of the checks. */
+void judge_cut_runs(struct judging *judging);
 /* interference_found.c: squall's own interference (interference.h). It needs the thresholds. */
 void judge_interference(struct judging *judging);
 /* notes.c: refused calls and errors that nodes reported. */

@@ -108,6 +108,19 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     vec_append(&judging->thresholds, &row);
 }
 
+/* The rest of the runs might have made up for a rate or a percentile, but not for an extreme. */
+static void doubt_if_cut(const struct judging *judging, const struct limit *limit,
+                         struct threshold_outcome *judged)
+{
+    const enum threshold_aggregation aggregation = limit->spec->limit.aggregation;
+    if (judged->verdict == THRESHOLD_CROSSED && aggregation != THRESHOLD_MIN &&
+        aggregation != THRESHOLD_MAX &&
+        judging->sums[limit->cell].cut == judging->outcome->cells[limit->cell].runs) {
+        judged->verdict = THRESHOLD_UNDECIDED;
+        judged->reason = "a CPU or event limit ended every run";
+    }
+}
+
 /* `is_judged`: of the scenario's thresholds, by number; set where one is about this cell. */
 static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
 {
@@ -133,7 +146,8 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
                                                           limit.spec->region, judging->err);
         }
         if (load(judging, &limit)) {
-            const struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
+            struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
+            doubt_if_cut(judging, &limit, &judged);
             claim_limit(judging, &limit, &judged);
             is_judged[i] = true;
         }

@@ -29,7 +29,6 @@ system:
         protocol: client
         requires: {python3: python3}
         command: [python3, ./http_client.py]  # adapt its requests to your API
-        copies: 2
         environment:
           URL: http://web-1:8080  # with TLS: https://web-1:8443
 

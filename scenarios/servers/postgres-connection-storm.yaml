@@ -54,5 +54,6 @@ metastability: {trigger: pause, within: 6s, for: 3s, probe: {kind: shed, to: 20%
 sweep:
   system.groups.app.options.environment.BACKOFF_S: [0, 4]
 
+accept: [busy-clients]  # the pool rejects requests while its connections are busy
 expect: {verdicts: {metastable: [BACKOFF_S=0], stable: all}}
 seeds: 1..3

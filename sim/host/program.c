@@ -10,11 +10,20 @@ bool program_charge_cpu(struct sq_env *env, int64_t ns)
 {
     struct world *world = node_of(env)->world;
     world->programs_cpu_ns += ns;
-    if (!world_programs_overrun(world)) {
+    if (world->node_cpu_ns == NULL) {
+        world->node_cpu_ns = arena_alloc_array(&world->arena, world->node_count, sizeof(int64_t));
+    }
+    world->node_cpu_ns[env->self] += ns;
+    if (!world_is_cpu_spent(world, false)) {
         return true;
     }
     world->stop_asked = true;
     return false;
+}
+
+bool program_is_cpu_due(struct sq_env *env)
+{
+    return node_of(env)->world->is_cpu_due;
 }
 
 sq_time program_now(struct sq_env *env)

@@ -13,6 +13,8 @@
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */
 bool program_charge_cpu(struct sq_env *env, int64_t ns);
+/* True if squall's own CPU time is near the limit, so that program_charge_cpu should not wait. */
+bool program_is_cpu_due(struct sq_env *env);
 /* The virtual time of the run, which no clock fault changes. */
 sq_time program_now(struct sq_env *env);
 /* How often the node has been paused in this run. */

@@ -5,6 +5,8 @@
 #include "sim/host/node.h"
 #include "sim/spec/judging.h"
 
+#include <stdio.h>
+
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key)
 {
     const struct world *world = node_of(env)->world;
@@ -29,6 +31,31 @@ bool program_needs_sessions(struct sq_env *env)
         }
     }
     return false;
+}
+
+bool program_is_own_request(struct sq_env *env, struct sq_reply_to reply_to)
+{
+    const struct world *world = node_of(env)->world;
+    const bool is_from_load = (reply_to.caller & 0xffff) >= world->node_count; /* net.c */
+    return world->is_auditing || (is_from_load && (reply_to.caller >> 16 & 1) != 0);
+}
+
+bool program_is_recovery_test(struct sq_env *env)
+{
+    return node_of(env)->world->spec->metastability.is_asked;
+}
+
+uint64_t program_operation_count(struct sq_env *env)
+{
+    return node_of(env)->world->history.count;
+}
+
+void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what)
+{
+    const struct node *node = node_of(env);
+    char text[NOTES_TEXT_SIZE];
+    (void)snprintf(text, sizeof(text), "%s '%s'", what, node->group->name);
+    notes_add(&node->world->notes, interference_note(kind), node->index, node->group->name, text);
 }
 
 void *program_peer_state(struct sq_env *env, uint32_t index)

@@ -4,12 +4,21 @@
 #ifndef SQUALL_SIM_PROGRAM_LOAD_H
 #define SQUALL_SIM_PROGRAM_LOAD_H
 
+#include "sim/spec/interference.h"
 #include "squall.h"
 
 /* The name of the workload that a request's key belongs to. It is never "mixed". */
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key);
 /* True if a check of the run depends on the order of each client's own operations. */
 bool program_needs_sessions(struct sq_env *env);
+/* True for a request of squall's own, such as a final read, which is repeated until it succeeds. */
+bool program_is_own_request(struct sq_env *env, struct sq_reply_to reply_to);
+/* True if the scenario has a recovery test. */
+bool program_is_recovery_test(struct sq_env *env);
+/* The number of operations that the run has begun. */
+uint64_t program_operation_count(struct sq_env *env);
+/* Records interference with the node's group. The text is `what`, followed by the group's name. */
+void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what);
 /* env->state of the index-th node of the group; NULL: it is not running. */
 void *program_peer_state(struct sq_env *env, uint32_t index);
 

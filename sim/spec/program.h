@@ -19,6 +19,16 @@ static inline bool spec_runs_programs(const struct spec_group *group)
     return group->model != NULL && spec_is_process_model(group->model_name);
 }
 
+/* True if no code under test runs inside squall's own process. */
+static inline bool spec_runs_only_programs(const struct run_spec *spec)
+{
+    uint32_t i = 0;
+    while (i < spec->group_count && spec_runs_programs(&spec->groups[i])) {
+        i++;
+    }
+    return i == spec->group_count;
+}
+
 /* The value of an option. It is empty for a group of another model. */
 static inline struct sq_value spec_program_option(const struct spec_group *group, const char *name)
 {

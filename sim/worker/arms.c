@@ -14,6 +14,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/fault/fault.h"
+#include "sim/worker/limit_note.h"
 
 #include <string.h>
 
@@ -104,6 +105,7 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
             run_derived(arms, &current, arm, run, context);
         }
         metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
+        limit_note_adopt(is_known ? arms->control : &arms->result, result);
         metastability_extend_probe(spec, &current, result);
     }
     arms->control = NULL;

@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/spec/program.h"
 #include "sim/worker/fatal_signal.h"
 #include "sim/worker/symbol.h"
 
@@ -98,10 +99,11 @@ static void on_signal(int number)
         tell(what, status);
     }
     uint64_t event = world_event(watched->world);
-    if (event == last_event) {
+    if (event == last_event && !spec_runs_only_programs(watched->world->spec)) {
         tell("error, hang", status);
     }
     last_event = event;
+    watched->world->is_cpu_due = true;
 }
 
 static void on_exit_called(int number, void *user)

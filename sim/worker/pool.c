@@ -16,17 +16,21 @@
  * was not ended by its code: the order is given once more, and then the campaign fails.
  *
  * Two watches end a run that does not come back to the event loop, where time.cpuLimit is looked
- * at; both send SIGPROF, which the parent reads as "hang". A timer of the child fires when the run
- * has used a second of processor time more than its limit. The parent looks at children that owe
- * an answer: one that is blocked in a system call would sleep for ever (patience.h). */
+ * at; both send SIGPROF, which the parent reads as "hang". A timer of the child kills it when one
+ * event continues well beyond the limit (cpu_alarm.h). The parent looks at children that owe an
+ * answer: one that is blocked in a system call would sleep for ever (patience.h). */
 #include "sim/worker/pool.h"
 
+#include "analysis/outcome/asked.h"
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/patience.h"
 #include "sim/worker/reorder_buffer.h"
@@ -276,10 +280,25 @@ static bool repeat_order(struct pool *pool, struct worker *worker, struct err *e
     return true;
 }
 
-static void set_death(struct run_result *result, const struct worker *worker, int status)
+/* Only code that runs inside the worker can hang it. */
+static bool can_hang(const struct run_spec *spec)
+{
+    bool has_checker = false;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        has_checker = has_checker || spec->checks[i].checker != NULL;
+    }
+    return !asked_is_estimate(spec) && (has_checker || !spec_runs_only_programs(spec));
+}
+
+static void set_death(struct run_result *result, const struct run_spec *spec,
+                      const struct worker *worker, int status)
 {
     char reason[RESULT_NAME_SIZE];
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGPROF) {
+        if (!can_hang(spec) && worker->seen.count == 0) {
+            limit_note_set_killed(result, spec, worker->orders[0].seed);
+            return;
+        }
         snprintf(reason, sizeof(reason), "hang");
     } else if (WIFSIGNALED(status)) {
         snprintf(reason, sizeof(reason), "crash:SIG%s", sigabbrev_np(WTERMSIG(status)));
@@ -306,7 +325,8 @@ static bool bury(struct pool *pool, struct worker *worker, struct err *err)
     }
     const bool is_repeated = !worker->is_retired && is_refused(worker, status);
     if (!is_repeated && !worker->is_retired) {
-        set_death(&pool->result, worker, status);
+        set_death(&pool->result, &pool->options->plan->cells[worker->orders[0].cell].spec, worker,
+                  status);
         deliver(pool, worker, 0);
     }
     while (worker->order_count > (is_repeated ? 1 : 0)) {

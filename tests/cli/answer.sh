@@ -43,7 +43,7 @@ expect 1 "^${answer_text%% (*}" -- squall gate answered --format markdown
 answers threshold 99 'cited.name == "latency: p(50) < 1us"' '.answer | is({question: "threshold", cell: 0})' \
     '.answer.text | contains("rate=40/s")' -- thresholds.yaml
 answers time-budget 3 '.missing == 4' 'cited.kind == "seeds"' -- tiny.yaml --time-budget 0s
-answers event-limit 3 'cited | is({kind: "runs", message: "event-limit"})' -- tiny.yaml --set time.eventLimit=200
+answers event-limit 3 'cited | is({kind: "interference", topic: "event-limit"})' -- tiny.yaml --set time.eventLimit=200
 answers not-reproduced 1 'cited | is({kind: "expectation", name: "linearizable"})' -- tiny.yaml --set 'expect={violated: [linearizable]}'
 answers idle-fault 3 'cited | is({kind: "fault", name: "log", gap: "nothing-exposed"})' -- tiny.yaml \
     --set 'faults=[{name: log, kind: IOChaos, action: latency, delay: 1ms, path: log, at: 1s, duration: 500ms}]'

@@ -52,11 +52,11 @@ expect_outcome 0 '[claims("unmet").name] | length == 1 and (.[0] | test("^server
 # was rejected never reaches it.
 slow='if op["id"] == 10: time.sleep(1)
 assert not 10 < op["id"] < 45'
-expect_outcome 0 '.cells[0].unanswered == {overloaded: 37, timeout: 1}' '[claims("unmet")] | length == 1' -- client "$slow"
-snapshot no-free-copy about 'server-error'
+expect_outcome 0 '.cells[0].unanswered == {overloaded: 37, timeout: 1}' '[claims("unmet"), claims("interference") | .topic] == ["busy-clients"]' -- client "$slow"
+snapshot no-free-copy about 'warning: .*busy-clients'
 no_checks='checks=[always: process.runs]'
 expect 0 ' 1 timeout' -- client 'if op["id"] == 10: time.sleep(100)' --set system.options.stuckTimeout=600ms --set "$no_checks"
-snapshot stuck about 'server-error'
+snapshot stuck about 'server-error|warning: .*-client'
 expect_outcome 0 '.cells[0] | is({offered: 100, unanswered: {crash: 1}})' 'claims("unmet").observed | test(" 7 .*: bye \\(1 ")' -- \
     client 'if op["id"] == 10: print("bye", file=sys.stderr); sys.exit(7)' --set "$no_checks"
 expect 0 ' 100.0+% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \

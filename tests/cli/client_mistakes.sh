@@ -31,6 +31,6 @@ mistake late-and-not-flushed 'stdin.*stdout' 'time.sleep(0.7); print = lambda te
 mistake no-newline '"id": 1' 'print = lambda text, flush: os.write(1, text.encode())'
 # A slow start is not a stuck client. The only note is about the requests that found no free copy meanwhile.
 expect_outcome 0 'claim("linearizable").status == 0' '.cells[0].unanswered | has("crash") | not' -- client 'if op["id"] == 1: time.sleep(0.7)'
-snapshot slow-start about 'server-error|always'
+snapshot slow-start about 'server-error|warning: .*-client|always'
 
 finish

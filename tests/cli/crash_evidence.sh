@@ -80,7 +80,7 @@ expect_outcome 1 'fault("outage") | is({strikes: 12, unsynced: 12}) and (.discar
 kept="FROM run JOIN metric USING(run_id) WHERE name='power_loss.discarded.0' AND value=0"
 expect 0 '^0$' -- rows out/all/results.sqlite "SELECT count(*) $kept AND verdict<>'pass'"
 seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
-expect_outcome 0 'fault("outage") | is({unsynced: 1, discarded: 0})' 'claim("outage") | is({open: true, gap: "unsynced-data-survived"})' -- \
+expect_outcome 3 'fault("outage") | is({unsynced: 1, discarded: 0})' 'claim("outage") | is({open: true, gap: "unsynced-data-survived"})' -- \
     squall run unsynced.yaml --seed "$seed" --out out/kept
 snapshot survived about outage
 # A power loss is not called ineffective if writes are lost after it, even though the disk has kept its data.

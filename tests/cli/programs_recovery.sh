@@ -20,6 +20,7 @@ client: {timeout: 500ms, deadline: none, lateAnswers: ignore, retry: {maxAttempt
 faults:
   - {name: stall, kind: NodeChaos, action: pause, at: 1s, duration: 1s}
 metastability: {within: 5s, for: 2s, probe: {kind: shed, to: 10%, for: 10s}}
+accept: [no-cpu-cost]  # the program sleeps instead
 seeds: 1
 END
 

@@ -64,6 +64,11 @@ done
 expect 1 '✗ always +unique-ids ' '!process.replies' -- ids '2 ** 100 + count % 50'
 expect 1 '✗ always +unique-ids ' '!process.replies' -- ids "{3: {'a': 1, 'b': 2}, 4: {'b': 2, 'a': 1}}.get(count, count)"
 
+# A long reply is recorded to its end.
+long="change = lambda body, reply: body['type'] == 'read' and {**reply, 'value': list(range(1000000, 1070000))}"
+expect 0 -- node g-set set process.runs "$long" --set load.app.rate=2/s --out long
+expect 0 '\b1069999\b' -- squall history long --allow-processes --seed 1
+
 linearizable='{consistency: linearizable}'
 empty=$(changed read "{'type': 'read_ok'}")
 expect 0 '100\.0000%' -- node lin-kv register "$linearizable" pass

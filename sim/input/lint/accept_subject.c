@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 
@@ -51,9 +52,19 @@ static void add_commands(const struct run_spec *spec, struct vec *subjects)
 }
 
 /* Returns false if the scenario does not determine the subjects of this kind. */
-static bool find_subjects(const struct run_spec *spec, enum spec_unmet_kind kind,
-                          struct vec *subjects)
+static bool find_subjects(const struct run_spec *spec, const char *word, struct vec *subjects)
 {
+    if (interference_find(word) < INTERFERENCE_KIND_COUNT) {
+        for (uint32_t i = 0; i < spec->group_count; i++) {
+            add(subjects, spec->groups[i].name);
+        }
+        return true;
+    }
+    enum spec_unmet_kind kind = 0;
+    while (strcmp(spec_unmet_word(kind), word) != 0) {
+        kind++;
+        ASSERT(kind < SPEC_UNMET_KIND_COUNT);
+    }
     for (uint32_t i = 0; i < spec->unmet_count; i++) {
         if (spec->unmet[i].kind == kind) {
             add(subjects, spec->unmet[i].subject);
@@ -75,15 +86,14 @@ static void check_entry(struct build *build, const struct spec_accept *entry,
     struct vec subjects; /* const char * */
     vec_init(&subjects, sizeof(const char *), UINT32_MAX);
     bool can_occur =
-        !find_subjects(build->spec, entry->kind, &subjects) || strcmp(entry->subject, "*") == 0;
+        !find_subjects(build->spec, entry->word, &subjects) || strcmp(entry->subject, "*") == 0;
     const char *const *names = subjects.items;
     for (uint32_t i = 0; i < subjects.count; i++) {
         can_occur = can_occur || text_glob(entry->subject, names[i]);
     }
-    const char *text =
-        arena_printf(build->arena, "accept: no '%s' of this scenario can have the subject '%s'%s",
-                     spec_unmet_word(entry->kind), entry->subject,
-                     schema_name_few(build->arena, names, subjects.count));
+    const char *text = arena_printf(
+        build->arena, "accept: no '%s' of this scenario can have the subject '%s'%s", entry->word,
+        entry->subject, schema_name_few(build->arena, names, subjects.count));
     diag_effect(build->diag, node->place, node->width,
                 err_suggest(MISTAKE_NO_EFFECT, text_nearest(entry->subject, names, subjects.count)),
                 "subject", can_occur ? NULL : text);

@@ -163,7 +163,7 @@ static void give_turn(struct process *process, uint32_t thread)
         }
         wait.tv_nsec = sample_thread(shm) ? SAMPLE_NS : FIRST_WAIT_NS;
     }
-    if (++process->turns % METER_TURNS == 0) {
+    if (++process->turns % METER_TURNS == 0 || program_is_cpu_due(process->env)) {
         meter_cpu(process);
     }
 }

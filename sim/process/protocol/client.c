@@ -7,8 +7,10 @@
  * A copy stays busy until it responds, exits or exceeds `stuckTimeout`, even if its caller has
  * given up. A response therefore always belongs to the copy's last request.
  *
- * A request waits for a free copy during the first half of its caller's timeout. After that it is
- * rejected, early enough for the caller to learn that it had no effect. */
+ * Unless the scenario sets `copies`, a request of a load that finds all copies busy starts another.
+ * Otherwise it waits for a free copy during the first half of its caller's timeout. After that it
+ * is rejected, early enough for the caller to learn that it had no effect. That is interference,
+ * except for squall's own requests, which are repeated. */
 #include "sim/host/program.h"
 #include "sim/process/protocol/client_operations.h"
 #include "sim/base/json.h"
@@ -32,6 +34,8 @@
 #define STDERR_TAIL    200
 #define ERROR_KINDS    12 /* that the summary lists separately */
 #define ERROR_SIZE     96
+#define COPIES_FIRST   4 /* without the option `copies` */
+#define COPIES_MAX     64
 #define RECENT_COUNT   1024 /* requests whose duplicates are recognized */
 
 /* A request that waits for a copy or for its response. */
@@ -41,6 +45,8 @@ struct job {
     struct sq_reply_to reply_to;
     sq_time deadline; /* of the caller */
     sq_time start_by;
+    bool is_own;   /* program_is_own_request */
+    bool is_noted; /* as interference, or it needs no note */
     struct client_request request;
 };
 
@@ -81,6 +87,8 @@ struct client {
     char errors[ERROR_KINDS][ERROR_SIZE];
     struct sq_reply_to recent[RECENT_COUNT]; /* by ID */
     uint32_t turn;                           /* the search for a free copy starts here */
+    uint32_t pin_count;                      /* the first copies, which serve pinned requests */
+    uint32_t copy_count_max;
     uint32_t copy_count;
     struct copy copies[];
 };
@@ -289,21 +297,80 @@ static void read_line(struct process *process, struct copy *copy)
 
 /* ---------------------------------------------------------------------------------- the queue */
 
+/* Requests with the same pin go to the same copy; 0: any copy will do. */
+static uint64_t pin_of(const struct client *client, const struct client_request *request)
+{
+    return request->pin != 0 ? request->pin : client->needs_sessions ? request->session : 0;
+}
+
 /* Copies take turns, so that every driver has a share of the operations. */
 static struct copy *choose_copy(struct client *client, const struct client_request *request)
 {
-    SHM_ASSERT(client->copy_count > 0);
-    const uint64_t pin = request->pin != 0        ? request->pin
-                         : client->needs_sessions ? request->session
-                                                  : 0;
+    SHM_ASSERT(client->pin_count > 0 && client->copy_count >= client->pin_count);
+    const uint64_t pin = pin_of(client, request);
     for (uint32_t i = 0; i < (pin != 0 ? 1 : client->copy_count); i++) {
-        const uint32_t index = (uint32_t)((pin != 0 ? pin : client->turn + i) % client->copy_count);
+        const uint32_t index = pin != 0 ? (uint32_t)(pin % client->pin_count)
+                                        : (client->turn + i) % client->copy_count;
         if (client->copies[index].state == COPY_FREE) {
             client->turn = index + 1;
             return &client->copies[index];
         }
     }
     return NULL;
+}
+
+/* A client that cannot create a thread or a process would fail for squall's sake. A quarter of each
+ * table stays free, because the newest copies may still be starting. */
+static bool has_room_for_copy(const struct process *process)
+{
+    const struct shm *shm = process->shm;
+    const uint32_t copies = client_of(process)->copy_count;
+    uint32_t processes = 0;
+    uint32_t threads = 0;
+    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+        processes += shm->process[i].state != PROCESS_FREE;
+    }
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        threads += shm->thread[i].state != THREAD_FREE;
+    }
+    return processes + processes / copies <= SHM_PROCESSES * 3 / 4 &&
+           threads + threads / copies <= SHM_THREADS * 3 / 4;
+}
+
+static void start_copy(struct process *process, struct copy *copy);
+
+/* NULL: the request has to wait. So it does while a copy restarts, because a new one would probably
+ * exit as well. */
+static struct copy *add_copy(struct process *process, const struct job *job)
+{
+    struct client *client = client_of(process);
+    if (client->copy_count == client->copy_count_max || job->is_own ||
+        pin_of(client, &job->request) != 0 || !has_room_for_copy(process)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < client->copy_count; i++) {
+        if (client->copies[i].state != COPY_BUSY) {
+            return NULL;
+        }
+    }
+    struct copy *copy = &client->copies[client->copy_count++];
+    copy->number = client->copy_count;
+    start_copy(process, copy);
+    return copy;
+}
+
+static void note_busy(struct process *process, struct job *job)
+{
+    if (!job->is_own && !job->is_noted) {
+        char text[128];
+        (void)snprintf(text, sizeof(text),
+                       "squall %s requests that found no free client process, of %u per node, in "
+                       "the group",
+                       program_is_recovery_test(process->env) ? "delayed or rejected" : "rejected",
+                       client_of(process)->copy_count);
+        program_interfere(process->env, INTERFERENCE_BUSY_CLIENTS, text);
+        job->is_noted = true;
+    }
 }
 
 static void start_job(struct process *process, struct copy *copy, struct job *job)
@@ -358,16 +425,18 @@ static void dispatch(struct process *process)
     while (*link != NULL) {
         struct job *job = *link;
         struct copy *copy = now < job->start_by ? choose_copy(client, &job->request) : NULL;
+        copy = copy == NULL && now < job->start_by ? add_copy(process, job) : copy;
         if (copy != NULL) {
             *link = job->next;
             start_job(process, copy, job);
         } else if (now >= job->start_by) {
             *link = job->next;
-            process->env->trace->note(process->env, SQ_NOTE_SERVER_ERROR, "no free copy",
-                                      "an operation failed as overloaded, because the copies of "
-                                      "the client were busy or restarting (option 'copies')");
+            note_busy(process, job);
             finish(process, job, SQ_E_OVERLOADED);
         } else {
+            if (program_is_recovery_test(process->env)) { /* waiting also shields the server */
+                note_busy(process, job);
+            }
             next = job->start_by < next ? job->start_by : next;
             link = &job->next;
         }
@@ -513,9 +582,8 @@ static void kill_stuck(struct process *process, struct copy *copy)
 {
     SHM_ASSERT(copy->state == COPY_BUSY);
     process->env->trace->log(process->env, "copy %u is stuck and is killed", copy->number);
-    process->env->trace->note(process->env, SQ_NOTE_SERVER_ERROR, "stuck client",
-                              "a copy of the client did not respond within 'stuckTimeout' and was "
-                              "restarted");
+    program_interfere(process->env, INTERFERENCE_STUCK_CLIENT,
+                      "squall killed a client process that hung in the group");
     abandon_job(process, copy, SQ_E_TIMEOUT);
     kill_copy(process, copy);
 }
@@ -573,14 +641,18 @@ static void client_timer(struct process *process, uint64_t tag)
 static void start_copies(struct process *process)
 {
     struct sq_env *env = process->env;
-    const uint32_t count = (uint32_t)env->options[OPTION_COPIES].number;
-    SHM_ASSERT(client_of(process) == NULL && count > 0);
-    const size_t size = sizeof(struct client) + count * sizeof(struct copy);
+    const uint32_t fixed = (uint32_t)env->options[OPTION_COPIES].number;
+    const uint32_t count = fixed > 0 ? fixed : COPIES_FIRST;
+    const uint32_t count_max = fixed > 0 ? fixed : COPIES_MAX;
+    SHM_ASSERT(client_of(process) == NULL && count_max <= COPIES_MAX);
+    const size_t size = sizeof(struct client) + count_max * sizeof(struct copy);
     struct client *client = memset(env->mem->alloc(env, size), 0, size);
     client->end = &client->first;
     client->needs_sessions = program_needs_sessions(env);
     client->timer_at = NEVER;
     client->results.env = env;
+    client->pin_count = count;
+    client->copy_count_max = count_max;
     client->copy_count = count;
     process->protocol_state = client;
     for (uint32_t i = 0; i < count; i++) {
@@ -617,6 +689,8 @@ static void client_request(struct process *process, const struct sq_request *req
     job->id = ++client->last_id;
     job->reply_to = request->reply_to;
     client->recent[job->id % RECENT_COUNT] = request->reply_to;
+    job->is_own = program_is_own_request(env, request->reply_to);
+    job->is_noted = request->deadline <= now; /* it expired while this node was paused */
     job->deadline = request->deadline;
     job->start_by = request->deadline == NEVER ? NEVER : now + (request->deadline - now) / 2;
     if (!client_request_decode(env, request, &job->request)) {

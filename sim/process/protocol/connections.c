@@ -4,6 +4,8 @@
  * share as many connections as the option `connections` allows. One more carries signals. */
 #include "sim/process/protocol/protocol.h"
 
+#include "sim/host/program_load.h"
+
 #define REDIS_PORT 6379
 
 static uint32_t session_connections(const struct process *process)
@@ -61,6 +63,14 @@ bool connection_send(struct process *process, struct connection *connection, con
     SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
     shm_put(process->shm, connection->socket, data, (uint32_t)size);
     return true;
+}
+
+void connection_note_busy(struct process *process, struct sq_reply_to reply_to)
+{
+    if (!program_is_own_request(process->env, reply_to)) {
+        program_interfere(process->env, INTERFERENCE_BUSY_CONNECTIONS,
+                          "squall rejected requests that found no free connection to the group");
+    }
 }
 
 void connection_push(struct connection *connection, struct pending *pending)

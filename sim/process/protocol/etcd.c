@@ -176,6 +176,9 @@ enum sq_status etcd_post(struct etcd_call *call,
     call->posts++;
     const enum sq_status status =
         http_post(etcd->process, &etcd->client, &call->http, call->path, &etcd->body);
+    if (status == SQ_E_OVERLOADED) {
+        connection_note_busy(etcd->process, call->reply_to);
+    }
     etcd->body.size = 0;
     etcd->results.size = 0;
     return status;

@@ -3,6 +3,8 @@
  * Writes and reads the JSON of etcd's gateway, in the encoding that etcd.h describes. */
 #include "sim/process/protocol/etcd.h"
 
+#include "sim/host/program_load.h"
+
 #include <resolv.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -75,6 +77,10 @@ void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, 
         const size_t missing = size - plain->size < PADDING_MAX ? size - plain->size : PADDING_MAX;
         char *padding = memset(http_buffer_extend(etcd->env, plain, missing), 'x', missing);
         padding[0] = ' ';
+        if (plain->size < size) {
+            program_interfere(etcd->env, INTERFERENCE_LARGE_VALUE,
+                              "squall cut values to 4 MiB for the group");
+        }
     }
     write_bytes(etcd, "value", plain->data, plain->size);
 }

@@ -330,23 +330,27 @@ static void maelstrom_request(struct process *process, const struct sq_request *
 
 /* The results of a request's steps (squall.h), preceded by their count. */
 struct results {
-    uint64_t words[WORDS_MAX];
+    struct sq_env *env;
+    uint64_t *words; /* from env->mem */
     size_t count;
+    size_t capacity;
 };
 
 static void add(struct results *results, uint64_t word)
 {
-    if (results->count < WORDS_MAX) {
-        results->words[results->count++] = word;
+    if (results->count == results->capacity) {
+        struct sq_env *env = results->env;
+        results->capacity = 2 * results->capacity + 16;
+        results->words = env->mem->realloc(env, results->words, results->capacity * sizeof(word));
     }
+    results->words[results->count++] = word;
 }
 
-/* Fills in the length of the list that starts at `at`, if the results had room for it. */
+/* Fills in the length of the list that starts at `at`. */
 static void end_list(struct results *results, size_t at)
 {
-    if (at < results->count) {
-        results->words[at] = results->count - at - 1;
-    }
+    SHM_ASSERT(at < results->count);
+    results->words[at] = results->count - at - 1;
 }
 
 static void add_list(struct results *results, const char *list, const struct sq_step *step)
@@ -521,8 +525,8 @@ static bool check_reply(struct process *process, const struct asked *asked, cons
 /* Handles the reply to a request, and frees the request unless it needs another poll. */
 static void answer(struct process *process, struct asked *asked, const char *body)
 {
-    static struct results results;
     struct sq_env *env = process->env;
+    struct results results = {.env = env};
     const bool is_error = json_is(json_find(body, "type"), "error");
     const bool is_read = workload_of(process) == LIN_KV && asked->step[0].kind == SQ_STEP_READ;
     enum sq_status status = is_error                            ? status_of_error(asked, body)
@@ -537,7 +541,7 @@ static void answer(struct process *process, struct asked *asked, const char *bod
         send_request(process, asked);
         return;
     }
-    results.count = 1;
+    add(&results, 0);
     if (status == SQ_E_KEY_NOT_FOUND && is_read) {
         status = SQ_OK; /* no value */
         add(&results, 0);
@@ -546,11 +550,13 @@ static void answer(struct process *process, struct asked *asked, const char *bod
     }
     results.words[0] = results.count - 1;
     if (asked->steps == 0) { /* a plain request gets only the value */
-        results.words[0] = asked->is_read && results.words[1] == 1 ? results.words[2] : 0;
+        const bool has_value = asked->is_read && results.count > 2 && results.words[1] == 1;
+        results.words[0] = has_value ? results.words[2] : 0;
         results.count = 1;
     }
     env->call->reply(env, asked->reply_to, status, SQ_NODE_NONE, results.words,
                      status == SQ_OK ? results.count * sizeof(uint64_t) : 0);
+    env->mem->free(env, results.words);
     free_asked(env, asked);
 }
 

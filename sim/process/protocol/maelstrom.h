@@ -6,8 +6,6 @@
 
 #include "sim/process/protocol/protocol.h"
 
-#define WORDS_MAX 65536 /* of the results of one request */
-
 /* In the order of the option `workload`. */
 enum workload { LIN_KV, TXN, BROADCAST, G_SET, G_COUNTER, UNIQUE_IDS, KAFKA, ECHO };
 

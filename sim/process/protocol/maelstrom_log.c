@@ -9,12 +9,16 @@
  * Otherwise the send has no result for the checkers, and only a poll reveals the position. This
  * file therefore compares the offset of each send with the later polls through the same process. */
 #include "sim/base/json.h"
+#include "sim/host/program_load.h"
 #include "sim/process/protocol/maelstrom.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 #define REPEATS_MAX 16
+#define SURPLUS_MAX                                                                                \
+    65536 /* records of a log beyond the number of operations, which ends a read                   \
+           */
 
 struct log {
     struct log *next;
@@ -139,7 +143,8 @@ bool maelstrom_log_polled(struct process *process, const struct sq_step *step,
         log->dense_end += record.offset == log->dense_end ? 1 : 0;
         read->next_offset = record.offset + 1;
     }
-    const uint64_t wanted = step->value + (step->other == 0 ? WORDS_MAX : step->other);
+    const uint64_t all = program_operation_count(env) + SURPLUS_MAX;
+    const uint64_t wanted = step->value + (step->other == 0 ? all : step->other);
     if (first != NULL && read->first_position + read->records.count < wanted &&
         !is_stuck(&read->records)) {
         return true;

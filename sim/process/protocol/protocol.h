@@ -88,6 +88,8 @@ uint32_t connection_room(const struct process *process, const struct connection 
 /* Sends all of the data, or nothing if it exceeds connection_room. */
 bool connection_send(struct process *process, struct connection *connection, const void *data,
                      size_t size);
+/* Records that squall rejects a request, because its connections are busy or full. */
+void connection_note_busy(struct process *process, struct sq_reply_to reply_to);
 /* Appends to the queue, which takes ownership. `pending` must come from env->mem. */
 void connection_push(struct connection *connection, struct pending *pending);
 /* Removes the oldest entry, which the caller frees. The queue must not be empty. */

@@ -3,6 +3,7 @@
  * Checks the responses of Redis and turns them into replies. redis.h describes the protocol. */
 #include "sim/process/protocol/redis.h"
 
+#include "sim/host/program_load.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/protocol/resp.h"
 
@@ -257,8 +258,8 @@ static enum sq_status check_answer(struct process *process, const struct awaited
         return is_primary ? SQ_OK : SQ_E_NOT_LEADER;
     }
     if (answered->kind == '*' && answered->number > RESP_ITEMS_MAX) {
-        env->trace->note(env, SQ_NOTE_SERVER_ERROR, "too-long",
-                         "a reply has more than 65536 elements, the most that squall can check");
+        program_interfere(env, INTERFERENCE_LONG_REPLY,
+                          "squall discarded a reply with over 65,536 elements from the group");
         return SQ_E_CRASH;
     }
     return SQ_OK;
@@ -325,6 +326,7 @@ static bool repeats_read(struct process *process, struct connection *connection,
         return false;
     }
     if (!redis_send_get(&writing, awaited->key)) {
+        connection_note_busy(process, awaited->pending.reply_to);
         answer(process, awaited, SQ_E_OVERLOADED, &(struct sq_buffer){NULL, 0});
     }
     return true;

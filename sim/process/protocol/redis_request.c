@@ -2,6 +2,7 @@
  *
  * Turns the requests of simulated clients into Redis commands, and keeps the epochs of the role
  * cache. */
+#include "sim/host/program_load.h"
 #include "sim/process/host/tcp.h"
 #include "sim/process/protocol/redis.h"
 
@@ -11,6 +12,7 @@
 #define TEXT_SIZE 4096
 #define WAIT_SIZE 64
 #define NS_PER_MS 1000000
+#define SET_SIZE  96 /* of a SET command without its padding, at most */
 #define VALUE_MAX (1U << 20)
 
 /* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
@@ -292,6 +294,13 @@ static void send_request(struct process *process, const struct sq_request *reque
                                        : send_plain(&writing, &asked, waits);
         if (is_sent && waits) {
             send_wait(&writing);
+        }
+        if (!is_sent && asked.kind == SQ_KV_UPDATE &&
+            asked.padding > SHM_RING - SET_SIZE - WAIT_SIZE) {
+            program_interfere(env, INTERFERENCE_LARGE_VALUE,
+                              "squall could not send values of 256 KiB or more to the group");
+        } else if (!is_sent) {
+            connection_note_busy(process, request->reply_to);
         }
         status = is_sent ? SQ_OK : SQ_E_OVERLOADED;
     }

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/fault/unfinished.h"
+
+#include "sim/core/world.h"
+#include "sim/fault/fault.h"
+#include "sim/host/node.h"
+#include "sim/spec/interference.h"
+
+/* Has the scenario itself injected faults on nodes, and were they all meant to end? */
+static bool are_node_faults_temporary(const struct world *world)
+{
+    bool has_fault = false;
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        const struct spec_fault *fault = &world->spec->faults[i];
+        if (fault->kind == SPEC_NODE_CHAOS && fault_counts(world->faults)[i].began > 0) {
+            if (fault->has_no_end || fault->mixed != NULL || fault->is_swarm) {
+                return false;
+            }
+            has_fault = true;
+        }
+    }
+    return has_fault;
+}
+
+void unfinished_note_restarts(struct world *world)
+{
+    if (world->spec->check_count == 0 || world->spec->fleet.is_asked ||
+        !are_node_faults_temporary(world)) {
+        return;
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (world->nodes[i].env.incarnation > 1) {
+            return;
+        }
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (node->state == NODE_DOWN && !node->group->host.restart.is_never) {
+            notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_RESTART), i,
+                      node->group->name,
+                      arena_printf(&world->arena, "the run ended before %s could restart",
+                                   node->env.name));
+        }
+    }
+}

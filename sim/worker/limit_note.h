@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Records that time.cpuLimit or time.eventLimit has ended a run. */
+#ifndef SQUALL_WORKER_LIMIT_NOTE_H
+#define SQUALL_WORKER_LIMIT_NOTE_H
+
+#include "analysis/result.h"
+#include "sim/core/world.h"
+
+/* Adds the note to the result of a finished run, if a limit ended it. If the nodes were not ready
+ * by then, no check has passed. */
+void limit_note_add(const struct world *world, struct run_result *result);
+/* Copies such notes from another run of the same seed. */
+void limit_note_adopt(const struct run_result *from, struct run_result *result);
+/* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.
+ */
+void limit_note_set_killed(struct run_result *result, const struct run_spec *spec, uint64_t seed);
+
+#endif

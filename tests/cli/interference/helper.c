@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Programs for tests/cli/interference.sh.
+ *   client MS [ID]  a client that answers each request after MS milliseconds, and hangs at that ID
+ *   spin PERCENT    loops forever in that share of the seeds
+ *   sync            syncs a large mapped file, which is slow for squall and fast for the program */
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#define MAPPED_BYTES (32 << 20)
+
+static int serve(long delay_ms, long hang_id)
+{
+    char line[256];
+    while (fgets(line, sizeof(line), stdin) != NULL) {
+        const long id = strtol(line + strlen("{\"id\":"), NULL, 10);
+        if (id == hang_id) {
+            pause();
+        }
+        usleep((useconds_t)delay_ms * 1000);
+        printf("{\"id\":%ld,\"type\":\"ok\",\"value\":null}\n", id);
+        (void)fflush(stdout);
+    }
+    return 0;
+}
+
+static int spin(long percent)
+{
+    unsigned number = 0;
+    if (getrandom(&number, sizeof(number), 0) < 0) {
+        return 2;
+    }
+    for (volatile int is_looping = number % 100 < percent; is_looping;) {
+    }
+    return pause();
+}
+
+static int sync_forever(void)
+{
+    const int file = open("data", O_RDWR | O_CREAT, 0644);
+    if (file < 0 || ftruncate(file, MAPPED_BYTES) != 0) {
+        return 2;
+    }
+    char *data = mmap(NULL, MAPPED_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (data == MAP_FAILED) {
+        return 2;
+    }
+    memset(data, 1, MAPPED_BYTES);
+    do {
+        data[0]++;
+        usleep(10000);
+    } while (fdatasync(file) == 0);
+    return 2;
+}
+
+int main(int count, char **words)
+{
+    const long first = count > 2 ? strtol(words[2], NULL, 10) : 0;
+    if (count > 2 && strcmp(words[1], "client") == 0) {
+        return serve(first, count > 3 ? strtol(words[3], NULL, 10) : 0);
+    }
+    return count > 2 ? spin(first) : sync_forever();
+}
