@@ -5,6 +5,8 @@
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 
 /* Has the scenario itself injected faults on nodes, and were they all meant to end? */
 static bool are_node_faults_temporary(const struct world *world)
@@ -22,6 +24,18 @@ static bool are_node_faults_temporary(const struct world *world)
     return has_fault;
 }
 
+/* A run continues until such a node is ready, or has run its command checks. */
+static bool is_awaited(const struct node *node)
+{
+    const struct run_spec *spec = node->world->spec;
+    bool has_command = false;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        has_command = has_command || spec->checks[i].command != NULL;
+    }
+    return has_command || spec_program_option(node->group, "ready").number > 0 ||
+           spec_program_option(node->group, "readyAfterRestart").number > 0;
+}
+
 void unfinished_note_restarts(struct world *world)
 {
     if (world->spec->check_count == 0 || world->spec->fleet.is_asked ||
@@ -35,7 +49,7 @@ void unfinished_note_restarts(struct world *world)
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        if (node->state == NODE_DOWN && !node->group->host.restart.is_never) {
+        if (node->state == NODE_DOWN && !node->group->host.restart.is_never && !is_awaited(node)) {
             notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_RESTART), i,
                       node->group->name,
                       arena_printf(&world->arena, "the run ended before %s could restart",
