@@ -16,6 +16,7 @@
 #include "analysis/metastability.h"
 
 #include "analysis/measure/metrics.h"
+#include "analysis/mitigation_text.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -391,6 +392,47 @@ static void judge_recovery(const struct run_spec *spec, const struct run_result 
     }
 }
 
+static struct kind_span kinds_in(const struct series *series, int64_t from_ns)
+{
+    return (struct kind_span){series->count > 0 ? &window_at(series, 0)->kinds : NULL,
+                              series->stride, windows_of(series, from_ns), series->count};
+}
+
+/* `arm` and the control have been added to `result`. */
+static struct kind_recovery kinds_of(const struct run_spec *spec, const struct run_result *result,
+                                     const struct result_arm *arm)
+{
+    const struct spec_metastability *asked = &spec->metastability;
+    const struct series series = series_of_arm(result, arm->arm);
+    const struct series control = series_of_arm(result, ARM_CONTROL);
+    const int64_t healthy_ns = find_healthy(asked, &series, arm->since_ns, INT64_MAX);
+    return kind_recovery_judge(&(struct kind_question){
+        .baseline = kinds_in(&control, spec->warmup_ns),
+        .after = kinds_in(&series, healthy_ns >= 0 ? healthy_ns : arm->since_ns),
+        .final_from = series.count - windows_of(&series, asked->within_ns),
+        .ratio_millionths = asked->ratio_millionths,
+        .significance = arm->arm == ARM_TRIGGER ? KIND_RECOVERY_SCREENING : KIND_RECOVERY_VERDICT});
+}
+
+static void judge_kinds(const struct run_spec *spec, const struct run_result *result,
+                        struct result_arm *arm)
+{
+    if (arm->outcome != ARM_RECOVERED) {
+        return;
+    }
+    const struct kind_recovery kinds = kinds_of(spec, result, arm);
+    const int64_t at_ns = kinds.window * series_of_arm(result, arm->arm).window_ns;
+    const bool is_late =
+        arm->arm != ARM_DOUBLED && at_ns - arm->since_ns > spec->metastability.within_ns;
+    if (kinds.state == KIND_RECOVERED && !is_late) {
+        arm->after_ns = at_ns - arm->since_ns;
+        return;
+    }
+    arm->outcome =
+        kinds.state == KIND_UNDECIDED && arm->arm == ARM_DOUBLED ? ARM_CUT : ARM_DEGRADED;
+    arm->after_ns = RESULT_RECOVERY_NEVER;
+}
+
 void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
                            const struct run_result *run, struct run_result *result)
 {
@@ -425,6 +467,9 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
         bool is_down = trigger->outcome == ARM_DEGRADED &&
                        is_stuck(&spec->metastability, &before, &control, trigger->since_ns);
         trigger->outcome = is_down ? ARM_STUCK : trigger->outcome;
+    }
+    if (arm != ARM_TRIGGER) {
+        judge_kinds(spec, result, arm == ARM_CONTROL ? trigger : made);
     }
 }
 
@@ -595,58 +640,26 @@ static bool is_unlabelled(const struct run_result *result)
            outcome_of(result, ARM_DOUBLED) == ARM_STUCK;
 }
 
-/* "16m of load shedding (extended from 1m)" */
-static void add_mitigation(struct text *out, const struct run_spec *spec,
-                           const struct run_result *result)
+/* The kind of operation that has not recovered although another kind has. Its state is
+ * KIND_RECOVERED if there is none. */
+static struct kind_recovery lagging_kind(const struct run_spec *spec,
+                                         const struct run_result *result)
 {
-    const struct spec_metastability *asked = &spec->metastability;
-    const int64_t used_ns = metastability_probe_ns(spec, result);
-    char length[32];
-    ASSERT(asked->probe != SPEC_PROBE_NONE);
-    if (asked->probe == SPEC_PROBE_RESTART) {
-        text_add(out, "a restart of all nodes");
-        return;
+    const struct kind_recovery none = {.state = KIND_RECOVERED};
+    const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
+    if (arm == NULL || arm->looked_ns == 0) {
+        return none;
     }
-    text_printf(out, "%s %s", units_format_duration(used_ns, length, sizeof(length)),
-                asked->probe == SPEC_PROBE_SHED ? "of load shedding" : "without retries");
-    if (used_ns > asked->probe_ns) {
-        text_printf(out, " (extended from %s)",
-                    units_format_duration(asked->probe_ns, length, sizeof(length)));
-    }
+    const struct kind_recovery kinds = kinds_of(spec, result, arm);
+    const enum kind_state decisive = arm->outcome == ARM_CUT ? KIND_UNDECIDED : KIND_FAILED;
+    return kinds.has_recovered_kind && kinds.state == decisive ? kinds : none;
 }
 
-/* The result of the probe of a run that did not recover. */
-static void add_probe(struct text *out, const struct run_spec *spec,
-                      const struct run_result *result)
+static void add_kind(struct text *out, const struct kind_recovery *kinds)
 {
-    const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
-    char after[32];
-    if (probe == NULL) {
-        text_add(out, spec->metastability.probe == SPEC_PROBE_NONE
-                          ? "Set metastability.probe to tell metastable from permanent"
-                          : "The simulated clients made no retries, so the mitigation "
-                            "'retries-off' would change nothing. Set metastability.probe to "
-                            "'shed'");
-        return;
-    }
-    if (probe->outcome == ARM_RECOVERED) {
-        text_add(out, "The system recovered after ");
-    } else if (probe->outcome == ARM_STUCK) {
-        text_add(out, "The system did not recover after ");
-    } else if (probe->outcome == ARM_DRAINING) {
-        text_add(out, "A backlog remained after ");
-    } else if (probe->outcome == ARM_DEGRADED) {
-        text_add(out, "The system recovered only partly or briefly after ");
-    } else {
-        text_add(out, "A CPU or event limit ended the run that tested ");
-    }
-    add_mitigation(out, spec, result);
-    if (probe->outcome == ARM_DRAINING || probe->outcome == ARM_DEGRADED) {
-        text_add(out, ": try a stronger metastability.probe");
-    } else if (probe->outcome == ARM_RECOVERED && probe->after_ns > 0) {
-        text_printf(out, " and another %s",
-                    units_format_duration(probe->after_ns, after, sizeof(after)));
-    }
+    text_add(out, "other operations recovered, but ");
+    kind_recovery_print(kinds, out);
+    text_add(out, " without the trigger");
 }
 
 static void explain(struct text *out, const struct run_spec *spec, const struct run_result *result)
@@ -666,6 +679,11 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
                     units_format_duration(arm->after_ns, time, sizeof(time)));
         return;
     }
+    const struct kind_recovery kinds = lagging_kind(spec, result);
+    if (kinds.state == KIND_FAILED) {
+        add_kind(out, &kinds);
+        text_add(out, ". In total, ");
+    }
     text_printf(out,
                 "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
                 "Clients sent each request %.1f times on average",
@@ -673,7 +691,7 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
                 100 * metastability_ratio(arm), metastability_amplification(arm));
     if (result->metastability != METASTABILITY_DEGRADED) {
         text_add(out, ". ");
-        add_probe(out, spec, result);
+        mitigation_text_add(out, spec, result);
     }
 }
 
@@ -681,9 +699,13 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
 static void add_doubt(struct text *out, const struct run_spec *spec,
                       const struct run_result *result)
 {
-    if (is_unlabelled(result)) {
+    const struct kind_recovery kinds = lagging_kind(spec, result);
+    if (kinds.state == KIND_UNDECIDED) {
+        add_kind(out, &kinds);
+        text_add(out, ". These are too few to decide: send more of them, or raise time.limit");
+    } else if (is_unlabelled(result)) {
         text_add(out, "the system did not recover, but the expected verdict is not confirmed. ");
-        add_probe(out, spec, result);
+        mitigation_text_add(out, spec, result);
     } else if (result->is_cut) {
         text_add(out, "a CPU or event limit ended the run");
     } else if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
@@ -757,6 +779,13 @@ void metastability_decide(const struct run_spec *spec, struct run_result *result
     ASSERT(result->metastability == METASTABILITY_NONE);
     result->metastability = verdict_of(result);
     result->is_metastable = result->metastability == METASTABILITY_METASTABLE;
+    const struct kind_recovery kinds = lagging_kind(spec, result);
+    if (kinds.state == KIND_FAILED) {
+        char metric[RESULT_METRIC_SIZE];
+        (void)snprintf(metric, sizeof(metric), METASTABILITY_METRIC_KIND "%s",
+                       operation_kind_name(kinds.kind));
+        result_add_metric(result, metric, 1);
+    }
     const bool is_open = match(spec, result) == METASTABILITY_MAY_MATCH;
     const bool is_violated = match(spec, result) == METASTABILITY_DIFFERS;
     const char *name = spec->verdicts_expected != 0 ? "verdict"

@@ -96,6 +96,15 @@ struct result_check {
     char why[RESULT_MESSAGE_SIZE]; /* it could not; "": it does not say */
 };
 
+#define RESULT_KINDS 8
+
+/* A window's `judged` and `good` for each kind of operation (analysis/measure/kind_recovery.h).
+ * They are not stored. */
+struct result_kinds {
+    uint32_t judged[RESULT_KINDS];
+    uint32_t good[RESULT_KINDS];
+};
+
 /* One bin of the time series, [t_ns, t_ns + duration_ns). Operations are counted where they were
  * intended (offered), sent (attempts) and completed (the others). */
 struct result_window {
@@ -115,6 +124,7 @@ struct result_window {
     uint32_t judged;
     uint32_t good;
     uint32_t judged_attempts; /* all attempts of the judged ones, whenever they were sent */
+    struct result_kinds kinds;
     /* latency of the OK ones, completion minus intended start; -1 when there was none */
     int64_t p50_ns;
     int64_t p99_ns;

@@ -21,7 +21,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       14
+#define VERSION       15
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -99,7 +99,8 @@ static const struct field checks_fields[] = {
     FIELD(in t_ns), FIELD(in duration_ns), FIELD(in offered), FIELD(in attempts), FIELD(in ok),    \
     FIELD(in failed), FIELD(in info), FIELD(in in_flight), FIELD(in timeouts),                     \
     FIELD(in unwanted), FIELD(in judged), FIELD(in good), FIELD(in judged_attempts),               \
-    FIELD(in p50_ns), FIELD(in p99_ns), FIELD(in is_up)
+    FIELD(in kinds.judged), FIELD(in kinds.good), FIELD(in p50_ns),                                \
+    FIELD(in p99_ns), FIELD(in is_up)
 
 #define RECORD struct result_window
 static const struct field windows_fields[] = {

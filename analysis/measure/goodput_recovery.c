@@ -7,8 +7,9 @@
  * arrives, however patient the clients are. By the operation's intended start: the ends of a span
  * do not blur this count, and responses to old requests are excluded.
  *
- * Limitations: loads are summed, so a large load hides a small one that never succeeds. Users that
- * a permanent fault adds to or removes from a closed load are not accounted for. */
+ * Limitations: loads are summed, so a large load hides a small one with the same kinds of
+ * operation. Users that a permanent fault adds to or removes from a closed load are not accounted
+ * for. */
 #include "analysis/measure/goodput_recovery.h"
 
 #include "sim/base/base.h"
@@ -44,6 +45,7 @@ struct search {
     int64_t length;            /* windows for which goodput must stay recovered */
     int64_t end_ns;            /* of the load */
     int64_t last;              /* window that contains `end_ns` */
+    struct kind_span kinds_before;
     struct span back;
     struct span lost;
 };
@@ -272,14 +274,35 @@ static int64_t find_return(struct search *search, int64_t first, struct goodput_
     return begin;
 }
 
+/* Total goodput has recovered from the window `begin` on. Returns the window from which every kind
+ * of operation has; -1: there is none. */
+static int64_t find_return_of_kinds(const struct search *search, int64_t begin,
+                                    struct goodput_recovery *recovery)
+{
+    recovery->kind = kind_recovery_judge(
+        &(struct kind_question){.baseline = search->kinds_before,
+                                .after = metrics_kind_span(search->metrics, begin, search->last),
+                                .final_from = begin,
+                                .ratio_millionths = search->question->ratio_millionths,
+                                .significance = KIND_RECOVERY_VERDICT});
+    const bool has_recovered = recovery->kind.state == KIND_RECOVERED;
+    recovery->is_by_kind = !has_recovered || recovery->kind.window > begin;
+    return has_recovered ? recovery->kind.window : -1;
+}
+
 static void judge_return(struct search *search, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t within_ns = search->question->within_ns;
     const int64_t first = (recovery->ends_ns + window_ns - 1) / window_ns;
-    const int64_t begin = find_return(search, first, recovery);
+    const int64_t total = find_return(search, first, recovery);
+    const int64_t begin = total < 0 ? -1 : find_return_of_kinds(search, total, recovery);
     const bool was_long =
         first + search->length <= search->last && search->end_ns - recovery->ends_ns >= within_ns;
+    if (was_long && recovery->kind.state == KIND_UNDECIDED) {
+        recovery->state = GOODPUT_RECOVERY_RARE_KIND;
+        return;
+    }
     if (begin < 0) {
         recovery->state = !was_long                      ? GOODPUT_RECOVERY_SHORT
                           : recovery->back_after_ns >= 0 ? GOODPUT_RECOVERY_LOST
@@ -339,6 +362,7 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     }
     recovery.before = before.sum;
     search.before = before.sum;
+    search.kinds_before = metrics_kind_span(metrics, first, quiet);
     search.users_before = users_in(metrics, first, quiet);
     search.last = search.end_ns / window_ns;
     if (metrics->fault_total == 0) {
@@ -423,6 +447,13 @@ static void explain_absence(const struct goodput_recovery *recovery,
                 recovery->best_per_mille / 10, recovery->best_per_mille % 10);
 }
 
+static void explain_kind(const struct goodput_recovery *recovery, struct text *text)
+{
+    text_add(text, "total goodput recovered after the last fault, but then ");
+    kind_recovery_print(&recovery->kind, text);
+    text_add(text, " before the first fault");
+}
+
 void goodput_recovery_explain(const struct goodput_recovery *recovery,
                               const struct goodput_recovery_question *question,
                               const struct run_spec *spec, struct text *text)
@@ -433,7 +464,9 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
     case GOODPUT_RECOVERY_REACHED:
         return;
     case GOODPUT_RECOVERY_LATE:
-        if (recovery->losses > 0) {
+        if (recovery->is_by_kind) {
+            explain_kind(recovery, text);
+        } else if (recovery->losses > 0) {
             explain_loss(recovery, text);
         } else {
             explain_absence(recovery, question, text);
@@ -442,10 +475,18 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
                     units_format_duration(recovery->after_ns, after, sizeof(after)));
         return;
     case GOODPUT_RECOVERY_LOST:
-        explain_loss(recovery, text);
-        return;
     case GOODPUT_RECOVERY_MISSED:
-        explain_absence(recovery, question, text);
+        if (recovery->is_by_kind) {
+            explain_kind(recovery, text);
+        } else if (recovery->state == GOODPUT_RECOVERY_LOST) {
+            explain_loss(recovery, text);
+        } else {
+            explain_absence(recovery, question, text);
+        }
+        return;
+    case GOODPUT_RECOVERY_RARE_KIND:
+        explain_kind(recovery, text);
+        text_add(text, "; these are too few to decide, so send more of them");
         return;
     case GOODPUT_RECOVERY_SHORT:
         text_printf(text, "the load ended before %s had passed since the last fault",
@@ -479,6 +520,7 @@ int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery)
     case GOODPUT_RECOVERY_FAULTY:
     case GOODPUT_RECOVERY_NO_BASELINE:
     case GOODPUT_RECOVERY_ILL:
+    case GOODPUT_RECOVERY_RARE_KIND:
         return RESULT_RECOVERY_UNKNOWN;
     }
     UNREACHABLE();

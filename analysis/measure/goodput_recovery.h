@@ -15,7 +15,8 @@
  *         number of successes are tolerated
  * Goodput has recovered if it is back and not lost again before the load ends. After a loss, it is
  * permanently back only if it stays back longer than it did before. A fault that the scenario never
- * ends counts as over once it is injected. */
+ * ends counts as over once it is injected. Each kind of operation must recover as well
+ * (kind_recovery.h). */
 #ifndef SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 #define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 
@@ -36,6 +37,7 @@ enum goodput_recovery_state {
     GOODPUT_RECOVERY_FAULTY,      /* a fault was still there at the end */
     GOODPUT_RECOVERY_NO_BASELINE, /* no request between the warm-up and the first fault */
     GOODPUT_RECOVERY_ILL,         /* the success rate was too low in that period */
+    GOODPUT_RECOVERY_RARE_KIND,   /* a kind of operation had only a few failures since */
 };
 
 struct goodput_recovery_question {
@@ -55,6 +57,8 @@ struct goodput_recovery {
     int64_t back_after_ns;      /* and the time of the recovery before that loss */
     uint32_t best_per_mille;    /* highest success rate of any tested span */
     struct metrics_sum before;  /* totals before the first fault */
+    bool is_by_kind;            /* total goodput has recovered, and `kind` decided the result */
+    struct kind_recovery kind;
 };
 
 /* The recovery criteria of an `eventually` check. */

@@ -20,6 +20,12 @@ struct subset {
     int64_t matching; /* runs with the result */
 };
 
+struct lagging {
+    const struct subset *subset;
+    const char *kind; /* of operation */
+    int64_t runs;
+};
+
 static int64_t runs_with(const struct outcome_arms *arms, enum result result)
 {
     switch (result) {
@@ -97,6 +103,37 @@ static void cite(struct answering *answering, const struct subset *subset)
 static void take_observed(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     judging->sums[cell].observed_s = row->values[1].real;
+}
+
+/* cell, the name of its metric for a kind of operation, runs with that metric */
+static void take_kind(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct lagging *lagging = judging->context;
+    const char *kind = row->values[1].text + strlen(METASTABILITY_METRIC_KIND);
+    if (!lagging->subset->is_member[cell]) {
+        return;
+    }
+    lagging->kind = lagging->kind != NULL ? lagging->kind : judging_text(judging, kind);
+    lagging->runs += strcmp(lagging->kind, kind) == 0 ? row->values[2].integer : 0;
+}
+
+/* Names the most frequent kind of operation that stayed behind. */
+static bool say_kind(struct answering *answering, const struct subset *subset)
+{
+    struct lagging lagging = {.subset = subset};
+    void *context = answering->judging->context;
+    answering->judging->context = &lagging;
+    judging_ask(answering->judging,
+                "SELECT r.cell_id, m.name, count(*) FROM run r CROSS JOIN metric m USING(run_id) "
+                "WHERE m.name GLOB '" METASTABILITY_METRIC_KIND "*' GROUP BY r.cell_id, m.name "
+                "ORDER BY 3 DESC, 2",
+                take_kind);
+    answering->judging->context = context;
+    if (lagging.kind != NULL) {
+        answer_say(answering, "in %lld of %s, other operations recovered but %s did not",
+                   (long long)lagging.runs, answer_total(answering, subset->runs), lagging.kind);
+    }
+    return lagging.kind != NULL;
 }
 
 static void say_not_recovered(struct answering *answering, const struct subset *subset)
@@ -189,7 +226,8 @@ bool answer_recovery(struct answering *answering)
     if (stuck.matching > 0) {
         say_not_recovered(answering, &stuck);
     }
-    if (stuck.matching > 0 && unstable.matching + recovered.matching == 0) {
+    if (stuck.matching > 0 && unstable.matching + recovered.matching == 0 &&
+        !say_kind(answering, &stuck)) {
         say_retries(answering, &stuck);
     }
     if (unstable.matching > 0) {
