@@ -14,9 +14,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define CUTS_MAX    1024
-#define ISLANDS_MAX (UINT32_C(1) << 16)
-
 /* A partition that is there. */
 struct cut {
     uint32_t id;
@@ -43,8 +40,8 @@ static void begin(struct check *check)
 {
     struct islands *state = check->state;
     if (!state->is_begun) {
-        vec_init(&state->cuts, sizeof(struct cut), CUTS_MAX);
-        vec_init(&state->islands, sizeof(struct island), ISLANDS_MAX);
+        vec_init(&state->cuts, sizeof(struct cut), UINT32_MAX);
+        vec_init(&state->islands, sizeof(struct island), UINT32_MAX);
         state->is_begun = true;
     }
     vec_clear(&state->cuts);
@@ -147,7 +144,7 @@ static void draw_map(const struct check *check, sq_time now)
         }
         if (find_open(state, &nodes) != NULL) {
             node_set_join(&kept, &nodes);
-        } else if (state->islands.count < ISLANDS_MAX) {
+        } else {
             vec_append(&state->islands, &(struct island){nodes, now, INT64_MAX});
         }
     }
@@ -176,10 +173,8 @@ static void on_fault(struct check *check)
         return;
     }
     if (event->end == INT64_MAX) {
-        if (state->cuts.count < CUTS_MAX) {
-            const struct cut cut = read_cut(check, event);
-            vec_append(&state->cuts, &cut);
-        }
+        const struct cut cut = read_cut(check, event);
+        vec_append(&state->cuts, &cut);
         draw_map(check, event->start);
         return;
     }
