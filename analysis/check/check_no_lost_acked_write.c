@@ -14,7 +14,6 @@
  * update before it counts as one comparison. */
 #include "analysis/check/check.h"
 
-#include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/result.h"
 #include "sim/base/base.h"
@@ -30,7 +29,7 @@ struct lost_write {
     struct map written;
     struct map visited; /* for freshness_count_missed */
     bool is_begun;
-    const struct spec_load *unseen; /* a load whose acknowledged updates are not register writes */
+    uint32_t unseen; /* bits by workload: its acknowledged updates are not register writes */
 };
 
 static void release(struct check *check)
@@ -53,7 +52,7 @@ static void begin(struct check *check)
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
-    state->unseen = NULL;
+    state->unseen = 0;
     map_clear(&state->written);
     map_clear(&state->visited);
     check->missed_writes = 0;
@@ -95,7 +94,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
         const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
         const bool is_unseen =
             load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
-        state->unseen = is_unseen ? load : state->unseen;
+        state->unseen |= (uint32_t)is_unseen << load->workload;
     }
     if (!verdict.is_judged || (!verdict.is_stale && !is_unwritten(state, operation))) {
         return;
@@ -125,21 +124,58 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                   verdict.is_stale ? "the older value " : "", mine->value, remark);
 }
 
-/* Only register writes are followed. Other workloads need a durability check of their own. */
+/* A check that finds the lost updates of the workload. The workload's own check may not. */
+static const char *durability_check(enum spec_workload workload)
+{
+    static const char *const own[] = {
+#define WORKLOAD(type, word, read, update, other, keys, writes, check, description) check,
+#include "sim/spec/workload.def"
+    };
+    return workload == SPEC_WORKLOAD_WATCH   ? "revisions"
+           : workload == SPEC_WORKLOAD_MIXED ? "linearizable"
+                                             : own[workload];
+}
+
+static bool finds_losses(const char *name, enum spec_workload workload)
+{
+    const uint32_t merged = 1U << SPEC_WORKLOAD_APPEND | 1U << SPEC_WORKLOAD_SET |
+                            1U << SPEC_WORKLOAD_COUNTER | 1U << SPEC_WORKLOAD_QUEUE |
+                            1U << SPEC_WORKLOAD_LOG | 1U << SPEC_WORKLOAD_BANK |
+                            1U << SPEC_WORKLOAD_LIST_APPEND;
+    if (strcmp(name, durability_check(workload)) == 0) {
+        return true;
+    }
+    if (strcmp(name, "linearizable") == 0 || strcmp(name, "strict-serializable") == 0) {
+        return !spec_workload_is_coordination(workload);
+    }
+    return (strcmp(name, "sound-by-type") == 0 && (merged >> workload & 1) != 0) ||
+           (strcmp(name, "counter") == 0 && workload == SPEC_WORKLOAD_BANK) ||
+           (strcmp(name, "log") == 0 && workload == SPEC_WORKLOAD_APPEND);
+}
+
+static bool is_covered(const struct run_spec *spec, enum spec_workload workload)
+{
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].word == SPEC_ALWAYS && finds_losses(spec->checks[i].name, workload)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only register writes are followed. Each other workload needs a durability check of its own. */
 static void finish(struct check *check)
 {
     const struct lost_write *state = check->state;
     const struct run_spec *spec = check->run->spec;
-    bool is_covered = state->unseen == NULL || check->comparisons == 0;
-    for (uint32_t i = 0; i < spec->check_count && !is_covered; i++) {
-        is_covered = &spec->checks[i] != check->asked &&
-                     (checks_evidence(spec->checks[i].name) & EVIDENCE_READ_BACK) != 0;
-    }
-    if (!is_covered) {
-        check_lacks_evidence(check,
-                             "this check follows only register writes, and the load '%s' has "
-                             "another workload; add a check for it, such as linearizable",
-                             state->unseen->name);
+    for (uint32_t i = 0; i < spec->load_count && check->comparisons > 0; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        if ((state->unseen >> load->workload & 1) != 0 && !is_covered(spec, load->workload)) {
+            check_lacks_evidence(check,
+                                 "this check follows only register writes, and the load '%s' has "
+                                 "another workload; add a check for it, such as %s",
+                                 load->name, durability_check(load->workload));
+        }
     }
 }
 
