@@ -38,9 +38,10 @@
 bool judge_is_accepted(const struct judge *judge, const struct judge_finding *finding,
                        const char *alias)
 {
-    return known_covers(&judge->run, &(struct known_violation){
-                                         finding->check, alias, finding->signature.text,
-                                         finding->place->node, &judge->violations, &judge->probes});
+    return known_covers(&judge->run,
+                        &(struct known_violation){finding->check, alias, finding->signature.text,
+                                                  finding->place->node, finding->place->time,
+                                                  &judge->violations, &judge->probes});
 }
 
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known)
@@ -275,6 +276,7 @@ static void begin_checks(struct judge *judge)
         struct check *check = judge->active[i];
         needs |= check->evidence;
         check->comparisons = 0;
+        check->unobserved = 0;
         check->is_violated = false;
         check->is_unknown = false;
         check->lacks_evidence = false;
@@ -396,6 +398,12 @@ static void add_row(struct judge *judge, const struct check *check, struct run_r
     if (check->missed_writes > 0) {
         result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
     }
+    if ((check->unobserved & EVIDENCE_HANDOVER) != 0) {
+        result_add_metric(result, EVIDENCE_METRIC_NO_HANDOVER, 1);
+    }
+    if ((check->unobserved & EVIDENCE_EXPIRY) != 0) {
+        result_add_metric(result, EVIDENCE_METRIC_NO_EXPIRY, 1);
+    }
     result_copy_text(row->why, sizeof(row->why), check->why);
     row->is_unknown = check->is_unknown ||
                       (!check->is_violated && evidence_is_missing(&judge->evidence, check->evidence,
@@ -481,9 +489,9 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     }
     result_mark_violated(result);
     for (uint32_t i = fault_effects_add(judge->run.spec, end->faults, result); i > 0; i--) {
-        probes_hit(&judge->probes, "fault.struck");
+        probes_hit(&judge->probes, "fault.struck", end->sim_ns);
     }
-    activity_finish(&judge->activity, result);
+    activity_finish(&judge->activity, end->sim_ns, result);
     measures_finish(&judge->measures, end->sim_ns, result);
     evidence_add_metrics(&judge->evidence, result);
     fault_effects_add_power(judge->run.spec, end->powers, result);

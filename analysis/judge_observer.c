@@ -51,7 +51,7 @@ static void on_attempt(void *context, const struct sq_operation *operation, sq_t
     if (now > *last && spec->load_count > 0) {
         const struct spec_client *client = &spec->loads[operation->load % spec->load_count].client;
         if (now - *last >= client->timeout_ns) {
-            probes_hit(&judge->probes, "client.retried-after-timeout");
+            probes_hit(&judge->probes, "client.retried-after-timeout", now);
         }
     }
     *last = now;
@@ -86,7 +86,7 @@ static void note_leader(struct judge *judge, const struct sq_seen *seen)
     uint32_t group = judge->nodes[seen->node].group;
     struct group_leader *leader = &judge->leaders[group];
     if (leader->is_known && (leader->node != seen->node || leader->term != seen->a)) {
-        probes_hit(&judge->probes, "raft.leader-changed");
+        probes_hit(&judge->probes, "raft.leader-changed", seen->time);
     }
     *leader = (struct group_leader){.term = seen->a, .node = seen->node, .is_known = true};
 }
@@ -178,7 +178,7 @@ static void on_fault(void *context, const struct sq_fault_event *fault)
                                        .node = SQ_NODE_NONE});
     /* A load that comes and goes; of the others it is known at the end what they did. */
     if (is_new && fault->fault >= judge->run.spec->fault_count) {
-        probes_hit(&judge->probes, "fault.struck");
+        probes_hit(&judge->probes, "fault.struck", fault->start);
     }
     tell_fault(judge, fault, is_new);
 }
@@ -255,7 +255,7 @@ static void on_held(void *context, sq_node node, sq_time time, const char *name)
 static void on_role(void *context, sq_node node, sq_time time, enum sq_role role)
 {
     struct judge *judge = context;
-    activity_on_role(&judge->activity, node, role);
+    activity_on_role(&judge->activity, node, time, role);
     plugins_tell(&judge->plugins,
                  (struct plugin_event){PLUGIN_ROLE, &role, time, 0, node, 0, NULL, NULL});
     for (uint32_t i = 0; i < judge->active_count; i++) {
@@ -271,7 +271,7 @@ static void on_sometimes(void *context, sq_node node, sq_time time, const char *
     plugins_tell(
         &judge->plugins,
         (struct plugin_event){.kind = PLUGIN_SOMETIMES, .time = time, .node = node, .name = name});
-    probes_hit(&judge->probes, name);
+    probes_hit(&judge->probes, name, time);
 }
 
 static void on_declared(void *context, const char *name)

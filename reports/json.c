@@ -304,6 +304,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     add_bool(out, "accepted", finding->is_accepted);
     add_bool(out, "expected", example->is_expected);
     add_string(out, "reason", finding->reason);
+    add_string(out, "conditions", finding->conditions);
     add_integer(out, "runs", finding->runs);
     add_integer(out, "first_in", finding->first_in);
     add_integer(out, "cell", example->cell);

@@ -16,7 +16,7 @@ void activity_begin(struct activity *activity, const struct check_run *run, stru
     }
 }
 
-void activity_on_role(struct activity *activity, sq_node node, enum sq_role role)
+void activity_on_role(struct activity *activity, sq_node node, sq_time time, enum sq_role role)
 {
     const struct sq_node_info *info = &activity->run->nodes[node];
     sq_node *leader = &activity->leaders[info->group];
@@ -28,7 +28,7 @@ void activity_on_role(struct activity *activity, sq_node node, enum sq_role role
     if (*leader == SQ_NODE_NONE) {
         probes_declare(activity->probes, "leader.changed");
     } else if (*leader != node) {
-        probes_hit(activity->probes, "leader.changed");
+        probes_hit(activity->probes, "leader.changed", time);
     }
     *leader = node;
 }
@@ -36,16 +36,16 @@ void activity_on_role(struct activity *activity, sq_node node, enum sq_role role
 void activity_on_life(struct activity *activity, const struct sq_life_event *life)
 {
     if (life->what == SQ_LIFE_BOOT && life->incarnation > 1) {
-        probes_hit(activity->probes, "node.restarted");
+        probes_hit(activity->probes, "node.restarted", life->time);
     } else if (life->what == SQ_LIFE_POWER) {
-        probes_hit(activity->probes, "node.lost-power");
+        probes_hit(activity->probes, "node.lost-power", life->time);
     }
     if (life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER || life->what == SQ_LIFE_EXIT) {
         node_set_remove(&activity->leading, life->node);
     }
 }
 
-void activity_finish(struct activity *activity, struct run_result *result)
+void activity_finish(struct activity *activity, sq_time end, struct run_result *result)
 {
     const struct check_run *run = activity->run;
     for (sq_node node = 0; node < run->node_count; node++) {
@@ -54,7 +54,7 @@ void activity_finish(struct activity *activity, struct run_result *result)
         if (node_set_has(&activity->leading, node) && node != latest &&
             node_set_has(&activity->leading, latest) &&
             spec_runs_programs(&run->spec->groups[group])) {
-            probes_hit(activity->probes, "leader.several-at-end");
+            probes_hit(activity->probes, "leader.several-at-end", end);
         }
     }
     probes_finish(activity->probes, result);

@@ -17,15 +17,15 @@ struct activity {
 };
 
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);
-void activity_on_role(struct activity *activity, sq_node node, enum sq_role role);
+void activity_on_role(struct activity *activity, sq_node node, sq_time time, enum sq_role role);
 void activity_on_life(struct activity *activity, const struct sq_life_event *life);
 /* Hits the probes of the run's final state, and adds all probes to the result. */
-void activity_finish(struct activity *activity, struct run_result *result);
+void activity_finish(struct activity *activity, sq_time end, struct run_result *result);
 
 static inline void activity_on_seen(struct activity *activity, const struct sq_seen *seen)
 {
     if (seen->what == SQ_SEE_TRUNCATE) {
-        probes_hit(activity->probes, "log.truncated");
+        probes_hit(activity->probes, "log.truncated", seen->time);
     } else if (seen->what == SQ_SEE_LOADED) {
         probes_declare(activity->probes, "log.truncated");
     }

@@ -103,6 +103,7 @@ struct check {
     struct check_listener listener;
     uint64_t comparisons;
     uint64_t missed_writes; /* no-lost-acked-write: acknowledged writes that a later read missed */
+    uint32_t unobserved;    /* EVIDENCE_HANDOVER and EVIDENCE_EXPIRY, if the run lacks them */
     bool is_violated;
     bool is_unknown;               /* it could not decide */
     bool lacks_evidence;           /* that is because the run lacks evidence (evidence.h) */

@@ -10,11 +10,18 @@
 
 #include <string.h>
 
-/* A lost element counts only if the run has reached its end. */
+/* A lost element counts only if the run has reached its end. A wrong balance needs a final read. */
 static bool is_early(const struct check *check, const struct finding *finding)
 {
-    return finding->verdict == FINDING_VIOLATED && check->run->end < 0 &&
-           strncmp(finding->anomaly, "lost", 4) == 0;
+    const struct check_run *run = check->run;
+    if (finding->verdict != FINDING_VIOLATED) {
+        return false;
+    }
+    if (strcmp(finding->anomaly, PHRASE_WRONG_BALANCE) == 0) {
+        return run->end < 0 ||
+               op_history_at(&run->op_history, finding->operations[0])->invoked < run->end;
+    }
+    return run->end < 0 && strncmp(finding->anomaly, "lost", 4) == 0;
 }
 
 static void finish(struct check *check)

@@ -7,11 +7,17 @@
  * from the response until the TTL after the invocation, less the error of the hosts' clocks. A
  * clock fault voids this guarantee, and so does a request to revoke the lease.
  *
+ * A lease must also end. etcd restarts all TTLs at an election, and expires nothing without a
+ * leader (etcd issue 9395). A lease is therefore overdue only if nothing has disturbed the store
+ * since its last renewal. A successful renewal shows that the lease still existed, and so does a
+ * lock that a new lease cannot get.
+ *
  * A lock has one holder among the valid leases. Its resource sees no writes of others between two
  * writes of a holder, whatever the clocks do. That takes increasing fencing tokens (Kleppmann, "How
  * to do distributed locking", 2016; Chubby's sequencers). */
 #include "analysis/check/coordination.h"
 
+#include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 
@@ -25,10 +31,12 @@ struct lease {
     sq_time revoked;                    /* when a client first asked for that; INT64_MAX: never */
     const struct sq_operation *renewal; /* its latest successful grant or renewal */
     const struct sq_operation *first_swap;
+    bool has_hidden_renewal; /* a grant or renewal may arrive at an unknown time */
 };
 
 struct lock {
     const struct sq_operation *holder;  /* the latest acquisition */
+    const struct sq_operation *latest;  /* the acquisition that completed last */
     const struct sq_operation *highest; /* the acquisition with the highest token */
     const struct sq_operation *swap;    /* the successful one that completed last */
 };
@@ -45,6 +53,7 @@ struct review {
     int64_t drift_ppm; /* the maximum of all hosts, as is the next */
     int64_t offset_ns;
     bool has_second_swap; /* the store accepted or refused a write after a holder's first one */
+    uint32_t observed;    /* EVIDENCE_HANDOVER and EVIDENCE_EXPIRY */
 };
 
 /* A new item is zeroed. The pointer is valid until the next new item. */
@@ -90,9 +99,10 @@ static void review_init(struct review *review, struct check *check)
     }
 }
 
-/* Is the lease certainly valid at this time, given the responses so far? A store may round times
- * to milliseconds, and may compare the wall clocks of two hosts that have drifted apart. */
-static bool is_valid(const struct review *review, const struct lease *lease, sq_time time)
+/* Is the lease unrevoked and within its TTL at this time, given the responses so far? A store may
+ * round times to milliseconds, and may compare the wall clocks of two hosts that have drifted
+ * apart. */
+static bool is_within_ttl(const struct review *review, const struct lease *lease, sq_time time)
 {
     if (lease->renewal == NULL || time >= lease->revoked) {
         return false;
@@ -100,8 +110,39 @@ static bool is_valid(const struct review *review, const struct lease *lease, sq_
     const int64_t ttl_ms = lease->ttl_ms < TTL_MS_MAX ? (int64_t)lease->ttl_ms : TTL_MS_MAX;
     const int64_t error_ns =
         NS_PER_MS + 2 * review->offset_ns + 2 * (time / PPM + 1) * review->drift_ppm;
-    return time - lease->renewal->invoked + error_ns < ttl_ms * NS_PER_MS &&
+    return time - lease->renewal->invoked + error_ns < ttl_ms * NS_PER_MS;
+}
+
+/* Is it certainly valid? */
+static bool is_valid(const struct review *review, const struct lease *lease, sq_time time)
+{
+    return is_within_ttl(review, lease, time) &&
            !coordination_has_clock_fault(review->check, lease->renewal->invoked, time);
+}
+
+static bool has_other_lease(const struct sq_operation *other, const struct sq_operation *operation)
+{
+    return other != NULL && other->steps[0].value != operation->steps[0].value;
+}
+
+/* An unrevoked lease has expired if its renewal is refused, or if another lease gets its lock. */
+static void note_evidence(struct review *review, const struct sq_operation *operation)
+{
+    const struct sq_step *step = &operation->steps[0];
+    const struct lease *ended = NULL;
+    if (step->kind == SQ_STEP_RENEW && operation->status == SQ_E_PRECONDITION) {
+        ended = lease_of(review, operation);
+    } else if (step->kind == SQ_STEP_LOCK && spec_has_results(operation)) {
+        struct lock *lock = item_of(&review->locks, step->key);
+        if (has_other_lease(lock->latest, operation)) {
+            review->observed |= step->key < SPEC_EXPIRY_LOCKS ? EVIDENCE_HANDOVER : 0;
+            ended = lease_of(review, lock->latest);
+        }
+        lock->latest = operation;
+    }
+    if (ended != NULL && operation->completed < ended->revoked) {
+        review->observed |= EVIDENCE_EXPIRY;
+    }
 }
 
 /* Returns review.has_second_swap. */
@@ -114,8 +155,12 @@ static bool review_all(struct check *check,
         const struct sq_operation *operation = coordination_at(check, i);
         const uint32_t kind = operation->steps[0].kind;
         struct lease *lease = lease_of(&review, operation);
+        const bool is_renewal = kind == SQ_STEP_GRANT || kind == SQ_STEP_RENEW;
         examine(&review, operation);
-        if ((kind == SQ_STEP_GRANT || kind == SQ_STEP_RENEW) && spec_has_results(operation)) {
+        note_evidence(&review, operation);
+        lease->has_hidden_renewal |=
+            is_renewal && coordination_hidden_effects(check, operation) > 0;
+        if (is_renewal && spec_has_results(operation)) {
             lease->ttl_ms = kind == SQ_STEP_GRANT ? spec_results(operation, 0)[0] : lease->ttl_ms;
             lease->renewal = operation;
         }
@@ -125,6 +170,7 @@ static bool review_all(struct check *check,
     vec_release(&review.leases.items);
     vec_release(&review.locks.items);
     coordination_conclude(check);
+    check->unobserved = check->evidence & (EVIDENCE_HANDOVER | EVIDENCE_EXPIRY) & ~review.observed;
     return review.has_second_swap;
 }
 
@@ -138,6 +184,43 @@ static bool keeps_its_lock(const struct review *review, const struct lease *leas
 
 /* ---------------------------------------------------------------------------------------- lease */
 
+/* `operation` found that the lease of `user` still existed. The slack also covers the offsets of
+ * the hosts' clocks. */
+static void examine_expiry(struct review *review, const struct sq_operation *operation,
+                           const struct sq_operation *user)
+{
+    const struct lease *lease = lease_of(review, user);
+    if (lease->renewal == NULL || lease->has_hidden_renewal) {
+        return;
+    }
+    const int64_t idle_ns = operation->invoked - lease->renewal->completed;
+    const int64_t spare_ns = idle_ns - max_i64(SPEC_LEASE_SLACK_NS, 4 * review->offset_ns);
+    if (spare_ns >= 0 && (uint64_t)spare_ns / 2 / NS_PER_MS >= lease->ttl_ms &&
+        !coordination_is_disturbed(review->check, lease->renewal->invoked, operation->completed)) {
+        coordination_violate(
+            review->check, operation, lease->renewal,
+            PHRASE_LEASE_OUTLIVED ": %s found that lease %" PRIu64 " %s %" PRId64
+                                  " ms after %s had %s it for %" PRIu64
+                                  " ms. No outage or election in between could have extended it",
+            coordination_name(review->check, operation).text, user->steps[0].value,
+            user == operation ? "could still be renewed" : "still held its lock",
+            idle_ns / NS_PER_MS, coordination_name(review->check, lease->renewal).text,
+            lease->renewal->steps[0].kind == SQ_STEP_GRANT ? "granted" : "renewed", lease->ttl_ms);
+    }
+}
+
+/* A lock is also refused if the asking lease has ended. That must be ruled out. */
+static void examine_refused_lock(struct review *review, const struct sq_operation *operation)
+{
+    const struct lock *lock = item_of(&review->locks, operation->steps[0].key);
+    const struct lease *own = lease_of(review, operation);
+    if (operation->steps[0].key >= SPEC_EXPIRY_LOCKS && has_other_lease(lock->latest, operation) &&
+        is_within_ttl(review, own, operation->completed) &&
+        !coordination_has_clock_step(review->check, own->renewal->invoked, operation->completed)) {
+        examine_expiry(review, operation, lock->latest);
+    }
+}
+
 static void examine_lease(struct review *review, const struct sq_operation *operation)
 {
     const struct sq_step *step = &operation->steps[0];
@@ -147,6 +230,11 @@ static void examine_lease(struct review *review, const struct sq_operation *oper
                                       : step->kind == SQ_STEP_SWAP && step->other != 0 &&
                                             keeps_its_lock(review, lease, operation->completed);
     review->check->comparisons += is_tested && sq_is_answered(operation);
+    if (is_renewal && spec_has_results(operation)) {
+        examine_expiry(review, operation, operation);
+    } else if (step->kind == SQ_STEP_LOCK && operation->status == SQ_E_PRECONDITION) {
+        examine_refused_lock(review, operation);
+    }
     if (is_tested && operation->status == SQ_E_PRECONDITION) {
         coordination_violate(
             review->check, operation, lease->renewal,
@@ -170,11 +258,6 @@ static void finish_lease(struct check *check)
 static bool precedes(const struct sq_operation *first, const struct sq_operation *second)
 {
     return first->complete_order < second->invoke_order;
-}
-
-static bool has_other_lease(const struct sq_operation *other, const struct sq_operation *operation)
-{
-    return other != NULL && other->steps[0].value != operation->steps[0].value;
 }
 
 static void examine_holder(struct review *review, struct lock *lock,
@@ -265,7 +348,8 @@ static void examine_lock(struct review *review, const struct sq_operation *opera
         lease_of(review, operation)->first_swap != NULL) {
         review->has_second_swap = true;
     }
-    if (kind == SQ_STEP_LOCK && spec_has_results(operation)) {
+    if (kind == SQ_STEP_LOCK && spec_has_results(operation) &&
+        operation->steps[0].key < SPEC_EXPIRY_LOCKS) {
         examine_holder(review, lock, operation);
         examine_token(review, lock, operation);
     } else if (kind == SQ_STEP_SWAP && spec_has_results(operation)) {
@@ -284,6 +368,8 @@ static void finish_lock(struct check *check)
 const struct check_ops check_lease = {.state_size = sizeof(struct coordination),
                                       .release = coordination_release,
                                       .begin = coordination_begin,
+                                      .on_life = coordination_on_life,
+                                      .on_role = coordination_on_role,
                                       .on_fault = coordination_on_fault,
                                       .on_complete = coordination_record_lock,
                                       .finish = finish_lease};

@@ -18,6 +18,7 @@ struct review {
     struct vec by_revision; /* struct known_change * */
     uint64_t final_order;   /* the invocation of the first final read; UINT64_MAX: there is none */
     bool has_final_watch;
+    bool has_event;                   /* some watch has delivered a change */
     char behind[RESULT_MESSAGE_SIZE]; /* about the first watch that did not catch up */
 };
 
@@ -199,6 +200,7 @@ static void check_poll(struct review *review, struct watch *watch)
         } else {
             /* A watch that the final reads open sees too little to count as a test. */
             review->check->comparisons += !is_final(review->check, watch->opening);
+            review->has_event = true;
             check_change(review, watch, event);
         }
     }
@@ -286,7 +288,13 @@ static void finish(struct check *check)
         return;
     }
     if (review.behind[0] != '\0') {
-        check_lacks_evidence(check, "%s", review.behind);
+        check_lacks_evidence(check, "%s. %s", review.behind,
+                             review.has_event
+                                 ? "The watch has stalled, or its node is behind. Replay the run, "
+                                   "and read that node's log"
+                                 : "Polls succeeded, but no watch ever delivered a change. Either "
+                                   "the store sends no events, or your client's 'poll' does not "
+                                   "return them");
     } else if (!review.has_final_watch) {
         check_lacks_evidence(check, "no watch could be polled in the final reads");
     }

@@ -4,11 +4,15 @@
 #include "analysis/check/coordination.h"
 
 #include "sim/base/base.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+
+#define AFTERMATH_NS (2 * NS_PER_S) /* of a fault, in which an unreported election may follow */
 
 struct period {
     sq_time from;
@@ -40,6 +44,7 @@ void coordination_release(struct check *check)
     struct coordination *state = check->state;
     vec_release(&state->operations);
     vec_release(&state->clock_faults);
+    vec_release(&state->disturbances);
     vec_release(&state->violations);
 }
 
@@ -50,7 +55,33 @@ void coordination_begin(struct check *check)
     *state = (struct coordination){.has_duplicates = has_duplicates(check->run->spec)};
     vec_init(&state->operations, sizeof(struct sq_operation), UINT32_MAX);
     vec_init(&state->clock_faults, sizeof(struct period), UINT32_MAX);
+    vec_init(&state->disturbances, sizeof(struct period), UINT32_MAX);
     vec_init(&state->violations, sizeof(struct violation), UINT32_MAX);
+}
+
+/* Begins the period of a fault, or ends it at `until`. */
+static void note_fault(struct vec *periods, const struct sq_fault_event *event, sq_time until)
+{
+    for (uint32_t i = periods->count; i > 0 && event->end != INT64_MAX; i--) {
+        struct period *period = vec_at(periods, i - 1);
+        if (period->from == event->start && period->until == INT64_MAX) {
+            period->until = until;
+            return;
+        }
+    }
+    vec_append(periods, &(struct period){event->start, until});
+}
+
+static void disturb(struct check *check, sq_time from, sq_time until)
+{
+    struct coordination *state = check->state;
+    vec_append(&state->disturbances, &(struct period){from, until});
+}
+
+static bool moves_only_wall_clock(const struct spec_fault *fault)
+{
+    return fault->action == SPEC_ACTION_CLOCK && !fault->jumps_monotonic &&
+           fault->clock_drift_ppm == 0;
 }
 
 /* A clock that slews runs fast for an unknown time after the fault. */
@@ -59,32 +90,64 @@ void coordination_on_fault(struct check *check)
     struct coordination *state = check->state;
     const struct sq_fault_event *event = check->run->fault;
     const struct run_spec *spec = check->run->spec;
-    const struct spec_fault *fault =
-        event->fault < spec->fault_count ? &spec->faults[event->fault] : NULL;
-    if (fault == NULL || (fault->kind != SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_SUSPEND)) {
+    if (event->fault >= spec->fault_count) {
         return;
     }
-    const sq_time until = fault->catch_up == SPEC_CATCH_UP_SLEW ? INT64_MAX : event->end;
-    for (uint32_t i = state->clock_faults.count; i > 0 && event->end != INT64_MAX; i--) {
-        struct period *period = vec_at(&state->clock_faults, i - 1);
-        if (period->from == event->start && period->until == INT64_MAX) {
-            period->until = until;
-            return;
-        }
+    const struct spec_fault *fault = &spec->faults[event->fault];
+    if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_SUSPEND) {
+        note_fault(&state->clock_faults, event,
+                   fault->catch_up == SPEC_CATCH_UP_SLEW ? INT64_MAX : event->end);
     }
-    vec_append(&state->clock_faults, &(struct period){event->start, until});
+    if (fault->action == SPEC_ACTION_SIGNAL) {
+        disturb(check, event->start, event->end == INT64_MAX ? event->start : event->end);
+    } else if (!moves_only_wall_clock(fault)) {
+        note_fault(&state->disturbances, event, time_add(event->end, AFTERMATH_NS));
+    }
 }
 
-bool coordination_has_clock_fault(const struct check *check, sq_time from, sq_time until)
+void coordination_on_life(struct check *check, const struct sq_life_event *life)
 {
-    const struct coordination *state = check->state;
-    for (uint32_t i = 0; i < state->clock_faults.count; i++) {
-        const struct period *period = vec_at(&state->clock_faults, i);
+    disturb(check, life->time, life->time);
+}
+
+void coordination_on_role(struct check *check, sq_node node, sq_time time, enum sq_role role)
+{
+    (void)node, (void)role;
+    disturb(check, time, time);
+}
+
+static bool overlaps(const struct vec *periods, sq_time from, sq_time until)
+{
+    for (uint32_t i = 0; i < periods->count; i++) {
+        const struct period *period = vec_at(periods, i);
         if (period->from <= until && period->until >= from) {
             return true;
         }
     }
     return false;
+}
+
+bool coordination_has_clock_fault(const struct check *check, sq_time from, sq_time until)
+{
+    return overlaps(&((const struct coordination *)check->state)->clock_faults, from, until);
+}
+
+bool coordination_has_clock_step(const struct check *check, sq_time from, sq_time until)
+{
+    const struct coordination *state = check->state;
+    for (uint32_t i = 0; i < state->clock_faults.count; i++) {
+        const struct period *period = vec_at(&state->clock_faults, i);
+        if ((period->from >= from && period->from <= until) ||
+            (period->until >= from && period->until <= until)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool coordination_is_disturbed(const struct check *check, sq_time from, sq_time until)
+{
+    return overlaps(&((const struct coordination *)check->state)->disturbances, from, until);
 }
 
 static void record(struct check *check, const struct sq_operation *operation, uint32_t kinds)
@@ -100,9 +163,19 @@ void coordination_record_watch(struct check *check, const struct sq_operation *o
     record(check, operation, SQ_REVISION_STEPS);
 }
 
+/* etcd does not respond to the renewal of an overdue lease. That must not excuse other leases. */
+static bool is_expiry_test(const struct sq_step *step)
+{
+    return step->kind == SQ_STEP_RENEW && step->key >= SPEC_EXPIRY_LOCKS;
+}
+
 void coordination_record_lock(struct check *check, const struct sq_operation *operation)
 {
     record(check, operation, SQ_LEASE_STEPS);
+    if (spec_is_coordination(operation) && !sq_is_answered(operation) &&
+        !is_expiry_test(&operation->steps[0])) {
+        disturb(check, operation->invoked, operation->completed);
+    }
 }
 
 uint32_t coordination_hidden_effects(const struct check *check,

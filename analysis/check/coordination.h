@@ -13,6 +13,7 @@
 struct coordination {
     struct vec operations;   /* struct sq_operation, in order of completion */
     struct vec clock_faults; /* the periods in which a fault could affect a clock */
+    struct vec disturbances; /* the periods in which a store may rightly extend its leases */
     struct vec violations;   /* the earliest one of each anomaly */
     bool has_duplicates;     /* the network may deliver a request twice */
     uint64_t reported;       /* calls of coordination_violate */
@@ -26,6 +27,8 @@ struct coordination_text {
 void coordination_begin(struct check *check);
 void coordination_release(struct check *check);
 void coordination_on_fault(struct check *check);
+void coordination_on_life(struct check *check, const struct sq_life_event *life);
+void coordination_on_role(struct check *check, sq_node node, sq_time time, enum sq_role role);
 /* For on_complete: they record the operations of the workload `watch` and `lock` respectively. */
 void coordination_record_watch(struct check *check, const struct sq_operation *operation);
 void coordination_record_lock(struct check *check, const struct sq_operation *operation);
@@ -44,6 +47,12 @@ uint32_t coordination_hidden_effects(const struct check *check,
                                      const struct sq_operation *operation);
 /* Could a fault have made a node's clock jump or run fast between these two times? */
 bool coordination_has_clock_fault(const struct check *check, sq_time from, sq_time until);
+/* Did such a fault begin or end between them? */
+bool coordination_has_clock_step(const struct check *check, sq_time from, sq_time until);
+/* Could the store have had a reason to extend its leases between these two times? The reasons are
+ * a fault, a restart, a change of a node's role, and a request without a valid response. A jump of
+ * the wall clock is none, because a TTL is a duration. */
+bool coordination_is_disturbed(const struct check *check, sq_time from, sq_time until);
 /* "#12 on n2", or "#12" if no node responded. */
 struct coordination_text coordination_name(const struct check *check,
                                            const struct sq_operation *operation);

@@ -378,6 +378,8 @@ static const struct {
     {EVIDENCE_READ, "read", lacks_read},
     {EVIDENCE_READ_AFTER_UPDATE, "read-after-update", NULL},
     {EVIDENCE_READ_AFTER_CRASH, "read-after-crash", NULL},
+    {EVIDENCE_HANDOVER, "handover", NULL},
+    {EVIDENCE_EXPIRY, "expiry", NULL},
 };
 
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size)

@@ -35,6 +35,11 @@ enum evidence_kind {
     /* At least one run of the cell read a key that had an acknowledged update. Enforced likewise.
      */
     EVIDENCE_READ_AFTER_UPDATE = 1 << 6,
+    /* In at least one run of the cell, a lock passed to another lease. The checks report this and
+     * the next one themselves (check.unobserved). */
+    EVIDENCE_HANDOVER = 1 << 7,
+    /* In at least one run of the cell, a lease ended without a revocation. */
+    EVIDENCE_EXPIRY = 1 << 8,
 };
 
 /* The sets that checks declare. */
@@ -44,6 +49,7 @@ enum {
     EVIDENCE_HISTORY = EVIDENCE_UPDATES | EVIDENCE_READ | EVIDENCE_READ_AFTER_UPDATE,
     EVIDENCE_IDS = EVIDENCE_UPDATES | EVIDENCE_READ_AFTER_CRASH,
     EVIDENCE_DURABILITY = EVIDENCE_UPDATES | EVIDENCE_READ_BACK | EVIDENCE_READ_AFTER_CRASH,
+    EVIDENCE_LOCKS = EVIDENCE_UPDATES | EVIDENCE_HANDOVER,
     EVIDENCE_ELECTION = EVIDENCE_COMPARISON | EVIDENCE_LEADER,
     /* Checks that have no row in check.def. */
     EVIDENCE_OF_SQL = EVIDENCE_UPDATES,
@@ -65,6 +71,9 @@ enum {
 #define EVIDENCE_METRIC_FAULT "evidence.read_after_fault."
 /* Present only in runs that lack EVIDENCE_READ_AFTER_UPDATE. */
 #define EVIDENCE_METRIC_UNREAD "evidence.no_read_after_update"
+/* Likewise for EVIDENCE_HANDOVER and EVIDENCE_EXPIRY. */
+#define EVIDENCE_METRIC_NO_HANDOVER "evidence.no_handover"
+#define EVIDENCE_METRIC_NO_EXPIRY   "evidence.no_expiry"
 
 #define EVIDENCE_STEP_KINDS 32
 #define EVIDENCE_FAULTS     64 /* later faults of a scenario are covered only together */

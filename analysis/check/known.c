@@ -11,7 +11,7 @@
 
 static bool is_library(const struct spec_group *group, const struct spec_known *known)
 {
-    return known->library == NULL ||
+    return known->library == NULL || known->matches_programs ||
            (group->model != NULL && group->model->version != NULL &&
             versions_compare(group->model->version, known->library) == VERSIONS_MATCH);
 }
@@ -36,16 +36,22 @@ static bool applies(const struct check_run *run, const struct spec_known *known,
     return false;
 }
 
-/* Has this run shown the entry's bug? For a NULL entry: any known bug. */
-static bool has_occurred(const struct check_run *run, const struct spec_known *known,
-                         const struct vec *earlier)
+static bool is_in_force(const struct spec_known *known, const struct probes *probes, sq_time time)
 {
-    for (uint32_t i = 0; i < earlier->count; i++) {
-        const struct result_violation *before = vec_at(earlier, i);
+    return known->after == NULL || probes_was_hit(probes, known->after, time);
+}
+
+/* Had the run shown the entry's bug by the time of `later`? For a NULL entry: any known bug. */
+static bool has_occurred(const struct check_run *run, const struct spec_known *known,
+                         const struct known_violation *later)
+{
+    for (uint32_t i = 0; i < later->earlier->count; i++) {
+        const struct result_violation *before = vec_at(later->earlier, i);
         const struct known_violation violation = {.check = before->check,
                                                   .signature = before->signature.text};
-        if (before->is_known && (known == NULL || (is_listed(known, &violation) &&
-                                                   applies(run, known, before->node)))) {
+        if (before->is_known && before->time_ns <= later->time &&
+            (known == NULL || (is_listed(known, &violation) && applies(run, known, before->node) &&
+                               is_in_force(known, later->probes, before->time_ns)))) {
             return true;
         }
     }
@@ -56,16 +62,16 @@ bool known_covers(const struct check_run *run, const struct known_violation *vio
 {
     for (uint32_t i = 0; i < run->spec->known_count; i++) {
         const struct spec_known *known = &run->spec->known[i];
-        if (known->after != NULL && !probes_was_hit(violation->probes, known->after)) {
+        if (!is_in_force(known, violation->probes, violation->time)) {
             continue;
         }
         if (is_listed(known, violation) &&
             (applies(run, known, violation->node) ||
-             (known->signature == NULL && has_occurred(run, NULL, violation->earlier)))) {
+             (known->signature == NULL && has_occurred(run, NULL, violation)))) {
             return true;
         }
         if (signature_is_consequence(known, violation->signature) &&
-            has_occurred(run, known, violation->earlier)) {
+            has_occurred(run, known, violation)) {
             return true;
         }
     }

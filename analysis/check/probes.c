@@ -9,17 +9,20 @@ void probes_init(struct probes *probes)
 {
     ASSERT(probes != NULL);
     vec_init(&probes->rows, sizeof(struct result_probe), RESULT_PROBES_MAX);
+    vec_init(&probes->first_hits, sizeof(sq_time), RESULT_PROBES_MAX);
 }
 
 void probes_release(struct probes *probes)
 {
     ASSERT(probes != NULL);
     vec_release(&probes->rows);
+    vec_release(&probes->first_hits);
 }
 
 void probes_begin(struct probes *probes)
 {
     vec_clear(&probes->rows);
+    vec_clear(&probes->first_hits);
 }
 
 static struct result_probe *find(const struct probes *probes, const char *name)
@@ -51,7 +54,14 @@ static struct result_probe *row_of(struct probes *probes, const char *name)
     }
     struct result_probe *made = vec_push(&probes->rows);
     memcpy(made->name, cut, sizeof(cut));
+    *(sq_time *)vec_add(&probes->first_hits) = INT64_MAX;
     return made;
+}
+
+static sq_time *first_hit(const struct probes *probes, const struct result_probe *row)
+{
+    return vec_at(&probes->first_hits,
+                  (uint32_t)(row - (const struct result_probe *)probes->rows.items));
 }
 
 void probes_ask(struct probes *probes, const char *name)
@@ -66,20 +76,20 @@ void probes_declare(struct probes *probes, const char *name)
     (void)row_of(probes, name);
 }
 
-void probes_hit(struct probes *probes, const char *name)
+void probes_hit(struct probes *probes, const char *name, sq_time time)
 {
     struct result_probe *row = row_of(probes, name);
-    if (row != NULL) {
-        row->hits++;
+    if (row != NULL && row->hits++ == 0) {
+        *first_hit(probes, row) = time;
     }
 }
 
-bool probes_was_hit(const struct probes *probes, const char *name)
+bool probes_was_hit(const struct probes *probes, const char *name, sq_time time)
 {
     char cut[RESULT_NAME_SIZE];
     result_copy_text(cut, sizeof(cut), name);
     const struct result_probe *row = find(probes, cut);
-    return row != NULL && row->hits > 0;
+    return row != NULL && row->hits > 0 && *first_hit(probes, row) <= time;
 }
 
 static int compare_names(const void *left, const void *right)

@@ -9,7 +9,8 @@
 #include "sim/base/vec.h"
 
 struct probes {
-    struct vec rows; /* struct result_probe, in order of first use */
+    struct vec rows;       /* struct result_probe, in order of first use */
+    struct vec first_hits; /* sq_time by row; INT64_MAX: none */
 };
 
 void probes_init(struct probes *probes);
@@ -21,10 +22,10 @@ void probes_ask(struct probes *probes, const char *name);
 /* Gives the probe a row even if it is never hit. */
 void probes_declare(struct probes *probes, const char *name);
 /* Names are cut to RESULT_NAME_SIZE; hits of more than RESULT_PROBES_MAX probes are not counted. */
-void probes_hit(struct probes *probes, const char *name);
-/* Has this run hit the probe so far? */
-bool probes_was_hit(const struct probes *probes, const char *name);
-/* Appends all rows to the result, in order of name. */
+void probes_hit(struct probes *probes, const char *name, sq_time time);
+/* Has this run hit the probe at or before this time? */
+bool probes_was_hit(const struct probes *probes, const char *name, sq_time time);
+/* Appends all rows to the result, in order of name. This ends the run. */
 void probes_finish(struct probes *probes, struct run_result *result);
 
 #endif

@@ -7,9 +7,13 @@
 
 #include <string.h>
 
-/* These checks start each message with the name of an anomaly and a colon. */
-static bool names_anomalies(const char *check)
+/* These checks start each message with the name of an anomaly and a colon. The other anomalies of
+ * `bank` were released with the check's name as their signature. */
+static bool names_anomalies(const char *check, const char *message)
 {
+    if (strcmp(check, "bank") == 0) {
+        return strncmp(message, PHRASE_WRONG_BALANCE, strlen(PHRASE_WRONG_BALANCE)) == 0;
+    }
     return strcmp(check, "watch") == 0 || strcmp(check, "revisions") == 0 ||
            strcmp(check, "lease") == 0 || strcmp(check, "lock") == 0;
 }
@@ -17,8 +21,8 @@ static bool names_anomalies(const char *check)
 struct signature signature_of_check(const char *check, const char *message)
 {
     const size_t length = strcspn(message, ": \n");
-    return signature_of_name(check, message,
-                             names_anomalies(check) && message[length] == ':' ? length : 0);
+    return signature_of_name(
+        check, message, names_anomalies(check, message) && message[length] == ':' ? length : 0);
 }
 
 bool signature_is_among(const struct vec *violations, const struct signature *signature,

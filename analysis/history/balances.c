@@ -5,16 +5,21 @@
  * against the sums at its start and at its end.
  *
  * Bank checker: transfers sum to 0, so an operation that reads all accounts of a node group must
- * see the initial total. A group with any other addition is not treated as a bank. */
+ * see the initial total. A group with any other addition is not treated as a bank. The last such
+ * read must also show the acknowledged transfers (transfers.h). Earlier reads may be stale. */
 #include "analysis/history/balances.h"
 
 #include "analysis/history/sequential_spec.h"
+#include "analysis/history/transfers.h"
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
+#include "sim/base/signature_phrases.h"
+#include "sim/base/units.h"
 
 #include <inttypes.h>
 
 #define EVENTS_MAX (UINT32_C(1) << 30)
+#define LAG_S      10 /* of a replica; the final reads of a run wait this long */
 
 static const struct op_history_step *step_at(const struct op_history *op_history, uint32_t step)
 {
@@ -157,6 +162,7 @@ struct bank {
     uint32_t accounts; /* accounts with an addition or an initial balance */
     int64_t total;     /* their initial total */
     bool is_none;      /* the amounts of a transfer do not add up to 0 */
+    uint32_t reader;   /* 1 + the last operation that read all accounts */
 };
 
 struct account {
@@ -245,7 +251,7 @@ static void audit(const struct teller *teller, uint32_t index)
 {
     const struct op_history *op_history = teller->op_history;
     const struct op_history_operation *operation = op_history_at(op_history, index);
-    const struct bank *bank = NULL;
+    struct bank *bank = NULL;
     uint32_t seen = 0;
     int64_t sum = 0;
     for (uint32_t i = 0; i < operation->step_count; i++) {
@@ -269,6 +275,7 @@ static void audit(const struct teller *teller, uint32_t index)
         return;
     }
     teller->finding->compared++;
+    bank->reader = index + 1;
     if (sum != bank->total && teller->finding->verdict != FINDING_VIOLATED) {
         violate(teller->finding, "wrong-total", index);
         op_history_print(&teller->finding->text, op_history, index);
@@ -276,6 +283,35 @@ static void audit(const struct teller *teller, uint32_t index)
                     ": the total is %" PRId64 ", but the initial total was %" PRId64, sum,
                     bank->total);
     }
+}
+
+/* A read that misses only recent transfers may be stale, which a weak isolation level allows. */
+static void judge_last_read(const struct teller *teller, uint32_t bank, bool *is_account)
+{
+    const struct op_history *op_history = teller->op_history;
+    struct finding *finding = teller->finding;
+    struct transfers_question question = {teller->banks[bank].reader - 1, is_account, 0};
+    struct text why;
+    text_init(&why);
+    for (uint32_t key = 0; key < op_history->keys.count; key++) {
+        is_account[key] = teller->accounts[key].is_open && teller->accounts[key].bank == bank;
+    }
+    if (!transfers_explain(op_history, &question, &why)) {
+        text_clear(&finding->text);
+        text_printf(&finding->text, "in the last read, #%" PRIu64 ", %s",
+                    op_history_at(op_history, question.read)->id, text_of(&why));
+        question.lag_ns = LAG_S * NS_PER_S;
+        if (transfers_explain(op_history, &question, &why)) {
+            finding->verdict = FINDING_UNKNOWN;
+            text_printf(&finding->text,
+                        ". That read may be stale. End the test with a read at least %d s after "
+                        "the last transfer",
+                        LAG_S);
+        } else {
+            violate(finding, PHRASE_WRONG_BALANCE, question.read);
+        }
+    }
+    text_release(&why);
 }
 
 void balances_judge_bank(const struct op_history *op_history, struct finding *finding)
@@ -294,6 +330,12 @@ void balances_judge_bank(const struct op_history *op_history, struct finding *fi
     for (uint32_t i = 0; i < op_history->operations.count; i++) {
         if (op_history_at(op_history, i)->outcome == SQ_OUTCOME_OK) {
             audit(&teller, i);
+        }
+    }
+    bool *is_account = arena_alloc_array(&arena, keys + 1, sizeof(*is_account));
+    for (uint32_t bank = 0; bank < keys && finding->verdict != FINDING_VIOLATED; bank++) {
+        if (teller.banks[bank].reader > 0) {
+            judge_last_read(&teller, bank, is_account);
         }
     }
     arena_release(&arena);

@@ -17,6 +17,7 @@
  *               the decrements possible since, or above the possible increments
  *   bank        wrong-total: the sum of the accounts differs from the initial total, 0
  *               negative: an account that allows no overdraft is below 0
+ *               wrong-balance: the last read of all accounts does not match the transfers
  *   unique-ids  duplicate: two operations got the same number
  *
  * A failed operation had no effect. An operation of unknown outcome may take effect at any time

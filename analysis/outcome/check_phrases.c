@@ -27,7 +27,7 @@ PHRASES(confluence, "the delivery order of updates did not affect the results",
 PHRASES(convergence, "the replicas converged", "the replicas diverged");
 PHRASES(counter, "every counter value was possible", "a counter had an impossible value");
 PHRASES(leader_stays, "the final leader was stable", "there was no stable leader at the end");
-PHRASES(lease, "no lease ended early", "a lease ended before its time to live");
+PHRASES(lease, "leases lasted for their time to live", "a lease ended too early or too late");
 PHRASES(linearizable, "the history was linearizable", "the history was not linearizable");
 PHRASES(lock, "each lock excluded other clients", "a lock did not exclude other clients");
 PHRASES(log, "the log kept every acknowledged record at its offset",

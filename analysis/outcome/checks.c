@@ -118,6 +118,29 @@ static void take_unread_update(struct judging *judging, uint32_t cell,
     doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE, "no-read-after-update");
 }
 
+static void take_no_handover(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    static const char message[] =
+        "no lock changed hands in any run; either the store never releases a lock, or the run is "
+        "too short for the workload's lock.holdTime";
+    (void)row;
+    doubt_checks(judging, cell, message, EVIDENCE_HANDOVER, "no-handover");
+}
+
+static void take_no_expiry(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    static const char message[] =
+        "no lease was seen to expire in any run; lower the workload's lock.ttl or raise "
+        "time.limit, so that twice the granted TTL plus 1 s pass without a fault";
+    (void)row;
+    doubt_checks(judging, cell, message, EVIDENCE_EXPIRY, "no-expiry");
+}
+
+/* The cells in which every run has the metric. */
+#define CELLS_WITH(metric)                                                                         \
+    "SELECT r.cell_id FROM run r LEFT JOIN metric m ON m.run_id=r.run_id AND m.name='" metric      \
+    "' GROUP BY r.cell_id HAVING count(m.value) = count(*)"
+
 /* A cell in which no run read data from before a crash: cell, whether any run had such data. */
 static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -441,11 +464,9 @@ void judge_checks(struct judging *judging)
                 "m.name GLOB '" EVIDENCE_METRIC_FAULT "*' GROUP BY r.cell_id, m.name "
                 "HAVING max(m.value) = 0",
                 take_unread_fault);
-    judging_ask(judging,
-                "SELECT r.cell_id FROM run r LEFT JOIN metric m ON m.run_id=r.run_id AND "
-                "m.name='" EVIDENCE_METRIC_UNREAD "' GROUP BY r.cell_id "
-                "HAVING count(m.value) = count(*)",
-                take_unread_update);
+    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_UNREAD), take_unread_update);
+    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_NO_HANDOVER), take_no_handover);
+    judging_ask(judging, CELLS_WITH(EVIDENCE_METRIC_NO_EXPIRY), take_no_expiry);
     sum_checks(judging);
     judging_ask(judging, "SELECT cell_id, name, hits FROM probe", take_probe);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {

@@ -132,6 +132,42 @@ static int compare_findings(const void *left, const void *right)
 
 /* ------------------------------------------------------------------------------- descriptions */
 
+static bool is_listed(const struct spec_known *known, const struct outcome_finding *finding)
+{
+    return known->signature != NULL ? signature_matches(known->signature, finding->signature)
+                                    : strcmp(known->check, finding->example.reason) == 0;
+}
+
+static const char *conditions_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
+    const char *all = "";
+    for (uint32_t i = 0; i < spec->known_count && !finding->is_accepted; i++) {
+        const struct spec_known *known = &spec->known[i];
+        const bool is_own = is_listed(known, finding);
+        const char *own = "";
+        if (!is_own && !signature_is_consequence(known, finding->signature)) {
+            continue;
+        }
+        if (known->library != NULL) {
+            own = arena_printf(arena, " with %s", known->library);
+        }
+        if (!is_own) {
+            own = arena_printf(arena, "%s after the failure '%s'", own,
+                               known->signature != NULL ? known->signature : known->check);
+        } else if (known->after != NULL) {
+            own = arena_printf(arena, "%s after %s", own, known->after);
+        }
+        if (*own != '\0') {
+            all = arena_printf(arena, "%s%s%s (%s)", all,
+                               *all == '\0' ? "knownDefects accepts this failure only" : ", or",
+                               own, known->reason);
+        }
+    }
+    return all;
+}
+
 /* Results do not say which `after` event a run had, so the reasons of all such entries are given.
  */
 static const char *reason_of(struct judging *judging, const struct outcome_finding *finding)
@@ -142,8 +178,7 @@ static const char *reason_of(struct judging *judging, const struct outcome_findi
     const char *cause = "";
     for (uint32_t i = 0; i < spec->known_count && finding->is_accepted; i++) {
         const struct spec_known *known = &spec->known[i];
-        if (known->signature != NULL ? signature_matches(known->signature, finding->signature)
-                                     : strcmp(known->check, finding->example.reason) == 0) {
+        if (is_listed(known, finding)) {
             const char *own = known->after == NULL ? known->reason
                                                    : arena_printf(arena, "%s (after %s)",
                                                                   known->reason, known->after);
@@ -209,7 +244,7 @@ static bool is_matched(const struct outcome_findings *findings, const char *patt
 {
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (finding->is_accepted && signature_matches(pattern, finding->signature)) {
+        if (signature_matches(pattern, finding->signature)) {
             return true;
         }
     }
@@ -273,12 +308,14 @@ void judge_findings(struct judging *judging)
     for (uint32_t i = 0; i < findings->count; i++) {
         struct outcome_finding *finding = &findings->items[i];
         finding->reason = reason_of(judging, finding);
+        finding->conditions = conditions_of(judging, finding);
         finding->counts = counts_of(judging, finding);
         finding->example.struck =
             judging_drawn(judging, finding->example.cell, finding->example.seed);
         claim_finding(judging, finding);
         causes += finding->first_in > 0;
         findings->is_informative |= causes > 1 || finding->is_accepted ||
+                                    *finding->conditions != '\0' ||
                                     strcmp(finding->signature, finding->example.reason) != 0;
     }
     find_unmatched(judging, findings);

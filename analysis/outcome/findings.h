@@ -11,6 +11,8 @@ struct outcome_finding {
     const char *signature;
     bool is_accepted;   /* by `knownDefects` */
     const char *reason; /* reason in the `knownDefects` entry that accepts it, or "" */
+    /* Not accepted: the conditions of the `knownDefects` entries that list it, in words, or "". */
+    const char *conditions;
     int64_t runs;       /* runs that show the finding */
     int64_t first_in;   /* of these, runs with no earlier failure */
     const char *counts; /* both numbers in words */

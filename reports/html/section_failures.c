@@ -177,10 +177,13 @@ static void add_findings(struct page *page, bool is_accepted, const char *before
         table_field(page, is_accepted || example->is_expected ? "" : "no", finding->signature);
         table_number(page, finding->runs);
         table_number(page, finding->first_in);
+        const char *remark = is_accepted
+                                 ? arena_printf(page->arena, "known bug: %s", finding->reason)
+                                 : finding->conditions;
         add_command(page,
-                    is_accepted ? arena_printf(page->arena, "%s (known bug: %s)", example->message,
-                                               finding->reason)
-                                : example->message,
+                    remark[0] == '\0'
+                        ? example->message
+                        : arena_printf(page->arena, "%s (%s)", example->message, remark),
                     example->replay);
         table_row_end(page);
     }

@@ -59,6 +59,10 @@ static void print_finding(const struct asked *asked, const struct outcome_findin
     if (strcmp(finding->signature, finding->example.reason) != 0) {
         print_signature(finding->signature, out);
     }
+    if (finding->conditions[0] != '\0') {
+        print_text("      ", finding->conditions, out);
+        fputc('\n', out);
+    }
     if (strstr(finding->signature, " unnamed-") != NULL) {
         fputs("      The signature identifies this bug for `knownDefects`. It has generated names "
               "(unnamed-...) for functions without symbols.\n",

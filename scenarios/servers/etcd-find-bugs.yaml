@@ -25,9 +25,15 @@ checks:
   - always: {invariant: watch}
   - always: {invariant: process.replies}
 knownDefects:
-  - {signature: watch early-progress, reason: "etcd issue 15220, see etcd-15220-early-progress"}
-  - {signature: watch missed-event, reason: "etcd issue 18089, see etcd-18089-compacted-delete"}
-  - {signature: watch progress-before-start, reason: "etcd issue 20221, see etcd-20221-future-watch"}
+  - signature: watch early-progress
+    library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
+    reason: etcd issue 15220, see etcd-15220-early-progress
+  - signature: watch missed-event
+    library: [etcd ..3.4.33, etcd 3.5.0..3.5.15]
+    reason: etcd issue 18089, see etcd-18089-compacted-delete
+  - signature: watch progress-before-start
+    library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
+    reason: etcd issue 20221, see etcd-20221-future-watch
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

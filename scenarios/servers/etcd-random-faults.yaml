@@ -23,7 +23,7 @@ load:
       recordCount: 4
       watch: {watchers: 2, pollProportion: 50%, compactProportion: 0%, progress: 0%, fromFuture: 0%}
   locks:
-    rate: 12/s
+    rate: 16/s
     arrivals: poisson
     workload: {type: lock, recordCount: 1, lock: {contenders: 2, ttl: 1s, holdTime: 300ms}}
 client: {timeout: 500ms, deadline: 500ms}

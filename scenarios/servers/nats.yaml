@@ -34,9 +34,9 @@ system:
             exec nats-server --config /tmp/nats.conf
         ready: {log: Server is ready}
         probes:
-          snapshot.installed: Catchup for stream .* completed
+          snapshot.installed: Catchup for stream .* complete
           log.truncated: Truncating and repairing WAL
-          nats.log-conflict: ' - S-.*(pindex less than ours|Truncating and repairing WAL)'
+          nats.log-conflict: ' - S-.*(pindex less than(/equal to)? ours|Truncating and repairing WAL)'
           nats.raft-reset: Resetting stream cluster state
         roles:  # in the stream's Raft group, whose name starts with S-
           leader: [' - S-.*Switching to leader', ^single server]

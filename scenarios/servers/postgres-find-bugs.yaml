@@ -13,7 +13,7 @@ faults: []
 load:
   app: {workload: {recordCount: 100}}
 knownDefects:
-  - {signature: 'process.runs * lock file "postmaster.pid" is empty', reason: see postgres-empty-lock-file}
+  - {signature: 'process.runs * lock file "postmaster.pid" is empty', library: postgres ..17, reason: see postgres-empty-lock-file}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

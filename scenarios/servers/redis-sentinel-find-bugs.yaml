@@ -17,7 +17,7 @@ sweep:
   appendonly=system.groups.redis.options.environment.APPENDONLY: ["yes"]
   wait=system.groups.app.options.environment.WAIT: [2]
 knownDefects:
-  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, reason: see redis-torn-log}
+  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.0, reason: see redis-torn-log}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

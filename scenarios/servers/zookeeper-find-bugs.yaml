@@ -13,8 +13,8 @@ faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100}}
 knownDefects:
-  - {signature: "process.runs * java.io.EOFException in org.apache.jute.BinaryInputArchive.readInt", reason: see zookeeper-2332-empty-log}
-  - {signature: no-lost-acked-write, after: zookeeper.log-thread-died, reason: see zookeeper-4409-log-gap}
+  - {signature: "process.runs * java.io.EOFException in org.apache.jute.BinaryInputArchive.readInt", library: zookeeper.jar ..3.9.2, reason: see zookeeper-2332-empty-log}
+  - {signature: no-lost-acked-write, after: zookeeper.log-thread-died, library: zookeeper.jar ..3.9.2, reason: see zookeeper-4409-log-gap}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

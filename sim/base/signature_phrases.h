@@ -38,6 +38,9 @@
 #define PHRASE_STDERR    "its stderr: "
 #define PHRASE_NO_STDERR "its stderr is empty"
 
+#define PHRASE_WRONG_BALANCE  "wrong-balance"
+#define PHRASE_LEASE_OUTLIVED "lease-outlived-ttl"
+
 #define PHRASE_NAME_END      "' failed"
 #define PHRASE_BAD_ASSERTION "malformed assertion line: %s"
 #define PHRASE_NOT_OBJECT    "it is not a JSON object"

@@ -338,7 +338,8 @@ static void start_reading(struct audit *audit)
         sched_cancel(&audit->world->sched, audit->patience);
         audit->patience = 0;
     }
-    audit->is_waiting = has_check(audit, "sound-by-type") || has_check(audit, "confluence");
+    audit->is_waiting = has_check(audit, "sound-by-type") || has_check(audit, "confluence") ||
+                        has_check(audit, "bank");
     if (audit->is_waiting || has_check(audit, "convergence")) {
         wait_for_replicas(audit);
     }

@@ -13,14 +13,17 @@
 
 #include <stdlib.h>
 
-#define SWAPS_MIN  2 /* another holder can only be seen between two writes */
-#define PAUSE_TTLS 2
-#define TTL_MS_MAX (INT64_MAX / NS_PER_MS / PAUSE_TTLS)
+#define SWAPS_MIN      2 /* another holder can only be seen between two writes */
+#define PAUSE_TTLS     2
+#define TTL_MS_MAX     (INT64_MAX / NS_PER_MS / PAUSE_TTLS)
+#define EXPIRY_TESTERS 4
+#define LOAD_LOCK_BITS 20 /* in the key of a tester's lock, below its load */
 
 struct contender {
     uint32_t next; /* the kind of its next step; 0: it needs a lease */
     uint32_t swaps;
     uint64_t lease;
+    uint64_t idle_lease; /* of a tester: its previous lease, which must have ended; 0: none */
     uint64_t key;
     uint64_t token;
     int64_t ttl_ns;     /* granted time to live */
@@ -34,7 +37,10 @@ struct contender {
 struct contenders {
     struct workload *workload;
     const struct spec_lock *spec;
+    uint32_t count; /* with the testers of expiry, which come last */
     uint32_t turn;
+    int64_t next_test_ns; /* no tester starts with a new lock before then */
+    uint32_t test_count;
     struct contender items[];
 };
 
@@ -42,13 +48,15 @@ struct contenders *contenders_new(struct workload *workload)
 {
     const struct spec_lock *spec = &workload->spec->lock;
     ASSERT(spec->contender_count > 0);
+    const uint32_t count = spec->contender_count + EXPIRY_TESTERS;
     struct contenders *contenders =
-        calloc(1, sizeof(*contenders) + spec->contender_count * sizeof(struct contender));
+        calloc(1, sizeof(*contenders) + count * sizeof(struct contender));
     if (contenders == NULL) {
         machine_refused("out of memory (%u contenders of a load)", spec->contender_count);
     }
     contenders->workload = workload;
     contenders->spec = spec;
+    contenders->count = count;
     return contenders;
 }
 
@@ -66,22 +74,49 @@ static void begin(struct contenders *contenders, struct contender *contender,
     contender->will_pause = rng_chance(&source->kinds, contenders->spec->pause_proportion);
 }
 
+static int64_t expiry_limit_ns(int64_t ttl_ns)
+{
+    return time_add(time_add(ttl_ns, ttl_ns), SPEC_LEASE_SLACK_NS);
+}
+
+/* A tester that holds its lock keeps it for the next test. */
+static void begin_test(struct contenders *contenders, struct contender *tester, int64_t now_ns)
+{
+    const uint64_t number = (uint64_t)contenders->workload->load << LOAD_LOCK_BITS;
+    const struct contender before = *tester;
+    *tester = (struct contender){.next = SQ_STEP_GRANT,
+                                 .lease = workload_new_value(contenders->workload)};
+    if (before.is_holder) {
+        tester->key = before.key;
+        tester->idle_lease = before.lease;
+        return;
+    }
+    tester->key = SPEC_EXPIRY_LOCKS + (number + contenders->test_count++) % SPEC_EXPIRY_LOCKS;
+    contenders->next_test_ns =
+        time_add(now_ns, expiry_limit_ns(contenders->spec->ttl_ns) / EXPIRY_TESTERS);
+}
+
 bool contenders_draw(struct contenders *contenders, struct workload_source *source, int64_t now_ns,
                      struct workload_call *call)
 {
     const struct spec_lock *spec = contenders->spec;
-    for (uint32_t i = 0; i < spec->contender_count; i++) {
+    for (uint32_t i = 0; i < contenders->count; i++) {
         const uint32_t actor = contenders->turn;
         struct contender *contender = &contenders->items[actor];
-        contenders->turn = (actor + 1) % spec->contender_count;
-        if (contender->is_busy || now_ns < contender->resume_ns) {
+        contenders->turn = (actor + 1) % contenders->count;
+        const bool is_new_test = actor >= spec->contender_count && contender->next == 0;
+        if (contender->is_busy || now_ns < contender->resume_ns ||
+            (is_new_test && !contender->is_holder && now_ns < contenders->next_test_ns)) {
             continue;
         }
-        if (contender->next == 0) {
+        if (is_new_test) {
+            begin_test(contenders, contender, now_ns);
+        } else if (contender->next == 0) {
             begin(contenders, contender, source);
         }
         struct sq_step *step = workload_add_step(call, contender->next, contender->key);
-        step->value = contender->lease;
+        const bool is_idle = step->kind == SQ_STEP_RENEW && contender->idle_lease != 0;
+        step->value = is_idle ? contender->idle_lease : contender->lease;
         if (step->kind == SQ_STEP_GRANT) {
             step->other = (uint64_t)((spec->ttl_ns + NS_PER_MS - 1) / NS_PER_MS);
         } else if (step->kind == SQ_STEP_SWAP && spec->is_fenced) {
@@ -149,11 +184,31 @@ static uint32_t next_step(const struct spec_lock *spec, struct contender *conten
     }
 }
 
+/* No request is repeated, because a failed one may still arrive. */
+static uint32_t next_test_step(struct contender *tester, const struct sq_operation *operation)
+{
+    if (tester->next == SQ_STEP_GRANT) {
+        const uint32_t next = after_grant(tester, operation);
+        tester->release_ns = time_add(operation->completed, expiry_limit_ns(tester->ttl_ns));
+        return next;
+    }
+    if (tester->next == SQ_STEP_LOCK) {
+        tester->is_holder = spec_has_results(operation) && operation->attempts == 1;
+        if (tester->idle_lease != 0) {
+            return SQ_STEP_RENEW;
+        }
+    }
+    tester->resume_ns = tester->is_holder ? tester->release_ns : 0;
+    return 0;
+}
+
 void contenders_complete(struct contenders *contenders, uint32_t actor,
                          const struct sq_operation *operation)
 {
     struct contender *contender = &contenders->items[actor];
     ASSERT(contender->is_busy);
     contender->is_busy = false;
-    contender->next = next_step(contenders->spec, contender, operation);
+    contender->next = actor < contenders->spec->contender_count
+                          ? next_step(contenders->spec, contender, operation)
+                          : next_test_step(contender, operation);
 }

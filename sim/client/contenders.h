@@ -2,7 +2,12 @@
  *
  * Generates the workload `lock`. A contender gets a lease and tries to acquire a lock with it. As
  * the holder, it alternates between renewing the lease and writing to the protected resource, and
- * then revokes the lease. Each arrival of the load is the next operation of one idle contender. */
+ * then revokes the lease. Each arrival of the load is the next operation of one idle contender.
+ *
+ * A few more contenders test expiry, each with a lock of its own. A tester acquires its lock, and
+ * leaves the lease alone until it must have ended. It then acquires the lock with a new lease, and
+ * tries to renew the old one. Testers start in turn, so that their leases expire at different
+ * times. */
 #ifndef SQUALL_SIM_CONTENDERS_H
 #define SQUALL_SIM_CONTENDERS_H
 

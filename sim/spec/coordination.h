@@ -13,6 +13,13 @@ static inline bool spec_is_coordination(const struct sq_operation *operation)
     return operation->step_count > 0 && spec_step_is_coordination(operation->steps[0].kind);
 }
 
+/* An unrenewed lease must have ended after twice its TTL plus this time. Stores look for expired
+ * leases only periodically, etcd every 500 ms. */
+#define SPEC_LEASE_SLACK_NS INT64_C(1000000000)
+/* The locks from this key on test expiry. Each belongs to one client, which sends one request at a
+ * time and never writes to the lock's resource. */
+#define SPEC_EXPIRY_LOCKS (UINT64_C(1) << 30)
+
 static inline struct sq_watch_event spec_event_at(const uint64_t *results, uint64_t index)
 {
     const uint64_t *words = results + index * SQ_WATCH_EVENT_WORDS;

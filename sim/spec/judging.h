@@ -81,8 +81,9 @@ struct spec_check {
 /* A violation that is a known bug of the shipped code under test. It is counted separately and does
  * not fail the run. */
 struct spec_known {
-    const char *check;   /* the check that detects it; NULL: the entry has a signature instead */
-    const char *library; /* applies only when the model's version contains this text */
+    const char *check;     /* the check that detects it; NULL: the entry has a signature instead */
+    const char *library;   /* the versions to which it applies (versions.h); NULL: all */
+    bool matches_programs; /* `library` names the version of a program that the scenario requires */
     const char *reason;
     const char *signature;     /* a pattern (analysis/check/signature.h), or NULL */
     const char *after;         /* a probe that the run must have hit first, or NULL */

@@ -170,6 +170,9 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
     if (!runs_nothing && !programs_check(spec, diag)) {
         return false;
     }
+    if (!runs_nothing) {
+        programs_match_known(spec, diag);
+    }
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
         const char *refusal = !runs_nothing ? spec_refusal(group->model, group->options)

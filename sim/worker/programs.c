@@ -4,6 +4,9 @@
 #include "sim/worker/programs.h"
 
 #include "models/models.h"
+#include "sim/base/hash.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/versions.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/packages.h"
 
@@ -192,6 +195,67 @@ void programs_add_versions(const struct spec_group *group, struct text *text)
     }
     vec_release(&programs);
     arena_release(&arena);
+}
+
+/* The versions of all groups' programs. Reading the package databases is slow, and the
+ * configurations of a sweep usually have the same programs, so the last result is kept. */
+static const char *versions_of_all(const struct run_spec *spec)
+{
+    static struct text versions;
+    static uint64_t kept_hash;
+    struct arena arena;
+    struct vec programs;
+    uint64_t hash = 1;
+    arena_init(&arena);
+    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
+    programs_list(spec, &programs, &arena);
+    for (uint32_t i = 0; i < programs.count; i++) {
+        const struct named_program *program = vec_at(&programs, i);
+        if (program->to_install != NULL) {
+            hash = hash_mix(hash_mix(hash, hash_text(program->name)), hash_text(program->path));
+        }
+    }
+    vec_release(&programs);
+    arena_release(&arena);
+    if (hash != kept_hash) {
+        (kept_hash == 0 ? text_init : text_clear)(&versions);
+        kept_hash = hash;
+        for (uint32_t i = 0; i < spec->group_count; i++) {
+            programs_add_versions(&spec->groups[i], &versions);
+        }
+    }
+    return text_of(&versions);
+}
+
+static bool names_model(const struct run_spec *spec, const char *library)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const char *version = spec->groups[i].model->version;
+        if (version != NULL && versions_compare(version, library) != VERSIONS_UNKNOWN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void programs_match_known(const struct run_spec *spec, struct diag *diag)
+{
+    for (uint32_t i = 0; i < spec->known_count && catalog_runs_programs(spec); i++) {
+        struct spec_known *known = &spec->known[i];
+        if (known->library == NULL) {
+            continue;
+        }
+        const char *versions = versions_of_all(spec);
+        const enum versions_result result = versions_compare(versions, known->library);
+        known->matches_programs = result == VERSIONS_MATCH;
+        if (result == VERSIONS_UNKNOWN && !names_model(spec, known->library)) {
+            diag_warn(diag, (struct spec_place){spec->file, 0, 0}, 1, MISTAKE_UNKNOWN_LIBRARY,
+                      "knownDefects: the entry for %.200s does not apply, because squall does not "
+                      "know that program's version (known versions: %.200s). To accept the bug "
+                      "anyway, remove the entry's 'library'",
+                      known->library, versions[0] != '\0' ? versions : "none");
+        }
+    }
 }
 
 /* After the tested program, PATH usually lists the system's own copy. The user prefers the tested

@@ -23,6 +23,9 @@ bool programs_check(const struct run_spec *spec, struct diag *diag);
 /* Appends "NAME VERSION" for each requirement whose upstream version is known, after ", " unless
  * the text is empty. NAME is the last component of the key in `requires`. */
 void programs_add_versions(const struct spec_group *group, struct text *text);
+/* Sets `matches_programs` in the scenario's known bugs. Warns of an entry that names a program
+ * whose version is unknown. Such an entry does not apply. */
+void programs_match_known(const struct run_spec *spec, struct diag *diag);
 /* Another program that the user's PATH has for the name of the one at `path`; "": there is none. */
 const char *programs_find_other(const char *path, struct arena *arena);
 

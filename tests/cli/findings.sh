@@ -60,7 +60,7 @@ expect_outcome 1 "($accepted) == []" -- \
     known "{signature: '*', after: node.lost-power, reason: x}" --set "$blackout" --set 'faults[0].action=kill'
 expect 2 @unknown-observation=node.lost-power -- \
     squall check nats-find-bugs --set 'knownDefects=[{signature: x, after: node.lost-powr, reason: x}]'
-expect_outcome 1 '.unmatched_signatures == ["common"]' 'finding("common").accepted == false' -- \
+expect_outcome 1 '.unmatched_signatures == []' 'finding("common") | .accepted == false and (.conditions | contains("two-bugs 2"))' -- \
     known '{signature: common, library: two-bugs 2, reason: x}'
 expect_outcome 0 '.unmatched_signatures == ["gone"]' -- known "{signature: '*', reason: x}, {signature: gone, reason: y}" --format junit=gone.xml
 shows "warning: .*'gone'"

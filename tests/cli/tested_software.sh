@@ -126,7 +126,18 @@ declare_version 0 'store ..2.4.9' True
 declare_version 1 'store 2.4.10..2.4.10' False
 touch -d '1 hour ago' deb/var/lib/dpkg/info/*
 declare_version 1 'store ..2.4.9' False
+# known_in VERSIONS: the server fails, which is a known bug of these versions.
+known_in()
+{
+    run --out known --restart --set 'system.groups.b.options.command=[false]' \
+        --set "knownDefects=[{signature: 'process.runs *', library: $1, reason: x}]"
+}
+expect 1 @unknown-library -- known_in 'store 2.4..'
 touch deb/var/lib/dpkg/info/*
+expect 0 -- known_in 'store 2.4..'
+check run.json 'o["findings"][0]["accepted"] and o["findings"][0]["conditions"] == ""'
+expect 1 -- known_in 'store ..2.4.9'
+check run.json 'not o["findings"][0]["accepted"] and "store ..2.4.9" in o["findings"][0]["conditions"]'
 
 # ---------------------------------------------------------------------------------------------- shards and old results
 for shard in 1 2; do

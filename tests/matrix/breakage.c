@@ -9,6 +9,7 @@
 #define KEY_RANGE      (UINT64_C(1) << 16)
 #define CONSTANT_VALUE 987654321
 #define FORGET_PERIOD  (100 * MS)
+#define TTL_FACTOR     1000
 #define DROP_PERIOD    3
 #define REPLICA_LAG    (300 * MS)
 #define FLAPPING       (400 * MS) /* for this long every third read is still fresh */
@@ -120,6 +121,9 @@ static enum breakage_patch break_step(struct breakage *breakage, sq_time now, st
         }
         move(step, KEY_RANGE);
         return step->kind == SQ_STEP_ID ? PATCH_SAME_ID : PATCH_NONE;
+    case BREAKAGE_KEEPS_LEASES:
+        step->other *= step->kind == SQ_STEP_GRANT ? TTL_FACTOR : 1;
+        return step->kind == SQ_STEP_GRANT ? PATCH_TTL : PATCH_NONE;
     default:
         return PATCH_NONE;
     }
@@ -189,6 +193,7 @@ size_t breakage_patch(struct breakage *breakage, const struct breakage_plan *pla
             to[0] = patch != PATCH_EMPTY;
             to[1] = patch == PATCH_LENGTH     ? count
                     : patch == PATCH_CONSTANT ? CONSTANT_VALUE
+                    : patch == PATCH_TTL      ? results[0] / TTL_FACTOR
                     : patch == PATCH_NEXT_ID  ? breakage->last_id + 1
                     : breakage->last_id != 0  ? breakage->last_id
                                               : 1;

@@ -49,6 +49,7 @@ enum breakage_patch {
     PATCH_CONSTANT,
     PATCH_SAME_ID,
     PATCH_NEXT_ID,
+    PATCH_TTL,    /* the requested one */
     PATCH_VALUES, /* the same results, with a constant for each value of a get or a poll */
 };
 

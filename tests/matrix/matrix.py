@@ -45,8 +45,9 @@ def table(path: str, macro: str) -> list[str]:
 
 CHECKS = table('analysis/check/check.def', 'CHECK')
 WORKLOADS = table('sim/spec/workload.def', 'WORKLOAD')
-BREAKAGES = [(breakage, onset) for breakage in table('tests/matrix/breakage.def', 'BREAKAGE')[1:]
-             for onset in stores.ONSETS_MS
+OF_LEASES = 'keeps-leases'  # it takes most of a run to show, and only the workload `lock` has leases
+GENERAL = [breakage for breakage in table('tests/matrix/breakage.def', 'BREAKAGE')[1:] if breakage != OF_LEASES]
+BREAKAGES = [(breakage, onset) for breakage in GENERAL for onset in stores.ONSETS_MS
              if onset != 'end' or not re.search('writes', breakage)]  # the final reads write nothing
 
 Controls = dict[str, stores.Result]  # by check
@@ -69,8 +70,9 @@ def evaluate(programs: Programs, store: str, workload: str, cases: list[Case], c
         again = []
         for case, result in zip(cases, stores.run(programs, store, workload, cases)):
             failed = [check for check, verdict in result.verdicts.items() if verdict == 'fail']
-            # A broken invariant of the model fails the run, whichever checks the scenario has.
-            invariant = next((check for check in failed if check not in case.checks), None)
+            # A broken invariant of the model fails the run, whichever checks the scenario has. A signature that
+            # starts with a check's name is no such invariant.
+            invariant = next((check for check in failed if check.split()[0] not in case.checks), None)
             undecided = [check for check in case.checks if result.verdicts[check] == 'unknown']
             can_pass = any(check not in controls or controls[check].verdicts[check] == 'pass' for check in undecided)
             if failed and can_pass and invariant is None:
@@ -122,7 +124,8 @@ def run_workload(programs: Programs, workload: str) -> list[Row]:
             groups[result.digest].append(check)
             rows.append(Row(store, workload, check, 'none', result.verdicts[check], 'invisible',
                             result.messages[check]))
-        cases = [Case(tuple(group), breakage, onset) for group in groups.values() for breakage, onset in BREAKAGES]
+        breakages = BREAKAGES + ([(OF_LEASES, 'start')] if workload == 'lock' else [])
+        cases = [Case(tuple(group), breakage, onset) for group in groups.values() for breakage, onset in breakages]
         rows += evaluate(programs, store, workload, cases, controls)
     return rows
 
@@ -184,7 +187,7 @@ def main() -> int:
         arguments.table.write_text(''.join('\t'.join(row) + '\n' for row in [Row._fields, *rows]))
     failures = find_failures(rows, not arguments.workloads)
     if not arguments.workloads:
-        failures += replicas.find_failures(programs.squall, table('tests/matrix/breakage.def', 'BREAKAGE')[1:])
+        failures += replicas.find_failures(programs.squall, GENERAL)
     for failure in failures:
         report.check(False, failure)
     broken = collections.Counter(row.verdict for row in rows if row.breakage != 'none')

@@ -301,8 +301,35 @@ static inline bool lab_is_touched(const struct op_history *op_history, uint32_t 
     return false;
 }
 
+/* Do the operations in `subset` give the balances that the operation `read` returned? */
+static inline bool lab_subset_explains(const struct op_history *op_history, uint32_t read,
+                                       uint32_t subset)
+{
+    int64_t sums[3] = {0};
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
+        const bool is_in = (subset >> i & 1) != 0;
+        if (is_in ? i > read || operation->outcome == SQ_OUTCOME_FAIL
+                  : i <= read && operation->outcome == SQ_OUTCOME_OK) {
+            return false;
+        }
+        for (uint32_t j = 0; is_in && j < operation->step_count; j++) {
+            const struct fact fact = fact_at(op_history, i, j);
+            sums[fact.step->key] += i == read ? -fact.values[0] : fact.step->value;
+        }
+    }
+    for (uint32_t key = 0; key < op_history->keys.count; key++) {
+        if (sums[key] != 0 && lab_is_touched(op_history, key, true)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* For the histories of make_bank, whose operations do not overlap. */
 static inline bool lab_bank_holds(const struct op_history *op_history)
 {
+    uint32_t last_read = UINT32_MAX;
     for (uint32_t i = 0; i < op_history->operations.count; i++) {
         const struct op_history_operation *operation = op_history_at(op_history, i);
         int64_t sum = 0;
@@ -326,8 +353,15 @@ static inline bool lab_bank_holds(const struct op_history *op_history)
         if (is_whole && sum != 0) {
             return false;
         }
+        last_read =
+            is_whole && fact_at(op_history, i, 0).step->kind == SQ_STEP_READ ? i : last_read;
     }
-    return true;
+    bool is_explained = last_read == UINT32_MAX;
+    for (uint32_t subset = 0; subset >> op_history->operations.count == 0 && !is_explained;
+         subset++) {
+        is_explained = lab_subset_explains(op_history, last_read, subset);
+    }
+    return is_explained;
 }
 
 /* -------------------------------------------------------------------------------- side by side */
@@ -354,12 +388,18 @@ static inline void make_bank(struct op_history *op_history, struct rng *rng)
         operation->finish = 2 * i + 1;
         operation->outcome = SQ_OUTCOME_OK;
         if (rng_below(rng, 2) == 0) {
-            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)from, -1, from != 0);
-            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)to, 1, 0);
-            const bool is_done = from == 0 || balances[from] > 0;
+            const int64_t amount = 1 + (int64_t)rng_below(rng, 3);
+            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)from, -amount, from != 0);
+            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)to, amount, 0);
+            const bool is_done = from == 0 || balances[from] >= amount;
+            const bool is_lost = rng_below(rng, 4) == 0;
             operation->outcome = is_done ? SQ_OUTCOME_OK : SQ_OUTCOME_FAIL;
-            balances[from] -= is_done ? 1 : 0;
-            balances[to] += is_done ? 1 : 0;
+            if (rng_below(rng, 2) == 0) {
+                operation->outcome = SQ_OUTCOME_INFO;
+                operation->finish = OP_HISTORY_PENDING;
+            }
+            balances[from] -= is_done && !is_lost ? amount : 0;
+            balances[to] += is_done && !is_lost ? amount : 0;
             continue;
         }
         int64_t seen[3] = {balances[0], balances[1], balances[2]};

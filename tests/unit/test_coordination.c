@@ -3,6 +3,7 @@
  * The checks `revisions`, `watch`, `lease` and `lock` on small histories: valid ones, and one for
  * each kind of violation. Unless a test says otherwise, operations do not overlap. */
 #include "analysis/history/coordination_write.h"
+#include "sim/spec/coordination.h"
 #include "tests/unit/judge_fixture.h"
 #include "tests/unit/snapshot.h"
 
@@ -420,6 +421,89 @@ TEST(coordination, drift_clock_faults_and_revocations_may_end_a_lease)
     refuse(renewal, SQ_E_PRECONDITION);
     refuse(revocation, SQ_E_TIMEOUT);
     expect(VERDICT_PASS, "");
+}
+
+/* Renews a lease of 100 ms successfully, `ms` after the response to its grant. */
+static void renew_at(uint64_t grant, int64_t ms)
+{
+    f.now = f.operations[grant].completed + (ms - 1) * NS_PER_MS;
+    respond(invoke(SQ_STEP_RENEW, 0, f.operations[grant].steps[0].value, 0), NULL, 0);
+}
+
+/* Starts the check with one comparison, and returns the grant of an idle lease. */
+static uint64_t start_idle_lease(struct spec_fault injected)
+{
+    prepare("lease");
+    fault = injected;
+    f.spec.faults = &fault;
+    f.spec.fault_count = 1;
+    fixture_begin(&f);
+    sleep_ms(5000);
+    acquire(6, 1);
+    respond(invoke(SQ_STEP_RENEW, 0, 6, 0), NULL, 0);
+    return respond(invoke(SQ_STEP_GRANT, 0, 7, 50), WORDS(100));
+}
+
+TEST(coordination, a_lease_must_end_within_twice_its_ttl_and_a_second)
+{
+    const struct spec_fault jump = {
+        .name = "jump", .kind = SPEC_TIME_CHAOS, .action = SPEC_ACTION_CLOCK};
+    renew_at(start_idle_lease(jump), 1199);
+    expect(VERDICT_PASS, "");
+    const uint64_t grant = start_idle_lease(jump);
+    fixture_fault(&f, 0, f.now, INT64_MAX);
+    renew_at(grant, 1200);
+    expect(VERDICT_FAIL, "lease-outlived-ttl ... 7 ... 1200 ... 100");
+}
+
+TEST(coordination, an_ended_lease_must_release_its_lock)
+{
+    const struct spec_fault jump = {
+        .name = "jump", .kind = SPEC_TIME_CHAOS, .action = SPEC_ACTION_CLOCK};
+    enum { HELD, TOO_SOON, OWN_LEASE_OLD, CLOCK_JUMPS, CONTENDED, CASES };
+    for (uint32_t each = 0; each < CASES; each++) {
+        const uint64_t key = each == CONTENDED ? 1 : SPEC_EXPIRY_LOCKS;
+        start_idle_lease(jump);
+        respond(invoke(SQ_STEP_LOCK, key, 7, 0), WORDS(1));
+        refuse(invoke(SQ_STEP_RENEW, SPEC_EXPIRY_LOCKS + 1, 5, 0), SQ_E_TIMEOUT);
+        sleep_ms(each == TOO_SOON ? 1100 : 1200);
+        respond(invoke(SQ_STEP_GRANT, key, 8, 50), WORDS(100));
+        sleep_ms(each == OWN_LEASE_OLD ? 100 : 0);
+        if (each == CLOCK_JUMPS) {
+            fixture_fault(&f, 0, f.now, INT64_MAX);
+        }
+        refuse(invoke(SQ_STEP_LOCK, key, 8, 0), SQ_E_PRECONDITION);
+        expect(each == HELD ? VERDICT_FAIL : VERDICT_PASS, "lease-outlived-ttl ... 7 ... 100");
+    }
+}
+
+TEST(coordination, faults_elections_and_late_renewals_may_extend_a_lease)
+{
+    const struct spec_fault faults[] = {{.name = "cut",
+                                         .kind = SPEC_NETWORK_CHAOS,
+                                         .action = SPEC_ACTION_PARTITION,
+                                         .has_no_end = true},
+                                        {.name = "back",
+                                         .kind = SPEC_TIME_CHAOS,
+                                         .action = SPEC_ACTION_CLOCK,
+                                         .jumps_monotonic = true}};
+    for (uint32_t cause = 0; cause < 6; cause++) {
+        const uint64_t grant = start_idle_lease(faults[cause == 1]);
+        if (cause < 2) {
+            fixture_fault(&f, 0, f.now, INT64_MAX);
+        } else if (cause == 2) {
+            f.observer->on_role(f.observer->context, 1, f.now, SQ_ROLE_LEADER);
+        } else if (cause == 3) {
+            fixture_life(&f, 0, SQ_LIFE_BOOT);
+        } else if (cause == 4) {
+            refuse(invoke(SQ_STEP_LOCK, 0, 6, 0), SQ_E_TIMEOUT);
+        } else { /* the unanswered renewal may arrive long after the answered one */
+            refuse(invoke(SQ_STEP_RENEW, 0, 7, 0), SQ_E_TIMEOUT);
+            renew_at(grant, 50);
+        }
+        renew_at(grant, 9000);
+        expect(VERDICT_PASS, "");
+    }
 }
 
 TEST(coordination, a_lock_passes_on_after_a_revocation_or_an_expiry)

@@ -63,6 +63,10 @@ TEST(elements, each_rule_is_broken_alone)
         {"counter", "px5; >?nx2; >rx2", "out-of-bounds"},
         {"bank", "mx5 py5; >rx ry5", "wrong-total"},
         {"bank", "px5 my5; >rx5 oy5", "negative"},
+        {"bank", "nx5 py5; >rx ry", "wrong-balance"},
+        {"bank", "nx2 py2; >ox4 ry4", "wrong-balance"},
+        {"bank", "nx2 py2; !nx3 py3; >ox5 ry5", "wrong-balance"},
+        {"bank", "nx2 py2; ?nx3 py3; >ox3 ry3", "wrong-balance"}, /* within the bounds */
         {"unique-ids", "ux1; ux1", "duplicate"},
     };
     for (uint32_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
@@ -92,6 +96,9 @@ TEST(elements, what_is_allowed_is_not_told)
         {"counter", "px5; wx1; >rx1", "idle"},
         /* The bank's own account may owe; a read of one account says nothing of the sum. */
         {"bank", "nx5 py5; >ox5 ry5; >ry5", ""},
+        {"bank", "nx5 py5; >rx ry; >ox5 ry5", ""}, /* a stale read */
+        {"bank", "nx2 py2; ?nx3 py3; ?nx4 py4; >ox6 ry6", ""},
+        {"bank", "nx5 py5; rx ry", ""},
         {"bank", "nx5 py5; >ry5", "idle"},
         {"bank", "px5; >rx5", "idle"},
         {"unique-ids", "ux1; !ux2; ux3", ""},

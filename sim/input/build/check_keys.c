@@ -184,7 +184,8 @@ static const struct schema_key known_keys[] = {
                     "program's exit status and panic message. For a failed check, the signature is "
                     "the check's name, so squall treats every violation of that check as this "
                     "known bug. For checks of watches and locks, the name is followed by the kind "
-                    "of violation, as in 'watch false-compaction'. A * matches any text. squall "
+                    "of violation, as in 'watch false-compaction'. So is 'bank wrong-balance'. A * "
+                    "matches any text. squall "
                     "warns if no run shows this failure. A hang always counts as a failure, even "
                     "if it is listed as a known bug",
      .example = "crash:SIGSEGV in apply*"},
@@ -192,7 +193,8 @@ static const struct schema_key known_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Event that must come before the failure, such as a power loss or a certain log message. "
-         "Without that event, the same failure counts as a new bug. `squall list probes` names the "
+         "If the failure became evident before that event, it counts as a new bug. `squall list "
+         "probes` names the "
          "built-in events. For a real program, the option 'probes' defines further events, which "
          "occur when a log line matches a pattern",
      .example = "node.lost-power"},
@@ -200,15 +202,17 @@ static const struct schema_key known_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .description = "Further failures that this bug causes, each identified by the short text that "
-                    "`squall run` prints for it (its signature). They are tolerated only in runs "
-                    "in which this bug has already occurred",
+                    "`squall run` prints for it (its signature). They are tolerated only if they "
+                    "become evident no earlier than this bug",
      .example = "[raft.log-matching]"},
     {.name = "library",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Limits the known bug to these versions of the tested library. Each value is "
-                    "an inclusive range, such as 'libraft 0.15..0.22', or a text that the version "
-                    "string must contain. Required if the entry has 'check'",
+     .description =
+         "Limits the known bug to these versions of the tested library, or of a program "
+         "in 'requires'. It does not apply to a program of unknown version. Each value is "
+         "an inclusive range, such as 'libraft 0.15..0.22', or a text that the version "
+         "string must contain. Required if the entry has 'check'",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
