@@ -409,6 +409,7 @@ static struct kind_recovery kinds_of(const struct run_spec *spec, const struct r
     return kind_recovery_judge(&(struct kind_question){
         .baseline = kinds_in(&control, spec->warmup_ns),
         .after = kinds_in(&series, healthy_ns >= 0 ? healthy_ns : arm->since_ns),
+        .hold = windows_of(&series, asked->hold_ns),
         .final_from = series.count - windows_of(&series, asked->within_ns),
         .ratio_millionths = asked->ratio_millionths,
         .significance = arm->arm == ARM_TRIGGER ? KIND_RECOVERY_SCREENING : KIND_RECOVERY_VERDICT});

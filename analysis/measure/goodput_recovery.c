@@ -282,6 +282,7 @@ static int64_t find_return_of_kinds(const struct search *search, int64_t begin,
     recovery->kind = kind_recovery_judge(
         &(struct kind_question){.baseline = search->kinds_before,
                                 .after = metrics_kind_span(search->metrics, begin, search->last),
+                                .hold = search->length,
                                 .final_from = begin,
                                 .ratio_millionths = search->question->ratio_millionths,
                                 .significance = KIND_RECOVERY_VERDICT});

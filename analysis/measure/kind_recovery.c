@@ -11,6 +11,8 @@
 
 #define MILLION          1000000
 #define FINAL_OPERATIONS 10
+#define KIND_OUTAGE      2 /* more than one in this many operations of the kind fail */
+#define COMMON_OUTAGE    4 /* likewise of all operations */
 
 _Static_assert(OPERATION_KIND_COUNT == RESULT_KINDS, "struct result_kinds counts every kind");
 
@@ -116,6 +118,12 @@ static bool is_short(const struct kind_question *question, struct kind_count cou
     return more >= limit;
 }
 
+/* The number of failures beyond one in `period` operations, times `period`. */
+static int64_t excess_of(struct kind_count count, int64_t period)
+{
+    return period * (int64_t)(count.judged - count.good) - (int64_t)count.judged;
+}
+
 /* Sets `window` and `count` if the kind has an outage. */
 static void find_outage(const struct kind_question *question, struct kind_recovery *recovery)
 {
@@ -124,7 +132,7 @@ static void find_outage(const struct kind_question *question, struct kind_recove
     int64_t end = question->after.from;
     for (int64_t window = question->after.from; window < question->after.until; window++) {
         add_window(&count, &question->after, recovery->kind, window);
-        if (count.judged + 2 * worst.good > worst.judged + 2 * count.good) {
+        if (excess_of(count, KIND_OUTAGE) > excess_of(worst, KIND_OUTAGE)) {
             worst = count;
             end = window + 1;
         }
@@ -164,24 +172,48 @@ static struct kind_recovery judge_kind(const struct kind_question *question,
     return recovery;
 }
 
-struct kind_recovery kind_recovery_judge(const struct kind_question *question)
+/* Total goodput counts as recovered although its first span begins with some failures. Those are
+ * not the outage of one kind. Returns the window after them. */
+static int64_t skip_common_outage(const struct kind_question *question)
 {
-    ASSERT(question->significance > 1);
-    const struct kind_recovery fine = {.window = question->after.from};
-    struct kind_recovery worst = fine;
+    const struct kind_span *after = &question->after;
+    struct kind_count count = {0};
+    struct kind_count worst = {0};
+    int64_t end = after->from;
+    for (int64_t window = after->from; window < min_i64(after->until, after->from + question->hold);
+         window++) {
+        for (uint32_t kind = 0; kind < OPERATION_KIND_COUNT; kind++) {
+            add_window(&count, after, kind, window);
+        }
+        if (excess_of(count, COMMON_OUTAGE) > excess_of(worst, COMMON_OUTAGE)) {
+            worst = count;
+            end = window + 1;
+        }
+    }
+    return end;
+}
+
+struct kind_recovery kind_recovery_judge(const struct kind_question *asked)
+{
+    ASSERT(asked->significance > 1);
+    struct kind_question question = *asked;
+    question.after.from = skip_common_outage(asked);
+    const struct kind_recovery fine = {.window = asked->after.from};
+    struct kind_recovery worst = {.window = question.after.from};
     bool has_recovered_kind = false;
     uint32_t kind_count = 0;
     for (uint32_t kind = 0; kind < OPERATION_KIND_COUNT; kind++) {
-        if (count_of(&question->after, kind).judged == 0) {
+        if (count_of(&question.after, kind).judged == 0) {
             continue;
         }
-        const struct kind_recovery own = judge_kind(question, kind);
+        const struct kind_recovery own = judge_kind(&question, kind);
         if (own.state != worst.state ? own.state > worst.state : own.window > worst.window) {
             worst = own;
         }
         has_recovered_kind = has_recovered_kind || own.has_recovered_kind;
         kind_count++;
     }
+    worst.window = worst.window > question.after.from ? worst.window : fine.window;
     worst.has_recovered_kind = has_recovered_kind;
     return kind_count > 1 ? worst : fine;
 }

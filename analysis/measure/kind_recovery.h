@@ -45,6 +45,7 @@ struct kind_span {
 struct kind_question {
     struct kind_span baseline;
     struct kind_span after; /* from the recovery of total goodput */
+    int64_t hold;           /* windows at its start that may contain the end of the common outage */
     int64_t final_from;     /* it moves back within `after` until the span has 10 operations */
     int64_t ratio_millionths;
     uint32_t significance;

@@ -37,6 +37,7 @@ static struct kind_recovery judge(int64_t ratio_millionths)
     return kind_recovery_judge(
         &(struct kind_question){.baseline = {&baseline, sizeof(baseline), 0, 1},
                                 .after = {after, sizeof(*after), 0, WINDOWS},
+                                .hold = 5,
                                 .final_from = WINDOWS - 10,
                                 .ratio_millionths = ratio_millionths,
                                 .significance = KIND_RECOVERY_VERDICT});
@@ -94,6 +95,16 @@ TEST(kind_recovery, a_kind_fails_recovers_late_or_is_too_rare)
     start(0, 40); /* writes never worked, so there is nothing to recover */
     set_writes(0, WINDOWS, 0, 1);
     CHECK_EQUAL(judge(950000).state, KIND_RECOVERED);
+}
+
+TEST(kind_recovery, the_end_of_a_common_outage_delays_no_kind)
+{
+    start(400, 400);
+    set_writes(0, 1, 0, 8);
+    set_writes(1, WINDOWS, 20, 20);
+    CHECK_EQUAL(judge(950000).window, 1);
+    after[0].good[OPERATION_READ] = 0;
+    CHECK_EQUAL(judge(950000).window, 0);
 }
 
 TEST(kind_recovery, a_transaction_that_writes_is_a_write)
