@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the time without service of real and simulated etcd and Redis Sentinel clusters after a
-kill, a pause and a partition of the leader. The data and the programs are in failover/.
+"""Compares the time without service of real and simulated etcd, Redis Sentinel and ZooKeeper clusters
+after a kill, a pause and a partition of the leader. The data and the programs are in failover/.
 
     failover.py calibrate         measures network and disk latency without faults (host.yaml)
     failover.py predict SQUALL    simulates each case (predicted.csv); commit it before measuring
@@ -9,9 +9,9 @@ kill, a pause and a partition of the leader. The data and the programs are in fa
     failover.py check SQUALL      tests that each simulated median lies between the real 5th and
                                   95th percentile.
 
-`calibrate` and `measure` need root.
+These commands cover etcd and Redis. With `zookeeper` as the last argument, they cover ZooKeeper, whose
+files are predicted-zookeeper.csv and measured-zookeeper.csv. `calibrate` and `measure` need root.
 """
-import collections
 import concurrent.futures
 import csv
 import itertools
@@ -39,12 +39,14 @@ TRIALS = 20
 SEED_COUNTS = (3, 7, TRIALS)
 PARALLEL_CLUSTERS = 4
 FAULT_BETWEEN_S = (2, 4)  # the range covers the longest periodic timer, Sentinel's 2 s hello
-OBSERVED_S = 16  # a Sentinel election without a winner is repeated after 10 s
-PROGRAMS = {'etcd': 'etcd', 'redis': 'redis-server'}
+# A Sentinel election without a winner is repeated after 10 s. ZooKeeper suspects its leader after 10 s.
+OBSERVED_S = {'etcd': 16, 'redis': 16, 'zookeeper': 20}
+ZOOKEEPER_JAR = '/usr/share/java/zookeeper.jar'
+PROGRAMS = {'etcd': 'etcd', 'redis': 'redis-server', 'zookeeper': 'java'}
 FAULT_KINDS = {'kill': 'NodeChaos', 'pause': 'NodeChaos', 'partition': 'NetworkChaos'}
 CASES = list(itertools.product(PROGRAMS, FAULT_KINDS))
 READY = {'etcd': 'ready to serve client requests', 'redis': 'Ready to accept',
-         'sentinel': r'\+sentinel ', 'app': 'write ok'}
+         'sentinel': r'\+sentinel ', 'zookeeper': 'state changed: .* - broadcast', 'app': 'write ok'}
 
 
 def time_without_service(log):
@@ -59,22 +61,27 @@ def time_without_service(log):
     return max(later - earlier for earlier, later in zip(successes, successes[1:]))
 
 
+def path_of(name: str, system: str) -> str:
+    return os.path.join(DATA, f'{name}-zookeeper.csv' if system == 'zookeeper' else f'{name}.csv')
+
+
 def save(name, comment, rows):
-    with open(os.path.join(DATA, name), 'w', encoding='ascii') as file:
+    with open(path_of(name, rows[0][0]), 'w', encoding='ascii') as file:
         file.write(f'# {comment}\nsystem,fault,seconds_without_service\n')
         file.writelines(f'{system},{fault},{seconds:.3f}\n' for system, fault, seconds in sorted(rows))
 
 
-def load(name):
-    times = collections.defaultdict(list)
-    with open(os.path.join(DATA, name), encoding='ascii') as file:
-        for row in csv.DictReader(line for line in file if not line.startswith('#')):
-            times[row['system'], row['fault']].append(float(row['seconds_without_service']))
-    return times
+def load(name, case):
+    with open(path_of(name, case[0]), encoding='ascii') as file:
+        rows = csv.DictReader(line for line in file if not line.startswith('#'))
+        return [float(row['seconds_without_service']) for row in rows if (row['system'], row['fault']) == case]
 
 
-def versions():
-    outputs = [subprocess.check_output([program, '--version'], text=True) for program in PROGRAMS.values()]
+def versions(cases):
+    if cases[0][0] == 'zookeeper':
+        return 'ZooKeeper ' + re.search(r'\d+\.\d+\.\d+', subprocess.check_output(
+            ['java', '-cp', ZOOKEEPER_JAR, 'org.apache.zookeeper.version.VersionInfoMain'], text=True))[0]
+    outputs = [subprocess.check_output([program, '--version'], text=True) for program in ('etcd', 'redis-server')]
     return 'etcd {}, Redis {}'.format(*(re.search(r'\d+\.\d+\.\d+', text)[0] for text in outputs))
 
 
@@ -92,18 +99,22 @@ def simulate(squall, system, fault, seed, observed_s):
         return time_without_service(subprocess.check_output(command, text=True))
 
 
-def predict(squall):
-    """To save CPU time, only runs that are still down after 3 s are observed for the full time."""
-    rows = []
-    for case, seed in itertools.product(CASES, range(1, TRIALS + 1)):
-        seconds = simulate(squall, *case, seed, 3)
-        rows.append((*case, seconds if seconds < math.inf else simulate(squall, *case, seed, OBSERVED_S)))
-    save('predicted.csv', f'Simulated by `failover.py predict`: {versions()}.', rows)
+def predict(squall, cases):
+    """To save CPU time, only runs that are still down after the usual time are observed for the full time."""
+    def predict_one(case: tuple[str, str], seed: int) -> tuple[str, str, float]:
+        seconds = simulate(squall, *case, seed, 12 if case[0] == 'zookeeper' and case[1] != 'kill' else 3)
+        return (*case, seconds if seconds < math.inf else simulate(squall, *case, seed, OBSERVED_S[case[0]]))
+
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        rows = list(pool.map(lambda run: predict_one(*run), itertools.product(cases, range(1, TRIALS + 1))))
+    save('predicted', f'Simulated by `failover.py predict`: {versions(cases)}.', rows)
     return 0
 
 
-def compare(squall, case, real):
+def compare(squall, case):
     """The median of a few seeds can miss by chance. More seeds are then added."""
+    real = load('measured', case)
+    assert len(real) == TRIALS
     low, *_, high = sorted(real)[TRIALS // 20:-(TRIALS // 20)]  # without the extreme 5% at each end
     times = []
     for count in SEED_COUNTS:
@@ -111,22 +122,23 @@ def compare(squall, case, real):
         median = statistics.median(times)
         if low <= median <= high:
             break
-    stored = statistics.median(load('predicted.csv')[case])
+    stored = statistics.median(load('predicted', case))
     return (low <= median <= high and low <= stored <= high,
             f'{", ".join(case)}: the median of {len(times)} simulated runs is {median:.2f} s; '
             f'the stored prediction is {stored:.2f} s; '
             f'the real 5th to 95th percentile is {low:.2f} to {high:.2f} s')
 
 
-def check(squall):
-    real = load('measured.csv')
-    assert all(len(real[case]) == TRIALS for case in CASES)
-    for program in PROGRAMS.values():
-        if shutil.which(program) is None:
-            report.skip('failover', f'{program} is not installed')
-    cases = [case for case in CASES if shutil.which(PROGRAMS[case[0]])]
+def is_installed(system: str) -> bool:
+    return bool(shutil.which(PROGRAMS[system])) and (system != 'zookeeper' or os.path.exists(ZOOKEEPER_JAR))
+
+
+def check(squall, cases):
+    for system in sorted({system for system, _ in cases if not is_installed(system)}):
+        report.skip('failover', f'{system if system == "zookeeper" else PROGRAMS[system]} is not installed')
+    cases = [case for case in cases if is_installed(case[0])]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for is_ok, text in pool.map(lambda case: compare(squall, case, real[case]), cases):
+        for is_ok, text in pool.map(lambda case: compare(squall, case), cases):
             report.measured(is_ok, text)
     return report.finish()
 
@@ -172,15 +184,20 @@ def calibrate():
 def find_leader(cluster):
     if 'redis-1' in cluster.nodes:
         return 'redis-1'
+    if 'zookeeper-1' in cluster.nodes:
+        return next(node for node in cluster.nodes
+                    if re.findall(r'state changed: (\w+)', cluster.log(node))[-1] == 'leading')
     return max((int(term), node) for node in cluster.nodes
                for term in re.findall(r'became leader at term (\d+)', cluster.log(node)))[1]
 
 
-def run_trial(system, fault):
-    groups = ['etcd'] if system == 'etcd' else ['redis', 'sentinel']
+def run_trial(system, fault, archive):
+    groups = ['redis', 'sentinel'] if system == 'redis' else [system]
     servers = [f'{group}-{number}' for group in groups for number in (1, 2, 3)]
     with Cluster([*servers, 'app-1'], DISK) as cluster:
         for node in servers:
+            if system == 'zookeeper':
+                os.symlink(archive, f'{cluster.directory(node)}/classes.jsa')
             cluster.start(node, [f'{DATA}/node.sh', node])
             if node == 'redis-1':  # a replica that finds no primary retries only after 1 s
                 cluster.wait_for_log(node, READY['redis'])
@@ -193,32 +210,47 @@ def run_trial(system, fault):
             cluster.partition([leader])
         else:
             getattr(cluster, fault)(leader)
-        time.sleep(OBSERVED_S)
+        time.sleep(OBSERVED_S[system])
         seconds = time_without_service(cluster.log('app-1'))
     print(f'{system}, {fault}: {seconds:.3f} s', flush=True)
     return system, fault, seconds
 
 
-def measure():
+def measure(cases):
+    """Starting JVMs would delay the other clusters at real-time priority, so ZooKeeper gets nice -10."""
+    is_zookeeper = cases[0][0] == 'zookeeper'
+    if is_zookeeper:
+        os.nice(-10)
+    else:
+        use_real_time_priority()
     pool = concurrent.futures.ThreadPoolExecutor(PARALLEL_CLUSTERS)
-    try:
-        rows = list(pool.map(lambda case: run_trial(*case), CASES * TRIALS))
-    finally:
-        pool.shutdown(cancel_futures=True)
+    with Cluster(['setup'], DISK) as setup:
+        if is_zookeeper:
+            setup.output('setup', [f'{DATA}/node.sh', 'class-archive'])
+        archive = f'{setup.directory("setup")}/classes.jsa'
+        try:
+            rows = list(pool.map(lambda case: run_trial(*case, archive), cases * TRIALS))
+        finally:
+            pool.shutdown(cancel_futures=True)
     host = f'Linux {os.uname().release.split("-")[0]}, {os.cpu_count()} cores'
-    save('measured.csv', f'Measured by `failover.py measure`: {versions()}, {host}, '
-         f'load average {os.getloadavg()[1]:.0f}, real-time priority.', rows)
+    save('measured', f'Measured by `failover.py measure`: {versions(cases)}, {host}, '
+         f'load average {os.getloadavg()[1]:.0f}, {"nice -10" if is_zookeeper else "real-time priority"}.', rows)
     return 0
 
 
 def main():
-    match sys.argv[1:]:
+    is_zookeeper = sys.argv[-1] == 'zookeeper'
+    cases = [case for case in CASES if (case[0] == 'zookeeper') == is_zookeeper]
+    match sys.argv[1:-1] if is_zookeeper else sys.argv[1:]:
         case ['predict' | 'check' as command, squall]:
-            return {'predict': predict, 'check': check}[command](os.path.abspath(squall))
-        case ['calibrate' | 'measure' as command] if os.geteuid() == 0:
+            return {'predict': predict, 'check': check}[command](os.path.abspath(squall), cases)
+        case ['calibrate'] if os.geteuid() == 0:
             clean_up_on_sigterm()
             use_real_time_priority()
-            return {'calibrate': calibrate, 'measure': measure}[command]()
+            return calibrate()
+        case ['measure'] if os.geteuid() == 0:
+            clean_up_on_sigterm()
+            return measure(cases)
     print(__doc__, file=sys.stderr)
     return 2
 
