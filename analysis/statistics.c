@@ -636,6 +636,10 @@ const char *downtime_format(double seconds, char *out, size_t size)
     } units[] = {{3600, "h"},  {60, "min"},  {1, "s"},      {1e-3, "ms"},
                  {1e-6, "us"}, {1e-9, "ns"}, {1e-12, "ps"}, {1e-15, "fs"}};
     ASSERT(size >= 24);
+    if (seconds == 0) {
+        snprintf(out, size, "0 s");
+        return out;
+    }
     uint32_t at = 0;
     while (at + 1 < ARRAY_COUNT(units) && seconds < units[at].unit * (1 - 0.5e-4)) {
         at++;

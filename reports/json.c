@@ -442,6 +442,16 @@ static void add_downtime(struct text *out, const struct outcome_downtime *row)
     add_causes(out, row);
     add_string(out, "cause_note", row->cause_note);
     add_string(out, "advice", row->advice);
+    begin(out, "precision_advice");
+    text_add(out, *row->precision_note == '\0' ? "null" : "{");
+    if (*row->precision_note != '\0') {
+        const struct precision_advice *advice = &row->precision;
+        add_number(out, "episodes_count", advice->count > 0 ? advice->count : (double)NAN);
+        add_number(out, "seeds", advice->count > 0 ? (double)advice->seeds : (double)NAN);
+        add_number(out, "window_seconds",
+                   advice->window_ns > 0 ? (double)advice->window_ns / 1e9 : (double)NAN);
+        text_add(out, "}");
+    }
     begin(out, "gain");
     text_add(out, row->fewer == NULL ? "null" : "{");
     if (row->fewer != NULL) {

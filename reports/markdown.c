@@ -165,7 +165,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome, size_t 
 {
     struct table head = {.out = out, .end = end};
     add_tagged(&head.row, "### ", outcome->scenario, ": ");
-    text_add(&head.row, format_is_skipped(outcome) ? "skipped" : exit_word(outcome->status));
+    text_add(&head.row, format_is_skipped(outcome) ? "skipped" : outcome_word(outcome));
     add_tagged(&head.row, " (", outcome->answer.remark, ")");
     add_tagged(&head.row, "\n\n", outcome->answer.text, "");
     text_add(&head.row, "\n\n");

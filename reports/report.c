@@ -162,6 +162,32 @@ bool report_write_systems(const struct report_campaign *campaigns, uint32_t coun
     return is_fine && (has_gnuplot || lacks_charts(&missing, own.folder, err));
 }
 
+/* The interval of a decomposition needs the scenario, so only an outcome has it. Without one, the
+ * charts show no error bar. */
+static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
+                       const struct outcome *outcome, struct err *err)
+{
+    if (!report_fleet_load(fleet, data, err)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < fleet->point_count; i++) {
+        struct fleet_point *point = &fleet->points[i];
+        if (!point->has_estimate || point->method != ESTIMATE_DECOMPOSE) {
+            continue;
+        }
+        const double value = point->estimate.unavailability;
+        point->estimate.interval = (struct interval){value, value};
+        for (uint32_t k = 0; outcome != NULL && k < outcome->downtime_count; k++) {
+            const struct outcome_downtime *row = &outcome->downtimes[k];
+            if (outcome->cells[row->cell].id == point->cell->cell_id) {
+                point->estimate = row->estimate;
+                point->is_reached = row->estimate.half_width <= point->theory.half_width;
+            }
+        }
+    }
+    return true;
+}
+
 bool report_write(struct results *results, const struct report_options *options, struct err *err)
 {
     ASSERT(results != NULL);
@@ -184,7 +210,7 @@ bool report_write(struct results *results, const struct report_options *options,
         .title = options->title != NULL ? options->title : data.scenario,
         .gnuplot = version,
     };
-    bool is_fine = report_fleet_load(&context.fleet, &data, err) &&
+    bool is_fine = load_fleet(&context.fleet, &data, options->outcome, err) &&
                    make_folders(options->folder, err) &&
                    write_plots(&context, options->plot, err) && draw_figures(&context, err) &&
                    html_write(&context, &html, err);

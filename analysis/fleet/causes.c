@@ -20,6 +20,7 @@ static const struct {
     {"node-failures", "node failures"},
     {"group-outages", "outages"},
     {"correlated-failures", "correlated failures"},
+    {"node-group-failures", "failures"},
     {"no-quorum", "quorum loss"},
     {"failover", "failover"},
     {"rejoin", "rejoining nodes"},
@@ -136,7 +137,7 @@ static double add_quorum_losses(struct causes *causes, const struct spec_fleet *
     return sum;
 }
 
-struct causes causes_of_model(const struct spec_fleet *fleet, uint32_t service, double exact)
+static struct causes of_first_group(const struct spec_fleet *fleet, uint32_t service, double exact)
 {
     struct causes causes = {0};
     struct spec_service own = fleet->services[service];
@@ -160,6 +161,29 @@ struct causes causes_of_model(const struct spec_fleet *fleet, uint32_t service, 
     const double no_quorum = add_quorum_losses(&causes, &one);
     if (has_failover) {
         add(&causes, CAUSE_FAILOVER, NULL, total - no_quorum);
+    }
+    return normalized(causes);
+}
+
+struct causes causes_of_model(const struct spec_fleet *fleet, uint32_t service, double exact)
+{
+    if (fleet->node_group_count == 0) {
+        return of_first_group(fleet, service, exact);
+    }
+    struct spec_fleet first = *fleet;
+    first.services = &fleet->services[service];
+    first.service_count = 1;
+    first.node_group_count = 0;
+    double down = !isnan(exact) || is_cheap(&first) ? solve(&first) : (double)NAN;
+    struct causes causes = of_first_group(&first, 0, down);
+    for (uint32_t i = 0; i < causes.count; i++) {
+        causes.items[i].share *= down;
+    }
+    for (uint32_t i = 0; i < fleet->node_group_count && causes.count > 0; i++) {
+        const struct spec_node_group *group = &fleet->node_groups[i];
+        const double added = estimate_node_group(group).unavailability * (1 - down);
+        add(&causes, CAUSE_NODE_GROUP, group->name, added);
+        down += added;
     }
     return normalized(causes);
 }

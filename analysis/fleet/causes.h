@@ -16,7 +16,8 @@ enum cause_kind {
     CAUSE_NODES,
     CAUSE_GROUPS,
     CAUSE_CORRELATED,
-    CAUSE_NO_QUORUM, /* the three above and maintenance, where they cannot be separated */
+    CAUSE_NODE_GROUP, /* too few nodes of a group other than the first */
+    CAUSE_NO_QUORUM,  /* the four above and maintenance, where they cannot be separated */
     CAUSE_FAILOVER,
     CAUSE_REJOIN,
     CAUSE_STEADY, /* requests fail while all machines are up */
@@ -25,13 +26,13 @@ enum cause_kind {
 
 struct cause {
     enum cause_kind kind;
-    const char *group; /* CAUSE_GROUPS: "zone"; otherwise NULL */
+    const char *group; /* CAUSE_GROUPS: "zone"; CAUSE_NODE_GROUP: its name; otherwise NULL */
     double share;      /* fraction of the downtime, 0 .. 1 */
 };
 
 struct causes {
-    struct cause items[CAUSE_KIND_COUNT + SPEC_GROUP_KINDS]; /* in the order of their kinds */
-    uint32_t count;                                          /* 0: they cannot be computed */
+    struct cause items[CAUSE_KIND_COUNT + SPEC_GROUP_KINDS + SPEC_NODE_GROUPS_MAX];
+    uint32_t count; /* 0: they cannot be computed */
 };
 
 /* The causes according to the exact model. `exact` is that model's unavailability, or NaN if the

@@ -5,7 +5,7 @@
  *
  * The allocation decides which runs there are, so it must be the same on every computer: rates come
  * out of additions, multiplications and divisions, standard deviations out of a square root, all
- * of which IEEE 754 rounds in one way only; the shares are then rounded to 32 bits.
+ * of which IEEE 754 rounds in one way only.
  *
  * Where rates are simulated, the number of transitions of a class is taken as if it had Poisson's
  * law, which is on the safe side for machines that cannot fail again before they are repaired.
@@ -29,6 +29,7 @@
 
 #define MATTERS_SHARE 1e-6 /* of all transitions */
 #define EPISODES_MIN  2    /* of a class: fewer have no variance */
+#define BY_RATE       (2.0 / 3) /* of the episodes */
 #define WALK_EVENTS   200000
 #define ALIKE         1e-12 /* a variance so small beside the mean square is one of rounding */
 
@@ -49,6 +50,10 @@ void decompose_class_name(const struct decompose_class *class_, char name[DECOMP
 {
     snprintf(name, DECOMPOSE_NAME_SIZE, "%s:%u-%u", decompose_kind_name(class_->kind),
              (unsigned)class_->before, (unsigned)class_->after);
+    if (class_->group > 0) {
+        const size_t length = strlen(name);
+        snprintf(name + length, DECOMPOSE_NAME_SIZE - length, "@%u", (unsigned)class_->group + 1);
+    }
 }
 
 static bool is_loss(enum decompose_kind kind)
@@ -67,10 +72,13 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
         char again[DECOMPOSE_NAME_SIZE];
         unsigned before = 0;
         unsigned after = 0;
-        if (sscanf(name + length + 1, "%2u-%2u", &before, &after) != 2) {
+        unsigned position = 1;
+        if (sscanf(name + length + 1, "%2u-%2u@%4u", &before, &after, &position) < 2 ||
+            position == 0) {
             return false;
         }
-        *class_ = (struct decompose_class){(enum decompose_kind)kind, before, after, 0, 0};
+        *class_ =
+            (struct decompose_class){(enum decompose_kind)kind, before, after, 0, 0, position - 1};
         decompose_class_name(class_, again);
         return strcmp(again, name) == 0 && before <= FLEET_MACHINES && after <= FLEET_MACHINES &&
                before != after && is_loss(class_->kind) == (after < before);
@@ -80,18 +88,41 @@ bool decompose_class_parse(const char *name, struct decompose_class *class_)
 
 bool decompose_was_up(const struct decompose_class *class_, uint32_t needed)
 {
-    return class_->before >= needed;
+    return class_->group > 0 ? class_->kind != DECOMPOSE_QUORUM_BACK : class_->before >= needed;
 }
 
 bool decompose_is_up(const struct decompose_class *class_, uint32_t needed)
 {
-    return class_->after >= needed;
+    return class_->group > 0 ? class_->kind != DECOMPOSE_QUORUM_LOST : class_->after >= needed;
+}
+
+static uint32_t most_up(const struct decompose_class *class_)
+{
+    return class_->before > class_->after ? class_->before : class_->after;
+}
+
+uint32_t decompose_round_size(const struct decompose_class *class_)
+{
+    const bool is_single =
+        class_->before + 1 == class_->after || class_->after + 1 == class_->before;
+    const bool has_choice = class_->kind != DECOMPOSE_LEADER_LOST &&
+                            class_->kind != DECOMPOSE_GROUP_LOST && class_->kind != DECOMPOSE_SHOCK;
+    return is_single && has_choice ? most_up(class_) : 1;
+}
+
+static bool is_same(const struct decompose_class *left, const struct decompose_class *right)
+{
+    return left->kind == right->kind && left->before == right->before &&
+           left->after == right->after && left->group == right->group;
 }
 
 static bool is_before(const struct decompose_class *left, const struct decompose_class *right)
 {
     if (left->kind != right->kind) {
         return left->kind < right->kind;
+    }
+    if (left->group != right->group) {
+        return left->group < right->group;
     }
     return left->before != right->before ? left->before > right->before
                                          : left->after > right->after;
@@ -101,6 +132,8 @@ struct collector {
     struct decompose_fleet *fleet;
     bool has_leader;
     bool is_full;
+    uint32_t group;  /* whose transitions are being added */
+    uint32_t needed; /* of that group */
 };
 
 /* So often a transition of this class more. */
@@ -108,7 +141,7 @@ static void add_rate(struct collector *collector, enum decompose_kind kind, uint
                      uint32_t after, double rate)
 {
     struct decompose_fleet *fleet = collector->fleet;
-    const struct decompose_class wanted = {kind, before, after, rate, 0};
+    const struct decompose_class wanted = {kind, before, after, rate, 0, collector->group};
     uint32_t at = 0;
     if (rate <= 0) {
         return;
@@ -134,7 +167,7 @@ static void add_rate(struct collector *collector, enum decompose_kind kind, uint
 static void on_move(void *context, uint32_t before, uint32_t after, int move, double rate)
 {
     struct collector *collector = context;
-    const uint32_t needed = collector->fleet->needed;
+    const uint32_t needed = collector->needed;
     const bool was_up = before >= needed;
     const bool is_up = after >= needed;
     if (before == after || (!was_up && !is_up)) {
@@ -163,12 +196,11 @@ static void on_move(void *context, uint32_t before, uint32_t after, int move, do
 /* ------------------------------------------------------------------------- the fleet by itself */
 
 /* Machines that have nothing to do with each other: by renewal theory the rates, too, depend on
- * means only. */
-static void independent(const struct spec_fleet *spec, struct collector *collector)
+ * means only. `share` is the fraction of the time in which their transitions count. */
+static void independent(uint32_t machines, double life, double repair, double share,
+                        struct collector *collector)
 {
-    const uint32_t machines = spec->machines;
-    const double life = (double)dist_mean(&spec->life);
-    const double cycle = life + (double)dist_mean(&spec->repair);
+    const double cycle = life + repair;
     const double up = life / cycle;
     const double cycle_h = cycle / 3.6e12;
     for (uint32_t before = machines; before > 0; before--) {
@@ -179,11 +211,29 @@ static void independent(const struct spec_fleet *spec, struct collector *collect
         for (uint32_t k = before; k < machines; k++) {
             pmf *= 1 - up;
         }
-        const double rate = machines * pmf / cycle_h;
+        const double rate = share * machines * pmf / cycle_h;
         on_move(collector, before, before - 1, FLEET_MOVE_MACHINE, rate);
         on_move(collector, before - 1, before, FLEET_MOVE_REPAIR, rate);
     }
-    collector->fleet->down = fleet_binomial(machines, collector->fleet->needed, 1 - up);
+}
+
+/* A transition of one group counts only while all other groups have their quorums. */
+static void add_node_group(const struct spec_node_group *group, struct collector *collector)
+{
+    struct decompose_fleet *out = collector->fleet;
+    const double down = estimate_node_group(group).unavailability;
+    for (uint32_t i = 0; i < out->class_count; i++) {
+        out->classes[i].rate *= 1 - down;
+        out->classes[i].rate_error *= 1 - down;
+    }
+    out->outages_per_h *= 1 - down;
+    collector->has_leader = false; /* its nodes fail in turn, whatever their roles */
+    collector->group = group->group;
+    collector->needed = group->needed;
+    independent(group->nodes, (double)group->mttf_ns, (double)group->mttr_ns, 1 - out->down,
+                collector);
+    out->down += down * (1 - out->down);
+    out->down_error *= 1 - down;
 }
 
 static int move_of(const struct fleet *fleet, uint64_t broken, uint32_t dark)
@@ -283,9 +333,9 @@ static bool has_all(const struct collector *collector, struct err *err)
 bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_leader,
                      uint64_t seed, struct decompose_fleet *out, struct err *err)
 {
-    struct collector collector = {out, has_leader, false};
-    struct fleet_model model;
     ASSERT(service < spec->service_count);
+    struct collector collector = {out, has_leader, false, 0, spec->services[service].needed};
+    struct fleet_model model;
     *out = (struct decompose_fleet){.machines = spec->machines,
                                     .needed = spec->services[service].needed};
     if (spec->correlation > 0) {
@@ -301,7 +351,10 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
     if (spec->each != NULL) {
         out->down = fleet_product_moves(&bare, out->needed, on_move, &collector).unavailability;
     } else if (is_independent(spec)) {
-        independent(&bare, &collector);
+        const double life = (double)dist_mean(&spec->life);
+        const double repair = (double)dist_mean(&spec->repair);
+        independent(spec->machines, life, repair, 1, &collector);
+        out->down = fleet_binomial(spec->machines, out->needed, 1 - life / (life + repair));
     } else if (estimate_has_chain(spec)) {
         if (!estimate_model(&bare, 0, &model, err) ||
             !fleet_exact_moves(&model, on_move, &collector, &out->down, err)) {
@@ -309,6 +362,9 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
         }
     } else if (!simulated(&bare, 0, seed, &collector, err)) {
         return false;
+    }
+    for (uint32_t i = 0; i < spec->node_group_count; i++) {
+        add_node_group(&spec->node_groups[i], &collector);
     }
     return has_all(&collector, err);
 }
@@ -328,11 +384,11 @@ static void add_fleet(struct collector *collector, const struct decompose_fleet 
     out->outages_per_h += one->outages_per_h * weight;
     for (uint32_t i = 0; i < one->class_count; i++) {
         const struct decompose_class *class_ = &one->classes[i];
+        collector->group = class_->group;
         add_rate(collector, class_->kind, class_->before, class_->after, class_->rate * weight);
         for (uint32_t k = 0; k < out->class_count; k++) {
             struct decompose_class *own = &out->classes[k];
-            if (own->kind == class_->kind && own->before == class_->before &&
-                own->after == class_->after) {
+            if (is_same(own, class_)) {
                 own->rate_error = hypot(own->rate_error, class_->rate_error * weight);
             }
         }
@@ -348,7 +404,7 @@ bool decompose_fleet_mean(const struct spec_fleet *spec, uint32_t service, bool 
         return decompose_fleet(spec, service, has_leader, seeds[0], out, err);
     }
     struct decompose_fleet *one = calloc(1, sizeof(*one));
-    struct collector collector = {out, has_leader, false};
+    struct collector collector = {.fleet = out, .has_leader = has_leader};
     ASSERT(one != NULL);
     *out = (struct decompose_fleet){.machines = spec->machines,
                                     .needed = spec->services[service].needed};
@@ -439,9 +495,7 @@ void decompose_translate(const struct decompose_fleet *from, const struct decomp
     for (uint32_t i = 0; i < to->class_count; i++) {
         out[i] = (struct decompose_sums){0};
         for (uint32_t k = 0; k < from->class_count; k++) {
-            if (from->classes[k].kind == to->classes[i].kind &&
-                from->classes[k].before == to->classes[i].before &&
-                from->classes[k].after == to->classes[i].after) {
+            if (is_same(&from->classes[k], &to->classes[i])) {
                 out[i] = sums[k];
             }
         }
@@ -491,24 +545,6 @@ static double steady_variance(const struct decompose_steady *steady)
     return fmax(squares, 0) * n / (n - 1) / (steady->hours * steady->hours);
 }
 
-/* The largest share that one episode of a class in which all were alike stands for. */
-static void find_unseen(const struct decompose_fleet *fleet, const struct decompose_sums *sums,
-                        double window_h, struct decompose_estimate *out)
-{
-    double longest = 0;
-    double most = 0;
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        longest = fmax(longest, sums[i].count > 0 ? sums[i].outage_h / (double)sums[i].count : 0);
-    }
-    for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const bool is_alike = sums[i].count >= EPISODES_MIN && variance_of(&sums[i]) <= 0;
-        const double share = is_alike ? fleet->classes[i].rate / (double)sums[i].count : 0;
-        out->alike = share > most ? i : out->alike;
-        most = fmax(most, share);
-    }
-    out->unseen = most * (longest > 0 ? longest : window_h);
-}
-
 void decompose_combine(const struct decompose_fleet *fleet, const struct decompose_sums *sums,
                        const struct decompose_steady *steady, double window_h,
                        struct decompose_estimate *out)
@@ -522,7 +558,6 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
     out->steady = missed * (1 - fleet->down);
     out->unavailability = fleet->down + out->steady;
     out->outages_per_h = fleet->outages_per_h;
-    find_unseen(fleet, sums, window_h, out);
     for (uint32_t i = 0; i < fleet->class_count; i++) {
         const struct decompose_class *one = &fleet->classes[i];
         const double n = (double)sums[i].count;
@@ -557,6 +592,7 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
     add_variance(&variance, of_fleet, fleet->down_freedom > 0 ? fleet->down_freedom : INFINITY);
     out->unknown = is_unbounded ? 1 : out->unknown;
     out->fleet_error = sqrt(of_fleet);
+    out->steady_error = fabs(weight) * sqrt(steady_variance(steady));
     out->error = sqrt(variance.sum);
     out->quartic = variance.quartic;
     out->freedom = out->quartic > 0 ? variance.sum * variance.sum / out->quartic : INFINITY;
@@ -612,54 +648,71 @@ bool decompose_matters(const struct decompose_fleet *fleet, uint32_t index)
     return fleet->classes[index].rate >= MATTERS_SHARE * all;
 }
 
-/* Shares `count` out in proportion to weights, of which one at least is above nothing. */
-static void deal(const double *weights, uint32_t classes, uint64_t count, uint32_t *allocation)
+uint32_t decompose_episodes_min(const struct decompose_fleet *fleet, uint32_t index)
 {
-    uint64_t shares[DECOMPOSE_CLASSES_MAX];
-    double largest = 0;
-    uint64_t total = 0;
-    for (uint32_t i = 0; i < classes; i++) {
-        largest = fmax(largest, weights[i]);
+    const struct decompose_class *own = &fleet->classes[index];
+    uint32_t round = decompose_round_size(own);
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        if (fleet->classes[i].group == own->group && most_up(&fleet->classes[i]) > most_up(own)) {
+            round = 1;
+        }
     }
-    for (uint32_t i = 0; i < classes; i++) {
-        shares[i] = (uint64_t)(weights[i] / largest * 0x1p32);
-        total += shares[i];
+    return !decompose_matters(fleet, index) ? 0 : round > EPISODES_MIN ? round : EPISODES_MIN;
+}
+
+/* The relative size of the outages of a class. */
+static double outage_weight(const struct decompose_class *class_,
+                            const struct decompose_sums *pilot)
+{
+    if (pilot != NULL) {
+        return pilot->count > 0 ? sqrt(pilot->outage2_h2 / (double)pilot->count) : 0;
     }
-    uint64_t before = 0; /* shares are cut from one line, so that they add up */
-    for (uint32_t i = 0; i < classes; i++) {
-        const uint64_t after = before + shares[i];
-        allocation[i] += (uint32_t)((unsigned __int128)count * after / total -
-                                    (unsigned __int128)count * before / total);
-        before = after;
+    return class_->kind != DECOMPOSE_FOLLOWER_LOST && class_->kind != DECOMPOSE_MACHINE_BACK ? 1
+                                                                                             : 0;
+}
+
+static void find_shares(const struct decompose_fleet *fleet, const struct decompose_sums *pilot,
+                        double by_outage, double *shares)
+{
+    double rates = 0;
+    double outages = 0;
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        const struct decompose_class *class_ = &fleet->classes[i];
+        shares[i] = class_->rate * outage_weight(class_, pilot == NULL ? NULL : &pilot[i]);
+        rates += class_->rate;
+        outages += shares[i];
     }
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        const double by_rate = fleet->classes[i].rate / rates;
+        shares[i] = BY_RATE * by_rate + by_outage * (outages > 0 ? shares[i] / outages : by_rate);
+    }
+}
+
+void decompose_least_shares(const struct decompose_fleet *fleet, bool has_pilot, double *shares)
+{
+    find_shares(fleet, NULL, has_pilot ? 0 : 1 - BY_RATE, shares);
 }
 
 void decompose_allocate(const struct decompose_fleet *fleet, const struct decompose_sums *pilot,
                         uint32_t count, uint32_t *allocation)
 {
-    double varied[DECOMPOSE_CLASSES_MAX];
-    double alike[DECOMPOSE_CLASSES_MAX];
-    bool has_varied = false;
-    bool has_alike = false;
+    double shares[DECOMPOSE_CLASSES_MAX];
     uint32_t given = 0;
+    find_shares(fleet, pilot, 1 - BY_RATE, shares);
     for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const double variance =
-            pilot != NULL ? variance_of(&pilot[i]) : 1 / fleet->classes[i].rate;
-        const bool is_known = decompose_matters(fleet, i) && !isnan(variance);
-        varied[i] = is_known ? fleet->classes[i].rate * sqrt(variance) : 0;
-        alike[i] = is_known && variance <= 0 ? fleet->classes[i].rate : 0;
-        has_varied |= varied[i] > 0;
-        has_alike |= alike[i] > 0;
-        allocation[i] = decompose_matters(fleet, i) ? EPISODES_MIN : 0;
+        allocation[i] = decompose_episodes_min(fleet, i);
         given += allocation[i];
     }
-    const uint64_t rest = count > given ? count - given : 0;
-    const uint64_t of_alike = !has_alike ? 0 : has_varied ? rest / 2 : rest;
-    if (has_alike) {
-        deal(alike, fleet->class_count, of_alike, allocation);
-    }
-    if (has_varied) {
-        deal(varied, fleet->class_count, rest - of_alike, allocation);
+    /* Each further episode goes to the class that is furthest behind its share. */
+    for (; given > 0 && given < count; given++) {
+        uint32_t next = 0;
+        double most = 0;
+        for (uint32_t i = 0; i < fleet->class_count; i++) {
+            const double need = allocation[i] > 0 ? shares[i] / allocation[i] : 0;
+            next = need > most ? i : next;
+            most = fmax(most, need);
+        }
+        allocation[next]++;
     }
 }
 
@@ -676,7 +729,6 @@ void decompose_deliver(const struct decompose_estimate *estimate, struct estimat
     sums->cross = estimate->quartic;
     sums->outages = estimate->outages_per_h;
     sums->hits = estimate->episodes;
-    sums->weights = estimate->unseen;
     sums->weight_max = estimate->unknown;
 }
 

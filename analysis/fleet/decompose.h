@@ -12,9 +12,9 @@
  * nothing happens at all is a term of its own. It holds while transitions are rare compared with
  * outages: a second transition within an outage is taken as if it came alone.
  *
- * The variance is that of the means, sum of rate^2 Var / M (delta method), with the degrees of
- * freedom of Satterthwaite (Biometrics Bulletin 2, 1946); episodes go where they narrow it most
- * (Neyman, JRSS 97, 1934), and where nothing has been seen yet. Hours throughout. */
+ * precision.h has the confidence interval. The standard error here (delta method, with the degrees
+ * of freedom of Satterthwaite, Biometrics Bulletin 2, 1946) serves validations and the advice on
+ * the number of episodes. Hours throughout. */
 #ifndef SQUALL_ANALYSIS_DECOMPOSE_H
 #define SQUALL_ANALYSIS_DECOMPOSE_H
 
@@ -52,6 +52,7 @@ struct decompose_class {
     uint32_t after;
     double rate;       /* per hour, over all time */
     double rate_error; /* standard error of it; 0: exact */
+    uint32_t group;    /* index of the system's group whose nodes are counted */
 };
 
 /* The fleet by itself. */
@@ -82,15 +83,18 @@ bool decompose_fleet_mean(const struct spec_fleet *fleet, uint32_t service, bool
 /* The same fleet with the rates at which the decomposition is checked. */
 struct spec_fleet decompose_accelerated(const struct spec_fleet *fleet);
 
-/* "leader-lost:5-4". */
+/* "leader-lost:5-4" in the first group, "quorum-lost:1-0@2" in the second. */
 void decompose_class_name(const struct decompose_class *class_, char name[DECOMPOSE_NAME_SIZE]);
 /* False: it is none. The rate is 0. */
 bool decompose_class_parse(const char *name, struct decompose_class *class_);
 /* "leader-lost". */
 const char *decompose_kind_name(enum decompose_kind kind);
-/* Was the quorum there before, and is it after? */
+/* Was the quorum there before, and is it after? `needed` is that of the first group. */
 bool decompose_was_up(const struct decompose_class *class_, uint32_t needed);
 bool decompose_is_up(const struct decompose_class *class_, uint32_t needed);
+/* The number of consecutive episodes in which each candidate node has one turn; 1: the class has
+ * no choice of a single node. */
+uint32_t decompose_round_size(const struct decompose_class *class_);
 
 /* What came of one. */
 struct decompose_episode {
@@ -150,8 +154,7 @@ struct decompose_estimate {
     double unknown;     /* at most so much more, for classes without a finished episode, when each
                            outage lasted for the window; 1 if an outage was not observed to its end,
                            or a class was missed */
-    double unseen;      /* what identical episodes may hide; see decompose_combine */
-    uint32_t alike;     /* the class that may hide it */
+    double steady_error; /* standard error of `steady` */
     double outages_per_h;
     uint64_t episodes;
     uint64_t hits;
@@ -161,13 +164,7 @@ struct decompose_estimate {
 };
 /* `sums`: one for each class. `window_h`: how long an episode is watched.
  *
- * Episodes that are all alike have no variance, which does not mean that the next one cannot be
- * another. When N_c episodes of each of some classes c were alike, a share p_c of others has a
- * chance of exp(-sum N_c p_c) to stay unseen, so with confidence 1 - a the sum of N_c p_c is at
- * most -ln a (3 for 95 %: the rule of three), and what they cost at most -ln a times the largest
- * rate_c X / N_c: `unseen`, without the -ln a. X, what one of them costs, is the longest outage
- * that was seen in any episode, or the window when there was none (an assumption: classes have
- * outages of one order). It goes to the upper end alone. Where most episodes of a class saw
+ * Where most episodes of a class saw
  * nothing, and k did see something, the variance of the class has 2 k degrees of freedom at most:
  * it is known as well as k is, and a count has a relative variance of 1 / k, as chi-square has with
  * 2 k. So for what clients miss while nothing happens, too; when they missed nothing then, it is
@@ -198,20 +195,23 @@ void decompose_translate(const struct decompose_fleet *from, const struct decomp
 double decompose_coincidence(const struct spec_fleet *spec, const struct decompose_fleet *fleet,
                              const struct decompose_sums *sums);
 
-/* Shares `count` episodes out: two for every class that matters (the others get none); of the rest
- * one half in proportion to rate times standard deviation of the pilot, which makes the variance
- * small, and one half to classes of which all episodes of the pilot were alike, in proportion to
- * their rates, which makes `unseen` small; all of it to one of the two when there is no other. The
- * sum is `count`, or more when that is less than two for each. If `pilot` is NULL, the rest is
- * shared in proportion to the square roots of the rates, a compromise between both aims. */
+/* Distributes `count` episodes, or more if the classes' minimums require it. Two thirds follow the
+ * rates, which narrows the allowance for outages that no episode shows. One third goes to the
+ * classes with outages: in proportion to rate times root mean square outage in the pilot, or by
+ * their kind if `pilot` is NULL. */
 void decompose_allocate(const struct decompose_fleet *fleet, const struct decompose_sums *pilot,
                         uint32_t count, uint32_t *allocation);
+/* Fills `shares` with the fraction of the episodes that each class gets, whatever a pilot finds. */
+void decompose_least_shares(const struct decompose_fleet *fleet, bool has_pilot, double *shares);
+/* 0 if the class does not matter. A class that starts or ends with all nodes of its group up gets a
+ * whole round. */
+uint32_t decompose_episodes_min(const struct decompose_fleet *fleet, uint32_t index);
 /* Is it at least one in a million transitions? */
 bool decompose_matters(const struct decompose_fleet *fleet, uint32_t index);
 
 /* As one replication for the results file: replications of the same campaign have the same
- * allocation, so the mean of theirs is that of all episodes. `weights` is `unseen`, `weight_max`
- * is `unknown`, `cross` the quartic. */
+ * allocation, so the mean of theirs is that of all episodes. `weight_max` is
+ * `unknown`, `cross` the quartic. */
 void decompose_deliver(const struct decompose_estimate *estimate, struct estimate_sums *sums);
 /* True if these are the sums of a decomposition that has no upper bound (see `unknown`). */
 bool decompose_is_lower_bound(const struct estimate_sums *sums);

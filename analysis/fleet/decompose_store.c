@@ -11,6 +11,7 @@
 #include "analysis/fleet/episode.h"
 #include "analysis/fleet/estimators.h"
 #include "sim/base/base.h"
+#include "sim/base/vec.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -29,6 +30,7 @@ struct loader {
     uint64_t seeds[SEEDS_MAX]; /* the first ones */
     uint32_t seed_count;
     uint64_t rows;
+    struct vec samples[DECOMPOSE_CLASSES_MAX]; /* struct stratum_sample, of each class */
 };
 
 static bool look_for_leader(void *context, const struct results_row *row)
@@ -71,6 +73,11 @@ static bool on_row(void *context, const struct results_row *row)
     if (sums == NULL) {
         return true;
     }
+    const ptrdiff_t index = sums - report->sums;
+    const struct stratum_sample sample = {
+        has_struck && is_settled ? (double)values[4].integer / 3.6e12 : (double)NAN,
+        values[1].integer % decompose_round_size(&report->fleet.classes[index]) != 0};
+    vec_append(&loader->samples[index], &sample);
     if (!has_struck) {
         sums->idle++;
         return true;
@@ -83,6 +90,7 @@ static bool on_row(void *context, const struct results_row *row)
         .is_recovered = is_recovered,
     };
     decompose_add(sums, &episode);
+    report->longest_h = fmax(report->longest_h, fmax(episode.outage_h, episode.recovery_h));
     decompose_add_steady(&report->steady, (double)values[6].integer / 3.6e12,
                          (double)values[7].integer / 3.6e12);
     struct decompose_stuck *finding = NULL;
@@ -123,9 +131,39 @@ static void sum_up(struct decompose_report *report)
     }
 }
 
-bool decompose_load(struct results *results, int64_t cell_id, const struct spec_fleet *fleet,
-                    struct decompose_report *report, struct err *err)
+/* The order of the seeds does not depend on how the runs were scheduled or merged. */
+static bool load_episodes(struct results *results, int64_t cell_id, const struct run_spec *spec,
+                          struct arena *arena, struct loader *loader, struct err *err)
 {
+    struct decompose_report *report = loader->report;
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        vec_init(&loader->samples[i], sizeof(struct stratum_sample), UINT32_MAX);
+    }
+    const bool is_fine = results_query_id(
+        results,
+        "SELECT class, number, struck, recovered, outage_ns, e.up_ns, steady_ns, "
+        "steady_down_ns, seed, e.recovery_ns FROM episode e JOIN run USING(run_id) WHERE "
+        "cell_id=CAST(?1 AS INTEGER) ORDER BY seed, ord",
+        cell_id, on_row, loader, err);
+    for (uint32_t i = 0; i < report->fleet.class_count; i++) {
+        struct vec *samples = &loader->samples[i];
+        const struct episode_limits limits = episode_limits_of(spec, &report->fleet.classes[i]);
+        report->strata[i] = (struct stratum){
+            .weight = report->fleet.classes[i].rate,
+            .min = (double)limits.outage_ns_min / 3.6e12,
+            .max = (double)limits.outage_ns_max / 3.6e12,
+            .samples =
+                arena_memdup(arena, samples->items, samples->count * sizeof(struct stratum_sample)),
+            .count = samples->count};
+        vec_release(samples);
+    }
+    return is_fine;
+}
+
+bool decompose_load(struct results *results, int64_t cell_id, const struct run_spec *spec,
+                    struct arena *arena, struct decompose_report *report, struct err *err)
+{
+    const struct spec_fleet *fleet = &spec->fleet;
     struct loader loader = {.report = report};
     int64_t has_table = 0;
     memset(report, 0, sizeof(*report));
@@ -134,7 +172,8 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct spec_
         has_table == 0 ||
         !results_query_id(
             results,
-            "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%'), count(*) FROM "
+            "SELECT count(*) FILTER (WHERE class LIKE 'machine-lost:%' AND class NOT LIKE '%@%'), "
+            "count(*) FROM "
             "episode JOIN run USING(run_id) WHERE cell_id=CAST(?1 AS INTEGER)",
             cell_id, look_for_leader, &loader, err) ||
         loader.rows == 0 ||
@@ -144,12 +183,7 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct spec_
                           cell_id, on_seed, &loader, err) ||
         !decompose_fleet_mean(fleet, 0, report->has_leader, loader.seeds, loader.seed_count,
                               &report->fleet, err) ||
-        !results_query_id(
-            results,
-            "SELECT class, number, struck, recovered, outage_ns, e.up_ns, steady_ns, "
-            "steady_down_ns, seed, e.recovery_ns FROM episode e JOIN run USING(run_id) WHERE "
-            "cell_id=CAST(?1 AS INTEGER) ORDER BY run_id, ord",
-            cell_id, on_row, &loader, err)) {
+        !load_episodes(results, cell_id, spec, arena, &loader, err)) {
         return false;
     }
     decompose_combine(&report->fleet, report->sums, &report->steady,
@@ -281,7 +315,6 @@ bool decompose_validation(const struct spec_fleet *spec, const struct decompose_
         validation->seen_half = half;
         validation->controlled_half = half_of(&validation->controlled);
         validation->said_half = half_of(&validation->said);
-        validation->said.interval.high -= estimate_hidden(summed, confidence);
     }
     free(fast);
     return true;

@@ -6,7 +6,9 @@
 #define SQUALL_ANALYSIS_DECOMPOSE_STORE_H
 
 #include "analysis/fleet/decompose.h"
+#include "analysis/fleet/stratified.h"
 #include "analysis/results/results.h"
+#include "sim/base/arena.h"
 
 #define DECOMPOSE_STUCK_MAX 16
 
@@ -28,6 +30,8 @@ struct decompose_part {
 struct decompose_report {
     struct decompose_fleet fleet;
     struct decompose_sums sums[DECOMPOSE_CLASSES_MAX];
+    struct stratum strata[DECOMPOSE_CLASSES_MAX]; /* the outages of each class, in hours */
+    double longest_h;                             /* outage or recovery */
     struct decompose_steady steady;
     struct decompose_estimate estimate;
     struct decompose_part parts[DECOMPOSE_KIND_COUNT]; /* those that happen, in order of kind */
@@ -39,9 +43,10 @@ struct decompose_report {
     bool has_leader;
 };
 
-/* False with ERR_NONE in `err`, which must be so at the call: the cell has no episodes. */
-bool decompose_load(struct results *results, int64_t cell_id, const struct spec_fleet *fleet,
-                    struct decompose_report *report, struct err *err);
+/* False with ERR_NONE in `err`, which must be so at the call: the cell has no episodes. The samples
+ * of the strata are allocated in the arena. */
+bool decompose_load(struct results *results, int64_t cell_id, const struct run_spec *spec,
+                    struct arena *arena, struct decompose_report *report, struct err *err);
 
 /* What runs with accelerated faults say to the decomposition (episode.h), in three tests.
  *
@@ -52,8 +57,7 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct spec_
  *      - `coincidence`, what the sum is known to be wrong by at rates like these, derived from how
  *        often transitions come together (decompose_coincidence), not from the difference;
  *      - where clients saw more: what classes without a finished episode may cost.
- *    What identical episodes may hide (decompose_estimate.unseen) is not allowed for: that clients
- *    saw what no episode has shown is a disagreement.
+ *    An outage that clients saw and no episode has shown is a disagreement.
  * 2. What clients saw, as it is, likewise. Whether the few long repairs of a run were many or few
  *    makes nearly all of its variance, and a run with few of them has a small variance of its own;
  *    so that part is that of the fleet by itself, over many cycles, and not that of the sample

@@ -5,7 +5,8 @@
  *
  * Who is down is drawn evenly, which is right for machines that are alike to the code, however long
  * they live; of a group that is lost,
- * so many members are up as the class says.
+ * so many members are up as the class says. A single machine that fails or returns is drawn without
+ * replacement, so that a round of episodes covers all machines.
  *
  * Not here: how long a machine was down before it is back. In the fleet it is an hour, here it is
  * `settle`, so what it has missed is less. */
@@ -76,16 +77,36 @@ static bool is_about_group(const struct spec_fleet *fleet, const struct decompos
     for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
         are_struck = are_struck || fleet->groups[k].shock_share > 0;
     }
-    return fleet->groups[0].count > 0 && (class_->kind != DECOMPOSE_SHOCK || are_struck) &&
+    return class_->group == 0 && fleet->groups[0].count > 0 &&
+           (class_->kind != DECOMPOSE_SHOCK || are_struck) &&
            (class_->kind == DECOMPOSE_GROUP_LOST || moving_of(class_) > 1);
+}
+
+/* 0: the group never fails. */
+static uint32_t machines_of(const struct spec_fleet *fleet, const struct decompose_class *class_)
+{
+    const struct spec_node_group *group = spec_find_node_group(fleet, class_->group);
+    return class_->group == 0 ? fleet->machines : group != NULL ? group->nodes : 0;
 }
 
 bool episode_is_possible(const struct run_spec *spec, const struct decompose_class *class_)
 {
-    const struct spec_fleet *fleet = &spec->fleet;
-    const uint32_t more = class_->before > class_->after ? class_->before : class_->after;
-    return class_->before <= fleet->machines && class_->after <= fleet->machines &&
-           class_->before != class_->after && more >= 1;
+    const uint32_t machines = machines_of(&spec->fleet, class_);
+    return class_->before <= machines && class_->after <= machines &&
+           class_->before != class_->after;
+}
+
+/* The member of `mask` whose turn it is. Each round has its own random order. */
+static uint64_t take_turn(uint64_t class_key, uint32_t number, uint64_t mask)
+{
+    const uint32_t size = (uint32_t)__builtin_popcountll(mask);
+    struct rng order = rng_keyed(hash_mix(class_key, number / size), 0, 0, hash_text("order"));
+    uint64_t one = 0;
+    for (uint32_t turn = 0; turn <= number % size; turn++) {
+        mask &= ~one;
+        one = choose(&order, mask, 1);
+    }
+    return one;
 }
 
 void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_t seed,
@@ -97,13 +118,15 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     decompose_class_name(class_, name);
     const uint64_t root = hash_mix(stage == EPISODE_PILOT ? 0 : seed,
                                    hash_text(stage == EPISODE_PILOT ? "pilot" : "episode"));
-    const uint64_t key = hash_mix(hash_mix(root, hash_text(name)), number);
+    const uint64_t class_key = hash_mix(root, hash_text(name));
+    const uint64_t key = hash_mix(class_key, number);
     struct rng when = rng_keyed(key, 0, 0, hash_text("when"));
     struct rng who = rng_keyed(key, 0, 0, hash_text("who"));
-    const uint64_t all = fleet->machines == 64 ? UINT64_MAX : bit(fleet->machines) - 1;
+    const uint32_t machines = machines_of(fleet, class_);
+    const uint64_t all = machines == 64 ? UINT64_MAX : bit(machines) - 1;
     const uint32_t moving = moving_of(class_);
     const uint32_t more = class_->before > class_->after ? class_->before : class_->after;
-    const uint32_t others = fleet->machines - more; /* down before and after */
+    const uint32_t others = machines - more; /* down before and after */
     const uint64_t group =
         is_about_group(fleet, class_) ? choose_group(fleet, &who, moving, others) : 0;
     const uint64_t chosen = group != 0 ? choose(&who, group, moving) : 0;
@@ -116,9 +139,11 @@ void episode_plan(const struct run_spec *spec, enum episode_stage stage, uint64_
     episode->down |= choose(&who, all & ~group & ~episode->down,
                             others - (uint32_t)__builtin_popcountll(episode->down));
     const uint64_t rest = group != 0 ? chosen : all & ~episode->down;
+    const uint64_t turn = decompose_round_size(class_) > 1 ? take_turn(class_key, number, rest) : 0;
     if (class_->after > class_->before) {
-        episode->back = choose(&who, rest, moving);
+        episode->back = turn != 0 ? turn : choose(&who, rest, moving);
     } else {
+        episode->preferred = turn;
         episode->lost = rest;
         episode->lost_count = moving;
     }
@@ -135,6 +160,13 @@ static int64_t patience(const struct run_spec *spec)
         longest_ns = deadline_ns > longest_ns ? deadline_ns : longest_ns;
     }
     return longest_ns < PATIENCE_MAX_NS ? longest_ns : PATIENCE_MAX_NS;
+}
+
+/* How long before the transition an operation may start and still fail because of it. */
+static int64_t lead_of(const struct run_spec *spec)
+{
+    const int64_t half_ns = spec->fleet.episodes.settle_ns / 2;
+    return patience(spec) < half_ns ? patience(spec) : half_ns;
 }
 
 /* A load that lasts to the end of the scenario lasts to the end of an episode. */
@@ -181,10 +213,19 @@ static void derive(const struct run_spec *spec, int64_t limit_ns, struct arena *
     keep_faults(spec, arena, derived);
 }
 
-static void add_loss(struct run_spec *derived, const char *name, uint64_t nodes, int64_t at_ns,
-                     int64_t duration_ns)
+static struct node_set nodes_of(const struct spec_group *group, uint64_t machines)
 {
-    if (nodes == 0) {
+    struct node_set nodes = {{0}};
+    for (; machines != 0; machines &= machines - 1) {
+        node_set_add(&nodes, group->first + (uint32_t)__builtin_ctzll(machines));
+    }
+    return nodes;
+}
+
+static void add_loss(struct run_spec *derived, const char *name, struct node_set nodes,
+                     int64_t at_ns, int64_t duration_ns)
+{
+    if (node_set_is_empty(&nodes)) {
         return;
     }
     derived->faults[derived->fault_count++] = (struct spec_fault){
@@ -192,7 +233,7 @@ static void add_loss(struct run_spec *derived, const char *name, uint64_t nodes,
         .kind = SPEC_NODE_CHAOS,
         .action = SPEC_ACTION_POWER_LOSS,
         .mode = SPEC_MODE_ALL,
-        .selector = {.nodes = {{nodes}}, .role = SQ_ROLE_NONE},
+        .selector = {.nodes = nodes, .role = SQ_ROLE_NONE},
         .has_at = true,
         .at_ns = at_ns,
         .duration = {.kind = DIST_CONSTANT, .a = duration_ns},
@@ -204,17 +245,22 @@ void episode_derive(const struct run_spec *spec, const struct episode *episode, 
                     struct run_spec *derived)
 {
     const struct spec_episodes *asked = &spec->fleet.episodes;
+    const struct spec_group *group = &spec->groups[episode->class_.group];
     derive(spec, episode->at_ns + asked->window_ns + patience(spec), arena, derived);
-    add_loss(derived, "episode.down", episode->down, spec->warmup_ns, INT64_MAX);
-    add_loss(derived, TRANSITION_BACK, episode->back, spec->warmup_ns,
+    add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns, INT64_MAX);
+    add_loss(derived, TRANSITION_BACK, nodes_of(group, episode->back), spec->warmup_ns,
              episode->at_ns - spec->warmup_ns);
-    add_loss(derived, TRANSITION_LOST, episode->lost, episode->at_ns, INT64_MAX);
+    add_loss(derived, TRANSITION_LOST, nodes_of(group, episode->lost), episode->at_ns, INT64_MAX);
     if (episode->lost == 0) {
         return;
     }
     struct spec_fault *lost = &derived->faults[derived->fault_count - 1];
     lost->mode = SPEC_MODE_FIXED;
     lost->mode_value = episode->lost_count;
+    if (episode->preferred != 0) {
+        lost->has_preferred = true;
+        lost->preferred = group->first + (uint32_t)__builtin_ctzll(episode->preferred);
+    }
     if (episode->class_.kind == DECOMPOSE_LEADER_LOST) {
         lost->selector.role = SQ_ROLE_LEADER;
     } else if (episode->class_.kind == DECOMPOSE_FOLLOWER_LOST) {
@@ -251,6 +297,16 @@ static bool is_served(const struct run_spec *spec, const struct client_view *vie
                                  (unsigned __int128)spec->availability.success_min * last.asked;
 }
 
+struct episode_limits episode_limits_of(const struct run_spec *spec,
+                                        const struct decompose_class *class_)
+{
+    const uint32_t needed = spec->fleet.services[0].needed;
+    const int64_t window_ns = spec->fleet.episodes.window_ns;
+    const int64_t up_ns = (decompose_was_up(class_, needed) ? lead_of(spec) : 0) +
+                          (decompose_is_up(class_, needed) ? window_ns : 0);
+    return (struct episode_limits){up_ns - lead_of(spec) - window_ns, up_ns};
+}
+
 void episode_judge(const struct run_spec *spec, const struct episode *episode,
                    const struct run_result *run, const struct client_view *view,
                    struct result_episode *row)
@@ -272,8 +328,7 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     if (!row->has_struck) {
         return;
     }
-    const int64_t half_ns = asked->settle_ns / 2;
-    const int64_t before_ns = patience(spec) < half_ns ? patience(spec) : half_ns;
+    const int64_t before_ns = lead_of(spec);
     const int64_t from_ns = row->at_ns - before_ns;
     const int64_t until_ns = episode->at_ns + asked->window_ns > row->at_ns
                                  ? episode->at_ns + asked->window_ns
@@ -289,7 +344,7 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     if (is_up && row->is_settled && row->is_recovered) {
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }
-    if (was_up && episode->class_.before == spec->fleet.machines) {
+    if (was_up && episode->class_.before == machines_of(&spec->fleet, &episode->class_)) {
         row->steady_ns = from_ns - spec->warmup_ns; /* nothing was wrong up to here */
         row->steady_down_ns = client_view_span(view, spec->warmup_ns, from_ns).down_ns;
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Episode: seconds of the real system of a scenario around one transition of its fleet. The
- * machines are the nodes of the first group. All boot and warm up; those that are down already
+ * machines are the nodes of the class's group. All boot and warm up; those that are down already
  * before the transition lose their power at the end of the warm-up, at random; after `settle`, at a
  * random phase, the transition comes; the clients are watched for `window`. An episode is a derived
  * run_spec like any other, with a seed and streams of its own, so it has a digest and can be had
@@ -36,12 +36,13 @@ struct episode {
     uint32_t number;
     uint64_t seed; /* of the world */
     int64_t at_ns; /* the transition, if somebody can be struck then */
-    /* Masks of machines, which are the first nodes: down before and after; back at the transition;
-     * of whom some are lost. */
+    /* Masks of machines, which are the nodes of the group: down before and after; back at the
+     * transition; of whom some are lost. */
     uint64_t down;
     uint64_t back;
     uint64_t lost;
     uint32_t lost_count;
+    uint64_t preferred; /* the one to lose, unless it lacks the role; 0: any */
 };
 
 /* Seed of the worlds of the pilot is the same for all seeds of the campaign. The class must be
@@ -53,6 +54,13 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
  * what the code must never do is the business of the scenario's own run. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
+/* The range of `outage_ns` in the episodes of a class. */
+struct episode_limits {
+    int64_t outage_ns_min;
+    int64_t outage_ns_max;
+};
+struct episode_limits episode_limits_of(const struct run_spec *spec,
+                                        const struct decompose_class *class_);
 /* From the result of its run and the operations of the world. */
 void episode_judge(const struct run_spec *spec, const struct episode *episode,
                    const struct run_result *run, const struct client_view *view,

@@ -183,14 +183,6 @@ static struct estimate exact_of(const struct estimate_sums *sums)
                              .weight_share = NAN};
 }
 
-double estimate_hidden(const struct estimate_sums *sums, double confidence)
-{
-    const double n = (double)sums->count;
-    return sums->method == ESTIMATE_DECOMPOSE && sums->count > 0
-               ? -log(1 - confidence) * sums->weights / n / n
-               : 0;
-}
-
 /* Replications of one campaign have their episodes shared out alike: the mean of theirs is that of
  * all episodes; and each has a sample of the fleet of its own, where that is not exact. What
  * analysis/fleet/decompose.c puts where, decompose_deliver says. */
@@ -212,8 +204,7 @@ static struct estimate decomposed_of(const struct estimate_sums *sums, double co
                               .events = sums->events,
                               .simulated_h = sums->simulated_h};
     result.interval.low = fmax(0, result.unavailability - quantile * error);
-    const double high = result.unavailability + quantile * error + sums->weight_max +
-                        estimate_hidden(sums, confidence);
+    const double high = result.unavailability + quantile * error + sums->weight_max;
     result.interval.high = high > 1 ? 1 : high;
     result.half_width = quantile * error / result.unavailability;
     result.outage_h = result.unavailability / result.outages_per_h;

@@ -120,7 +120,19 @@ static bool correlated(const struct spec_fleet *fleet, uint32_t service, struct 
     return true;
 }
 
-bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, struct err *err)
+struct fleet_product estimate_node_group(const struct spec_node_group *group)
+{
+    const double cycle = (double)group->mttf_ns + (double)group->mttr_ns;
+    const double down = (double)group->mttr_ns / cycle;
+    if (group->needed == 0) {
+        return (struct fleet_product){0};
+    }
+    return (struct fleet_product){
+        .unavailability = fleet_binomial(group->nodes, group->needed, down),
+        .outages_per_h = binomial_rate(group->nodes, group->needed, down, cycle / NS_IN_AN_HOUR)};
+}
+
+static bool first_group(const struct spec_fleet *fleet, struct estimate_sums *sums, struct err *err)
 {
     for (uint32_t i = 0; i < fleet->service_count; i++) {
         if (fleet->correlation > 0) {
@@ -146,6 +158,24 @@ bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, 
         sums[i].unavailability = exact.unavailability;
         sums[i].outages_per_h = exact.outages_per_h;
         sums[i].mttf_h = exact.mttf_h;
+    }
+    return true;
+}
+
+bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, struct err *err)
+{
+    if (!first_group(fleet, sums, err)) {
+        return false;
+    }
+    for (uint32_t k = 0; k < fleet->node_group_count; k++) {
+        const struct fleet_product group = estimate_node_group(&fleet->node_groups[k]);
+        for (uint32_t i = 0; i < fleet->service_count; i++) {
+            const double up = 1 - sums[i].unavailability;
+            sums[i].outages_per_h =
+                sums[i].outages_per_h * (1 - group.unavailability) + group.outages_per_h * up;
+            sums[i].unavailability += group.unavailability * up;
+            sums[i].mttf_h = NAN;
+        }
     }
     return true;
 }

@@ -7,6 +7,7 @@
 
 #include "analysis/fleet/estimate.h"
 #include "analysis/fleet/fleet_exact.h"
+#include "analysis/fleet/fleet_product.h"
 #include "sim/base/err.h"
 #include "sim/fault/fleet.h"
 
@@ -43,5 +44,7 @@ bool estimate_restart(const struct spec_fleet *fleet, struct estimators_run *run
 
 /* Half-width of an interval in standard errors: Student's t. */
 double estimators_quantile_t(double confidence, double freedom);
+/* The unavailability and the outages of one further group by itself. */
+struct fleet_product estimate_node_group(const struct spec_node_group *group);
 
 #endif

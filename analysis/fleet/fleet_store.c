@@ -57,7 +57,7 @@ static void add_theory(const struct spec_fleet *fleet, uint32_t service,
     row->unavailability = sums.unavailability;
     row->outages_per_h = sums.outages_per_h;
     row->mttf_h = sums.mttf_h;
-    if (is_chain && states <= STATES_TRANSIENT_MAX) {
+    if (is_chain && states <= STATES_TRANSIENT_MAX && fleet->node_group_count == 0) {
         add_transient(&model, row);
     }
 }

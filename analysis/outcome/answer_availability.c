@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The answer of a campaign that estimates availability. With several services or variants, it is
- * about the one with the most downtime at the largest replica count, and then names the best. */
+ * The answer of a campaign that estimates availability. It starts with the largest difference
+ * between configurations. With several services or variants, it then describes the one with the
+ * most downtime at the largest replica count, and names the best. */
 #include "analysis/outcome/answer.h"
 
 #include "analysis/fleet/decompose.h"
@@ -10,7 +11,8 @@
 #include <math.h>
 #include <string.h>
 
-#define COUNTS_SAID 4 /* replica counts; of more, only the largest and the smallest are said */
+#define COUNTS_SAID  4 /* replica counts; of more, only the largest and the smallest are said */
+#define LIKENESS_MAX 3
 
 static double value_of(const struct outcome_downtime *row)
 {
@@ -102,6 +104,67 @@ static void say_smaller_counts(struct answering *answering, const struct outcome
     }
 }
 
+/* Two rows of different configurations. */
+struct contrast {
+    const struct outcome_downtime *worse;
+    const struct outcome_downtime *better;
+    uint32_t likeness;
+    double seconds;
+};
+
+static bool is_measured(const struct outcome_downtime *row)
+{
+    return !row->is_loss && !row->seconds.is_bound && !downtime_is_lower_bound(row);
+}
+
+/* A difference is easiest to explain within one service, and if only the replica count or only the
+ * variant changes. */
+static uint32_t likeness_of(const struct outcome_downtime *left,
+                            const struct outcome_downtime *right)
+{
+    const bool shares_one =
+        left->replicas == right->replicas || strcmp(left->variant, right->variant) == 0;
+    return (strcmp(left->service, right->service) == 0 ? 2u : 0u) + (shares_one ? 1u : 0u);
+}
+
+static struct contrast find_contrast(const struct outcome *outcome)
+{
+    struct contrast found = {0};
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *worse = &outcome->downtimes[i];
+        for (uint32_t k = 0; k < outcome->downtime_count && is_measured(worse); k++) {
+            const struct outcome_downtime *better = &outcome->downtimes[k];
+            const double seconds = worse->seconds.value - better->seconds.value;
+            if (!(seconds > 0) || worse->cell == better->cell || !is_measured(better) ||
+                (found.likeness == LIKENESS_MAX && seconds <= found.seconds)) {
+                continue;
+            }
+            const uint32_t likeness = likeness_of(worse, better);
+            if (likeness > found.likeness ||
+                (likeness == found.likeness && seconds > found.seconds)) {
+                found = (struct contrast){worse, better, likeness, seconds};
+            }
+        }
+    }
+    return found;
+}
+
+static void say_difference(struct answering *answering, bool has_services)
+{
+    struct arena *arena = answering->arena;
+    const struct contrast contrast = find_contrast(answering->outcome);
+    if (contrast.worse == NULL) {
+        return;
+    }
+    const bool is_certain = downtime_difference(contrast.worse, contrast.better).low > 0;
+    answer_say(answering, "The %sdifference is %s less downtime per year with %s than with %s%s",
+               answering->outcome->cell_count > 2 ? "largest " : "",
+               downtime_words(arena, contrast.seconds),
+               subject_of(arena, contrast.better, has_services),
+               subject_of(arena, contrast.worse, has_services),
+               is_certain ? "" : ", but its confidence interval includes 0");
+}
+
 static void say_downtime(struct answering *answering, const struct extremes *extremes)
 {
     struct arena *arena = answering->arena;
@@ -125,6 +188,23 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
     }
 }
 
+/* Does the scenario demand anything, apart from the checks that every run has? */
+static bool has_requirement(const struct answering *answering)
+{
+    const struct asked *asked = answering->judging->asked;
+    bool has_any = asked->baseline != NULL;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct run_spec *spec = asked->cells[i].spec;
+        has_any = has_any || spec->check_count > 0 || spec->metastability.is_asked;
+    }
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const enum outcome_kind kind = answering->outcome->claims[i].kind;
+        has_any = has_any || kind == OUTCOME_THRESHOLD || kind == OUTCOME_EXPECTATION ||
+                  kind == OUTCOME_DECOMPOSITION;
+    }
+    return has_any;
+}
+
 bool answer_availability(struct answering *answering)
 {
     if (answering->outcome->downtime_count == 0) {
@@ -132,8 +212,18 @@ bool answer_availability(struct answering *answering)
     }
     const struct extremes extremes = find_extremes(answering->outcome);
     answer_about(answering, OUTCOME_ASKS_AVAILABILITY, extremes.worst->cell, NULL);
+    if (answering->outcome->status == EXIT_HELD && !has_requirement(answering)) {
+        answering->answer.is_only_estimate = true;
+        answering->answer.remark = "no threshold or check was set";
+    }
     if (!extremes.worst->is_loss) {
+        const char *spared = downtime_spared_groups(
+            answering->arena, answering->judging->asked->cells[extremes.worst->cell].spec);
+        say_difference(answering, extremes.has_services);
         say_downtime(answering, &extremes);
+        if (*spared != '\0') {
+            answer_say(answering, "The nodes of %s were assumed never to fail", spared);
+        }
         return true;
     }
     say_loss(answering, extremes.worst);

@@ -9,6 +9,7 @@
 #include "analysis/fleet/estimators.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
+#include "sim/base/units.h"
 #include "sim/spec/client_group.h"
 
 #include <math.h>
@@ -109,11 +110,17 @@ double downtime_failover_s(const struct outcome *outcome, const struct outcome_d
     return NAN;
 }
 
+bool downtime_is_spared(const struct run_spec *spec, uint32_t group)
+{
+    return group > 0 && !spec_is_client_group(&spec->groups[group]) &&
+           spec_find_node_group(&spec->fleet, group) == NULL;
+}
+
 const char *downtime_spared_groups(struct arena *arena, const struct run_spec *spec)
 {
     const char *names = "";
     for (uint32_t i = 1; i < spec->group_count; i++) {
-        if (!spec_is_client_group(&spec->groups[i])) {
+        if (downtime_is_spared(spec, i)) {
             names = arena_printf(arena, "%s%s'%s'", names, *names == '\0' ? "" : " and ",
                                  spec->groups[i].name);
         }
@@ -192,11 +199,9 @@ const char **downtime_cause_titles(const struct outcome *outcome, struct arena *
 static struct causes find_causes(const struct judging *judging, const struct spec_fleet *fleet,
                                  uint32_t service, struct outcome_downtime *row)
 {
-    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
-        const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
-        if (part->cell == row->cell) {
-            return causes_of_episodes(fleet, part->report);
-        }
+    const struct decompose_report *report = judging_episodes(judging, row->cell, row->sums);
+    if (report != NULL) {
+        return causes_of_episodes(fleet, report);
     }
     if (row->estimate.is_bound || row->sums->method == ESTIMATE_DECOMPOSE) {
         row->cause_note = "Causes are not computed where no outage was observed.";
@@ -325,18 +330,55 @@ static struct outcome_range seconds_of(const struct estimate *estimate)
                                   downtime_s_per_year(high < 0 ? 0 : high), estimate->is_bound};
 }
 
+static void add_precision(struct judging *judging, const struct decompose_report *report,
+                          struct outcome_downtime *row)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct spec_fleet *fleet = &judging->asked->cells[row->cell].spec->fleet;
+    const double target = (double)fleet->half_width_millionths / 1e6;
+    if (row->estimate.half_width <= target || downtime_is_lower_bound(row)) {
+        return;
+    }
+    const struct precision_advice *advice = &row->precision;
+    row->precision = precision_advise(report, fleet, &row->estimate, row->sums->count);
+    const char *step =
+        advice->count == 0
+            ? "No feasible number of episodes gives"
+            : arena_printf(arena, "Set availability.episodes.count to %u%s for", advice->count,
+                           advice->seeds == 1 ? ""
+                                              : arena_printf(arena, " and run %llu seeds",
+                                                             (unsigned long long)advice->seeds));
+    char window[32];
+    row->precision_note =
+        arena_printf(arena, "The CI allows for rare outages of up to %s. %s +/-%g%%.",
+                     units_format_duration(fleet->episodes.window_ns, window, sizeof(window)), step,
+                     100 * target);
+    if (advice->window_ns > 0) {
+        row->precision_note = arena_printf(
+            arena,
+            "%s The longest outage took %.1f s. If none can take much longer, fewer episodes are "
+            "enough with availability.episodes.window: %s.",
+            row->precision_note, advice->longest_s,
+            units_format_duration(advice->window_ns, window, sizeof(window)));
+    }
+}
+
 /* `row` has the members that all services of the cell share. */
 static void add_row(struct judging *judging, struct vec *rows, struct outcome_downtime row,
                     uint32_t service, const struct estimate_sums *sums)
 {
     row.sums = arena_memdup(&judging->outcome->arena, sums, sizeof(*sums));
-    row.estimate = estimate_of(sums, row.confidence);
+    const struct decompose_report *report = judging_episodes(judging, row.cell, sums);
+    row.estimate = precision_estimate(report, sums, row.confidence);
     if (isnan(row.estimate.unavailability)) {
         return;
     }
     if (!row.is_loss) {
         row.seconds = seconds_of(&row.estimate);
         add_causes(judging, service, &row);
+    }
+    if (report != NULL) {
+        add_precision(judging, report, &row);
     }
     if (sums->method == ESTIMATE_DECOMPOSE) {
         /* The cell's own run has no machine failures, so it says nothing about availability. */
@@ -363,6 +405,7 @@ static void add_cell(struct judging *judging, struct vec *rows, uint32_t index,
         .is_loss = fleet->placement.is_asked,
         .cause_note = "",
         .advice = "",
+        .precision_note = "",
         .gain = {NAN, NAN, NAN, false},
     };
     for (uint32_t service = 0; service < fleet->service_count && judging->is_fine; service++) {
@@ -374,6 +417,17 @@ static void add_cell(struct judging *judging, struct vec *rows, uint32_t index,
             }
         }
     }
+}
+
+struct outcome_range downtime_difference(const struct outcome_downtime *from,
+                                         const struct outcome_downtime *to)
+{
+    const struct outcome_range *left = &from->seconds;
+    const struct outcome_range *right = &to->seconds;
+    const double value = left->value - right->value;
+    return (struct outcome_range){
+        value, value - hypot(left->value - left->low, right->high - right->value),
+        value + hypot(left->high - left->value, right->value - right->low), false};
 }
 
 static void add_gain(const struct outcome *outcome, struct outcome_downtime *row)
@@ -390,11 +444,7 @@ static void add_gain(const struct outcome *outcome, struct outcome_downtime *row
     if (row->fewer == NULL || row->seconds.is_bound || row->fewer->seconds.is_bound) {
         return;
     }
-    const struct outcome_range *from = &row->fewer->seconds;
-    const struct outcome_range *to = &row->seconds;
-    row->gain.value = from->value - to->value;
-    row->gain.low = row->gain.value - hypot(from->value - from->low, to->high - to->value);
-    row->gain.high = row->gain.value + hypot(from->high - from->value, to->value - to->low);
+    row->gain = downtime_difference(row->fewer, row);
 }
 
 void judge_downtime(struct judging *judging)

@@ -6,11 +6,12 @@
 #define SQUALL_ANALYSIS_DOWNTIME_H
 
 #include "analysis/fleet/causes.h"
+#include "analysis/fleet/precision.h"
 #include "analysis/outcome/outcome.h"
 
 struct downtime_cause {
     enum cause_kind kind;
-    const char *group; /* "zone"; NULL unless the kind is CAUSE_GROUPS */
+    const char *group; /* "zone"; as in struct cause */
     const char *title; /* "zone outages" */
     double share;
     double seconds;
@@ -34,6 +35,10 @@ struct outcome_downtime {
     uint32_t cause_count;   /* 0: `cause_note` gives the reason */
     const char *cause_note; /* a sentence on the origin or absence of the causes; "": none */
     const char *advice;     /* a sentence; "": none */
+    /* If the interval of a decomposition is wider than the scenario wants: sentences on how to
+     * narrow it, and their figures. "": there is no such advice. */
+    const char *precision_note;
+    struct precision_advice precision;
     /* The same service and variant with the next smaller replica count; NULL: there is none */
     const struct outcome_downtime *fewer;
     /* Its downtime minus this one's. NaN: one of the two has only a bound. */
@@ -57,6 +62,11 @@ bool downtime_is_lower_bound(const struct outcome_downtime *row);
 double downtime_ideal_s(struct spec_fleet fleet, struct spec_service service);
 /* The mean length of the outage after the leader fails; NaN: it was not measured. */
 double downtime_failover_s(const struct outcome *outcome, const struct outcome_downtime *row);
+/* The downtime of `from` minus that of `to`. Neither may be a bound. */
+struct outcome_range downtime_difference(const struct outcome_downtime *from,
+                                         const struct outcome_downtime *to);
+/* True if the estimate assumes that this group of servers never fails. */
+bool downtime_is_spared(const struct run_spec *spec, uint32_t group);
 /* The server groups that never fail in an estimate, as "'a' and 'b'"; "": there are none. */
 const char *downtime_spared_groups(struct arena *arena, const struct run_spec *spec);
 

@@ -132,8 +132,12 @@ bool expects_violation(const struct run_spec *spec, const char *check);
 void judge_limits(struct judging *judging);
 /* parts.c: where the downtime of decomposed cells comes from, and whether it was validated. */
 void judge_decompositions(struct judging *judging);
+/* The episodes behind this estimate of the cell; NULL: it has another method. */
+const struct decompose_report *judging_episodes(const struct judging *judging, uint32_t cell,
+                                                const struct estimate_sums *sums);
 /* downtime.c: downtime per year, its causes and gains. It needs the decompositions. */
 void judge_downtime(struct judging *judging);
+void judge_downtime_interference(struct judging *judging);
 /* faults.c: whether each fault of the scenario did anything. */
 void judge_faults(struct judging *judging);
 /* calls.c: loads that sent no request, and groups that received none. */

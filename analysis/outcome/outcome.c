@@ -706,9 +706,10 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_checks(&judging);
     judge_arms(&judging);
     judge_expectations(&judging);
-    judge_limits(&judging);
     judge_decompositions(&judging);
+    judge_limits(&judging);
     judge_downtime(&judging);
+    judge_downtime_interference(&judging);
     judge_faults(&judging);
     judge_calls(&judging);
     judge_unmet(&judging);

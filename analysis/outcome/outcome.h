@@ -221,6 +221,7 @@ struct outcome_answer {
     uint32_t cell;                     /* the one that shows it best; OUTCOME_WHOLE: none */
     const struct outcome_claim *claim; /* the one that supports it; NULL: none */
     const char *remark; /* follows "PASS (exit 0): ", as "expected failure reproduced"; "": none */
+    bool is_only_estimate; /* the exit status is 0, but the scenario required nothing */
 };
 
 struct outcome {
@@ -300,5 +301,13 @@ void outcome_set_error(struct outcome *outcome, const char *message, uint32_t li
  * rows of the cells. */
 bool outcome_store(struct results *results, const struct asked *asked,
                    const struct outcome *outcome, bool is_whole, struct err *err);
+
+/* The verdict for people. Formats for programs use exit_word. */
+static inline const char *outcome_word(const struct outcome *outcome)
+{
+    return outcome->status == EXIT_HELD && outcome->answer.is_only_estimate
+               ? "ESTIMATED"
+               : exit_word(outcome->status);
+}
 
 #endif

@@ -9,6 +9,7 @@
 #include "sim/base/base.h"
 
 #include <math.h>
+#include <string.h>
 
 static bool is_decomposed(const struct run_spec *spec)
 {
@@ -48,7 +49,7 @@ static void judge_part(struct judging *judging, uint32_t cell, double risk)
         .validation = arena_alloc(arena, sizeof(*part.validation)),
     };
     struct err own = {0}; /* without an error the cell has no episodes */
-    if (!decompose_load(judging->results, asked->id, fleet, part.report, &own) ||
+    if (!decompose_load(judging->results, asked->id, asked->spec, arena, part.report, &own) ||
         !estimate_load(judging->results, asked->id, NULL, part.sums, &part.sum_count, &own)) {
         judging->is_fine = own.code == ERR_NONE || err_set(judging->err, own.code, "%s", own.text);
         return;
@@ -60,6 +61,20 @@ static void judge_part(struct judging *judging, uint32_t cell, double risk)
         part.validation = NULL;
     }
     vec_append(&judging->decompositions, &part);
+}
+
+const struct decompose_report *judging_episodes(const struct judging *judging, uint32_t cell,
+                                                const struct estimate_sums *sums)
+{
+    const bool is_estimate =
+        sums->method == ESTIMATE_DECOMPOSE && strchr(sums->service, '@') == NULL;
+    for (uint32_t i = 0; i < judging->decompositions.count && is_estimate; i++) {
+        const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+        if (part->cell == cell) {
+            return part->report;
+        }
+    }
+    return NULL;
 }
 
 void judge_decompositions(struct judging *judging)

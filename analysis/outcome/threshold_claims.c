@@ -30,6 +30,9 @@ static bool load_estimate(struct judging *judging, const struct limit *limit)
         judging->is_fine = threshold_data_load_estimate(limit->data, judging->results, cell->id,
                                                         tags, &is_asked, judging->err);
     }
+    if (is_asked && limit->data->has_estimate) {
+        limit->data->episodes = judging_episodes(judging, limit->cell, &limit->data->estimate);
+    }
     return is_asked;
 }
 

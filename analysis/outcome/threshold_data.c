@@ -13,6 +13,7 @@
 #include "analysis/fleet/decompose.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_store.h"
+#include "analysis/fleet/precision.h"
 #include "analysis/outcome/compare.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
@@ -236,6 +237,7 @@ bool threshold_data_load_estimate(struct threshold_data *data, struct results *r
     ASSERT(sums != NULL);
     bool is_fine = estimate_load(results, cell_id, NULL, sums, &count, err);
     data->has_estimate = false;
+    data->episodes = NULL;
     data->unit = 1;
     for (uint32_t i = 0; i < count && !data->has_estimate; i++) {
         bool is_method =
@@ -565,7 +567,8 @@ static struct threshold_outcome estimated(const struct threshold *threshold,
     if (!data->has_estimate) {
         return outcome;
     }
-    const struct estimate estimate = estimate_of(&data->estimate, two_sided(threshold));
+    const struct estimate estimate =
+        precision_estimate(data->episodes, &data->estimate, two_sided(threshold));
     const double scale =
         (threshold->metric == THRESHOLD_DOWNTIME ? downtime_s_per_year(1) : 1) / data->unit;
     if (decompose_is_lower_bound(&data->estimate) &&
@@ -659,6 +662,11 @@ static bool is_cut_short(const struct threshold *threshold, const struct thresho
     }
     return !threshold->is_difference && threshold_rule(threshold)->is_of_operations &&
            cut_off > offered;
+}
+
+bool threshold_holds(const struct threshold *threshold, double value)
+{
+    return compare(threshold, value);
 }
 
 struct threshold_outcome threshold_judge(const struct threshold *threshold,

@@ -13,6 +13,7 @@
 #include "analysis/tally.h"
 
 struct compare_question;
+struct decompose_report;
 
 /* What thresholds are judged on: the runs of one cell. */
 struct threshold_run {
@@ -34,8 +35,9 @@ struct threshold_data {
     struct histogram_sum latency;
     struct histogram_sum visibility;
     bool has_estimate;
-    struct estimate_sums estimate; /* of the service that is asked about */
-    double unit;                   /* what it is divided by: 1, or what theory says */
+    struct estimate_sums estimate;           /* of the service that is asked about */
+    const struct decompose_report *episodes; /* behind that estimate; NULL: it has none */
+    double unit;                             /* what it is divided by: 1, or what theory says */
     struct mean difference; /* of the share of time in which it is down, in the cell less that in
                                another; fewer than two seeds: not known */
 };
@@ -93,5 +95,7 @@ struct threshold_outcome {
 };
 struct threshold_outcome threshold_judge(const struct threshold *threshold,
                                          const struct threshold_data *data);
+/* Does a value satisfy the threshold, whatever its confidence level? */
+bool threshold_holds(const struct threshold *threshold, double value);
 
 #endif

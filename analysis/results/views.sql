@@ -68,7 +68,7 @@ SELECT c.label, c.replicas, e.service, f.asked estimator, e.method, f.why, e.run
        CASE WHEN method='decompose' THEN hits ELSE weights*weights/nullif(weights2,0) END effective,
        CASE WHEN method<>'decompose' THEN weight_max/nullif(weights,0) END weight_share,
        CASE WHEN is_exact THEN 'none'
-            WHEN method='decompose' THEN 'delta method, t'
+            WHEN method='decompose' THEN 'stratified betting'
             WHEN hits=0 THEN 'bound'
             WHEN method='trials' THEN 'Clopper-Pearson'
             WHEN method='crude' AND hits<30 THEN 'few outages, logarithmic'

@@ -153,10 +153,24 @@ static void add_causes(struct page *page)
     }
 }
 
+static void add_precision_notes(struct page *page)
+{
+    for (uint32_t i = 0; i < page->outcome->downtime_count && i < ROWS_SHOWN; i++) {
+        const struct outcome_downtime *row = &page->outcome->downtimes[i];
+        if (*row->precision_note != '\0') {
+            text_add(&page->text, "<p>");
+            html_escape(&page->text, arena_printf(page->arena, "%s: %s", name_of(page, row),
+                                                  row->precision_note));
+            text_add(&page->text, "</p>\n");
+        }
+    }
+}
+
 void page_downtime_tables(struct page *page)
 {
     if (page->outcome != NULL) {
         add_gains(page);
         add_causes(page);
+        add_precision_notes(page);
     }
 }

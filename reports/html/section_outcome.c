@@ -209,12 +209,14 @@ bool section_outcome(struct page *page, struct err *err)
     if (outcome == NULL) {
         return true;
     }
-    text_printf(
-        &page->text, "<div class=\"outcome%s\"><p class=\"word\">%s %s", box_class(outcome->status),
-        outcome->status == EXIT_HELD                                             ? "\xe2\x9c\x93"
-        : outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED ? "?"
-                                                                                 : "\xe2\x9c\x97",
-        exit_word(outcome->status));
+    const bool is_neutral = outcome->answer.is_only_estimate;
+    const char *mark = is_neutral                     ? ""
+                       : outcome->status == EXIT_HELD ? "\xe2\x9c\x93 "
+                       : outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED
+                           ? "? "
+                           : "\xe2\x9c\x97 ";
+    text_printf(&page->text, "<div class=\"outcome%s\"><p class=\"word\">%s%s",
+                is_neutral ? "" : box_class(outcome->status), mark, outcome_word(outcome));
     text_add(&page->text, outcome->answer.remark[0] == '\0' ? "" : ": ");
     html_escape(&page->text, outcome->answer.remark);
     text_printf(&page->text, " <small>exit status %d</small></p>\n<p class=\"answer\">",

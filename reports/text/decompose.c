@@ -110,29 +110,6 @@ static void print_findings(const struct printer *printer, const struct asked_cel
     }
 }
 
-/* What the upper end has for classes in which all episodes were alike. */
-static void print_unseen(const struct printer *printer, const struct asked_cell *cell,
-                         const struct decompose_report *report, const struct estimate_sums *sums,
-                         uint32_t count)
-{
-    const double confidence = (double)cell->spec->fleet.confidence_millionths / 1e6;
-    const uint32_t alike = report->estimate.alike;
-    char name[DECOMPOSE_NAME_SIZE];
-    char time[32];
-    decompose_class_name(&report->fleet.classes[alike], name);
-    for (uint32_t i = 0; i < count; i++) {
-        const double hidden = estimate_hidden(&sums[i], confidence);
-        if (sums[i].method == ESTIMATE_DECOMPOSE && strchr(sums[i].service, '@') == NULL &&
-            hidden > 0 && report->estimate.unseen > 0) {
-            fprintf(printer->out,
-                    "      ! All %llu episodes of %s had the same result. Rarer outcomes could add "
-                    "up to %s per year, which the CI includes.\n",
-                    (unsigned long long)report->sums[alike].count, name,
-                    time_text(downtime_s_per_year(hidden), time));
-        }
-    }
-}
-
 static void print_interval(FILE *out, const char *whose, const struct estimate *estimate)
 {
     fprintf(out, "        %-52s %-10.4g CI %.4g .. %.4g\n", whose, estimate->unavailability,
@@ -177,9 +154,6 @@ void text_decompositions(const struct asked *asked, const struct outcome *outcom
             print_terms(&printer, outcome->cells[part->cell].name, part->report);
         }
         print_findings(&printer, cell, part->report);
-        if (!is_quiet) {
-            print_unseen(&printer, cell, part->report, part->sums, part->sum_count);
-        }
         if (part->validation != NULL) {
             print_validation(&printer, cell, part->validation);
         }

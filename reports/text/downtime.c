@@ -14,7 +14,6 @@
 #define NAME_WIDTH_MIN 13
 #define NAME_WIDTH_MAX 28
 #define CAUSE_WIDTH    15
-#define NARROW         0.1 /* width of a confidence interval, as a fraction of the estimate */
 
 struct printer {
     const struct outcome *outcome;
@@ -46,21 +45,18 @@ static const char *time_text(struct printer *printer, double seconds)
     return arena_strdup(&printer->arena, downtime_format(seconds, text, sizeof(text)));
 }
 
-/* Why the confidence interval is unreliable; NULL: it is not. */
+/* Why the confidence interval is unreliable or wide; NULL: it is not. */
 static const char *doubt(const struct outcome_downtime *row)
 {
     const struct estimate *estimate = &row->estimate;
     if (estimate->is_bound) {
         return "No outage was observed, so only an upper bound is known. Run more seeds.";
     }
-    /* Few episodes are enough where the exact time without a quorum outweighs them. */
-    const bool is_narrow =
-        row->sums->method == ESTIMATE_DECOMPOSE &&
-        estimate->interval.high - estimate->interval.low < NARROW * estimate->unavailability;
-    if (estimate->hits > 0 && estimate->hits < ESTIMATE_HITS_MIN && !is_narrow) {
-        return row->sums->method == ESTIMATE_DECOMPOSE
-                   ? "Few episodes were run. Run more seeds, or raise availability.episodes.count."
-                   : "Few outages were observed. Run more seeds.";
+    if (row->sums->method == ESTIMATE_DECOMPOSE) {
+        return *row->precision_note != '\0' ? row->precision_note : NULL;
+    }
+    if (estimate->hits > 0 && estimate->hits < ESTIMATE_HITS_MIN) {
+        return "Few outages were observed. Run more seeds.";
     }
     if (estimate->hits > 0 && estimate->weight_share > ESTIMATE_SHARE_MAX) {
         return "One sample makes up over 5% of the estimate. Run more seeds, or use another "

@@ -709,6 +709,6 @@ bool text_write(struct results *results, const struct asked *asked, const struct
 void text_verdict(const struct outcome *outcome, FILE *out)
 {
     const char *remark = outcome->status == EXIT_HELD ? outcome->answer.remark : "";
-    fprintf(out, "%s (exit %d)%s%s\n", exit_word(outcome->status), outcome->status,
+    fprintf(out, "%s (exit %d)%s%s\n", outcome_word(outcome), outcome->status,
             remark[0] != '\0' ? ": " : "", remark);
 }

@@ -4,8 +4,8 @@ name: patroni-availability
 summary: Downtime per year of two Patroni nodes in both replication modes
 description: >
   How much downtime does synchronous replication add? A failed standby then blocks commits for about
-  33 s, until Patroni stops waiting for it. The downtime grows from 3.5 minutes per year (95% CI: 3.1
-  to 6.3) to 5.8 minutes (95% CI: 5.0 to 9.8). Each PostgreSQL node loses power every 90 days on
+  30 s, until Patroni stops waiting for it. The estimate grows from 3.5 minutes per year (95% CI: 2.4
+  to 11) to 5.5 minutes (95% CI: 2.1 to 12). Each PostgreSQL node loses power every 90 days on
   average, and its repair takes 4 hours. etcd never fails.
 labels: {class: availability, tier: server}
 time: {warmup: 3s, limit: 5s}
@@ -16,6 +16,7 @@ availability:
   estimator: decompose
   services: [{name: writes, needed: any}]
   episodes: {settle: 60s, window: 60s, phase: 10s, pilot: 0, count: 14}
+accept: [never-fails: etcd]
 thresholds:
   "downtime{service:writes,cell:replication=async}": ["value > 3m", "value < 4.2m"]
   "downtime{service:writes,cell:replication=sync}": ["value > 4.2m", "value < 7m"]

@@ -65,6 +65,7 @@ load:
 availability:
   services: [{name: any-copy, needed: any}]
   episodes: {settle: 48s, window: 48s}
+accept: [never-fails: sentinel]
 sweep:
   system.groups.redis.nodes: [1, 2, 3]
   episodes=availability.episodes.count: [4, 16, 28]

@@ -160,6 +160,8 @@ struct spec_fault {
     enum spec_fault_action action;
     enum spec_mode mode;
     uint32_t mode_value; /* FIXED: nodes; percents: 0..100 */
+    bool has_preferred;  /* the target is `preferred` whenever the selector allows it */
+    sq_node preferred;
     struct spec_selector selector;
     /* NetworkChaos: the other side. Default: all other nodes (partition), or all linked to an
      * affected node (others). Clients are isolated only with `clients` */

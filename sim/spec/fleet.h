@@ -8,6 +8,8 @@
 #include "sim/base/dist.h"
 #include "sim/spec/place.h"
 
+#include <stddef.h>
+
 /* The fleet is a set of machines that fail and are repaired, whatever runs on them. It determines
  * when machines are available. Service availability is derived separately. */
 enum spec_estimator {
@@ -27,6 +29,8 @@ struct spec_service {
     int64_t failover_ns; /* mean time until the next leader is known, exponential; 0: no leader */
     struct spec_place place;
 };
+
+#define SPEC_EPISODES_MAX 10000 /* per seed */
 
 /* Episodes of the real code around the fleet's transitions, and the long run that validates their
  * combined result. The machines are the nodes of the first group. */
@@ -81,6 +85,18 @@ struct spec_machine {
     struct dist repair;
 };
 
+/* A group of the system other than the first. Its nodes fail and are repaired independently of
+ * each other and of the fleet's machines. */
+#define SPEC_NODE_GROUPS_MAX 8
+struct spec_node_group {
+    const char *name;
+    uint32_t group;  /* index in the run's groups, at least 1 */
+    uint32_t nodes;  /* 1 .. 64 */
+    uint32_t needed; /* by every service; 0 .. nodes */
+    int64_t mttf_ns;
+    int64_t mttr_ns;
+};
+
 struct spec_fleet {
     bool is_asked; /* the scenario specifies machine failures; else the rest is meaningless */
     struct spec_placement placement; /* is_asked: machines are its nodes, there is one service, and
@@ -102,6 +118,8 @@ struct spec_fleet {
     /* each machine in turn is down for maintenance_ns, never two simultaneously; 0: never */
     int64_t maintenance_every_ns;
     int64_t maintenance_ns;
+    const struct spec_node_group *node_groups; /* only with the estimators exact and decompose */
+    uint32_t node_group_count;
     struct spec_service *services;
     uint32_t service_count; /* >= 1 */
     enum spec_estimator estimator;
@@ -113,5 +131,17 @@ struct spec_fleet {
     struct spec_episodes episodes;     /* of the estimator decompose */
     struct spec_place place;           /* of the estimator; of `life` if none is specified */
 };
+
+/* The failure rates of the group with this index; NULL: it is the first group, or never fails. */
+static inline const struct spec_node_group *spec_find_node_group(const struct spec_fleet *fleet,
+                                                                 uint32_t group)
+{
+    for (uint32_t i = 0; i < fleet->node_group_count; i++) {
+        if (fleet->node_groups[i].group == group) {
+            return &fleet->node_groups[i];
+        }
+    }
+    return NULL;
+}
 
 #endif

@@ -228,7 +228,7 @@ static bool is_sound(const struct spec_fleet *fleet, const struct run_result *re
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
         struct decompose_class class_;
-        if (row->has_struck && decompose_class_parse(row->class_, &class_) &&
+        if (row->has_struck && decompose_class_parse(row->class_, &class_) && class_.group == 0 &&
             class_.before == fleet->machines) {
             whole++;
             ill += row->is_settled ? 0 : 1;

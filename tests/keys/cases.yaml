@@ -515,6 +515,17 @@ contexts:
   - keys: "availability.each[].{mttf,mttr}*"
     with: {availability.each: [&node {mttf: 9h, mttr: 1h}, *node, *node]}
     values: [5h]
+  - keys: "availability.nodeGroups*"
+    with:
+      system:
+        groups:
+          - {name: front, model: proxy, nodes: 1, client: {target: spare}, options: {target: spare}}
+          - {name: spare, model: proxy, nodes: 1, client: {target: store}}
+          - {name: store, model: server, nodes: 2}
+      availability.nodeGroups: [{name: store, mttf: 9h, mttr: 1h}]
+  - {keys: "availability.nodeGroups[].name", values: [spare]}
+  - {keys: "availability.nodeGroups[].{mttf,mttr}", values: [5h]}
+  - {keys: "availability.nodeGroups[].needed", values: [any]}
   - {keys: "availability.zones*", with: {availability.zones: {count: 2, mttf: 90h, mttr: 2h}}}
   - {keys: "availability.zones.{mttf,mttr}", values: [5h]}
   - {keys: "availability.groups[].shocks", values: [50%]}

@@ -331,9 +331,9 @@ TEST(decompose, names_of_classes_are_read_back)
 {
     struct decompose_class class_ = {0};
     char name[DECOMPOSE_NAME_SIZE];
-    static const char *const good[] = {"leader-lost:5-4", "follower-lost:64-63", "group-lost:9-6",
-                                       "quorum-lost:3-2", "shock:3-0",           "quorum-back:1-2",
-                                       "machine-back:2-3"};
+    static const char *const good[] = {"leader-lost:5-4",  "follower-lost:64-63", "group-lost:9-6",
+                                       "quorum-lost:3-2",  "shock:3-0",           "quorum-back:1-2",
+                                       "machine-back:2-3", "quorum-lost:1-0@2"};
     static const char *const bad[] = {"",
                                       "leader-lost",
                                       "leader-lost:4-5",
@@ -342,7 +342,9 @@ TEST(decompose, names_of_classes_are_read_back)
                                       "leader-lost:05-4",
                                       "leader-lost:5-4x",
                                       "leader-lost:65-64",
-                                      "leader:5-4"};
+                                      "leader:5-4",
+                                      "leader-lost:5-4@0",
+                                      "leader-lost:5-4@1"};
     for (uint32_t i = 0; i < ARRAY_COUNT(good); i++) {
         CHECK(decompose_class_parse(good[i], &class_));
         decompose_class_name(&class_, name);
@@ -388,16 +390,39 @@ TEST(decompose, a_class_that_was_never_injected_leaves_no_upper_bound)
     free(fixture);
 }
 
-TEST(decompose, without_a_pilot_episodes_follow_the_roots_of_the_rates)
+TEST(decompose, without_a_pilot_a_third_of_the_episodes_goes_to_failovers)
 {
     struct fleet_fixture *fixture = fixture_of(3);
     uint32_t allocation[DECOMPOSE_CLASSES_MAX];
-    fixture->fleet = (struct decompose_fleet){
-        .class_count = 3, .classes = {{.rate = 1}, {.rate = 16}, {.rate = 1e-9}}};
-    decompose_allocate(&fixture->fleet, NULL, 24, allocation);
-    CHECK_EQUAL(allocation[0], 2 + 4);
-    CHECK_EQUAL(allocation[1], 2 + 16);
+    fixture->fleet = (struct decompose_fleet){.class_count = 3,
+                                              .classes = {{DECOMPOSE_LEADER_LOST, 5, 4, 1, 0, 0},
+                                                          {DECOMPOSE_FOLLOWER_LOST, 5, 4, 4, 0, 0},
+                                                          {DECOMPOSE_SHOCK, 5, 0, 1e-9, 0, 0}}};
+    decompose_allocate(&fixture->fleet, NULL, 30, allocation);
+    CHECK_EQUAL(allocation[0], 4 + 10);
+    CHECK_EQUAL(allocation[1], 16);
     CHECK_EQUAL(allocation[2], 0);
+    decompose_allocate(&fixture->fleet, NULL, 2, allocation);
+    CHECK_EQUAL(allocation[0], 2);
+    CHECK_EQUAL(allocation[1], 5); /* one for each node */
+    free(fixture);
+}
+
+TEST(decompose, a_further_group_is_in_series_with_the_first)
+{
+    struct fleet_fixture *fixture = fixture_of(1);
+    const struct spec_node_group group = {"db", 2, 2, 1, 9 * HOUR_NS, HOUR_NS};
+    fixture->spec.node_groups = &group;
+    fixture->spec.node_group_count = 1;
+    REQUIRE(solve(fixture));
+    const struct decompose_class *first = find(fixture, "quorum-lost:1-0");
+    const struct decompose_class *other = find(fixture, "machine-lost:2-1@3");
+    REQUIRE(first != NULL);
+    REQUIRE(other != NULL);
+    CHECK(is_near(fixture->fleet.down, 1 - .99 * (1 - .1 * .1), 1e-12));
+    CHECK(is_near(first->rate, (1 - .1 * .1) / 100, 1e-12));
+    CHECK(is_near(other->rate, .99 * .9 * .9 * 2 / 9, 1e-12));
+    CHECK_EQUAL(fixture->fleet.class_count, 6);
     free(fixture);
 }
 
@@ -499,13 +524,11 @@ static struct estimate_sums seed_of(struct world_fixture *world)
     return sums;
 }
 
-/* How many of 200 campaigns of so many seeds have the truth in their interval; `bare` gets how many
- * would without what identical episodes may hide. */
-static uint32_t coverage(struct world_fixture *world, uint32_t seeds, uint32_t *bare)
+/* How many of 200 campaigns of so many seeds have the truth in the interval of a validation. */
+static uint32_t coverage(struct world_fixture *world, uint32_t seeds)
 {
     const double truth = truth_of(world);
     uint32_t covered = 0;
-    *bare = 0;
     for (uint32_t round = 0; round < 200; round++) {
         struct estimate_sums total = seed_of(world);
         for (uint32_t seed = 1; seed < seeds; seed++) {
@@ -513,10 +536,7 @@ static uint32_t coverage(struct world_fixture *world, uint32_t seeds, uint32_t *
             estimate_merge(&total, &one);
         }
         const struct estimate estimate = estimate_of(&total, .95);
-        total.weights = 0;
-        const struct estimate without = estimate_of(&total, .95);
         covered += estimate.interval.low <= truth && truth <= estimate.interval.high ? 1 : 0;
-        *bare += without.interval.low <= truth && truth <= without.interval.high ? 1 : 0;
     }
     return covered;
 }
@@ -526,81 +546,16 @@ TEST(decompose, intervals_of_ninety_five_percent_hold_the_truth_so_often)
     static const double chances[] = {.3, .5, .7};
     struct world_fixture world = {
         .fleet = fixture_of(5), .rng = rng_keyed(5, 0, 0, 1), .episodes = 15};
-    uint32_t bare = 0;
     REQUIRE(solve(world.fleet));
     for (uint32_t i = 0; i < ARRAY_COUNT(chances); i++) {
         world.glitch = chances[i];
         for (uint32_t seeds = 2; seeds <= 8; seeds *= 4) {
-            const uint32_t covered = coverage(&world, seeds, &bare);
+            const uint32_t covered = coverage(&world, seeds);
             CHECK(covered >= 180);
             CHECK(covered <= 196);
         }
     }
     free(world.fleet);
-}
-
-/* With three episodes of most classes, which are all alike more often than not. The upper end is on
- * the safe side. */
-TEST(decompose, what_identical_episodes_hide_is_held_as_well)
-{
-    static const struct {
-        double glitch;
-        double miss;
-        bool is_hidden; /* from an interval that believes in no variance */
-    } cases[] = {{0, 0, false}, {.01, 0, false}, {.03, 0, true}, {.1, 0, true}, {.03, .1, false}};
-    struct world_fixture world = {
-        .fleet = fixture_of(5), .rng = rng_keyed(5, 0, 0, 2), .episodes = 3};
-    uint32_t bare = 0;
-    REQUIRE(solve(world.fleet));
-    for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        world.glitch = cases[i].glitch;
-        world.miss = cases[i].miss;
-        CHECK(coverage(&world, 8, &bare) >= 180);
-        CHECK(coverage(&world, 2, &bare) >= 180);
-        CHECK(!cases[i].is_hidden || bare < 160);
-    }
-    free(world.fleet);
-}
-
-TEST(decompose, identical_episodes_are_bounded_by_the_rule_of_three)
-{
-    struct fleet_fixture *fixture = fixture_of(5);
-    struct estimate_sums one;
-    struct estimate_sums total;
-    REQUIRE(solve(fixture));
-    act_out(fixture, .01); /* two episodes each, and nothing but for the leader */
-    double fastest = 0;
-    for (uint32_t i = 0; i < fixture->fleet.class_count; i++) {
-        const struct decompose_class *class_ = &fixture->fleet.classes[i];
-        fastest = fmax(fastest, is_sought(class_->kind) ? 0 : class_->rate);
-    }
-    CHECK(is_near(fixture->estimate.unseen, fastest * .01 / 2, 1e-9));
-    estimate_begin(&one, "majority", ESTIMATE_DECOMPOSE);
-    decompose_deliver(&fixture->estimate, &one);
-    total = one;
-    estimate_merge(&total, &one);
-    const double hidden = -log(.05) * fastest * .01 / 4; /* four alike in both seeds */
-    const struct estimate estimate = estimate_of(&total, .95);
-    const double half = estimate.half_width * estimate.unavailability;
-    CHECK(is_near(estimate.interval.high - estimate.unavailability - half, hidden, 1e-9));
-    struct estimate widened = estimate;
-    estimate_widen(&widened);
-    CHECK(is_near(widened.interval.high - estimate.unavailability,
-                  (half + hidden) * ESTIMATE_SEQUENTIAL, 1e-9));
-    free(fixture);
-}
-
-TEST(decompose, without_any_outage_the_window_is_what_may_be_hidden)
-{
-    struct fleet_fixture *fixture = fixture_of(3);
-    REQUIRE(solve(fixture));
-    act_out(fixture, 0);
-    CHECK(fixture->estimate.error == 0);
-    CHECK(fixture->estimate.unseen > 0);
-    const double before = fixture->estimate.unseen;
-    decompose_combine(&fixture->fleet, fixture->sums, &fixture->steady, 2, &fixture->estimate);
-    CHECK(is_near(fixture->estimate.unseen, 2 * before, 1e-12));
-    free(fixture);
 }
 
 TEST(decompose, what_clients_miss_all_the_time_has_an_error)
@@ -618,64 +573,19 @@ TEST(decompose, what_clients_miss_all_the_time_has_an_error)
     free(fixture);
 }
 
-TEST(decompose, episodes_go_where_they_narrow_the_interval)
+TEST(decompose, episodes_follow_the_rates_and_the_outages_of_the_pilot)
 {
-    struct fleet_fixture *fixture = fixture_of(5);
-    uint32_t allocation[DECOMPOSE_CLASSES_MAX];
-    uint32_t total = 0;
-    uint32_t of_alike = 0;
-    double least = INFINITY;
-    double most = 0;
-    REQUIRE(solve(fixture));
-    act_out(fixture, .01);
-    decompose_allocate(&fixture->fleet, fixture->sums, 1000, allocation);
-    for (uint32_t i = 0; i < fixture->fleet.class_count; i++) {
-        const struct decompose_class *class_ = &fixture->fleet.classes[i];
-        total += allocation[i];
-        CHECK(allocation[i] >= 2);
-        of_alike += is_sought(class_->kind) ? 0 : allocation[i];
-        if (!is_sought(class_->kind) && allocation[i] > 100) {
-            least = fmin(least, class_->rate / allocation[i]);
-            most = fmax(most, class_->rate / allocation[i]);
-        }
-    }
-    CHECK_EQUAL(total, 1000);
-    CHECK_EQUAL(of_alike, (1000 - 2 * 8) / 2 + 2 * 5);
-    CHECK(is_near(most, least, .02)); /* none of those that saw nothing hides more than others */
-    const struct decompose_class *leader = find(fixture, "leader-lost:5-4");
-    REQUIRE(leader != NULL);
-    CHECK(allocation[leader - fixture->fleet.classes] > 400);
-    decompose_allocate(&fixture->fleet, fixture->sums, 3, allocation);
-    CHECK_EQUAL(allocation[0], 2); /* never less, whatever was asked for */
-    free(fixture);
-}
-
-TEST(decompose, when_all_are_alike_or_none_is_nothing_is_kept_back)
-{
-    struct fleet_fixture *fixture = fixture_of(1);
+    struct fleet_fixture *fixture = fixture_of(1); /* quorum-lost and quorum-back, at one rate */
     uint32_t allocation[DECOMPOSE_CLASSES_MAX];
     REQUIRE(solve(fixture));
-    for (uint32_t pass = 0; pass < 2; pass++) {
-        for (uint32_t i = 0; i < fixture->fleet.class_count; i++) {
-            add_episode(&fixture->sums[i], 0, 1, true);
-            add_episode(&fixture->sums[i], pass, 1, true);
-        }
-        decompose_allocate(&fixture->fleet, fixture->sums, 40, allocation);
-        CHECK_EQUAL(allocation[0], 20); /* quorum-lost and quorum-back */
-        CHECK_EQUAL(allocation[1], 20);
-    }
-    free(fixture);
-}
-
-TEST(decompose, without_a_pilot_everybody_gets_the_same)
-{
-    struct fleet_fixture *fixture = fixture_of(3);
-    uint32_t allocation[DECOMPOSE_CLASSES_MAX];
-    REQUIRE(solve(fixture));
-    decompose_allocate(&fixture->fleet, fixture->sums, 100, allocation);
-    for (uint32_t i = 0; i < fixture->fleet.class_count; i++) {
-        CHECK_EQUAL(allocation[i], 2);
-    }
+    act_out(fixture, 0);
+    decompose_allocate(&fixture->fleet, fixture->sums, 60, allocation);
+    CHECK_EQUAL(allocation[0], 30);
+    CHECK_EQUAL(allocation[1], 30);
+    add_episode(&fixture->sums[0], 1, 1, true);
+    decompose_allocate(&fixture->fleet, fixture->sums, 60, allocation);
+    CHECK_EQUAL(allocation[0], 40);
+    CHECK_EQUAL(allocation[1], 20);
     free(fixture);
 }
 

@@ -133,14 +133,6 @@ TEST(decompose_store, what_has_no_episode_is_allowed_for_upwards_only)
     free(fixture);
 }
 
-TEST(decompose_store, what_identical_episodes_may_hide_excuses_nothing)
-{
-    struct verdict_fixture *fixture = open_fixture();
-    fixture->said.weights = fixture->value; /* as much again, and three times */
-    CHECK(!judge(fixture, fixture->value, 1.2 * fixture->value, 3000).agrees);
-    free(fixture);
-}
-
 TEST(decompose_store, the_luck_of_few_long_repairs_is_that_of_the_fleet)
 {
     struct verdict_fixture *fixture = open_fixture();

@@ -148,6 +148,23 @@ TEST(episode, phases_and_victims_are_spread)
     close_plan(&planned);
 }
 
+TEST(episode, each_round_covers_every_node)
+{
+    struct episodes_planned planned;
+    REQUIRE(open_with(&planned, "primary-backup", "", 5));
+    for (uint32_t round = 0; round < 10; round++) {
+        uint64_t lost = 0;
+        uint64_t back = 0;
+        for (uint32_t number = 5 * round; number < 5 * round + 5; number++) {
+            lost |= plan_one(&planned, "follower-lost:5-4", 1, number).preferred;
+            back |= plan_one(&planned, "machine-back:4-5", 1, number).back;
+        }
+        CHECK_EQUAL(lost, 31);
+        CHECK_EQUAL(back, 31);
+    }
+    close_plan(&planned);
+}
+
 TEST(episode, the_seed_the_class_and_the_number_are_its_name)
 {
     struct episodes_planned planned;

@@ -250,6 +250,7 @@ TEST(statistics, downtimes_are_written_as_the_talk_does)
         share /= 100;
         CHECK_TEXT(downtime_format(downtime_s_per_year(share), text, sizeof(text)), texts[n]);
     }
+    CHECK_TEXT(downtime_format(0, text, sizeof(text)), "0 s");
     CHECK_TEXT(downtime_format(31557600, text, sizeof(text)), "8766 h");
     CHECK_TEXT(downtime_format(59.9999, text, sizeof(text)), "1.000 min");
     CHECK_TEXT(downtime_format(3599.9, text, sizeof(text)), "1.000 h");

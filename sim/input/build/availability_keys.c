@@ -188,6 +188,35 @@ static const struct schema_key machine_keys[] = {
 };
 static const struct schema_object machine_object = OBJECT("each", machine_keys);
 
+static const struct schema_key node_group_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .is_required = true,
+     .description = "Name of a group in 'system.groups', other than the first",
+     .example = "db"},
+    {.name = "mttf",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Mean time to failure (MTTF) of each node of the group",
+     .example = "90d"},
+    {.name = "mttr",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Mean time to repair (MTTR) of each node of the group",
+     .example = "4h"},
+    {.name = "needed",
+     .type = SCHEMA_TEXT,
+     .initial = "majority",
+     .description = "Number of the group's nodes that every service needs: an integer, any, "
+                    "majority or all. Write 0 if the services work without the group",
+     .example = "any"},
+};
+static const struct schema_object node_group_object = OBJECT("nodeGroups", node_group_keys);
+
 static const struct schema_key shock_keys[] = {
     {.name = "share",
      .type = SCHEMA_PERCENT,
@@ -247,7 +276,8 @@ static const struct schema_key precision_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "10%",
      .description = "Target half-width of the confidence interval, as a percentage of the "
-                    "estimated value",
+                    "estimated value. With the estimator 'decompose', squall prints how many "
+                    "episodes the target needs",
      .example = "10%"},
     {.name = "confidence",
      .type = SCHEMA_PERCENT,
@@ -292,7 +322,8 @@ static const struct schema_key episode_keys[] = {
      .max = DAY,
      .description = "Time for which clients are observed after the measured failure or repair. A "
                     "system that has not recovered by the end of the observation window fails the "
-                    "check named 'metastable-candidate'",
+                    "check named 'metastable-candidate'. The confidence interval allows for rare "
+                    "outages as long as this window, so a shorter window narrows it",
      .example = "20s"},
     {.name = "pilot",
      .type = SCHEMA_COUNT,
@@ -302,7 +333,7 @@ static const struct schema_key episode_keys[] = {
      .description =
          "Number of short trial runs for each kind of failure or repair, such as the failure of "
          "the leader while 3 machines are up. squall then spends more runs on the kinds whose "
-         "downtime varied most. All seeds share the same trial runs. The value 0 skips the trial "
+         "outages were longest. All seeds share the same trial runs. The value 0 skips the trial "
          "runs, which saves CPU time with real servers. Without trial runs, frequent kinds of "
          "failure or repair get more runs than rare ones",
      .example = "4"},
@@ -310,11 +341,12 @@ static const struct schema_key episode_keys[] = {
      .type = SCHEMA_COUNT,
      .initial = "40",
      .min = 2,
-     .max = 10000,
+     .max = SPEC_EPISODES_MAX,
      .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
                     "class of failure or repair, such as the failure of the leader while 3 "
-                    "machines are up, gets 2 episodes. The remaining episodes go to the classes "
-                    "that contribute the most uncertainty to the estimated downtime",
+                    "machines are up, gets at least 2 episodes. Each node also gets its turn to "
+                    "fail and to return, even if that exceeds 'count'. The remaining episodes go "
+                    "where they narrow the confidence interval most",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -467,6 +499,15 @@ static const struct schema_key availability_keys[] = {
          "'decompose'. Machines may still fail together in a zone or rack outage. The settings "
          "'shocks' and 'correlation' cannot be combined with 'each'",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
+    {.name = "nodeGroups",
+     .form = SCHEMA_LIST,
+     .object = &node_group_object,
+     .description =
+         "Failure rates of the other groups in 'system.groups'. The key 'availability.mttf' "
+         "applies only to the first group, and a group without rates never fails. The listed "
+         "groups' nodes fail independently. Zones, racks, shocks, crews and maintenance do not "
+         "affect them. This list requires the estimator 'exact' or 'decompose'",
+     .example = "[{name: db, mttf: 90d, mttr: 4h, needed: any}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
      .word = "unlimited",

@@ -24,9 +24,10 @@
 #define EPISODES       40
 
 /* Keys that mean nothing without `mttf`. */
-static const char *const fleet_keys[] = {
-    "machines",    "mttr",     "repair",      "zones",     "crews",     "groups",   "shocks",
-    "correlation", "services", "maintenance", "estimator", "precision", "episodes", "validate"};
+static const char *const fleet_keys[] = {"machines", "mttr",        "repair",    "zones",
+                                         "crews",    "groups",      "shocks",    "correlation",
+                                         "services", "maintenance", "estimator", "precision",
+                                         "episodes", "validate",    "nodeGroups"};
 
 static int64_t millionths(int64_t share)
 {
@@ -243,7 +244,8 @@ static void check_each(struct build *build, struct view view, struct spec_fleet 
 }
 
 /* "3", "any", "majority", "all"; 0 after a complaint. */
-static uint32_t read_needed(struct build *build, struct view service, uint32_t machines)
+static uint32_t read_needed(struct build *build, struct view service, uint32_t machines,
+                            bool allows_zero)
 {
     static const char *const words[] = {"any", "majority", "all"};
     const uint32_t meant[] = {1, machines / 2 + 1, machines};
@@ -260,11 +262,11 @@ static uint32_t read_needed(struct build *build, struct view service, uint32_t m
                        "needed: unknown word '%s'; did you mean '%s'?", text, nearest);
         return 0;
     }
-    if (!units_u64(text, &number, NULL) || number < 1 || number > machines) {
+    if (!units_u64(text, &number, NULL) || (number < 1 && !allows_zero) || number > machines) {
         build_complain(
             build, service, "needed", MISTAKE_INVALID_VALUE,
-            "needed: '%s' is not valid: write any, majority, all, or an integer from 1 to %u", text,
-            machines);
+            "needed: '%s' is not valid: write any, majority, all, or an integer from %d to %u",
+            text, allows_zero ? 0 : 1, machines);
         return 0;
     }
     return (uint32_t)number;
@@ -281,7 +283,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
         names[index] = view_text(service, "name");
         fleet->services[index] = (struct spec_service){
             .name = names[index],
-            .needed = read_needed(build, service, fleet->machines),
+            .needed = read_needed(build, service, fleet->machines, false),
             .failover_ns = view_number(service, "failover", 0),
             .place = service.node->place,
         };
@@ -295,6 +297,70 @@ static void read_services(struct build *build, struct view view, struct spec_fle
         fleet->services[0] =
             (struct spec_service){.name = "majority", .needed = fleet->machines / 2 + 1};
         fleet->service_count = 1;
+    }
+}
+
+static void read_node_group(struct build *build, struct view item, struct spec_node_group *into)
+{
+    const struct run_spec *spec = build->spec;
+    into->name = view_text(item, "name");
+    while (into->group < spec->group_count &&
+           strcmp(spec->groups[into->group].name, into->name) != 0) {
+        into->group++;
+    }
+    if (into->group == spec->group_count) {
+        build_complain(build, item, "name", MISTAKE_UNKNOWN_GROUP,
+                       "there is no group '%s' in 'system.groups'", into->name);
+        return;
+    }
+    const struct spec_group *group = &spec->groups[into->group];
+    if (into->group == 0) {
+        build_complain(build, item, "name", MISTAKE_CONFLICTING_KEYS,
+                       "'%s' is the first group, whose failure rates are 'availability.mttf' and "
+                       "'mttr': remove it from 'nodeGroups'",
+                       into->name);
+    } else if (group->count > MACHINES_MAX || group->nodes_per_host != 1) {
+        build_complain(build, item, "name", MISTAKE_UNSUPPORTED_ESTIMATOR,
+                       "the group '%s' needs at most %d nodes, each on its own host, to be given "
+                       "failure rates",
+                       into->name, MACHINES_MAX);
+    }
+    into->nodes = group->count;
+    into->needed = read_needed(build, item, group->count, true);
+    into->mttf_ns = view_number(item, "mttf", 1);
+    into->mttr_ns = view_number(item, "mttr", 1);
+}
+
+static void read_node_groups(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    const uint32_t count = view_count(view, "nodeGroups");
+    const char *names[SPEC_NODE_GROUPS_MAX];
+    if (count > SPEC_NODE_GROUPS_MAX) {
+        build_complain(build, view, "nodeGroups", MISTAKE_TOO_MANY,
+                       "'nodeGroups' lists %u groups, but at most %d are supported", count,
+                       SPEC_NODE_GROUPS_MAX);
+    }
+    if (count == 0 || count > SPEC_NODE_GROUPS_MAX) {
+        return;
+    }
+    struct spec_node_group *groups = arena_alloc_array(build->arena, count, sizeof(*groups));
+    for (uint32_t i = 0; i < count; i++) {
+        groups[i] = (struct spec_node_group){0};
+        read_node_group(build, view_item(view, "nodeGroups", i), &groups[i]);
+        names[i] = groups[i].name;
+    }
+    build_check_unique(build, view, "nodeGroups", names, count);
+    fleet->node_groups = groups;
+    fleet->node_group_count = count;
+    fleet->estimator =
+        fleet->estimator == SPEC_ESTIMATOR_AUTO ? SPEC_ESTIMATOR_EXACT : fleet->estimator;
+    if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
+        build_complain(build, view, "estimator", MISTAKE_UNSUPPORTED_ESTIMATOR,
+                       "'nodeGroups' works only with the estimators exact and decompose");
+    } else if (view_has(view, "validate")) {
+        build_complain(build, view, "validate", MISTAKE_CONFLICTING_KEYS,
+                       "'validate' makes only the first group fail, so it cannot be used with "
+                       "'nodeGroups'");
     }
 }
 
@@ -508,6 +574,7 @@ static void read_fleet(struct build *build, struct view view)
     if (fleet->each != NULL) {
         check_each(build, view, fleet);
     }
+    read_node_groups(build, view, fleet);
     read_precision(build, view, fleet);
     read_episodes(build, view, fleet);
 }

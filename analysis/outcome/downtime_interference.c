@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reports what an availability estimate leaves out: groups without failure rates, and episodes that
+ * measured nothing. */
+#include "analysis/outcome/downtime.h"
+#include "analysis/outcome/interference.h"
+#include "analysis/outcome/threshold_data.h"
+
+/* Would a passed threshold be crossed if each discarded episode had the longest outage? A threshold
+ * with a confidence level allows for that already. */
+static bool could_cross(struct judging *judging, const struct outcome_decomposition *part)
+{
+    const struct run_spec *spec = judging->asked->cells[part->cell].spec;
+    const double value = part->report->estimate.unavailability;
+    const double factor = (value + precision_discarded(part->report)) / value;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        const struct outcome_claim *claim =
+            interference_passed_threshold(judging, part->cell, threshold);
+        if (claim != NULL && threshold->estimate.service != NULL &&
+            threshold->limit.confidence == 0 &&
+            !threshold_holds(&threshold->limit, claim->value * factor)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_discarded(struct judging *judging, const struct outcome_decomposition *part)
+{
+    const struct decompose_report *report = part->report;
+    const uint64_t discarded = report->estimate.unsettled + report->idle;
+    const uint64_t all = report->estimate.episodes + report->idle;
+    if (discarded == 0) {
+        return;
+    }
+    const char *text = arena_printf(
+        &judging->outcome->arena,
+        "squall discarded %llu of %llu episodes, because the service was already down or no node "
+        "could be stopped",
+        (unsigned long long)discarded, (unsigned long long)all);
+    judging_interference(judging, part->cell,
+                         &(struct interference){.kind = INTERFERENCE_DISCARDED_EPISODES,
+                                                .text = text,
+                                                .is_harmless = !could_cross(judging, part)});
+}
+
+static void report_spared(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        if (downtime_is_spared(spec, i)) {
+            const char *name = spec->groups[i].name;
+            const char *text = arena_printf(&judging->outcome->arena,
+                                            "squall assumed that the group '%s' never fails", name);
+            judging_interference(judging, cell,
+                                 &(struct interference){.kind = INTERFERENCE_NEVER_FAILS,
+                                                        .subject = name,
+                                                        .text = text});
+        }
+    }
+}
+
+void judge_downtime_interference(struct judging *judging)
+{
+    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
+        report_discarded(judging, vec_at(&judging->decompositions, i));
+    }
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct spec_fleet *fleet = &judging->asked->cells[cell].spec->fleet;
+        if (fleet->is_asked && !fleet->placement.is_asked) {
+            report_spared(judging, cell);
+        }
+    }
+}
