@@ -67,7 +67,7 @@ availability:
   episodes: {settle: 20s, phase: 2s, window: 20s}
 sweep:
   system.groups.zk.nodes: [1, 3, 5]
-  episodes=availability.episodes.count: [4, 10, 22]
+  episodes=availability.episodes.count: [4, 14, 26]
 zip: {size: [system.groups.zk.nodes, availability.episodes.count]}
 
 # The leader fails 4 times per year, and a failover takes about 10 s.
