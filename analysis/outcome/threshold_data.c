@@ -47,6 +47,7 @@ void threshold_data_clear(struct threshold_data *data)
     histogram_sum_clear(&data->latency);
     histogram_sum_clear(&data->visibility);
     data->has_estimate = false;
+    data->episodes = NULL;
     data->difference = (struct mean){.count = 0};
 }
 

@@ -56,7 +56,8 @@ def judge(squall, name, options, truth, rows):
     report.measured(abs(statistics.fmean(values) - truth) <= 4 * error + 0.001 * truth,
                     f'{name}: the mean estimate is {statistics.fmean(values):.2f} s')
     advice = rows[0]['precision_advice']
-    final = estimate(squall, 'failover.yaml', f'1001..{1000 + advice["seeds"]}', f'--set=system.groups.front.options={options}',
+    final = estimate(squall, 'failover.yaml', f'1001..{1000 + advice["seeds"]}',
+                     f'--set=system.groups.front.options={options}',
                      f'--set=availability.episodes.count={advice["episodes_count"]}')[0]['seconds_per_year']
     half = max(final['high'] - final['value'], final['value'] - final['low']) / final['value']
     report.measured(half <= 0.2 and final['low'] <= truth <= final['high'],
@@ -68,8 +69,8 @@ def main():
     count = int(sys.argv[2]) if len(sys.argv) > 2 else 200
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
-        subprocess.run(['cc', '-std=c17', '-O1', '-fPIC', '-shared', f'-I{TESTS.parent}/sim/include', '-o', 'failover.so',
-                        TESTS / 'plugins/failover.c', '-lm'], check=True)
+        subprocess.run(['cc', '-std=c17', '-O1', '-fPIC', '-shared', f'-I{TESTS.parent}/sim/include',
+                        '-o', 'failover.so', TESTS / 'plugins/failover.c', '-lm'], check=True)
         scenario = (TESTS / 'plugins/failover.yaml').read_text(encoding='utf-8')
         sweep = ', '.join(options for _, options, _ in DISTRIBUTIONS)
         Path('failover.yaml').write_text(scenario, encoding='utf-8')
