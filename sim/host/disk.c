@@ -490,7 +490,9 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
     }
     ask_filters(disk, call, inode->label, SPEC_IO_SYNC);
     disk_inode_write_back(&disk->inodes, inode, disk_written_until(disk, call->done_ns));
-    int64_t transfer = transfer_ns(inode->dirty_bytes, disk->spec->write_bandwidth);
+    const uint64_t bytes =
+        call->size > 0 && call->size < inode->dirty_bytes ? call->size : inode->dirty_bytes;
+    int64_t transfer = transfer_ns(bytes, disk->spec->write_bandwidth);
     call->done_ns = occupy(disk, call->done_ns, &disk->spec->sync, transfer);
     if (call->status != SQ_OK) {
         fail_sync(disk, inode);
@@ -501,8 +503,8 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
     disk_inode_reference(inode);
     flight->frontier = inode->sequence;
     flight->directory_frontier = disk->directory.sequence;
-    flight->dirty_bytes = inode->dirty_bytes;
-    inode->dirty_bytes = 0;
+    flight->dirty_bytes = bytes;
+    inode->dirty_bytes -= bytes;
 }
 
 static void begin_sync_dir(struct disk *disk, struct disk_call *call)
@@ -636,7 +638,9 @@ static void end_sync(struct disk *disk, struct disk_call *call)
         return;
     }
     if (!call->is_lost_sync) {
-        if (flight->inode != NULL) {
+        if (call->size > 0) {
+            disk_inode_sync_range(&disk->inodes, flight->inode, call->offset, call->size);
+        } else if (flight->inode != NULL) {
             disk_inode_settle(&disk->inodes, flight->inode, flight->frontier);
         }
         if (flight->inode == NULL || disk->spec->directory == SPEC_DIRECTORY_ORDERED) {

@@ -49,8 +49,8 @@ struct disk_call {
     uint32_t flags;     /* enum sq_open_flags */
     void *data;         /* READ: filled by disk_end */
     const void *source; /* WRITE: taken by disk_begin */
-    size_t size;
-    uint64_t offset; /* READ, WRITE; TRUNCATE: new size */
+    size_t size;        /* SYNC: of the range; 0: the whole file */
+    uint64_t offset; /* READ, WRITE, SYNC; TRUNCATE: new size */
     /* out, valid after disk_end */
     enum sq_status status;
     size_t got;         /* READ; WRITE: a beginning of the data, all where status is SQ_OK and no

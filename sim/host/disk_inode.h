@@ -25,6 +25,7 @@
 enum disk_undo_kind {
     DISK_UNDO_WRITE,
     DISK_UNDO_TRUNCATE,
+    DISK_UNDO_SYNCED, /* changes nothing: these pages reached the medium, as they were then */
 };
 
 /* What a power loss makes of an operation; private to disk_power. */
@@ -159,7 +160,12 @@ void disk_inode_flip(struct disk_inode_table *table, struct disk_inode *inode, u
 
 /* Makes all operations with a number below `frontier` (a value that `sequence` had) durable. */
 void disk_inode_settle(struct disk_inode_table *table, struct disk_inode *inode, uint64_t frontier);
-/* The same for all that were made at `until_ns` or before. */
+/* Makes the pages of a range durable, as a write with O_DSYNC or msync(2) does. */
+void disk_inode_sync_range(struct disk_inode_table *table, struct disk_inode *inode,
+                           uint64_t offset, uint64_t size);
+/* The frontier behind the last record of a synced range; 0: there is none. */
+uint64_t disk_inode_last_synced(const struct disk_inode *inode);
+/* The same as disk_inode_settle for all that were made at `until_ns` or before. */
 void disk_inode_write_back(struct disk_inode_table *table, struct disk_inode *inode,
                            int64_t until_ns);
 /* A sync of everything has failed, and nothing is unsynced any more: the page cache keeps what was

@@ -42,6 +42,10 @@ static void copy_durable(const struct disk_inode *inode, uint64_t index, uint8_t
     for (uint32_t left = inode->undo_count; left > 0; left--) {
         behind -= step;
         struct disk_undo *undo = (struct disk_undo *)(void *)behind;
+        if (undo->kind == DISK_UNDO_SYNCED &&
+            index * DISK_PAGE_BYTES - undo->offset < undo->length) {
+            return;
+        }
         undo_on_copy(copy, index, undo);
         step = undo->previous_bytes;
     }
@@ -75,7 +79,7 @@ void disk_inode_fail(struct disk_inode_table *table, struct disk_inode *inode)
     for (uint32_t left = inode->undo_count; left > 0; left--) {
         if (undo->kind == DISK_UNDO_WRITE) {
             keep_stale(table, inode, undo);
-        } else {
+        } else if (undo->kind == DISK_UNDO_TRUNCATE) {
             cut = undo->offset < cut ? undo->offset : cut;
         }
         undo = disk_undo_next(undo);
@@ -97,6 +101,7 @@ void disk_inode_fail(struct disk_inode_table *table, struct disk_inode *inode)
 void disk_inode_fail_back(struct disk_inode_table *table, struct disk_inode *inode)
 {
     uint64_t sequence = inode->sequence; /* others remember how far it was */
+    disk_inode_settle(table, inode, disk_inode_last_synced(inode)); /* it must not be undone */
     while (inode->undo_count > 0) {
         disk_inode_undo_last(table, inode);
     }
@@ -116,7 +121,15 @@ void disk_inode_lay_stale(struct disk_inode_table *table, struct disk_inode *ino
 
 uint64_t disk_inode_durable_size(const struct disk_inode *inode)
 {
-    return inode->undo_count > 0 ? disk_inode_first(inode)->old_size : inode->size;
+    uint64_t size = inode->undo_count > 0 ? disk_inode_first(inode)->old_size : inode->size;
+    struct disk_undo *undo = NULL;
+    for (uint32_t i = 0; i < inode->undo_count; i++) {
+        undo = i == 0 ? disk_inode_first(inode) : disk_undo_next(undo);
+        if (undo->kind == DISK_UNDO_SYNCED && undo->offset + undo->length > size) {
+            size = undo->offset + undo->length;
+        }
+    }
+    return size;
 }
 
 size_t disk_inode_read_durable(const struct disk_inode *inode, void *data, size_t size,

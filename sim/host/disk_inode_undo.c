@@ -13,7 +13,7 @@ static void drop_first(struct disk_inode_table *table, struct disk_inode *inode)
         inode->undo_holders--;
     }
     if (inode->stale != NULL) {
-        bool is_write = undo->kind == DISK_UNDO_WRITE;
+        bool is_write = undo->kind != DISK_UNDO_TRUNCATE;
         uint64_t last = (undo->offset + undo->length - 1) / DISK_PAGE_BYTES;
         forget_stale(table, inode, undo->offset / DISK_PAGE_BYTES, is_write ? last : UINT64_MAX);
     }
@@ -216,6 +216,8 @@ void disk_inode_undo_last(struct disk_inode_table *table, struct disk_inode *ino
         break;
     case DISK_UNDO_TRUNCATE:
         undo_truncate(table, inode, undo);
+        break;
+    case DISK_UNDO_SYNCED:
         break;
     }
     inode->size = undo->old_size;

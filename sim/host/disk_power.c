@@ -70,6 +70,7 @@ struct loss {
     struct disk_inode *inode;
     uint32_t sector_bytes;
     uint64_t cut; /* from here on everything is decided */
+    bool keeps_only_synced;
 };
 
 static_assert(DISK_PAGE_BYTES / 512 <= 32, "one bit for every sector of a page");
@@ -144,7 +145,10 @@ static uint64_t draw_fates(const struct loss *loss, struct rng *rng)
     uint64_t size = undo->old_size;
     for (uint32_t left = loss->inode->undo_count; left > 0; left--) {
         undo->draw = rng_u64(rng);
-        undo->fate = (uint16_t)fate_of(loss->power, undo->draw);
+        const enum disk_fate fate = fate_of(loss->power, undo->draw);
+        undo->fate = (uint16_t)(undo->kind == DISK_UNDO_SYNCED ? DISK_FATE_WHOLE
+                                : loss->keeps_only_synced      ? DISK_FATE_LOST
+                                                               : fate);
         if (undo->kind == DISK_UNDO_TRUNCATE) {
             size = undo->fate == DISK_FATE_LOST ? size : undo->offset;
         } else {
@@ -281,10 +285,12 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
             continue;
         }
         inode->dirty_bytes = 0;
-        struct loss loss = {power, inodes, inode, spec->sector_bytes, UINT64_MAX};
+        struct loss loss = {power, inodes, inode, spec->sector_bytes, UINT64_MAX,
+                            survival == SPEC_SURVIVAL_NOTHING};
         if (survival == SPEC_SURVIVAL_EVERYTHING) {
             disk_inode_settle(inodes, inode, inode->sequence);
-        } else if (survival == SPEC_SURVIVAL_SUBSET && inode->undo_count > 0) {
+        } else if ((survival == SPEC_SURVIVAL_SUBSET && inode->undo_count > 0) ||
+                   disk_inode_last_synced(inode) > 0) {
             lose_some(&loss, rng);
         }
         while (inode->undo_count > 0) {
