@@ -19,11 +19,12 @@
 
 #include <inttypes.h>
 
-#define MILLION       1000000
-#define PER_1000S     INT64_C(1000000000000) /* ns */
-#define EVIDENCE_MIN  10 /* operations that a span needs to show a drop in goodput */
-#define EVIDENCE_IDLE 3  /* failures among them that are tolerated */
-#define DEVIATIONS2   16 /* square of the standard deviations that count as noise */
+#define MILLION           1000000
+#define PER_1000S         INT64_C(1000000000000) /* ns */
+#define EVIDENCE_MIN      10 /* operations that a span needs to show a drop in goodput */
+#define EVIDENCE_IDLE     3  /* failures among them that are tolerated */
+#define DEVIATIONS2       16 /* square of the standard deviations that count as noise */
+#define NOISE_DEVIATIONS2 9
 
 #define RATIO_USUAL_MILLIONTHS 900000
 #define BASELINE_USUAL         (RNG_ALWAYS / 10 * 9)
@@ -291,6 +292,21 @@ static int64_t find_return_of_kinds(const struct search *search, int64_t begin,
     return has_recovered ? recovery->kind.window : -1;
 }
 
+/* Random think times make the request rate of a closed load vary, also in the baseline. Can that
+ * explain the missing goodput from the window `from` on? */
+static bool is_noise(const struct search *search, int64_t from)
+{
+    const struct metrics_sum *before = &search->before;
+    struct span rest = {.from = from, .until = from};
+    roll(search->metrics, &rest, from, search->last);
+    if (search->users_before == 0 || rest.sum.judged == 0 || rest.sum.good < rest.sum.judged) {
+        return false;
+    }
+    const wide wanted = (wide)before->ok * expected(search, &rest) / before->asked;
+    const wide missing = wanted > rest.sum.ok ? wanted - rest.sum.ok : 0;
+    return missing * missing <= NOISE_DEVIATIONS2 * (wanted + wanted * wanted / before->ok);
+}
+
 static void judge_return(struct search *search, struct goodput_recovery *recovery)
 {
     const int64_t window_ns = search->metrics->window_ns;
@@ -302,6 +318,11 @@ static void judge_return(struct search *search, struct goodput_recovery *recover
         first + search->length <= search->last && search->end_ns - recovery->ends_ns >= within_ns;
     if (was_long && recovery->kind.state == KIND_UNDECIDED) {
         recovery->state = GOODPUT_RECOVERY_RARE_KIND;
+        return;
+    }
+    const int64_t due = max_i64(first, first + within_ns / window_ns - search->length);
+    if (was_long && (total < 0 || total > due) && is_noise(search, due)) {
+        recovery->state = GOODPUT_RECOVERY_NOISY;
         return;
     }
     if (begin < 0) {
@@ -489,6 +510,11 @@ void goodput_recovery_explain(const struct goodput_recovery *recovery,
         explain_kind(recovery, text);
         text_add(text, "; these are too few to decide, so send more of them");
         return;
+    case GOODPUT_RECOVERY_NOISY:
+        text_add(text, "all requests succeeded in time after the last fault, but the virtual users "
+                       "sent fewer than before it; that can be chance, so send more requests "
+                       "before the first fault");
+        return;
     case GOODPUT_RECOVERY_SHORT:
         text_printf(text, "the load ended before %s had passed since the last fault",
                     units_format_duration(question->within_ns, after, sizeof(after)));
@@ -522,6 +548,7 @@ int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *recovery)
     case GOODPUT_RECOVERY_NO_BASELINE:
     case GOODPUT_RECOVERY_ILL:
     case GOODPUT_RECOVERY_RARE_KIND:
+    case GOODPUT_RECOVERY_NOISY:
         return RESULT_RECOVERY_UNKNOWN;
     }
     UNREACHABLE();

@@ -38,6 +38,7 @@ enum goodput_recovery_state {
     GOODPUT_RECOVERY_NO_BASELINE, /* no request between the warm-up and the first fault */
     GOODPUT_RECOVERY_ILL,         /* the success rate was too low in that period */
     GOODPUT_RECOVERY_RARE_KIND,   /* a kind of operation had only a few failures since */
+    GOODPUT_RECOVERY_NOISY,       /* a closed load sent fewer requests, which can be chance */
 };
 
 struct goodput_recovery_question {

@@ -225,6 +225,16 @@ TEST(goodput_recovery, users_who_wait_longer_ask_less_and_are_not_well)
     fixture_release(&f);
 }
 
+TEST(goodput_recovery, a_drop_of_users_requests_within_the_noise_is_unknown)
+{
+    struct spec_load load;
+    start_closed(&load);
+    ask(3000, 8000, 12, 100);
+    CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_UNKNOWN);
+    CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
+    fixture_release(&f);
+}
+
 TEST(goodput_recovery, fewer_users_ask_less)
 {
     static const struct spec_stage stages[] = {{2 * NS_PER_S, 10}, {NS_PER_S, 5}, {NS_PER_S, 5}};
