@@ -76,6 +76,8 @@ PHRASES(sound_by_type, "the replicated data ended with the correct value",
 PHRASES(sqlite_integrity, "no database was found corrupt", "a database was corrupt");
 PHRASES(state_machine_agreement, "the replicas applied the same commands",
         "replicas applied different commands or reached different states");
+PHRASES(stays_writable, "the store accepted updates after the last fault",
+        "the store accepted no more updates");
 PHRASES(strict_serializable, "transactions were strictly serializable",
         "transactions were not strictly serializable");
 PHRASES(unique_ids, "all IDs were unique", "an ID was issued twice");

@@ -39,6 +39,8 @@ NEVER_PASS = {'antithesis'}
 PERMITTED = [
     Rule('These invariants concern the inside of the nodes, and do not look at client requests.',
          f'{RAFT} model.always sqlite.integrity'),
+    Rule('This check asks only whether updates are acknowledged during the load.',
+         'stays-writable', breakages=f'{WRONG_DATA} *@end keeps-leases'),
     Rule('These checks compare replicas, or orders of delivery, with each other. All of them are equally wrong.',
          f'{REPLICAS} convergence confluence', breakages=WRONG_DATA),
     Rule('These safety checks need no final reads, and the history before the outage is valid.',

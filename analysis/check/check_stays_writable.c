@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A store that turns read-only after a crash loses no data, so the safety checks pass. This check
+ * gives it the first half of the time after the last fault to recover. It must then acknowledge an
+ * update. Unlike `eventually`, it needs no baseline before the first fault, so it works with random
+ * faults. */
+#include "analysis/check/check.h"
+
+#include "analysis/measure/kind_recovery.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/spec/status.h"
+
+#define FAILURES_MIN 5              /* fewer can be bad luck */
+#define RECOVERY_NS  (NS_PER_S / 2) /* that a store gets at least */
+
+struct stays_writable {
+    sq_time acknowledged;         /* the latest invocation of an acknowledged update; -1: none */
+    sq_time failed[FAILURES_MIN]; /* the invocations of the latest failed ones */
+    uint64_t failure_count;
+    enum sq_status status; /* of the latest failed update */
+    sq_time last;          /* the latest invocation of any update */
+};
+
+static void begin(struct check *check)
+{
+    *(struct stays_writable *)check->state = (struct stays_writable){.acknowledged = -1};
+}
+
+static void on_complete(struct check *check, const struct sq_operation *operation)
+{
+    struct stays_writable *state = check->state;
+    if (operation->load >= check->run->spec->load_count ||
+        operation_kind_of(operation) == OPERATION_READ) {
+        return;
+    }
+    state->last = max_i64(state->last, operation->invoked);
+    if (operation->outcome == SQ_OUTCOME_OK) {
+        state->acknowledged = max_i64(state->acknowledged, operation->invoked);
+    } else {
+        state->failed[state->failure_count++ % FAILURES_MIN] = operation->invoked;
+        state->status = operation->status;
+    }
+}
+
+/* The end of the last fault, or of the TCP backoff that it caused. */
+static sq_time calm_since(const struct check_run *run)
+{
+    sq_time since = max_i64(run->faults.last_end, 0);
+    for (sq_node node = 0; run->faults.stalled_until_ns != NULL && node < run->node_count; node++) {
+        since = max_i64(since, run->faults.stalled_until_ns[node]);
+    }
+    return since;
+}
+
+static void finish(struct check *check)
+{
+    const struct stays_writable *state = check->state;
+    const struct check_run *run = check->run;
+    if (run->end < 0 || (state->acknowledged < 0 && state->failure_count == 0)) {
+        return;
+    }
+    const sq_time calm = calm_since(run);
+    const sq_time middle = calm + max_i64(state->last - calm, 0) / 2;
+    check->comparisons++;
+    if (run->faults.open == 0 && state->acknowledged >= middle) {
+        return;
+    }
+    bool is_decided = run->faults.open == 0 && middle - calm >= RECOVERY_NS;
+    for (uint32_t i = 0; i < FAILURES_MIN; i++) {
+        is_decided = is_decided && state->failed[i] >= middle;
+    }
+    if (!is_decided) {
+        check_doubt(check, "too few updates followed the last fault. Extend the load by at least "
+                           "1s, or raise its rate");
+        return;
+    }
+    char since[UNITS_BYTES];
+    char ended[UNITS_BYTES];
+    check_violate(
+        check,
+        &(struct check_place){
+            .time = state->last, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE},
+        "every update since %s failed (last error: %s), although no fault was active after %s",
+        units_format_instant(max_i64(state->acknowledged, 0), since, sizeof(since)),
+        status_failure_name(state->status), units_format_instant(calm, ended, sizeof(ended)));
+}
+
+const struct check_ops check_stays_writable = {
+    .needs_time = true,
+    .state_size = sizeof(struct stays_writable),
+    .begin = begin,
+    .on_complete = on_complete,
+    .finish = finish,
+};
