@@ -452,7 +452,7 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         judging_take_effect(judging, claim.topic, claim.name);
         claim.observed = arena_printf(
             arena,
-            "by chance, all unsynced data survived %lld %s, so fsync was not tested; run "
+            "by chance, all unsynced data survived %lld %s, so this fault did not test fsync; run "
             "more seeds%s",
             (long long)effect->power.unsynced,
             effect->power.unsynced == 1 ? "power loss" : "power losses",

@@ -35,12 +35,13 @@ enum {
     AT_SIGNATURE
 };
 
-/* The stored order has the new violations of a run before the known ones, each in order of
- * discovery. Between the two, the time decides. A run whose process died has no row for that. */
+/* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
+ * order of discovery decides. A run whose process died has no row for that. */
 static const char violations_sql[] =
     "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
     "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
-    "w.ord<v.ord, w.sim_ns<v.sim_ns+w.known)), r.verdict, json_extract(v.detail, '$.signature') "
+    "(w.sim_ns, w.ord)<(v.sim_ns, v.ord), w.sim_ns<v.sim_ns+w.known)), r.verdict, "
+    "json_extract(v.detail, '$.signature') "
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
     "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL FROM run r WHERE verdict<>'pass' "

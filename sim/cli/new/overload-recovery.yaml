@@ -1,7 +1,7 @@
 # Does my service recover from an outage, or do retries keep it overloaded?
 # A server with a capacity of 300 requests per second receives 200 per second and stalls for 10 s.
 # Clients retry once, after a timeout of 1 s. The recovery test runs each seed four times: without
-# the outage, with it, with an outage twice as long, and with load shedding after it. The verdicts:
+# the outage, with it, with it in a run twice as long, and with load shedding after it. The verdicts:
 #   stable       the service recovers by itself
 #   metastable   it stays overloaded until the load is reduced
 #   permanent    it does not recover, even with less load
