@@ -395,6 +395,21 @@ static void add_software(struct text *out, const struct outcome_software *softwa
     text_add(out, "]");
 }
 
+static void add_filesystems(struct text *out, const struct outcome_filesystems *all)
+{
+    text_add(out, ",\n\"filesystems\":[");
+    for (uint32_t i = 0; i < all->count; i++) {
+        begin(out, NULL);
+        text_add(out, "{");
+        add_string(out, "name", all->items[i].name);
+        add_integer(out, "runs", all->items[i].runs);
+        add_integer(out, "failed", all->items[i].failed);
+        add_bool(out, "needed", all->needed != NULL && all->items[i].failed > 0);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome *outcome)
 {
     const struct outcome_answer *answer = &outcome->answer;
@@ -486,6 +501,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_findings(out, outcome->findings);
     add_reach(out, outcome->reach);
     add_software(out, &outcome->software);
+    add_filesystems(out, &outcome->filesystems);
     text_add(out, ",\n\"cells\":[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);

@@ -20,7 +20,7 @@ static void begin(struct check *check)
 static void on_invoke(struct check *check, const struct sq_operation *operation)
 {
     struct sound *state = check->state;
-    if (operation->load >= check->run->spec->load_count && operation->id < state->end) {
+    if (spec_is_final_read(check->run->spec, operation->load) && operation->id < state->end) {
         state->end = (uint32_t)operation->id;
     }
 }

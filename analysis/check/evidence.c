@@ -61,7 +61,7 @@ void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint
 
 static bool is_final_read(const struct evidence *evidence, const struct sq_operation *operation)
 {
-    return operation->load >= evidence->spec->load_count;
+    return spec_is_final_read(evidence->spec, operation->load);
 }
 
 void evidence_on_invoke(struct evidence *evidence, const struct sq_operation *operation)

@@ -10,7 +10,7 @@
 static void on_invoke(void *context, const struct sq_operation *operation)
 {
     struct ordering *order = context;
-    const bool is_asked = operation->load < order->spec->load_count || order->spec->load_count == 0;
+    const bool is_asked = !spec_is_final_read(order->spec, operation->load);
     record_on_invoke(&order->op_history, order->spec, operation);
     spread_on_invoke(&order->spread, operation);
     vec_push(&order->conditions);

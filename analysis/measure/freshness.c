@@ -224,7 +224,9 @@ static void on_complete(struct measure *measure, const struct sq_operation *oper
         return;
     }
     if (measure_is_audit(spec, operation)) {
-        count_lost(measure, operation);
+        if (spec_is_final_read(spec, operation->load)) {
+            count_lost(measure, operation);
+        }
         return;
     }
     measure_show(measure, operation, SQ_SEE_GAUGE, FRESHNESS_GAUGE, verdict.is_stale);

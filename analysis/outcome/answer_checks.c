@@ -182,6 +182,10 @@ bool answer_failed_checks(struct answering *answering)
     } else if (!say_other_failures(answering, chosen) && *answer_faults(answering) != '\0') {
         answer_say(answering, "the scenario injected %s", answer_faults(answering));
     }
+    if (outcome->filesystems.needed != NULL) {
+        answer_say(answering, "runs failed only with the file system %s",
+                   outcome->filesystems.needed);
+    }
     return true;
 }
 

@@ -115,6 +115,8 @@ void judge_reach(struct judging *judging);
 void judge_weak_pass(struct judging *judging);
 /* software.c: the programs, libraries and hosts of the runs. */
 void judge_software(struct judging *judging);
+/* filesystems.c: the tested file systems. */
+void judge_filesystems(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
 /* The counts of a check in a cell; NULL: no run has it. */

@@ -720,6 +720,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_findings(&judging);
     judge_reach(&judging);
     judge_software(&judging);
+    judge_filesystems(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);

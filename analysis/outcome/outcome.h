@@ -180,6 +180,20 @@ struct outcome_fault {
     struct power_total power;
 };
 
+struct outcome_filesystem {
+    const char *name;
+    int64_t runs;
+    int64_t failed;
+};
+
+/* The tested file systems. There are none if no fault of the scenario depends on them. */
+struct outcome_filesystems {
+    struct outcome_filesystem *items;
+    uint32_t count;
+    const char *description; /* sentences; NULL: there are none */
+    const char *needed;      /* by the failures: "xfs or posix"; NULL: the runs do not show that */
+};
+
 /* A cell whose downtime was worked out from episodes. */
 struct outcome_decomposition {
     uint32_t cell;
@@ -264,6 +278,7 @@ struct outcome {
     const struct outcome_findings *findings; /* findings.h; NULL: no run was evaluated */
     const struct outcome_reach *reach;       /* reach.h; NULL: no code was run */
     struct outcome_software software;
+    struct outcome_filesystems filesystems;
     int64_t failing; /* all that did not pass */
     uint64_t asked;  /* requested seeds, over all cells */
     uint64_t missing;

@@ -138,6 +138,7 @@ enum {
 #define REPLICA_FAULT_MODEL                                                                        \
     "tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk,\n"         \
     "  slow-cpu, load, clock, disk-error, full-disk, malloc]\n"                                    \
+    "aimsAtStorage: false\n" \
     "timeout: electionTimeout\n"                                                                   \
     "options:\n"                                                                                   \
     "  electionTimeout: [150ms, 200ms]\n"                                                          \

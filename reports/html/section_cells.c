@@ -212,6 +212,9 @@ bool section_cells(struct page *page, struct err *err)
         html_escape(&page->text, outcome->conflicts); /* with the label of a cell */
         text_add(&page->text, ".</p>\n");
     }
+    if (outcome != NULL && outcome->filesystems.description != NULL) {
+        text_printf(&page->text, "<p>%s</p>\n", outcome->filesystems.description);
+    }
     if (outcome != NULL && outcome->explored[0] != '\0') {
         text_add(&page->text,
                  "<details><summary>How many of the possible runs were tested</summary><p>");

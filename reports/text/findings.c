@@ -19,6 +19,11 @@ static void print_replay(const struct asked *asked, const struct outcome_failure
                                                               : "injected: ",
                 failure->struck);
     }
+    const char *filesystem =
+        spec_varied_filesystem(asked->cells[failure->cell].spec, failure->seed);
+    if (filesystem != NULL) {
+        fprintf(out, "      This seed uses the file system %s\n", filesystem);
+    }
 }
 
 /* Messages and signatures come from the code under test. */

@@ -232,7 +232,8 @@ static void print_cells(const struct page *page)
     const struct outcome *outcome = page->outcome;
     const char *const notes[][2] = {{"Failed requests in all runs: ", outcome->unanswered},
                                     {"conflicts: ", outcome->conflicts},
-                                    {"", outcome->gone}};
+                                    {"", outcome->gone},
+                                    {"", outcome->filesystems.description}};
     struct optional shown = {false, false};
     struct layout layout;
     if (page->is_quiet) {
@@ -259,7 +260,7 @@ static void print_cells(const struct page *page)
     }
     layout_finish(&layout, page->out);
     for (uint32_t i = 0; i < ARRAY_COUNT(notes); i++) {
-        if (notes[i][1][0] != '\0') {
+        if (notes[i][1] != NULL && notes[i][1][0] != '\0') {
             fprintf(page->out, "    %s%s\n", notes[i][0], notes[i][1]);
         }
     }

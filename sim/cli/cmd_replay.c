@@ -81,6 +81,9 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
                (unsigned long long)result->ok);
     }
     putchar('\n');
+    if (is_arm && is_whole) {
+        puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
+    }
     print_violations(&result->violations);
     const int status = !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
                        : result->verdict == VERDICT_UNKNOWN         ? EXIT_UNKNOWN
@@ -459,9 +462,12 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
     }
 }
 
-/* What the fault mix draws for the seed. It is printed before the run, which may crash. */
+/* What the seed selects. It is printed before the run, which may crash. */
 static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
 {
+    if (spec->filesystem_count > 0) {
+        fprintf(out, "This seed uses the file system %s.\n", spec_varied_filesystem(spec, seed));
+    }
     if (spec->mix == NULL) {
         return;
     }

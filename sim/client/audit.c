@@ -19,6 +19,7 @@
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"
+#include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/watchers.h"
 #include "sim/core/world.h"
@@ -36,14 +37,13 @@
 #define SETTLE_NS    (10 * NS_PER_S)
 #define WATCH_NS     (30 * NS_PER_S)
 #define POLL_NS      (100 * NS_PER_MS)
-#define ORDINAL_BITS 40 /* as in workload.c */
+#define TIMEOUT_NS   NS_PER_S
 
 struct audit_load {
+    struct reader reader; /* first */
     struct audit *audit;
     uint32_t index;
-    struct spec_client policy;
-    struct stub **stubs; /* by group that the load calls; NULL: none of its keys was read yet */
-    struct vec keys;     /* uint64_t */
+    struct vec keys; /* uint64_t */
     uint32_t next;
     uint32_t running;
     uint32_t watching; /* operations of watchers in flight, and 1 for their timer */
@@ -64,7 +64,6 @@ struct audit {
     int64_t progress_ns; /* of the last read that brought the end nearer */
     uint64_t takes_left; /* that count as progress: a broken queue may never run empty */
     uint64_t takes_max;  /* after so many more, the audit stops draining such a queue */
-    unsigned char payload[sizeof(struct sq_kv_request) + SQ_STEPS_MAX * sizeof(struct sq_step)];
 };
 
 /* Workloads of steps are there to be judged, by whatever check. */
@@ -107,14 +106,6 @@ static void add_key(struct audit *audit, struct map *seen, uint32_t load, uint64
     }
 }
 
-/* Does the step leave something to be read? */
-static bool is_write(const struct sq_step *step)
-{
-    const uint32_t writes = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_ADD |
-                            1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
-    return (writes >> step->kind & 1) != 0;
-}
-
 static void collect_keys(struct audit *audit)
 {
     const struct world *world = audit->world;
@@ -135,7 +126,7 @@ static void collect_keys(struct audit *audit)
         }
         const bool is_bank = world->spec->loads[operation->load].workload == SPEC_WORKLOAD_BANK;
         for (uint32_t k = 0; k < operation->step_count; k++) {
-            if (is_write(&operation->steps[k])) {
+            if (reader_is_write(&operation->steps[k])) {
                 add_key(audit, &seen, operation->load, is_bank ? 0 : operation->steps[k].key);
             }
         }
@@ -147,12 +138,6 @@ static void collect_keys(struct audit *audit)
 }
 
 static void read_more(struct audit_load *load);
-
-static void on_attempt(void *context, uint64_t word)
-{
-    struct audit_load *load = context;
-    history_attempt(&load->audit->world->history, (uint32_t)word);
-}
 
 static void read_key(struct audit_load *load, uint64_t key);
 
@@ -178,51 +163,18 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     read_more(load);
 }
 
-/* The read of a key, as the workload has it; `steps` has room for any. */
-static struct sq_operation read_of(const struct spec_load *spec, uint64_t key,
-                                   struct sq_step *steps)
-{
-    const uint32_t kind = spec_workload_row_of(spec->workload, key)->read;
-    const uint32_t count = spec->workload == SPEC_WORKLOAD_BANK ? spec->record_count : 1;
-    if (spec->workload == SPEC_WORKLOAD_REGISTER) {
-        return (struct sq_operation){.kind = SQ_KV_READ, .key = key};
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        steps[i] = (struct sq_step){.kind = kind, .key = key + i};
-    }
-    return (struct sq_operation){
-        .kind = SQ_KV_STEPS, .key = key, .steps = steps, .step_count = count};
-}
-
-/* `options` has what is special about the call. The operation's id is added to its word. */
 static void send_operation(struct audit_load *load, struct sq_operation operation,
                            struct stub_call_options options)
 {
-    struct world *world = load->audit->world;
-    const uint32_t process = load->audit->process++;
-    operation.load = load->index + world->spec->load_count;
-    operation.process = process;
-    if (operation.kind == SQ_KV_STEPS) { /* its value is new in the run as well */
-        operation.argument = (uint64_t)operation.load << ORDINAL_BITS | process;
-    }
-    const uint64_t id = history_invoke(&world->history, &operation, world_now(world));
-    const struct request_sender sender = {.session = ((uint64_t)(load->index + 1) << 48) | process,
-                                          .sequence = 1};
-    options.data = load->audit->payload;
-    options.size = request_write(load->audit->payload, &operation, &sender);
-    options.intended_ns = world_now(world);
-    options.on_attempt = on_attempt;
-    options.context = load;
-    options.word |= id;
-    stub_call(audit_stub(load->audit, load->index, spec_group_of(&load->policy, operation.key)),
-              &options);
+    operation.process = load->audit->process++;
+    reader_send(&load->reader, operation, options);
 }
 
 static void read_key(struct audit_load *load, uint64_t key)
 {
     struct sq_step steps[SQ_STEPS_MAX];
     load->running++;
-    send_operation(load, read_of(&load->audit->world->spec->loads[load->index], key, steps),
+    send_operation(load, reader_read_of(&load->reader, key, steps),
                    (struct stub_call_options){.on_done = on_done});
 }
 
@@ -254,7 +206,7 @@ static void poll_watchers(void *context, struct sched_event *event)
             load->watching++;
             send_operation(load, workload_end_call(workload, &call),
                            (struct stub_call_options){.has_end = true,
-                                                      .end_ns = now + load->policy.timeout_ns,
+                                                      .end_ns = now + TIMEOUT_NS,
                                                       .has_index = true,
                                                       .index = call.node,
                                                       .on_done = on_watcher_done,
@@ -296,16 +248,6 @@ static void read_all(struct audit *audit)
     }
 }
 
-static bool has_check(const struct audit *audit, const char *name)
-{
-    const struct run_spec *spec = audit->world->spec;
-    bool has = false;
-    for (uint32_t i = 0; i < spec->check_count; i++) {
-        has = has || strcmp(spec->checks[i].name, name) == 0;
-    }
-    return has;
-}
-
 static void settle(void *context, struct sched_event *event);
 
 static void wait_for_replicas(struct audit *audit)
@@ -338,9 +280,10 @@ static void start_reading(struct audit *audit)
         sched_cancel(&audit->world->sched, audit->patience);
         audit->patience = 0;
     }
-    audit->is_waiting = has_check(audit, "sound-by-type") || has_check(audit, "confluence") ||
-                        has_check(audit, "bank");
-    if (audit->is_waiting || has_check(audit, "convergence")) {
+    const struct run_spec *spec = audit->world->spec;
+    audit->is_waiting = spec_has_check(spec, "sound-by-type") ||
+                        spec_has_check(spec, "confluence") || spec_has_check(spec, "bank");
+    if (audit->is_waiting || spec_has_check(spec, "convergence")) {
         wait_for_replicas(audit);
     }
     if (!audit->is_waiting) {
@@ -373,28 +316,16 @@ static void init_load(struct audit *audit, uint32_t index)
     load->audit = audit;
     load->index = index;
     vec_init(&load->keys, sizeof(uint64_t), UINT32_MAX);
-    load->policy = world->spec->loads[index].client;
-    load->policy.deadline_ns = INT64_MAX;
-    load->policy.timeout_ns = NS_PER_S;
-    load->policy.attempts_max = UINT32_MAX;
-    load->policy.backoff = SPEC_BACKOFF_FIXED;
-    load->policy.backoff_initial_ns = 50 * NS_PER_MS;
-    load->policy.backoff_max_ns = 50 * NS_PER_MS;
-    load->policy.jitter = SPEC_JITTER_NONE;
-    load->policy.pushback = SPEC_PUSHBACK_IGNORE;
-    load->policy.is_transparent = false;
-    load->policy.retry_on = UINT64_MAX;
-    load->policy.budget = SPEC_BUDGET_NONE;
-    load->policy.concurrency_max = 0;
-    load->policy.hedging = (struct spec_hedging){0};
-    load->policy.breaker = (struct spec_breaker){0};
-    load->policy.limits = (struct spec_limits){0};
-    load->policy.pacing = (struct spec_pacing){0};
-    load->policy.throttling = (struct spec_throttling){0};
-    load->policy.outlier = (struct spec_outlier){0};
-    load->policy.connection = (struct spec_connection){0};
-    load->stubs = calloc(spec_copies(&load->policy), sizeof(*load->stubs));
-    ASSERT(load->stubs != NULL);
+    reader_init(&load->reader, world, index, SPEC_READER_FINAL);
+    struct spec_client *policy = &load->reader.policy;
+    policy->timeout_ns = TIMEOUT_NS;
+    policy->attempts_max = UINT32_MAX;
+    policy->retry_on = UINT64_MAX;
+    /* Each attempt costs a real client CPU time, and its server may never return. */
+    policy->backoff = SPEC_BACKOFF_EXPONENTIAL;
+    policy->backoff_initial_ns = 50 * NS_PER_MS;
+    policy->backoff_multiplier_milli = 1250;
+    policy->backoff_max_ns = 2 * NS_PER_S;
 }
 
 struct audit *audit_start(struct world *world)
@@ -452,10 +383,7 @@ void audit_free(struct audit *audit)
         return;
     }
     for (uint32_t i = 0; i < audit->load_count; i++) {
-        for (uint32_t copy = 0; copy < spec_copies(&audit->loads[i].policy); copy++) {
-            stub_free(audit->loads[i].stubs[copy]);
-        }
-        free(audit->loads[i].stubs);
+        reader_release(&audit->loads[i].reader);
         vec_release(&audit->loads[i].keys);
     }
     free(audit->loads);
@@ -465,19 +393,5 @@ void audit_free(struct audit *audit)
 struct stub *audit_stub(struct audit *audit, uint32_t load, uint32_t group)
 {
     ASSERT(load < audit->load_count);
-    const struct spec_client *policy = &audit->loads[load].policy;
-    const uint32_t copy = group - policy->target_group;
-    ASSERT(copy < spec_copies(policy));
-    struct stub **stub = &audit->loads[load].stubs[copy];
-    if (*stub == NULL) {
-        *stub = stub_new(audit->world,
-                         &(struct stub_caller){.endpoint = audit->world->node_count + load,
-                                               .slot = 1,
-                                               .name = "audit",
-                                               .incarnation = load,
-                                               .copy = copy,
-                                               .counts = world_calls(audit->world, load)},
-                         policy);
-    }
-    return *stub;
+    return reader_stub(&audit->loads[load].reader, group);
 }

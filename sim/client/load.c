@@ -38,10 +38,13 @@
 #include "sim/base/vec.h"
 #include "sim/client/arrivals.h"
 #include "sim/client/contenders.h"
+#include "sim/client/read_back.h"
+#include "sim/client/reader.h"
 #include "sim/client/request.h"
 #include "sim/client/watchers.h"
 #include "sim/client/workload.h"
 #include "sim/core/world.h"
+#include "sim/host/node.h"
 
 #include <stdlib.h>
 
@@ -246,6 +249,21 @@ static bool write_back(struct load *load, uint32_t index, const struct sq_operat
     return true;
 }
 
+/* Tells the read-back, and faults that wait for an acknowledgement. */
+static void on_success(struct world *world, const struct sq_operation *operation)
+{
+    if (world->read_back != NULL) {
+        read_back_on_success(world->read_back, operation);
+    }
+    bool is_update = operation->kind == SQ_KV_UPDATE;
+    for (uint32_t i = 0; world->awaited != 0 && i < operation->step_count; i++) {
+        is_update = is_update || reader_is_write(&operation->steps[i]);
+    }
+    if (is_update && world->awaited != 0) {
+        node_happen(&world->nodes[operation->replied_by], SPEC_EVENT_ACKNOWLEDGED, 0, NULL);
+    }
+}
+
 static void on_done(void *context, uint64_t word, const struct stub_result *result)
 {
     struct load *load = context;
@@ -253,6 +271,9 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
     const uint32_t identity = (uint32_t)(word >> 32);
     request_complete(&world->history, (uint32_t)word, result);
+    if (operation->outcome == SQ_OUTCOME_OK) {
+        on_success(world, operation);
+    }
     const struct identity *sender = vec_at(&load->identities, identity);
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);
@@ -636,6 +657,12 @@ bool load_is_at_rest(const struct load *load)
         at++;
     }
     return at == load->active.count;
+}
+
+uint32_t load_new_process(struct load *load)
+{
+    ASSERT(load->identity_count >> load->identity_bits == 0);
+    return load->index << load->identity_bits | load->identity_count++;
 }
 
 struct watchers *load_watchers(struct load *load)

@@ -51,6 +51,8 @@ bool load_is_at_rest(const struct load *load);
 /* The stub by which a client calls a group, one of those that the load calls; made when it is first
  * asked for. */
 struct stub *load_stub(struct load *load, uint32_t client, uint32_t group);
+/* A process number that no other operation of the run has. */
+uint32_t load_new_process(struct load *load);
 /* NULL unless the workload is `watch`. */
 struct watchers *load_watchers(struct load *load);
 struct workload *load_workload(struct load *load);

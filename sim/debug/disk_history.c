@@ -141,7 +141,8 @@ static void on_call(struct disk_filter *filter, struct disk_call *call, uint32_t
         touch(recorded, call->name, 0, UINT64_MAX);
         break;
     case DISK_SYNC: /* a failed sync may revert pages, and a mapping may have changed */
-        if (spec_disk_of(spec, recorded->node->index)->failed_sync != SPEC_FAILED_REVERTED &&
+        if (spec_disk_of(spec, recorded->node->index, recorded->node->world->number)->failed_sync !=
+                SPEC_FAILED_REVERTED &&
             (call->inode == NULL || call->inode->window == NULL)) {
             return;
         }

@@ -48,7 +48,10 @@ static void fail(struct disk_filter *filter, struct disk_call *call, uint32_t me
 {
     struct fault_process *process = ((struct fault_disk *)filter)->process;
     if (is_hit(process, call, method_bit, call->status == SQ_OK)) {
+        struct node *node = &process->set->world->nodes[((struct fault_disk *)filter)->node];
         call->status = process->fault->error;
+        node->has_disk_error = true;
+        node_happen(node, SPEC_EVENT_DISK_ERROR, 0, call->path);
     }
 }
 

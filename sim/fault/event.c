@@ -9,6 +9,7 @@
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"
@@ -33,7 +34,12 @@ static bool is_selected(const struct spec_event *when, struct fault_event event)
         return when->what == event.what;
     case SPEC_EVENT_FSYNC:
     case SPEC_EVENT_IO:
-        return text_glob(when->name, event.name != NULL ? event.name : "");
+        return (when->what == 0 || (when->what >> event.what & 1) != 0) &&
+               text_glob(when->name, event.name != NULL ? event.name : "");
+    case SPEC_EVENT_RESTART:
+    case SPEC_EVENT_ACKNOWLEDGED:
+    case SPEC_EVENT_DISK_ERROR:
+        return true;
     }
     UNREACHABLE();
 }
@@ -44,26 +50,57 @@ static bool is_waiting(const struct fault_process *process, const struct node *n
     const int64_t now = world_now(process->set->world);
     return process->source == SQ_NODE_NONE &&
            (process->only == SQ_NODE_NONE || process->only == node->index) &&
-           now >= fault->from_ns && now < fault->until_ns &&
+           now >= fault->from_ns && now >= process->listens_from_ns && now < fault->until_ns &&
            fault_is_selected(process, &fault->when.selector, node->index);
+}
+
+void fault_await_event(struct fault_process *process)
+{
+    const struct spec_fault *fault = process->fault;
+    const int64_t from_ns = max_i64(world_now(process->set->world), fault->from_ns);
+    process->heard = 0;
+    process->source = SQ_NODE_NONE;
+    process->listens_from_ns =
+        time_add(from_ns, dist_sample(&fault->when.ignore_for, &process->when));
+}
+
+static void trigger(struct fault_process *process, enum spec_event_kind kind)
+{
+    const struct spec_fault *fault = process->fault;
+    if (fault->kind == SPEC_IO_CHAOS && kind == SPEC_EVENT_FSYNC && fault->when.after_ns == 0) {
+        fault_strike(process);
+    } else {
+        fault_strike_at(process, time_add(world_now(process->set->world), fault->when.after_ns));
+    }
+}
+
+static void hear(struct fault_process *process, const struct node *node, struct fault_event event)
+{
+    const struct spec_event *when = &process->fault->when;
+    if (process->io_left > 0) {
+        if (event.kind == SPEC_EVENT_IO && node->index == process->source &&
+            world_now(node->world) < process->fault->until_ns && --process->io_left == 0) {
+            trigger(process, event.kind);
+        }
+        return;
+    }
+    if (when->kind != event.kind || !is_selected(when, event) || !is_waiting(process, node) ||
+        ++process->heard < when->count) {
+        return;
+    }
+    process->source = node->index;
+    if (when->further_io_max > 0) {
+        process->io_left = (uint32_t)rng_below(&process->when, (uint64_t)when->further_io_max + 1);
+    }
+    if (process->io_left == 0) {
+        trigger(process, event.kind);
+    }
 }
 
 void fault_hear(struct fault_set *set, const struct node *node, struct fault_event event)
 {
     for (uint32_t i = 0; i < set->count; i++) {
-        struct fault_process *process = &set->processes[i];
-        const struct spec_event *when = &process->fault->when;
-        if (when->kind != event.kind || !is_selected(when, event) || !is_waiting(process, node) ||
-            ++process->heard < when->count) {
-            continue;
-        }
-        process->source = node->index;
-        if (process->fault->kind == SPEC_IO_CHAOS && event.kind == SPEC_EVENT_FSYNC &&
-            when->after_ns == 0) {
-            fault_strike(process);
-        } else {
-            fault_strike_at(process, time_add(world_now(set->world), when->after_ns));
-        }
+        hear(&set->processes[i], node, event);
     }
 }
 
@@ -83,17 +120,44 @@ bool fault_is_its_turn(struct fault_process *process)
     return false;
 }
 
+static enum spec_io_call call_of(enum disk_method method)
+{
+    switch (method) {
+    case DISK_OPEN:
+    case DISK_LINK:
+        return SPEC_CALL_CREATE;
+    case DISK_WRITE:
+    case DISK_ALLOCATE:
+        return SPEC_CALL_WRITE;
+    case DISK_TRUNCATE:
+        return SPEC_CALL_TRUNCATE;
+    case DISK_RENAME:
+        return SPEC_CALL_RENAME;
+    case DISK_REMOVE:
+        return SPEC_CALL_REMOVE;
+    case DISK_SYNC:
+    case DISK_SYNC_DIR:
+        return SPEC_CALL_FSYNC;
+    case DISK_CLOSE:
+    case DISK_READ:
+    case DISK_SIZE:
+        break;
+    }
+    UNREACHABLE();
+}
+
+/* An fsync is both kinds of event. It counts as I/O first, so that it is not its own further I/O.
+ */
 static void on_disk_call(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
 {
     const struct node *node = ((const struct listener *)filter)->node;
-    struct world *world = node->world;
-    if (method_bit == SPEC_IO_SYNC && (world->awaited & (1u << SPEC_EVENT_FSYNC)) != 0) {
-        fault_hear(world->faults, node, (struct fault_event){SPEC_EVENT_FSYNC, 0, call->path});
-    }
     const uint32_t changes = SPEC_IO_WRITE | SPEC_IO_SYNC | SPEC_IO_DIRECTORY;
-    if ((method_bit & changes) != 0 && (world->awaited & (1u << SPEC_EVENT_IO)) != 0) {
+    if ((method_bit & changes) != 0 && (node->world->awaited & (1u << SPEC_EVENT_IO)) != 0) {
         call->extra_ns++; /* lets the power fail before the next call */
-        fault_hear(world->faults, node, (struct fault_event){SPEC_EVENT_IO, 0, call->path});
+        node_happen(node, SPEC_EVENT_IO, call_of(call->method), call->path);
+    }
+    if (method_bit == SPEC_IO_SYNC) {
+        node_happen(node, SPEC_EVENT_FSYNC, 0, call->path);
     }
 }
 
@@ -102,8 +166,9 @@ void fault_listen(struct fault_set *set)
     struct world *world = set->world;
     world->awaited = 0;
     for (uint32_t i = 0; i < set->count; i++) {
-        const enum spec_event_kind kind = set->processes[i].fault->when.kind;
-        world->awaited |= kind == SPEC_EVENT_NONE ? 0 : 1u << kind;
+        const struct spec_event *when = &set->processes[i].fault->when;
+        world->awaited |= when->kind == SPEC_EVENT_NONE ? 0 : 1u << when->kind;
+        world->awaited |= when->further_io_max == 0 ? 0 : 1u << SPEC_EVENT_IO;
     }
     if ((world->awaited & (1u << SPEC_EVENT_FSYNC | 1u << SPEC_EVENT_IO)) == 0) {
         return;

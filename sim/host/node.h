@@ -148,6 +148,7 @@ struct node {
     uint32_t group_index;
     bool has_heap;
     bool has_left; /* its last process has ended itself (sq_fiber_ops.exit) */
+    bool has_disk_error; /* a fault has failed a disk call of its current process */
     struct node_death death;
     struct node_last_words last_words;
     struct supervisor supervisor;
@@ -179,6 +180,10 @@ static inline struct sq_env *node_hosted(void)
     struct node *node = node_current();
     return node != NULL && node->statics.of != NULL ? &node->env : NULL;
 }
+
+/* Tells the faults that wait for such an event. */
+void node_happen(const struct node *node, enum spec_event_kind kind, uint32_t what,
+                 const char *name);
 
 void node_init(struct node *node, struct world *world, sq_node index);
 void node_release(struct node *node);

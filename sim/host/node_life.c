@@ -5,6 +5,8 @@
 
 #include "sim/base/time.h"
 #include "sim/client/connection.h"
+#include "sim/client/read_back.h"
+#include "sim/fault/fault.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
@@ -85,11 +87,28 @@ void node_reset(struct node *node, const struct spec_group *group, uint32_t grou
                 group->host.clock_drift_ppm;
     }
     clock_init(&node->clock, 0, offset, drift);
-    disk_reset(node->disk, spec_disk_of(world->spec, node->index),
+    disk_reset(node->disk, spec_disk_of(world->spec, node->index, world->number),
                rng_keyed(world->seed, entity, 0, hash_text("disk")));
     node->stub_count = group->client_count > 0 ? world->spec->group_count : 0;
     node->stubs = arena_alloc_array(&world->arena, node->stub_count, sizeof(*node->stubs));
     env_init(node);
+}
+
+void node_happen(const struct node *node, enum spec_event_kind kind, uint32_t what,
+                 const char *name)
+{
+    struct world *world = node->world;
+    if ((world->awaited & (1u << kind)) != 0) {
+        fault_hear(world->faults, node, (struct fault_event){kind, what, name});
+    }
+}
+
+static void announce_restart(const struct node *node)
+{
+    if (node->world->read_back != NULL) {
+        read_back_on_restart(node->world->read_back);
+    }
+    node_happen(node, SPEC_EVENT_RESTART, 0, NULL);
 }
 
 void node_boot(struct node *node)
@@ -103,6 +122,7 @@ void node_boot(struct node *node)
     node->main_busy = true;
     node->is_paused = false;
     node->has_left = false;
+    node->has_disk_error = false;
     node->shown_bytes = 0;
     node->quiet_from = 0;
     node->quiet_until = 0;
@@ -114,6 +134,9 @@ void node_boot(struct node *node)
     supervisor_started(node);
     statics_set_renew(&node->statics);
     world_life(node->world, &node->env, SQ_LIFE_BOOT);
+    if (node->env.incarnation > 1) {
+        announce_restart(node);
+    }
     node->main = task_spawn(node, node_main_entry, NULL);
     ASSERT(node->main->slot == 0);
     node_run(node);

@@ -158,6 +158,15 @@ static bool has_running_job(const struct operator_state *state)
     return job != NULL;
 }
 
+bool operator_has_failed_command(const struct world *world, const char *pattern)
+{
+    const struct operator_job *job = world->operator_state->jobs;
+    while (job != NULL && !text_glob(pattern, job->fault)) {
+        job = job->next;
+    }
+    return job != NULL && (!job->is_done || job->failure != NULL);
+}
+
 bool operator_is_busy(const struct world *world)
 {
     for (uint32_t i = 0; i < world->node_count; i++) {
@@ -235,6 +244,11 @@ bool operator_is_stopping(struct node *node)
 {
     return node->state == NODE_UP && node->world->operator_state != NULL &&
            state_of(node)->stopping_life == node->life;
+}
+
+bool operator_has_disk_error(struct sq_env *env)
+{
+    return node_of(env)->has_disk_error;
 }
 
 void operator_expected_exit(struct sq_env *env)

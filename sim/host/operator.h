@@ -78,6 +78,8 @@ void operator_await_ready(struct sq_env *env);
 /* `failure` completes a sentence that starts with the command's name; NULL: it has succeeded. */
 void operator_job_done(struct operator_job *job, const char *failure, const char *output,
                        size_t size);
+/* True if a fault has failed a disk call since the node started. */
+bool operator_has_disk_error(struct sq_env *env);
 /* The program has exited as the scenario expects. The node's restart policy applies. */
 _Noreturn void operator_expected_exit(struct sq_env *env);
 
@@ -93,6 +95,8 @@ struct operator_job *operator_run(struct node *node, const char *command, const 
 struct operator_job *operator_issue(const struct operator_job *wanted);
 /* True if a program is stopping or not yet ready, or the command of a fault is running. */
 bool operator_is_busy(const struct world *world);
+/* True if the latest command of a fault whose name matches the pattern has not succeeded. */
+bool operator_has_failed_command(const struct world *world, const char *pattern);
 /* True from the node's restart until it is ready or has failed to be. */
 bool operator_awaits_ready(struct node *node);
 /* True if a check runs a command on the node. */

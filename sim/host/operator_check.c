@@ -56,6 +56,11 @@ static void poll_check(void *context, struct sched_event *event)
         check->job = NULL;
         check->is_due = true;
     }
+    /* The check examines what the fault's command produces, and that failure is reported itself. */
+    if (check->is_due && check->awaits_others && check->spec->command->after != NULL &&
+        can_start(check) && operator_has_failed_command(world, check->spec->command->after)) {
+        check->is_due = false;
+    }
     if (check->is_due && check->job == NULL && can_start(check)) {
         check->is_due = false;
         check->before = disturbance_of(world);

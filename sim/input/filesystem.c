@@ -87,6 +87,7 @@ void filesystem_apply(uint32_t index, struct spec_disk *disk)
 {
     ASSERT(index < ARRAY_COUNT(filesystems));
     const struct filesystem *filesystem = &filesystems[index];
+    disk->filesystem = filesystem->name;
     disk->directory = filesystem->directory;
     disk->failed_sync = filesystem->when_failed;
     disk->is_replaced_whole = filesystem->is_replaced_whole;

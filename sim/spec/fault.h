@@ -58,6 +58,19 @@ enum spec_event_kind {
     SPEC_EVENT_SEEN,  /* trace->see */
     SPEC_EVENT_FSYNC, /* an fsync of a file begins */
     SPEC_EVENT_IO,    /* a file or a name has been changed, or is being synced */
+    SPEC_EVENT_RESTART,
+    SPEC_EVENT_ACKNOWLEDGED, /* the node's acknowledgement of an update has reached a load */
+    SPEC_EVENT_DISK_ERROR,   /* a fault fails a disk call */
+};
+
+/* The calls of SPEC_EVENT_IO, in the order of the key `when.calls`. */
+enum spec_io_call {
+    SPEC_CALL_WRITE,
+    SPEC_CALL_TRUNCATE,
+    SPEC_CALL_CREATE,
+    SPEC_CALL_RENAME,
+    SPEC_CALL_REMOVE,
+    SPEC_CALL_FSYNC,
 };
 
 /* Which unsynced data survives a power loss. */
@@ -75,11 +88,14 @@ enum spec_survival {
 /* A node event that triggers a fault. */
 struct spec_event {
     enum spec_event_kind kind;
-    uint32_t what; /* ROLE: enum sq_role, SEEN: enum sq_see */
+    uint32_t
+        what; /* ROLE: enum sq_role, SEEN: enum sq_see; IO: bits of enum spec_io_call, 0: all */
     const char
         *name; /* PROBE: its name; FSYNC, IO: glob of file names; others: as in the scenario */
     struct spec_selector selector; /* whose events count */
     uint64_t count;                /* which occurrence triggers, from 1 */
+    uint32_t further_io_max;       /* it then waits for up to this many I/O calls of that node */
+    struct dist ignore_for;        /* at the start and after each injection */
     int64_t after_ns;
     bool is_repeated; /* rearmed when the fault ends */
 };

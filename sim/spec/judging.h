@@ -7,6 +7,7 @@
 
 #include "sim/base/node_set.h"
 #include "sim/spec/place.h"
+#include "sim/spec/run.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -77,6 +78,15 @@ struct spec_check {
     const struct spec_checker *checker;
     struct spec_place place;
 };
+
+static inline bool spec_has_check(const struct run_spec *spec, const char *name)
+{
+    uint32_t i = 0;
+    while (i < spec->check_count && strcmp(spec->checks[i].name, name) != 0) {
+        i++;
+    }
+    return i < spec->check_count;
+}
 
 /* A violation that is a known bug of the shipped code under test. It is counted separately and does
  * not fail the run. */

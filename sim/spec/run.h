@@ -129,6 +129,8 @@ struct spec_disk {
     int64_t data_age_ns;    /* older data are written back; 0 = never */
     int64_t name_age_ns;    /* older directory changes are durable; 0 = never */
     uint32_t sector_bytes;  /* 512 or 4096: unit of tearing */
+    const char *filesystem; /* its name */
+    const struct spec_disk *variants; /* run_spec.filesystem_count, which replace this disk */
 };
 
 /* Disks of some nodes that differ from the default. */
@@ -182,6 +184,8 @@ struct spec_access {
     uint32_t kind; /* SQ_KV_READ, SQ_KV_UPDATE; 0: as the workload draws it */
 };
 
+#define SPEC_READ_BACK_USUAL UINT32_MAX /* it depends on the checks: sim/client/read_back.c */
+
 struct spec_load {
     const char *name;
     enum spec_executor executor;
@@ -215,6 +219,7 @@ struct spec_load {
     uint32_t steps_min;         /* of a transaction */
     uint32_t steps_max;
     bool is_paired; /* closed loop: each user updates a key and then reads it, again and again */
+    uint32_t read_back_count; /* latest writes that are read back after a restart */
     uint32_t value_bytes; /* padding of an update */
     bool is_trigger;      /* of the four arms: the control arm does without it */
     uint32_t region;      /* where its clients stand: index + 1; 0 = nowhere */
@@ -300,6 +305,7 @@ struct run_spec {
     struct spec_disk disk;
     struct spec_disk_rule *disk_rules; /* the last one that has the node wins */
     uint32_t disk_rule_count;
+    uint32_t filesystem_count; /* that the seeds take turns with; 0: the file system is fixed */
     struct spec_load *loads;
     uint32_t load_count; /* at most SPEC_LOADS_MAX */
     struct spec_fault *faults;
@@ -358,14 +364,46 @@ static inline bool spec_load_is_surge(const struct run_spec *spec, uint32_t load
            spec_load_end(one) < spec->limit_ns;
 }
 
-static inline const struct spec_disk *spec_disk_of(const struct run_spec *spec, sq_node node)
+/* The index of the seed's file system. Each round of seeds starts with the next one, because
+ * `crashAt` also has a period of 4 seeds. */
+static inline uint32_t spec_filesystem_index(const struct run_spec *spec, uint64_t seed)
+{
+    const uint64_t count = spec->filesystem_count;
+    return (uint32_t)(((seed - 1) % count + (seed - 1) / count) % count);
+}
+
+static inline const struct spec_disk *spec_disk_of(const struct run_spec *spec, sq_node node,
+                                                   uint64_t seed)
 {
     const struct spec_disk *disk = &spec->disk;
     for (uint32_t i = 0; i < spec->disk_rule_count; i++) {
         const struct spec_disk_rule *rule = &spec->disk_rules[i];
         disk = node_set_has(&rule->nodes, node) ? &rule->disk : disk;
     }
-    return disk;
+    return spec->filesystem_count > 0 ? &disk->variants[spec_filesystem_index(spec, seed)] : disk;
+}
+
+/* The name of the file system that the seed selects; NULL: the file system is fixed. */
+static inline const char *spec_varied_filesystem(const struct run_spec *spec, uint64_t seed)
+{
+    return spec->filesystem_count > 0 ? spec_disk_of(spec, 0, seed)->filesystem : NULL;
+}
+
+/* The kinds of squall's own reads (sim/client/reader.h). */
+enum spec_reader { SPEC_READER_FINAL, SPEC_READER_RESTART };
+
+/* The `load` of such a read in the history. Modulo load_count, it is the load whose keys it reads.
+ */
+static inline uint32_t spec_reader_load(const struct run_spec *spec, uint32_t load,
+                                        enum spec_reader kind)
+{
+    return load + (1 + (uint32_t)kind) * spec->load_count;
+}
+
+/* Is this the `load` of a final read? */
+static inline bool spec_is_final_read(const struct run_spec *spec, uint32_t load)
+{
+    return spec->load_count > 0 && load / spec->load_count == 1 + SPEC_READER_FINAL;
 }
 
 /* Is the load a monitor, and none of the clients? */

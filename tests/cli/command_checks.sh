@@ -79,6 +79,10 @@ runs_at 32
 given '{name: seen, command: test -e copy && echo ran, after: backup}' \
     '{name: backup, kind: AppChaos, signal: backup, mode: all, at: 1s}' 'commands: {backup: sleep 1; touch copy}'
 runs_at 20
+# A failed command leaves nothing to check, so it is not the check's failure.
+given '{name: seen, command: test -e copy, after: backup}' \
+    '{name: backup, kind: AppChaos, signal: backup, mode: all, at: 1s}' 'commands: {backup: "false"}'
+expect_outcome 3 'none(.findings[])' -- run
 # A crash or a pause interrupts the command, so it runs again.
 given '{name: seen, command: sleep 0.4; echo ran, at: 800ms}' "$crash" "$ready"
 runs_at 22

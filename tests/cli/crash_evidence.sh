@@ -7,11 +7,14 @@
 scenario rewritten.yaml <<'END'
 time: {warmup: 0s, limit: 3s}
 system: {model: sqlite-single, nodes: 1}
-load: {shop: {rate: 40/s, workload: {recordCount: 3, updateProportion: 100%, requestDistribution: uniform}}}
+load: {shop: {rate: 40/s, workload: {recordCount: 3, updateProportion: 100%, requestDistribution: uniform, readBack: 0}}}
 faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 200ms}]
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..2
 END
+# By default, squall reads the keys before the load overwrites them.
+expect_outcome 1 'check("no-lost-acked-write").fail == 2' -- squall run rewritten.yaml --out out/default \
+    --set load.shop.workload.readBack=null
 overwritten='claims("check") | is({status: 3, gap: "no-read-after-crash"})'
 expect_outcome 3 "$overwritten" 'check("no-lost-acked-write").unknown == 2' -- squall run rewritten.yaml
 snapshot overwritten grep -A1 '? always'

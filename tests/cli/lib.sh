@@ -195,7 +195,8 @@ mask()
 # no_numbers: a filter for snapshots of runs whose figures depend on the host's SQLite, libraft or programs.
 no_numbers()
 {
-    sed -E 's/\b0x[0-9a-f]+/SEED/g; s/\b[0-9a-f]{16}\b/DIGEST/g; s/\b[0-9]+([.,][0-9]+)*(e[-+]?[0-9]+)?/N/g; s/([^ ])  +/\1  /g'
+    sed -E -e "s|$work|WORK|g" \
+        -e 's/\b0x[0-9a-f]+/SEED/g; s/\b[0-9a-f]{16}\b/DIGEST/g; s/\b[0-9]+([.,][0-9]+)*(e[-+]?[0-9]+)?/N/g; s/([^ ])  +/\1  /g'
 }
 
 # about PATTERN: a filter for snapshots. It keeps the distinct matching lines, without their numbers.

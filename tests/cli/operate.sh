@@ -186,7 +186,7 @@ for wrong in 'log: FATAL' 'log: PANIC, status: 6'; do
     given 1 "$panic, expectedExit: {$wrong}"
     expect 1 'process.runs: n1 .* 6\b' -- run
 done
-for wrong in 'code: 1' 'status: SIGFOO' 'log: "["'; do
+for wrong in 'code: 1' 'status: SIGFOO' 'log: "["' 'after: rain'; do
     given 1 "$panic, expectedExit: {$wrong}"
     expect 2 'expectedExit: ' -- run
 done

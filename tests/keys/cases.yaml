@@ -155,7 +155,8 @@ contexts:
       faults:
         - {name: eio, kind: IOChaos, action: fault, mode: all, methods: [fsync], at: 150ms, duration: 100ms}
         - {name: blow, kind: NodeChaos, action: power-loss, mode: all, at: 400ms, duration: 50ms}
-  - keys: "disk.*.{filesystem,directory}"
+  - {keys: disk.varyFilesystem, values: [posix]}
+  - keys: "disk.*.{filesystem,directory} disk.varyFilesystem"
     with: {"faults[].at": null, "faults[].when": {fsync: "*", count: 1}}
   - keys: "disk.*.sector"
     with:
@@ -362,6 +363,9 @@ contexts:
     with: {"faults[].when": {probe: raft.restored-snapshot}, system.options.reads: lease}
     values: [raft.lease-read]
   - {keys: "faults[].when.fsync", with: {"faults[].when": {fsync: "*"}}, values: [nothing]}
+  - {keys: "faults[].when.ignoreFor", values: [200ms]}
+  - {keys: "faults[].unsynced", with: {"faults[].at": null, "faults[].when": {fsync: "*", count: 5}}}
+  - {keys: "load.*.workload.readBack", with: {load.*.rate: 200/s}}
   - {keys: "faults[].when.io", values: [nothing]}
   - {keys: "faults[].when.selector", values: [{node: n2}]}
   - keys: "swarm.{strength,between,quorum}"

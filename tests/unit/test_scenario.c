@@ -274,7 +274,7 @@ TEST(scenario, disks_of_some_hosts_differ_from_the_default)
     static const int64_t sync_ms[] = {1, 1, 20, 1};
     static const int64_t capacity[] = {INT64_C(1) << 30, INT64_MAX, INT64_MAX, INT64_MAX};
     for (sq_node node = 0; node < 4; node++) {
-        const struct spec_disk *disk = spec_disk_of(&spec, node);
+        const struct spec_disk *disk = spec_disk_of(&spec, node, 1);
         CHECK_EQUAL(disk->sync.a, sync_ms[node] * NS_PER_MS);
         CHECK_EQUAL(disk->capacity_bytes, capacity[node]);
         CHECK_EQUAL(disk->is_replaced_whole, node == 2);

@@ -7,6 +7,7 @@
 #include "sim/input/language.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define DISK_RULES_MAX 4096
 
@@ -135,16 +136,23 @@ static const struct schema_key disk_keys[] = {
      .description = "Disk settings for specific hosts, which override the default disk settings. "
                     "The last matching rule wins",
      .example = "[{hosts: node=n3, capacity: 1GiB}]"},
+    {.name = "varyFilesystem",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_CHOICE,
+     .choices = FILESYSTEMS,
+     .description = "File systems to test. Consecutive seeds take turns with them, and each run "
+                    "uses one file system on all disks. The summary gives the failures for each",
+     .example = "[ext4, xfs, btrfs, posix]"},
 };
 const struct schema_object disk_object = OBJECT("disk", disk_keys);
 
 /* ------------------------------------------------------------------------------- the reader */
 
 /* Applies the file system's rules, and then the keys that override them. */
-static void build_filesystem(struct view view, struct spec_disk *disk)
+static void build_filesystem(struct view view, int64_t index, struct spec_disk *disk)
 {
     const int64_t directory = view_number(view, "directory", 0);
-    filesystem_apply((uint32_t)view_number(view, "filesystem", 0), disk);
+    filesystem_apply((uint32_t)index, disk);
     if (directory == 1) { /* no journal: directory entries are written back like data */
         disk->directory = SPEC_DIRECTORY_STRICT;
         disk->is_replaced_whole = false;
@@ -155,6 +163,27 @@ static void build_filesystem(struct view view, struct spec_disk *disk)
     if (view_number(view, "failedSync", 0) == 1) {
         disk->failed_sync = SPEC_FAILED_DIRTY;
     }
+}
+
+static void build_variants(struct build *build, struct view view, struct spec_disk *disk)
+{
+    const struct view all = view_at(build->root, "disk");
+    const uint32_t count = build->spec->filesystem_count;
+    if (count == 0) {
+        return;
+    }
+    if (strcmp(disk->filesystem, schema_key_of(view.object, "filesystem")->initial) != 0) {
+        build_complain(build, view, "filesystem", MISTAKE_CONFLICTING_KEYS,
+                       "'filesystem' and 'disk.varyFilesystem' cannot be combined: to test only "
+                       "%s, write 'varyFilesystem: %s'",
+                       disk->filesystem, disk->filesystem);
+    }
+    struct spec_disk *variants = arena_alloc_array(build->arena, count, sizeof(*variants));
+    for (uint32_t i = 0; i < count; i++) {
+        variants[i] = *disk;
+        build_filesystem(view, view_item_number(all, "varyFilesystem", i), &variants[i]);
+    }
+    disk->variants = variants;
 }
 
 static void build_device(struct build *build, struct view view, struct spec_disk *disk)
@@ -174,19 +203,21 @@ static void build_device(struct build *build, struct view view, struct spec_disk
         build_complain(build, view, "sector", MISTAKE_OUT_OF_RANGE,
                        "the sector size must be 512B or 4KiB, not %" PRId64 "B", sector);
     }
-    build_filesystem(view, disk);
+    build_filesystem(view, view_number(view, "filesystem", 0), disk);
     build_law(build, view, "read", 0, &disk->read);
     build_law(build, view, "write", 0, &disk->write);
     build_law(build, view, "fsync", 0, &disk->sync);
     dist_prepare(&disk->read);
     dist_prepare(&disk->write);
     dist_prepare(&disk->sync);
+    build_variants(build, view, disk);
 }
 
 void build_disk(struct build *build)
 {
     struct run_spec *spec = build->spec;
     struct view disk = view_at(build->root, "disk");
+    spec->filesystem_count = view_count(disk, "varyFilesystem");
     build_device(build, view_at(disk, "default"), &spec->disk);
     uint32_t count = view_count(disk, "rules");
     if (count > DISK_RULES_MAX) {

@@ -19,7 +19,10 @@
     X("config", SPEC_EVENT_SEEN, SQ_SEE_CONFIG)                                                    \
     X("commit", SPEC_EVENT_SEEN, SQ_SEE_COMMIT)                                                    \
     X("apply", SPEC_EVENT_SEEN, SQ_SEE_APPLY)                                                      \
-    X("recovered", SPEC_EVENT_SEEN, SQ_SEE_RECOVERED)
+    X("recovered", SPEC_EVENT_SEEN, SQ_SEE_RECOVERED)                                              \
+    X("restart", SPEC_EVENT_RESTART, 0)                                                            \
+    X("acknowledged", SPEC_EVENT_ACKNOWLEDGED, 0)                                                  \
+    X("disk-error", SPEC_EVENT_DISK_ERROR, 0)
 
 #define EVENT_CHOICE(word, kind, what) "|" word
 static const char event_choices[] = EVENTS(EVENT_CHOICE);
@@ -39,8 +42,11 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = event_choices + 1,
      .description =
-         "Event on a node that triggers the fault. The tested system must report the event to "
-         "squall. The events 'follower', 'candidate' and 'leader' occur when the node takes that "
+         "Event on a node that triggers the fault. squall observes three events itself. With "
+         "'restart', the node starts again. With 'acknowledged', a client receives the node's "
+         "acknowledgement of an update. With 'disk-error', a fault makes one of the node's disk "
+         "calls fail. The tested system must report the other events to squall. The events "
+         "'follower', 'candidate' and 'leader' occur when the node takes that "
          "role. With 'snapshot', the node stores a snapshot that it took or received. With "
          "'truncate', the node truncates its log. With 'config', the node learns of a new cluster "
          "membership. With 'commit', the node learns of a new commit index. With 'apply', the node "
@@ -63,6 +69,27 @@ static const struct schema_key event_keys[] = {
          "Inject the fault on any I/O that changes a file whose name matches this pattern. Such "
          "I/O includes write, truncate, create, rename, remove and the start of an fsync",
      .example = "'*'"},
+    {.name = "calls",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_CHOICE,
+     .choices = "write|truncate|create|rename|remove|fsync",
+     .description = "Kinds of I/O that trigger a fault with the setting 'io'. Default: all",
+     .example = "[rename, remove]"},
+    {.name = "furtherIo",
+     .type = SCHEMA_COUNT,
+     .max = 1000000,
+     .description = "Maximum number of further I/O operations between the event and the injection. "
+                    "Each injection waits for a random number of them, from 0 to this maximum, on "
+                    "the node of the event. Default: 0",
+     .example = "10"},
+    {.name = "ignoreFor",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .max = 365 * DAY,
+     .description = "Time for which the fault ignores events, at first and after each injection. "
+                    "Give a fixed duration or a probability distribution. Default: 0s",
+     .example = "{mean: 300ms}"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "1",
@@ -169,6 +196,18 @@ static void check_probe(struct build *build, struct view view, const char *name)
     build_check_shown(build, view_node(view, "probe"), SQ_NAME_PROBE, name);
 }
 
+static void read_calls(struct build *build, struct view view, struct spec_event *event)
+{
+    if (view_has(view, "calls") && event->kind != SPEC_EVENT_IO) {
+        build_complain(build, view, "calls", MISTAKE_MISSING_PREREQUISITE,
+                       "'calls' requires 'io': write for example 'io: \"*\"'");
+        return;
+    }
+    for (uint32_t i = 0; i < view_count(view, "calls"); i++) {
+        event->what |= 1u << view_item_number(view, "calls", i);
+    }
+}
+
 void build_event(struct build *build, struct view fault, struct spec_event *event)
 {
     static const char *const words[] = {"event", "probe", "fsync", "io"};
@@ -178,10 +217,12 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
     uint32_t count = 0;
     *event = (struct spec_event){
         .count = (uint64_t)view_number(view, "count", 1),
+        .further_io_max = (uint32_t)view_number(view, "furtherIo", 0),
         .after_ns = view_number(view, "after", 0),
         .is_repeated = view_number(view, "again", 0) == 1,
     };
     build_victims(build, fault, view_at(view, "selector"), &event->selector);
+    build_law(build, view, "ignoreFor", 0, &event->ignore_for);
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         if (view_has(view, words[i])) {
             event->kind = kinds[i];
@@ -203,6 +244,10 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
         event->kind = event_rows[row].kind;
         event->what = event_rows[row].what;
     }
+    read_calls(build, view, event);
+    if (event->kind == SPEC_EVENT_ACKNOWLEDGED && !view_has(view, "selector")) {
+        event->selector.nodes = node_set_range(0, build->spec->node_count); /* clients too */
+    }
     if (event->kind == SPEC_EVENT_ROLE) {
         const struct spec_selector role = {.nodes = event->selector.nodes,
                                            .role = (enum sq_role)event->what};
@@ -213,12 +258,17 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
 void build_crash(struct build *build, struct view fault, const struct spec_selector *selector,
                  struct spec_event *event)
 {
-    static const char *const others[] = {"at", "every", "when", "swarm"};
+    static const char *const others[] = {"at", "every", "when", "swarm", "unsynced"};
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
         if (view_has(fault, others[i])) {
             build_complain(build, fault, others[i], MISTAKE_CONFLICTING_KEYS,
                            "write '%s' or 'crashAt', not both", others[i]);
         }
+    }
+    if (build->spec->has_one_history && build->spec->filesystem_count > 1) {
+        build_complain(build, fault, "crashAt", MISTAKE_CONFLICTING_KEYS,
+                       "with 'every-state', all seeds share one file system: replace "
+                       "'disk.varyFilesystem' with a sweep of 'disk.default.filesystem'");
     }
     *event =
         (struct spec_event){.kind = SPEC_EVENT_IO, .name = "*", .count = 1, .selector = *selector};

@@ -620,6 +620,7 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
         .limit = (uint32_t)view_number(view, "limit", 0),
         .probability = (uint64_t)view_number(view, "percent", (int64_t)RNG_ALWAYS),
         .slowdown_milli = (uint32_t)view_number(view, "slowdown", 1000),
+        .survival = (enum spec_survival)view_number(view, "unsynced", SPEC_SURVIVAL_DRAWN),
         .is_swarm = view_number(view, "swarm", has_coin(build)) == 1,
         .place = view.node->place,
 #define FAULT_KEY(field, key, ...) .field = view_number(view, (key), 0),

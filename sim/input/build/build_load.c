@@ -171,6 +171,15 @@ static const struct schema_key workload_keys[] = {
      .max = 1048576,
      .description = "Size of a value",
      .example = "1KiB"},
+    {.name = "readBack",
+     .type = SCHEMA_COUNT,
+     .max = 65536,
+     .description =
+         "Number of latest acknowledged writes that squall reads back after a node restarts, "
+         "before the load can overwrite them. The default is 32 with the checks "
+         "'no-lost-acked-write', 'linearizable' and 'strict-serializable'. It is 0 with other "
+         "checks, with 'confluence', in a recovery test and in an availability estimate",
+     .example = "1000"},
     {.name = "watch",
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
@@ -594,6 +603,18 @@ static void read_steps(struct build *build, struct view view, struct spec_load *
     }
 }
 
+static void read_read_back(struct build *build, struct view view, struct spec_load *load)
+{
+    const bool overwrites = load->workload == SPEC_WORKLOAD_REGISTER ||
+                            (spec_workload_steps(load->workload) >> SQ_STEP_WRITE & 1) != 0;
+    load->read_back_count =
+        (uint32_t)view_number(view, "readBack", overwrites ? SPEC_READ_BACK_USUAL : 0);
+    if (!overwrites && load->read_back_count > 0) {
+        build_complain(build, view, "readBack", MISTAKE_MISSING_PREREQUISITE,
+                       "'readBack' requires a workload that overwrites values, such as register");
+    }
+}
+
 static void read_workload(struct build *build, struct view view, struct spec_load *load)
 {
     enum { UNIFORM, ZIPFIAN, LATEST };
@@ -613,6 +634,7 @@ static void read_workload(struct build *build, struct view view, struct spec_loa
                        "'latest' requires the type register");
     }
     load->value_bytes = (uint32_t)view_number(view, "valueSize", 0);
+    read_read_back(build, view, load);
     load->is_paired = view_number(view, "order", 0) == 1;
     if (load->is_paired && !spec_load_is_closed(load)) {
         build_complain(build, view, "order", MISTAKE_MISSING_PREREQUISITE,

@@ -28,6 +28,7 @@ enum aim {
     AIM_NEW_LEADER,    /* the node whose election triggers the fault */
     AIM_SOURCE,        /* the node whose I/O triggers the fault */
     AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
+    AIM_REPLICA,       /* the same node of a replicated group throughout the run */
     AIM_PROGRAM,
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
@@ -37,12 +38,14 @@ enum aim {
 struct row {
     const char *kind; /* not NULL: the row starts a kind, and is no fault */
     const char *name;
-    const char *set; /* NULL: the name */
+    const char *set;  /* NULL: the name */
+    const char *also; /* a second kind that its nodes must tolerate, or NULL */
     const char *keys;
     enum aim aim;
     uint32_t every;
     uint32_t lasts;
     bool is_default;
+    bool aims_at_storage;
     bool is_repair; /* it happens once, at the start of the quiet period */
 };
 
@@ -50,6 +53,14 @@ static const struct row rows[] = {
 #define MIX_KIND(word, by_default, description) {.kind = (word), .is_default = (by_default)},
 #define MIX(word, whom, timeouts, percent, text)                                                   \
     {.name = (word), .aim = AIM_##whom, .every = (timeouts), .lasts = (percent), .keys = (text)},
+#define MIX_AIMED(word, with, second, whom, percent, text)                                         \
+    {.name = (word),                                                                               \
+     .set = (with),                                                                                \
+     .also = (second),                                                                             \
+     .aim = AIM_##whom,                                                                            \
+     .lasts = (percent),                                                                           \
+     .keys = (text),                                                                               \
+     .aims_at_storage = true},
 #define MIX_RESTART(word)                                                                          \
     {.name = word "-restart",                                                                      \
      .set = (word),                                                                                \
@@ -271,9 +282,46 @@ static bool is_aimed_at(const struct row *row, const struct spec_group *group)
     if (row->aim == AIM_INSTALLER) {
         return group->model != NULL && reports_installs(group->model);
     }
+    if (row->aim == AIM_REPLICA) {
+        return group->count > 1;
+    }
     const bool is_plugin = strpbrk(group->model_name, "/.") != NULL;
     return row->aim == AIM_PROGRAM ? spec_runs_programs(group)
                                    : row->aim != AIM_PLUGIN || is_plugin;
+}
+
+static bool is_meant_for(const struct mixer *mixer, uint32_t entry, const struct row *kind,
+                         const struct row *row)
+{
+    bool is_meant =
+        tolerates(mixer, entry, kind) && is_aimed_at(row, group_of(mixer, entry)) &&
+        (!row->aims_at_storage || view_number(mixer->models[entry], "aimsAtStorage", 1) == 1);
+    for (uint32_t i = 0; row->also != NULL && i < ARRAY_COUNT(rows); i++) {
+        if (rows[i].kind != NULL && strcmp(rows[i].kind, row->also) == 0) {
+            is_meant &= tolerates(mixer, entry, &rows[i]) && !mix_skips(mixer->build, row->also);
+        }
+    }
+    return is_meant;
+}
+
+/* The variant selects one of the first three nodes of each group. */
+static void add_replica_row(struct mixer *mixer, const struct row *kind, const struct row *row)
+{
+    struct build *build = mixer->build;
+    const char *names = "";
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        const struct spec_group *group = group_of(mixer, i);
+        if (is_meant_for(mixer, i, kind, row)) {
+            names =
+                arena_printf(build->arena, "%s%s(%s|%s|%s)", names, *names == '\0' ? "" : ", ",
+                             build->node_names[group->first], build->node_names[group->first + 1],
+                             build->node_names[group->first + 2 % group->count]);
+        }
+    }
+    struct draft draft = {.row = *row, .groups = "", .selector = ""};
+    const char *why = NULL;
+    draft.row.keys = arena_printf(build->arena, "%s, selector: {node: [%s]}", row->keys, names);
+    add_fault(mixer, &draft, &why);
 }
 
 static void add_row(struct mixer *mixer, const struct row *kind, const struct row *row)
@@ -285,7 +333,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     bool has_programs = false;
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct spec_group *group = group_of(mixer, i);
-        const bool is_meant = tolerates(mixer, i, kind) && is_aimed_at(row, group);
+        const bool is_meant = is_meant_for(mixer, i, kind, row);
         is_everyone &= is_meant != spec_is_client_group(group);
         if (is_meant) {
             names = arena_printf(build->arena, "%s%s%s", names, names[0] == '\0' ? "" : ", ",
@@ -297,6 +345,10 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     const bool needs_leader = row->aim == AIM_LEADER || strstr(row->keys, "event: leader") != NULL;
     if (names[0] == '\0' || (needs_leader && !is_led) ||
         (row->aim == AIM_TCP && !has_programs && !build->spec->link_default.is_tcp)) {
+        return;
+    }
+    if (row->aim == AIM_REPLICA) {
+        add_replica_row(mixer, kind, row);
         return;
     }
     is_everyone |= build->entry_count == 1 || row->aim == AIM_LOADS;

@@ -166,6 +166,13 @@ static const struct schema_key fault_keys[] = {
          "state has been tested, squall does not cut the power in the remaining runs. To be sure "
          "that every disk state was tested, add seeds until the last run has no power loss",
      .example = "every-io"},
+    {.name = "unsynced",
+     .type = SCHEMA_CHOICE,
+     .choices = "random|lost|kept|partly",
+     .description = "What a power loss does to unsynced data (action power-loss). With 'partly', a "
+                    "random subset survives, and writes can be torn. The default, 'random', "
+                    "chooses one of the other three for each disk",
+     .example = "lost"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,

@@ -77,6 +77,12 @@ static const struct schema_key fault_model_keys[] = {
                     "of the system's option that sets it, such as electionTimeout. A longer time "
                     "makes the random faults of 'faultMix' longer and rarer. Default: 1s",
      .example = "200ms"},
+    {.name = "aimsAtStorage",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Whether 'faultMix' also aims faults at critical moments of storage code, such "
+                    "as just after a rename or an acknowledgement, and during recovery. Turn this "
+                    "off to spend more runs on the protocol, as the Raft models do. Default: true",
+     .example = "false"},
     {.name = "actions",
      .form = SCHEMA_LIST,
      .object = &action_object,

@@ -60,13 +60,20 @@ static bool refuse_expected_exit(const struct sq_value *map, char *reason)
     for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
         const char *value = next_text(key);
         const bool is_log = strcmp(key, "log") == 0;
-        if (!is_log && strcmp(key, "status") != 0) {
+        const bool is_status = strcmp(key, "status") == 0;
+        const bool is_after = strcmp(key, "after") == 0;
+        if (!is_log && !is_status && !is_after) {
             (void)snprintf(reason, REASON_SIZE,
-                           "expectedExit: unknown key '%.64s'; write 'status' or 'log'", key);
+                           "expectedExit: unknown key '%.64s'; write 'status', 'log' or 'after'",
+                           key);
+        } else if (is_after && strcasecmp(value, "disk-error") != 0) {
+            (void)snprintf(reason, REASON_SIZE,
+                           "expectedExit: '%.64s' is not an event; write 'after: disk-error'",
+                           value);
         } else if (is_log && pattern_error(value) != NULL) {
             (void)snprintf(reason, REASON_SIZE, "expectedExit: the pattern '%.200s' is invalid: %s",
                            value, pattern_error(value));
-        } else if (!is_log && parse_status(value) < 0) {
+        } else if (is_status && parse_status(value) < 0) {
             (void)snprintf(reason, REASON_SIZE,
                            "expectedExit: '%.64s' is not a status; write a number from 0 to 255, "
                            "or a signal such as SIGABRT",
@@ -196,6 +203,7 @@ static bool is_expected(const struct process *process, int status)
         has_status = has_status || parse_status(listed) == status;
     }
     return map->number > 0 && has_status &&
+           (next_value(map, "after", NULL) == NULL || operator_has_disk_error(process->env)) &&
            (process->has_announced_exit || next_value(map, "log", NULL) == NULL);
 }
 

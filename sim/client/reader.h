@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Sends squall's own reads to the target of a load: the final reads (audit.h) and the reads after a
+ * restart (read_back.h). They enter the history under spec_reader_load, so checkers see them and
+ * the load's metrics do not. */
+#ifndef SQUALL_SIM_READER_H
+#define SQUALL_SIM_READER_H
+
+#include "sim/client/stub.h"
+#include "squall_check.h"
+
+struct reader {
+    struct world *world;
+    uint32_t load;
+    enum spec_reader kind;
+    /* The load's routing, without limits, budgets or hedging. The owner sets timeouts and retries
+     * before the first read. */
+    struct spec_client policy;
+    struct stub_count *counts;
+    struct stub **stubs; /* by copy of the target; NULL: not used yet */
+};
+
+void reader_init(struct reader *reader, struct world *world, uint32_t load, enum spec_reader kind);
+void reader_release(struct reader *reader);
+struct stub *reader_stub(struct reader *reader, uint32_t group);
+/* The workload's read of a key. `steps` has room for SQ_STEPS_MAX. */
+struct sq_operation reader_read_of(const struct reader *reader, uint64_t key,
+                                   struct sq_step *steps);
+/* `operation.process` must be new in the run. `options.context` is the reader, and the low half of
+ * `options.word` becomes the operation's place in the history. */
+void reader_send(struct reader *reader, struct sq_operation operation,
+                 struct stub_call_options options);
+
+/* Does the step leave something to be read? */
+static inline bool reader_is_write(const struct sq_step *step)
+{
+    const uint32_t writes = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_ADD |
+                            1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
+    return (writes >> step->kind & 1) != 0;
+}
+
+#endif
