@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures how soon the template `storage-server` finds classic storage bugs.
+
+    storage_bugs.py SQUALL [PATTERN...]
+
+Each bug gets $TRIALS trials (5) of at most $LIMIT CPU seconds (30). Each repaired server must then pass $SEEDS seeds
+(200). A pattern selects servers by name, such as 'log/*' or '*/repaired'. The template is unedited, apart from the
+server's command and, for the replicated engine, its number of nodes. CPU time includes squall and all programs."""
+import fnmatch
+import json
+import os
+import resource
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+TRIALS = int(os.environ.get('TRIALS', '5'))
+LIMIT_S = float(os.environ.get('LIMIT', '30'))
+SEEDS = int(os.environ.get('SEEDS', '200'))
+TRIAL_SEEDS = 1000  # between the first seeds of two trials
+
+BUGS = {
+    'log': '''no-fsync acknowledges-before-fsync rename-before-fsync no-directory-fsync unlink-before-rename
+        rewrite-in-place leftover-temporary no-checksum keeps-torn-tail torn-tail-is-fatal drops-last-record
+        ignores-short-write ignores-write-error ignores-fsync-error retries-fsync continues-after-fsync-error''',
+    'snapshot': '''truncates-before-snapshot truncates-before-rename-is-durable recovery-truncates-log
+        ignores-snapshot-error''',
+    'pages': 'overwrites-only-copy trusts-o-dsync',
+    'mirror': 'replicates-corrupt-record skips-corrupt-record truncates-healthy-replica',
+    'segments': '''segment-without-directory-fsync manifest-in-place deletes-before-manifest recovery-trusts-page-cache
+        appends-after-partial-record''',
+}
+HELD_OUT = 'segments'  # its bugs were written after the fault mix and the template were final
+
+
+def cpu_seconds():
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def run(squall, engine, bug, seeds, *options):
+    """Returns the outcome of a campaign."""
+    with tempfile.TemporaryDirectory() as out:
+        done = subprocess.run(
+            [squall, 'run', 'storage-server.yaml', '--allow-processes', '--format=json', '--recheck=0%', f'--out={out}',
+             f'--seed={seeds}', f'--set=system.groups.db.options.command=[./{engine}, {bug}]',
+             *(['--set=system.groups.db.nodes=2'] if engine == 'mirror' else []), *options],
+            capture_output=True, text=True)
+    if done.returncode not in (0, 1, 3):
+        sys.exit(done.stderr)
+    return json.loads(done.stdout)['outcomes'][0]
+
+
+def trial(squall, engine, bug, first):
+    """Returns the CPU seconds until the first failure, and its check. A miss takes infinitely long."""
+    start = cpu_seconds()
+    outcome = run(squall, engine, bug, f'{first}..{first + TRIAL_SEEDS - 1}', '--fail-fast', '--jobs=1',
+                  f'--time-budget={LIMIT_S:g}s')
+    spent = cpu_seconds() - start
+    return (spent, outcome['findings'][0]['check']) if outcome['findings'] and spent <= LIMIT_S else (float('inf'), '')
+
+
+def measure(squall, engine, bug):
+    trials = [trial(squall, engine, bug, 1 + number * TRIAL_SEEDS) for number in range(TRIALS)]
+    median = statistics.median(seconds for seconds, _ in trials)
+    checks = [check for _, check in trials if check]
+    print(f'{engine + "/" + bug:46} {median:6.1f} s  {len(checks)} of {TRIALS}  {", ".join(sorted(set(checks)))}',
+          flush=True)
+    return median <= LIMIT_S
+
+
+def passes_repaired(squall, engine):
+    outcome = run(squall, engine, 'repaired', f'1..{SEEDS}')
+    print(f'{engine + "/repaired":46} {outcome["result"]}: {outcome["runs"] - outcome["failing"]} of {SEEDS} seeds',
+          *(failure['seed'] for failure in outcome['failures'][:3]), flush=True)
+    return outcome['status'] == 0
+
+
+def is_selected(engine, bug):
+    return any(fnmatch.fnmatch(f'{engine}/{bug}', pattern) for pattern in sys.argv[2:] or ['*'])
+
+
+def main():
+    squall = os.path.abspath(sys.argv[1])
+    found = {False: [], True: []}
+    are_repaired = True
+    with tempfile.TemporaryDirectory() as directory:
+        os.chdir(directory)
+        subprocess.run([squall, 'new', 'storage-server'], check=True, capture_output=True)
+        for engine, bugs in BUGS.items():
+            subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-iquote', ROOT, '-o', engine,
+                            *(ROOT / f'tests/bench/storage/{name}.c' for name in ('server', engine))], check=True)
+            found[engine == HELD_OUT] += [measure(squall, engine, bug) for bug in bugs.split()
+                                          if is_selected(engine, bug)]
+            are_repaired &= not is_selected(engine, 'repaired') or passes_repaired(squall, engine)
+    print(f'Found within {LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} bugs, '
+          f'and {sum(found[True])} of {len(found[True])} held-out bugs')
+    return 0 if are_repaired else 1
+
+
+if __name__ == '__main__':
+    sys.exit(main())
