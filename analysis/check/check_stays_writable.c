@@ -6,7 +6,6 @@
  * faults. */
 #include "analysis/check/check.h"
 
-#include "analysis/measure/kind_recovery.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/spec/status.h"
@@ -30,8 +29,11 @@ static void begin(struct check *check)
 static void on_complete(struct check *check, const struct sq_operation *operation)
 {
     struct stays_writable *state = check->state;
-    if (operation->load >= check->run->spec->load_count ||
-        operation_kind_of(operation) == OPERATION_READ) {
+    bool is_update = operation->kind == SQ_KV_UPDATE;
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        is_update = is_update || evidence_is_storing(operation->steps[i].kind);
+    }
+    if (!is_update || operation->load >= check->run->spec->load_count) {
         return;
     }
     state->last = max_i64(state->last, operation->invoked);

@@ -192,14 +192,14 @@ void evidence_on_life(struct evidence *evidence, const struct sq_life_event *lif
     }
 }
 
-static bool is_storing(uint32_t kind)
+bool evidence_is_storing(uint32_t kind)
 {
     return (storing_steps >> kind & 1) != 0 || kind == SQ_STEP_ID;
 }
 
 static bool is_reading(uint32_t kind)
 {
-    return !is_storing(kind) || kind == SQ_STEP_COMPARE || kind == SQ_STEP_ID;
+    return !evidence_is_storing(kind) || kind == SQ_STEP_COMPARE || kind == SQ_STEP_ID;
 }
 
 /* A scan covers many keys, so any earlier update counts. */
@@ -210,7 +210,7 @@ static void note_update_access(struct evidence *evidence, const struct sq_operat
     if (is_reading(kind) && (kind == SQ_STEP_SCAN ? evidence->updated.count > 0
                                                   : map_find(&evidence->updated, key) != NULL)) {
         evidence->has_read_update = true;
-    } else if (is_storing(kind)) {
+    } else if (evidence_is_storing(kind)) {
         map_put(&evidence->updated, key, 1);
     }
 }
@@ -241,7 +241,7 @@ static void note_crash_access(struct evidence *evidence, const struct sq_operati
         }
     }
     if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || kind == SQ_STEP_PUT ||
-        (is_storing(kind) && crashes_before == NULL)) {
+        (evidence_is_storing(kind) && crashes_before == NULL)) {
         map_put(&crashes->updates, key, crashes->count);
     }
 }

@@ -134,6 +134,8 @@ void evidence_add_metrics(const struct evidence *evidence, struct run_result *re
 /* Does the run lack any of `needs`? If so, `why` receives a message that starts with
  * EVIDENCE_PREFIX. Otherwise `why` is unchanged. */
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size);
+/* Does this kind of step store data? A removal does not. */
+bool evidence_is_storing(uint32_t kind);
 /* Lists a declaration for users: "comparison, update, read-back". */
 void evidence_describe(uint32_t needs, char *text, size_t size);
 

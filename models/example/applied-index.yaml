@@ -3,7 +3,7 @@ name: applied-index
 description: >
   etcd 3.5.0 to 3.5.2 could persist the applied index without the entry it refers to (etcd-io/etcd
   issue 13766). A process that is killed at that moment restarts without an acknowledged write, and
-  the write is never restored. About 12 kills per run expose the bug in about 20% of the seeds. With
+  the write is never restored. About 12 kills per run expose the bug in about 40% of the seeds. With
   the fix (`atomic`), no seed fails.
 labels: {class: defect}
 time: {warmup: 1s, limit: 20s}

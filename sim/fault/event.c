@@ -59,6 +59,7 @@ void fault_await_event(struct fault_process *process)
     const struct spec_fault *fault = process->fault;
     const int64_t from_ns = max_i64(world_now(process->set->world), fault->from_ns);
     process->heard = 0;
+    process->io_left = 0;
     process->source = SQ_NODE_NONE;
     process->listens_from_ns =
         time_add(from_ns, dist_sample(&fault->when.ignore_for, &process->when));
@@ -169,6 +170,7 @@ void fault_listen(struct fault_set *set)
         const struct spec_event *when = &set->processes[i].fault->when;
         world->awaited |= when->kind == SPEC_EVENT_NONE ? 0 : 1u << when->kind;
         world->awaited |= when->further_io_max == 0 ? 0 : 1u << SPEC_EVENT_IO;
+        fault_await_event(&set->processes[i]);
     }
     if ((world->awaited & (1u << SPEC_EVENT_FSYNC | 1u << SPEC_EVENT_IO)) == 0) {
         return;

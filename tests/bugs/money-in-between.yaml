@@ -5,6 +5,7 @@ description: >
   Planted: each step of a transaction is committed by itself. Between two of them money has left one account and not
   reached the other, which the database shows to whoever looks into it.
 labels: {plant: steps-apart, check: sql}
+time: {warmup: 0s, limit: 2s}
 system:
   model: sqlite-single
   nodes: 1

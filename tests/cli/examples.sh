@@ -6,7 +6,7 @@
 # ---------------------------------------------------------------------------------------------- crashes
 plugin -o applied-index.so "$root/models/example/applied-index.c"
 cp "$root/models/example/applied-index.yaml" .
-expect 0 ' atomic=false +25 +[1-5] ' ' atomic=true +25 +0 ' -- squall run applied-index.yaml --seed 1..25
+expect 0 ' atomic=false +25 +([5-9]|1[0-5]) ' ' atomic=true +25 +0 ' -- squall run applied-index.yaml --seed 1..25
 # A type of values that merge in their own way.
 plugin -O0 -fvisibility=hidden -o highest.so "$root/models/example/highest.c" "$root"/models/merging/merge/*.c "$root"/models/merging/branch/*.c \
     "$root"/models/merging/objects/*.c "$root/models/merging/cells.c" -lz -lmd
