@@ -13,6 +13,14 @@ from runner.records import source_files
 TIMES = ROOT / 'tests/runner/times.txt'
 # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds.
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
+# Heavy servers, and long scenarios whose features shorter ones have too. The item soak/GROUP/NAME runs each.
+TOO_LONG = {
+    'servers/patroni-failover', 'servers/zookeeper-2332-empty-log', 'servers/zookeeper-4409-log-gap',
+    'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
+    'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',
+    'availability/availability-of-1-3-5-7-replicas', 'availability/pbs-ssd', 'availability/rack-and-power',
+    'availability/weibull-lifetimes',
+}
 SLOW_TIDY = {'headers', 'lints'}
 MEASURES_CPU = {'programs_calibrate'}  # topics that run `squall calibrate`
 
@@ -40,6 +48,8 @@ def scenario_items(squall):
         name = f'{group}/{stem}'
         if path.startswith('scenarios/'):
             yield script(f'soak/{name}', 'tests/soak.sh', squall, path, tier='soak', source=path)
+        if name in TOO_LONG:
+            continue
         if group == 'servers':
             yield script(f'server/{stem}', 'tests/servers.sh', squall, path, tier='extra', source=path)
         elif not re.search(r'^labels:.*tier: soak', text, re.M):

@@ -38,16 +38,21 @@ void require(bool has_succeeded, const char *what)
 static uint64_t checksum_of(const struct record *record)
 {
     uint64_t hash = UINT64_C(14695981039346656037); /* FNV-1a */
-    for (size_t i = sizeof(record->checksum); i < sizeof(*record); i++) {
-        hash = (hash ^ ((const unsigned char *)record)[i]) * UINT64_C(1099511628211);
+    unsigned char bytes[sizeof(*record)];
+    memcpy(bytes, record, sizeof(bytes));
+    for (size_t i = sizeof(record->checksum); i < sizeof(bytes); i++) {
+        hash = (hash ^ bytes[i]) * UINT64_C(1099511628211);
     }
     return hash;
 }
 
 struct record record_of(uint64_t key, uint64_t sequence, uint64_t value)
 {
-    struct record record = {.sequence = sequence, .key = key % KEYS, .value = value};
-    memset(record.padding, 'a' + (int)(value % 26), sizeof(record.padding));
+    struct record record;
+    memset(&record, 'a' + (int)(value % 26), sizeof(record));
+    record.sequence = sequence;
+    record.key = key % KEYS;
+    record.value = value;
     record.checksum = checksum_of(&record);
     return record;
 }
