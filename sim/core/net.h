@@ -100,6 +100,8 @@ struct packet *packet_new(struct net *net, size_t size);
 void packet_unref(struct net *net, struct packet *packet);
 /* Sends; takes over the reference. False: the connection had broken, and it was not sent. */
 bool net_send(struct net *net, struct packet *packet);
+/* The same without a connection, whatever the link's transport. Nothing is retransmitted. */
+void net_send_datagram(struct net *net, struct packet *packet);
 bool net_tell_broken(struct net *net, struct net_way way, enum sq_status how);
 /* Fixed part of the latency between two endpoints, one way. */
 int64_t net_distance(const struct run_spec *spec, endpoint from, endpoint to);

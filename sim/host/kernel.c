@@ -35,6 +35,12 @@ int64_t kernel_now(struct sq_env *env)
     return world->startup_ns + world_now(world);
 }
 
+int64_t kernel_date(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return clock_realtime(&node->clock, world_now(node->world));
+}
+
 static void on_timer(void *context, struct sched_event *event)
 {
     struct node *node = CONTAINER_OF(context, struct node, kernel);
@@ -105,10 +111,9 @@ struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag)
     return shared == NULL ? NULL : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag});
 }
 
-void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2])
+static struct packet *packet_to(const struct node *node, sq_node to,
+                                const struct sq_buffer parts[2])
 {
-    struct node *node = node_of(env);
-    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
     struct packet *packet = packet_new(node->world->net, parts[0].size + parts[1].size);
     packet->from = node->index;
     packet->to = to;
@@ -118,6 +123,14 @@ void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct s
     if (parts[1].size > 0) {
         memcpy(packet->data + parts[0].size, parts[1].data, parts[1].size);
     }
+    return packet;
+}
+
+void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2])
+{
+    struct node *node = node_of(env);
+    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
+    struct packet *packet = packet_to(node, to, parts);
     if (used == NULL) {
         net_send(node->world->net, packet);
         return;
@@ -125,6 +138,24 @@ void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct s
     net_send_over(node->world->net, used, packet);
     if (tcp == NULL) {
         kernel_abort(used);
+    }
+}
+
+void kernel_send_datagram(struct sq_env *env, sq_node to, const struct sq_buffer parts[2])
+{
+    const struct node *node = node_of(env);
+    ASSERT(to < node->world->node_count && to != node->index);
+    net_send_datagram(node->world->net, packet_to(node, to, parts));
+}
+
+void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer message)
+{
+    const uint8_t *bytes = message.data;
+    const uint8_t kind = KERNEL_UNREACHABLE;
+    const size_t size = message.size < KERNEL_RETURNED_MAX ? message.size : KERNEL_RETURNED_MAX;
+    if (size > 0 && bytes[0] == KERNEL_UNICAST) {
+        kernel_send_datagram(env, sender,
+                             (const struct sq_buffer[]){{&kind, 1}, {bytes + 1, size - 1}});
     }
 }
 

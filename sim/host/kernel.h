@@ -14,6 +14,15 @@ struct node;
 struct packet;
 struct tcp; /* one direction of a connection */
 
+/* The first byte of a datagram. No other message of a network stack may start with one of these. */
+enum kernel_datagram {
+    KERNEL_UNICAST = 0x40,
+    KERNEL_MULTICAST,   /* one copy of a broadcast or multicast, which is never returned */
+    KERNEL_UNREACHABLE, /* the start of a returned unicast, as in ICMP's "port unreachable" */
+};
+
+#define KERNEL_RETURNED_MAX 548 /* bytes of a datagram that an ICMP error quotes (RFC 1812) */
+
 /* A callback that returns true has left work for the process, and `wake` follows in turn with the
  * node's other input. */
 struct kernel_ops {
@@ -39,6 +48,8 @@ struct kernel {
 /* Applies until the process ends. */
 void kernel_attach(struct sq_env *env, const struct kernel_ops *ops);
 int64_t kernel_now(struct sq_env *env);
+/* The node's CLOCK_REALTIME, which clock faults do change. */
+int64_t kernel_date(struct sq_env *env);
 /* on_timer runs at this time or earlier. */
 void kernel_set_timer(struct sq_env *env, int64_t at_ns);
 /* Memory that survives the process and is zero after a power loss. `size` must not change. */
@@ -49,6 +60,11 @@ void *kernel_memory(struct sq_env *env, size_t size);
 struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag);
 /* Sends a message to the stack of another node. Without a connection it is not retransmitted. */
 void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2]);
+/* Sends a datagram, which the network may lose or duplicate whatever the link's transport. A host
+ * that has power but no process returns a KERNEL_UNICAST. */
+void kernel_send_datagram(struct sq_env *env, sq_node to, const struct sq_buffer parts[2]);
+/* Returns a message to its sender as KERNEL_UNREACHABLE, if it is a KERNEL_UNICAST. */
+void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer message);
 /* Gives up the connection. Unacknowledged messages are still retransmitted. */
 void kernel_close(struct tcp *tcp);
 /* Gives up the connection and its unacknowledged messages. */

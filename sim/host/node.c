@@ -565,6 +565,10 @@ void node_receive(struct node *node, struct packet *packet)
         return;
     }
     if (port == NET_PORT_CLOSED) {
+        if (is_for_kernel(packet)) {
+            kernel_return_datagram(&node->env, packet->from,
+                                   (struct sq_buffer){packet->data, packet->size});
+        }
         refuse(node, packet, SQ_E_REFUSED);
         return;
     }

@@ -3,7 +3,7 @@
 # (tests/process/differential/; exclusions.c lists what is not compared). The file family needs Linux 6.6 or later.
 #   DIFFERENTIAL_SEQUENCES  sequences per family (default 250)
 #   DIFFERENTIAL_SEED       the first seed (default 1)
-#   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file
+#   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file udp
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -13,6 +13,11 @@ families='pipe unix tcp file'
 if ! printf '6.6\n%s\n' "$(uname -r)" | sort -C -V; then
     skip 'the comparison of file calls' 'it needs another version of Linux, 6.6 or later'
     families='pipe unix tcp'
+fi
+if unshare -rn true 2>/dev/null; then
+    families+=' udp'
+else
+    skip 'the comparison of UDP' 'the host cannot create a network namespace'
 fi
 families=${DIFFERENTIAL_FAMILIES:-$families}
 batch=1000
@@ -41,8 +46,10 @@ END
 # compare FAMILY SEED COUNT: prints the first differing call and the sequence before it.
 compare()
 {
+    local isolate=()
+    [ "$1" != udp ] || isolate=(unshare -rn) # its sequences use fixed ports
     rm -rf native && mkdir native || return
-    (cd native && exec ../differential "$@" linux) >linux.txt 2>>coverage.txt || { tail -n 20 linux.txt; return 1; }
+    (cd native && exec "${isolate[@]}" ../differential "$@" linux) >linux.txt 2>>coverage.txt || { tail -n 20 linux.txt; return 1; }
     replay "$@" digest | grep -qF "$(tail -n 1 linux.txt)" && return
     replay "$@" squall --log node=n1 |
         awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")); if ($5 == "end") exit }' >squall.txt
@@ -78,7 +85,7 @@ generates_all()
                exit status || NR == 0 }' coverage.txt
 }
 
-if [ "$families" = 'pipe unix tcp file' ] && [ "$sequences" -ge 100 ]; then
+if [ "$families" = 'pipe unix tcp file udp' ] && [ "$sequences" -ge 100 ]; then
     holds 'these calls and flags are not generated' generates_all
 fi
 

@@ -184,6 +184,16 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
 void tcp_record(struct process *process, const struct shm_record *record, const void *data);
 void tcp_describe(const void *data, size_t size, char *text, size_t room);
 
+/* --------------------------------------------------------------------------------------- udp.c */
+
+/* Handles a RECORD_DATAGRAM. */
+void udp_record(struct process *process, const void *data, size_t size);
+/* True if a message from another node is for udp_receive, and not for TCP. */
+bool udp_is_datagram(const void *data, size_t size);
+/* Returns true if the program can see a change. */
+bool udp_receive(struct process *process, sq_node from, const void *data, size_t size);
+void udp_describe(const void *data, size_t size, char *text, size_t room);
+
 /* -------------------------------------------------------------------------------------- disk.c */
 
 /* Mounts the file system. */

@@ -225,6 +225,9 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_COMPUTE:
         compute_record(process, record);
         return;
+    case RECORD_DATAGRAM:
+        udp_record(process, data, record->size);
+        return;
     case RECORD_STEP:
         return;
     case RECORD_ENDED:

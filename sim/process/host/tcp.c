@@ -577,8 +577,11 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
 static bool on_message(struct sq_env *env, sq_node from, const void *data, size_t size)
 {
     struct message message;
-    SHM_ASSERT(size >= sizeof(message));
     SHM_ASSERT(process_of(env)->shm->holder == SHM_THREADS);
+    if (udp_is_datagram(data, size)) {
+        return udp_receive(process_of(env), from, data, size);
+    }
+    SHM_ASSERT(size >= sizeof(message));
     memcpy(&message, data, sizeof(message));
     return receive(
         process_of(env), from, &message,
@@ -688,6 +691,10 @@ void tcp_describe(const void *data, size_t size, char *text, size_t room)
     struct message message;
     if (size > 0 && *(const char *)data == '{') { /* a line of JSON */
         (void)snprintf(text, room, "%.*s", (int)(size < 160 ? size : 160), (const char *)data);
+        return;
+    }
+    if (udp_is_datagram(data, size)) {
+        udp_describe(data, size, text, room);
         return;
     }
     if (size < sizeof(message)) {

@@ -11,6 +11,18 @@
 #define SHM_ADDRESS_TEXT  INET_ADDRSTRLEN
 #define SHM_ENDPOINT_TEXT (SHM_ADDRESS_TEXT + sizeof(":65535") - 1)
 
+#define SHM_NETMASK 0xff000000U /* of 127.0.0.0/8 and 10.0.0.0/8 */
+
+/* The network interfaces of a node, by index. */
+enum shm_interface {
+    INTERFACE_NONE,
+    INTERFACE_LOOPBACK,
+    INTERFACE_ETHERNET,
+};
+
+#define SHM_LOOPBACK_MTU 65536
+#define SHM_ETHERNET_MTU 1500
+
 /* An address whose bytes are all 0 is the wildcard, so a zeroed struct is valid. */
 struct shm_address {
     uint16_t family;   /* AF_INET; the wildcard may have AF_UNSPEC */
@@ -57,13 +69,6 @@ static inline bool shm_address_overlaps(struct shm_address one, struct shm_addre
 static inline bool shm_address_is_loopback(struct shm_address address)
 {
     return shm_address_to_ipv4(address) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
-}
-
-/* True for a multicast address and for the broadcast address. */
-static inline bool shm_address_is_group(struct shm_address address)
-{
-    const uint32_t number = shm_address_to_ipv4(address);
-    return IN_MULTICAST(number) || number == INADDR_BROADCAST;
 }
 
 /* These write "10.0.0.1" and "10.0.0.1:80", and return the address of the NUL. */

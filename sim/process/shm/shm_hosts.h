@@ -43,6 +43,19 @@ static inline bool shm_is_client_address(struct shm_address address)
     return shm_address_to_ipv4(address) >= SHM_CLIENTS && !shm_address_is_loopback(address);
 }
 
+/* True for 255.255.255.255 and for the broadcast address of each interface. */
+static inline bool shm_is_broadcast(uint32_t address)
+{
+    return address == INADDR_BROADCAST || address == (SHM_NODES | ~SHM_NETMASK) ||
+           address == (INADDR_LOOPBACK | ~SHM_NETMASK);
+}
+
+/* True for a multicast or broadcast address. */
+static inline bool shm_is_group(uint32_t address)
+{
+    return IN_MULTICAST(address) || shm_is_broadcast(address);
+}
+
 /* Adds `localhost` to the zeroed table of a node. */
 void shm_hosts_init(struct shm_hosts *hosts, uint32_t own_node);
 /* Adds a node with its address. False: the table is full. */

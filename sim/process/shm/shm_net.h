@@ -14,6 +14,8 @@
 #define SHM_PAGES        65536 /* for the unread data of all sockets and pipes of a node */
 #define SHM_PORTS        65536
 #define SHM_UNIX_NAME    108
+#define SHM_MEMBERSHIPS  20    /* of a UDP socket: net.ipv4.igmp_max_memberships */
+#define SHM_IP_MAX       65535 /* bytes of an IP packet */
 #define SHM_TIME_WAIT_NS INT64_C(60000000000)
 
 enum shm_page_kind {
@@ -67,6 +69,21 @@ enum shm_socket_option {
     SOCKET_RECEIVE_LOW_WATER,
     SOCKET_PASS_CREDENTIALS,
     SOCKET_FREE_BIND,
+    SOCKET_RECEIVE_BUFFER,
+    SOCKET_BROADCAST,
+    SOCKET_TIMESTAMP_US,
+    SOCKET_TIMESTAMP_NS,
+    SOCKET_TOS,
+    SOCKET_TTL,
+    SOCKET_MTU_DISCOVERY,
+    SOCKET_RECEIVE_ERRORS,
+    SOCKET_RECEIVE_PACKET_INFO,
+    SOCKET_RECEIVE_TOS,
+    SOCKET_RECEIVE_TTL,
+    SOCKET_RECEIVE_DESTINATION,
+    SOCKET_MULTICAST_ALL,
+    SOCKET_MULTICAST_LOOP,
+    SOCKET_MULTICAST_TTL,
     SOCKET_OPTIONS = 56,
 };
 
@@ -96,6 +113,19 @@ struct shm_tcp {
     bool is_accepted;
     bool has_fin;      /* the peer has shut down its side */
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
+};
+
+/* A UDP socket stays in SOCKET_IDLE. It is connected if its peer has an address. IPv4 addresses
+ * are in host order. */
+struct shm_udp {
+    struct shm_queue errors;      /* for MSG_ERRQUEUE */
+    uint32_t charged;             /* bytes of SO_RCVBUF that both queues use */
+    uint32_t multicast_source;    /* IP_MULTICAST_IF */
+    uint32_t multicast_interface; /* enum shm_interface */
+    uint32_t group_count;
+    uint32_t group[SHM_MEMBERSHIPS];
+    uint8_t group_interface[SHM_MEMBERSHIPS];
+    uint64_t bind_order; /* of sockets that share a port, the last one receives */
 };
 
 struct shm_unix_name {
@@ -133,7 +163,7 @@ struct shm_socket {
     uint32_t state;       /* enum shm_socket_state */
     uint32_t family;      /* AF_INET, AF_UNIX, AF_NETLINK, or 0 for a pipe */
     uint32_t type;        /* SOCK_STREAM, SOCK_DGRAM or SOCK_SEQPACKET */
-    uint32_t transport;   /* IPPROTO_TCP; 0: it is no internet socket */
+    uint32_t transport;   /* IPPROTO_TCP or IPPROTO_UDP; 0: it is no internet socket */
     uint32_t description; /* 0: not accepted yet. A pipe links more through state[0]. */
     int32_t error;        /* SO_ERROR */
     bool is_ended;        /* shut down for reading */
@@ -150,6 +180,7 @@ struct shm_socket {
     struct shm_inet inet;
     union {
         struct shm_tcp tcp;
+        struct shm_udp udp;
         struct shm_unix local;
         struct shm_pipe pipe;
     };
@@ -171,9 +202,11 @@ struct shm_net {
     uint32_t page_free;
     uint32_t ports_chosen; /* selects the next ephemeral port or automatic name */
     uint64_t inodes;
+    uint64_t udp_binds;
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     struct shm_time_wait time_wait[SHM_PORTS];
+    uint8_t datagram[SHM_IP_MAX]; /* the one that a thread is sending */
     struct shm_page page[SHM_PAGES];
     _Alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];
 };

@@ -116,6 +116,20 @@ uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size,
     return count;
 }
 
+bool shm_queue_append(struct shm *shm, struct shm_queue *queue, const void *data, uint32_t size)
+{
+    for (uint32_t done = 0; done < size;) {
+        uint8_t *room = NULL;
+        const uint32_t count = shm_queue_extend(shm, queue, size - done, &room);
+        if (count == 0) {
+            return false;
+        }
+        memcpy(room, (const uint8_t *)data + done, count);
+        done += count;
+    }
+    return true;
+}
+
 /* ------------------------------------------------------------------------------------- sockets */
 
 uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type)
@@ -157,15 +171,7 @@ void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t si
 {
     SHM_ASSERT(index < SHM_SOCKETS);
     struct shm_socket *socket = &shm->net.socket[index];
-    for (uint32_t done = 0; done < size;) {
-        uint8_t *room = NULL;
-        const uint32_t count = shm_queue_extend(shm, &socket->queue, size - done, &room);
-        if (count == 0) {
-            break;
-        }
-        memcpy(room, (const uint8_t *)data + done, count);
-        done += count;
-    }
+    shm_queue_append(shm, &socket->queue, data, size);
     socket->is_held =
         shm->meter.is_on && (index == 0 || (shm_is_tcp(socket) && shm_takes_requests(socket)));
     if (!socket->is_held) {

@@ -35,6 +35,8 @@ void shm_queue_pop(struct shm *shm, struct shm_queue *queue);
 /* Appends up to `size` bytes that are adjacent in memory, for the caller to fill. Returns their
  * number, or 0 like shm_queue_grow. */
 uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size, uint8_t **data);
+/* Appends a copy of the data. False: no page was left for a part of it. */
+bool shm_queue_append(struct shm *shm, struct shm_queue *queue, const void *data, uint32_t size);
 
 /* ------------------------------------------------------------------------------------- sockets */
 
@@ -46,6 +48,11 @@ static inline uint32_t shm_unread(const struct shm_socket *socket)
 static inline bool shm_is_tcp(const struct shm_socket *socket)
 {
     return socket->transport == IPPROTO_TCP;
+}
+
+static inline bool shm_is_udp(const struct shm_socket *socket)
+{
+    return socket->transport == IPPROTO_UDP;
 }
 
 /* True if the data on this TCP socket consists of requests. A node's calls to itself, such as those

@@ -95,6 +95,9 @@ static void make_messages(struct mmsghdr *messages, bool sends)
         struct msghdr *header = &messages[i].msg_hdr;
         make_vector(i);
         *header = (struct msghdr){.msg_iov = parts[i], .msg_iovlen = 2};
+        if (family == UDP) {
+            udp_make_message(header, i, sends);
+        }
         const int file = (int)draw_file(A_PIPE, false);
         if (family == UNIX && file != END_FILE && below(3) < (sends ? 1 : 2)) {
             header->msg_control = controls[i];
@@ -111,6 +114,9 @@ static void make_messages(struct mmsghdr *messages, bool sends)
  * process id, because Linux shares these names between all processes. */
 static long make_address(long number, int index, bool is_invalid)
 {
+    if (family == UDP) {
+        return udp_make_address(&memory[index].inet, number, is_invalid);
+    }
     if (family == UNIX) {
         memory[index].local.sun_family = AF_UNIX;
         char *name = memory[index].local.sun_path;
@@ -236,6 +242,9 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
     case ADDRESS:
         arg[index + 1] = make_address(call->number, index, is_invalid);
         break;
+    case MEMBERSHIP:
+        arg[index + 1] = udp_make_membership(&memory[index], arg[2], is_invalid);
+        break;
     case POLL_SET:
     case SELECT_SET:
     case EVENT:
@@ -257,11 +266,13 @@ static uint32_t hash(const unsigned char *data, size_t size)
     return sum;
 }
 
-static void show_message(const struct msghdr *header, size_t size)
+static void show_message(struct msghdr *header, size_t size)
 {
     printf(" %zu:%x flags:%#x", size, hash(header->msg_iov->iov_base, size), header->msg_flags);
     const struct cmsghdr *control = CMSG_FIRSTHDR(header);
-    if (control != NULL && control->cmsg_type == SCM_CREDENTIALS) {
+    if (family == UDP) {
+        udp_show_message(header);
+    } else if (control != NULL && control->cmsg_type == SCM_CREDENTIALS) {
         printf(" credentials:%zu", control->cmsg_len);
     } else if (control != NULL && header->msg_controllen >= CMSG_LEN(sizeof(int))) {
         int file = -1;
@@ -324,6 +335,8 @@ static void show_structure(enum type type, int index)
                     extended->stx_mtime.tv_sec);
     } else if (type == NAME_ROOM && family == UNIX) {
         printf(" name:%u:%s", name_size, memory[index].local.sun_path);
+    } else if (type == NAME_ROOM && family == UDP) {
+        udp_show_address(&memory[index].inet, name_size);
     } else if (type == NAME_ROOM) {
         printf(" name:%u:%x:%s", name_size, ntohl(memory[index].inet.sin_addr.s_addr),
                memory[index].inet.sin_port != 0 ? "port" : "0");
@@ -352,7 +365,7 @@ static bool truncates(const struct call *call, const long *arg)
 
 void show_argument(const struct call *call, const long *arg, int index, long result)
 {
-    const struct mmsghdr *messages = memory[index].messages;
+    struct mmsghdr *messages = memory[index].messages;
     switch (call->arguments[index].type) {
     case ROOM:
     case ROOM_VECTOR:

@@ -3,7 +3,8 @@
  * A generator of random system calls whose output is the same on Linux and under squall.
  * calls.c describes the calls, arguments.c builds their arguments and prints what they return,
  * exclusions.c lists what is not compared, peer.c makes the blocking calls, coverage.c tells what
- * was not generated, and main.c runs the sequences. */
+ * was not generated, udp.c has the addresses and ancillary data of UDP, and main.c runs the
+ * sequences. */
 #ifndef SQUALL_TESTS_DIFFERENTIAL_H
 #define SQUALL_TESTS_DIFFERENTIAL_H
 
@@ -34,10 +35,19 @@
 #define REFUSER      40 /* a bound TCP socket that never listens */
 #define TOP          41 /* the directory in which the program started */
 #define ARGUMENTS    6
-#define SEND_BUFFER  200000 /* SO_SNDBUF, once a sequence has set it */
+#define SEND_BUFFER  200000 /* SO_SNDBUF or SO_RCVBUF, once a sequence has set it */
 
 /* BLOCKS marks the calls that the peer makes, in sequences that have one. */
-enum family { PIPE = 1, UNIX = 2, TCP = 4, FILES = 8, SOCKETS = UNIX | TCP, ALL = 15, BLOCKS = 16 };
+enum family {
+    PIPE = 1,
+    UNIX = 2,
+    TCP = 4,
+    FILES = 8,
+    UDP = 16,
+    SOCKETS = UNIX | TCP | UDP,
+    ALL = 31,
+    BLOCKS = 32
+};
 
 /* What a descriptor refers to. COPY: what the first argument refers to. */
 enum kind { CLOSED, A_PIPE, A_SOCKET, A_FILE, AN_EPOLL, A_TIMER, A_COUNTER, OTHER, COPY, ANY };
@@ -70,6 +80,7 @@ enum type {
     STATX_ROOM,
     LIST_ROOM, /* for directory entries */
     LOCK,
+    MEMBERSHIP,   /* of the socket option in argument 2; it also sets the next argument */
     INTERFACE,    /* a query about the loopback interface */
     PROCESS_ROOM, /* for a result that begins with a process id */
     WORDS_ROOM,   /* for two 64-bit words */
@@ -116,6 +127,17 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
 void show_argument(const struct call *call, const long *arg, int index, long result);
 /* The reason why this call is not made, or NULL. */
 const char *exclusion_of(const struct call *call, const long *arg);
+
+/* Starts the loopback interface of a new network namespace. */
+void udp_init(void);
+/* Makes a new socket send its multicasts on the loopback interface. */
+void udp_adopt(long file);
+/* These fill and print an argument. The first two return its size. */
+long udp_make_address(struct sockaddr_in *address, long number, bool is_invalid);
+long udp_make_membership(void *request, long option, bool is_invalid);
+void udp_make_message(struct msghdr *header, int index, bool sends);
+void udp_show_address(const struct sockaddr_in *address, socklen_t size);
+void udp_show_message(struct msghdr *header);
 
 void peer_init(void);
 bool peer_exists(void);

@@ -106,6 +106,39 @@ static const char *datagram_exclusion_of(long number, const long *arg)
     return NULL;
 }
 
+static bool is_readable(long file)
+{
+    return poll(&(struct pollfd){(int)file, POLLIN, 0}, 1, 0) == 1;
+}
+
+/* Connects a socket to its peer again, if it has one. */
+static bool renew_route(long file)
+{
+    struct sockaddr_in peer;
+    return getpeername((int)file, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer)}) != 0 ||
+           connect((int)file, (struct sockaddr *)&peer, sizeof(peer)) == 0;
+}
+
+static const char *udp_exclusion_of(long number, const long *arg)
+{
+    const bool sets = number == SYS_setsockopt;
+    if ((number == SYS_connect && option_of(arg[0], SOL_SOCKET, SO_REUSEADDR) == 1) ||
+        (sets && arg[1] == SOL_SOCKET && arg[2] == SO_REUSEADDR && *(const int *)arg[3] == 0)) {
+        return "host: the choice among connected sockets of one port varies";
+    }
+    if (sets && arg[1] == SOL_SOCKET && arg[2] == SO_BROADCAST && *(const int *)arg[3] == 0 &&
+        has_peer(arg[0])) {
+        return "limit: a connected socket still needs SO_BROADCAST for each send";
+    }
+    if (number == SYS_getsockopt && arg[1] == SOL_IP && arg[2] == IP_MTU && !renew_route(arg[0])) {
+        return "limit: IP_MTU also has a value while Linux has no cached route";
+    }
+    if (sets && arg[1] == SOL_IP && arg[2] == IP_PKTINFO && is_readable(arg[0])) {
+        return "limit: IP_PKTINFO also describes datagrams that arrived before it was set";
+    }
+    return NULL;
+}
+
 static bool selects_path_descriptor(const long *arg)
 {
     for (int set = 1; set <= 3; set++) {
@@ -215,8 +248,9 @@ static bool shares_port(long file)
 
 static const char *option_exclusion_of(long number, const long *arg)
 {
-    if (number == SYS_getsockopt && arg[1] == SOL_SOCKET && arg[2] == SO_SNDBUF &&
-        option_of(arg[0], SOL_SOCKET, SO_SNDBUF) != SEND_BUFFER) {
+    if (number == SYS_getsockopt && arg[1] == SOL_SOCKET &&
+        (arg[2] == SO_SNDBUF || arg[2] == SO_RCVBUF) &&
+        option_of(arg[0], SOL_SOCKET, (int)arg[2]) != SEND_BUFFER) {
         return "host: the default size of a buffer is configurable";
     }
     if (number == SYS_ioctl && (arg[1] == SIOCOUTQ || arg[1] == SIOCOUTQNSD) && !has_peer(arg[0]) &&
@@ -243,6 +277,9 @@ const char *exclusion_of(const struct call *call, const long *arg)
     }
     if (kind_of(arg[0]) == A_SOCKET && family == TCP) {
         return tcp_exclusion_of(number, arg[0]);
+    }
+    if (kind_of(arg[0]) == A_SOCKET && family == UDP) {
+        return udp_exclusion_of(number, arg);
     }
     if (kind_of(arg[0]) == A_SOCKET && option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_DGRAM) {
         return datagram_exclusion_of(number, arg);

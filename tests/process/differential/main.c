@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- *   differential pipe|unix|tcp|file FIRST_SEED COUNT linux|squall|digest
+ *   differential pipe|unix|tcp|file|udp FIRST_SEED COUNT linux|squall|digest
  *
  * Runs one sequence per seed below the current directory. Each call prints one line:
  *
@@ -14,7 +14,7 @@
 #include <signal.h>
 #include <sys/mman.h>
 
-#define LENGTH       40    /* calls per sequence */
+#define LENGTH       40    /* calls per sequence; UDP makes twice as many */
 #define PEER_EVERY   4     /* one in so many sequences has blocking calls */
 #define SETTLE_TRIES 10000 /* of 1 ms */
 
@@ -60,6 +60,8 @@ void adopt(long file, enum kind kind)
     ioctl((int)file, FIONBIO, &(int){1});
     if (family == TCP && kind == A_SOCKET) {
         setsockopt((int)file, SOL_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    } else if (family == UDP && kind == A_SOCKET) {
+        udp_adopt(file);
     }
 }
 
@@ -244,7 +246,12 @@ static const struct call *pick_call(void)
 /* Creates descriptors, so that most random calls have something to work on. */
 static void begin_sequence(void)
 {
-    if ((family & SOCKETS) != 0) {
+    if (family == UDP) {
+        for (int file = FIRST_FILE; file < FIRST_FILE + 2; file++) {
+            run_named(SYS_socket, 0);
+            run_named(SYS_bind, file);
+        }
+    } else if ((family & SOCKETS) != 0) {
         run_named(SYS_socket, 0);
         run_named(SYS_bind, FIRST_FILE);
         run_named(SYS_listen, FIRST_FILE);
@@ -257,7 +264,7 @@ static void begin_sequence(void)
         run_named(SYS_mknod, 0);
         run_named(SYS_open, 0);
         run_named(SYS_open, 0);
-    } else if (family != TCP) {
+    } else if (family != TCP && family != UDP) {
         run_named(SYS_pipe, 0);
     }
 }
@@ -272,7 +279,7 @@ static void run_sequence(bool is_first)
         require(fchdir(TOP) == 0 && mkdir(name, 0700) == 0 && chdir(name) == 0, "make a directory");
     }
     begin_sequence();
-    for (int i = 0; i < LENGTH; i++) {
+    for (int i = 0; i < (family == UDP ? 2 * LENGTH : LENGTH); i++) {
         if (peer_exists() && below(12) == 0) {
             signal_peer(below(2) == 0);
         }
@@ -316,7 +323,7 @@ static ssize_t write_output(void *unused, const char *data, size_t size)
 
 int main(int count, char **words)
 {
-    static const char *const names[] = {"pipe", "unix", "tcp", "file"};
+    static const char *const names[] = {"pipe", "unix", "tcp", "file", "udp"};
     static char buffer[1 << 16];
     stdout = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_output});
     setvbuf(stdout, buffer, _IOFBF, sizeof(buffer));
@@ -324,7 +331,7 @@ int main(int count, char **words)
         family = strcmp(words[1], names[i]) == 0 ? (enum family)(1 << i) : family;
     }
     if (family == 0) {
-        puts("usage: differential pipe|unix|tcp|file FIRST_SEED COUNT linux|squall|digest");
+        puts("usage: differential pipe|unix|tcp|file|udp FIRST_SEED COUNT linux|squall|digest");
         return 2;
     }
     is_simulated = strcmp(words[4], "linux") != 0;
@@ -336,6 +343,8 @@ int main(int count, char **words)
         require(bind_to_loopback(REFUSER) == 0, "bind");
     } else if (family == FILES) {
         require(dup2(open(".", O_RDONLY), TOP) >= 0, "open the directory");
+    } else if (family == UDP && !is_simulated) {
+        udp_init();
     }
     for (int file = FIRST_FILE; file < REFUSER; file++) {
         close(file);

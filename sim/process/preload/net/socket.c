@@ -21,8 +21,11 @@ static const struct socket_kind {
     uint32_t transport;
     const struct socket_methods *methods;
 } kinds[] = {
-    {AF_INET, SOCK_STREAM, IPPROTO_TCP, &tcp_methods}, {AF_UNIX, SOCK_STREAM, 0, &unix_methods},
-    {AF_UNIX, SOCK_DGRAM, 0, &unix_methods},           {AF_UNIX, SOCK_SEQPACKET, 0, &unix_methods},
+    {AF_INET, SOCK_STREAM, IPPROTO_TCP, &tcp_methods},
+    {AF_INET, SOCK_DGRAM, IPPROTO_UDP, &udp_methods},
+    {AF_UNIX, SOCK_STREAM, 0, &unix_methods},
+    {AF_UNIX, SOCK_DGRAM, 0, &unix_methods},
+    {AF_UNIX, SOCK_SEQPACKET, 0, &unix_methods},
     {AF_NETLINK, SOCK_DGRAM, 0, &netlink_methods},
 };
 
@@ -84,6 +87,22 @@ size_t socket_receive_target(const struct shm_socket *socket, const struct socke
     const size_t size = call->io.size;
     const size_t target = (call->flags & MSG_WAITALL) != 0 || size < low_water ? size : low_water;
     return target > 0 ? target : 1;
+}
+
+void socket_add_control(struct socket_call *call, struct control_type kind, const void *data,
+                        size_t size)
+{
+    SHM_ASSERT(call->control_used <= call->control_size);
+    const size_t room = call->control_size - call->control_used;
+    const size_t length = CMSG_LEN(size) < room ? CMSG_LEN(size) : room;
+    const struct cmsghdr header = {
+        .cmsg_len = length, .cmsg_level = kind.level, .cmsg_type = kind.type};
+    call->result_flags |= length < CMSG_LEN(size) ? MSG_CTRUNC : 0;
+    if (length >= sizeof(header)) {
+        memcpy(call->control + call->control_used, &header, sizeof(header));
+        memcpy(call->control + call->control_used + sizeof(header), data, length - sizeof(header));
+        call->control_used += CMSG_SPACE(size) < room ? CMSG_SPACE(size) : room;
+    }
 }
 
 /* `timeout_ns` is SO_RCVTIMEO or SO_SNDTIMEO. */
@@ -172,14 +191,15 @@ static long check_kind(const long *arg, const struct socket_kind **kind)
     }
     *kind = family != AF_NETLINK ? find_kind(family, type) : NULL;
     if (*kind == NULL) {
-        const char *text = family == AF_INET    ? "UDP or raw"
+        const char *text = family == AF_INET    ? "not TCP or UDP"
                            : family == AF_INET6 ? "IPv6"
                                                 : "not IPv4";
         return outbox_refuse(REFUSAL_UNSUPPORTED, text, EAFNOSUPPORT);
     }
     return protocol == 0 || protocol == (*kind)->transport
                ? 0
-               : outbox_refuse(REFUSAL_UNSUPPORTED, "not TCP", EPROTONOSUPPORT);
+               : outbox_refuse(REFUSAL_UNSUPPORTED, type == SOCK_STREAM ? "not TCP" : "not UDP",
+                               EPROTONOSUPPORT);
 }
 
 static long describe(uint32_t index, long flags)
@@ -404,7 +424,7 @@ static long receive_message(long file, struct msghdr *message, long flags)
     if (error != 0) {
         return error;
     }
-    if ((flags & MSG_OOB) != 0) { /* no urgent data is ever pending */
+    if ((flags & MSG_OOB) != 0 && !shm_is_udp(socket)) { /* no urgent data is ever pending */
         const bool is_unconnected =
             shm_is_tcp(socket) ? socket->state == SOCKET_LISTENING
                                : socket->type == SOCK_SEQPACKET && socket->state != SOCKET_OPEN;
@@ -495,6 +515,9 @@ long sys_recvmmsg(const long *arg)
     while (count < (uint32_t)arg[2] && (count == 0 || shm->now_ns < until_ns)) {
         const long got = receive_message(arg[0], &messages[count].msg_hdr, flags);
         if (got < 0) {
+            if (count > 0 && got == -ECONNREFUSED) {
+                socket->error = ECONNREFUSED; /* the next call reports it */
+            }
             return count > 0 ? (long)count : got;
         }
         messages[count++].msg_len = (uint32_t)got;
@@ -546,6 +569,8 @@ static long ioctl_socket(struct shm_description *description, const long *arg)
         value = socket->state == SOCKET_LISTENING
                     ? -EINVAL
                     : methods_of(socket)->queued(socket, request == SIOCOUTQ);
+    } else if (shm_is_udp(socket) && (request == SIOCOUTQNSD || request == SIOCATMARK)) {
+        value = -ENOTTY;
     } else if (request == SIOCOUTQNSD) {
         value = socket->state == SOCKET_LISTENING ? -EINVAL : 0;
     } else if (request != SIOCATMARK) {

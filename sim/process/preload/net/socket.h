@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What socket.c shares with the implementations of TCP, Unix and netlink sockets. Functions return
- * a result or -errno. */
+ * What socket.c shares with the implementations of TCP, UDP, Unix and netlink sockets. Functions
+ * return a result or -errno. */
 #ifndef SQUALL_PRELOAD_SOCKET_H
 #define SQUALL_PRELOAD_SOCKET_H
 
@@ -30,7 +30,12 @@ struct socket_call {
     uint8_t *control;               /* ancillary data, or room for it */
     size_t control_size;
     size_t control_used;   /* by a receive */
-    uint32_t result_flags; /* of a receive: MSG_TRUNC and MSG_CTRUNC */
+    uint32_t result_flags; /* of a receive: MSG_TRUNC, MSG_CTRUNC and MSG_ERRQUEUE */
+};
+
+struct control_type {
+    int level;
+    int type;
 };
 
 /* The operations of a kind of socket. socket.c selects them by family and type. */
@@ -51,6 +56,7 @@ struct socket_methods {
     void (*close)(struct shm_socket *socket);
 };
 extern const struct socket_methods tcp_methods;
+extern const struct socket_methods udp_methods;
 extern const struct socket_methods unix_methods;
 extern const struct socket_methods netlink_methods;
 
@@ -75,6 +81,14 @@ long socket_take_error(struct shm_socket *socket);
 long socket_broken_pipe(const struct socket_call *call);
 /* The bytes that a receive from a stream waits for (MSG_WAITALL, SO_RCVLOWAT). */
 size_t socket_receive_target(const struct shm_socket *socket, const struct socket_call *call);
+/* Appends one control message to a receive, truncated to the room that is left. */
+void socket_add_control(struct socket_call *call, struct control_type kind, const void *data,
+                        size_t size);
+
+/* bind(2) of a TCP or UDP socket. */
+long inet_bind(struct shm_socket *socket, const struct socket_address *address);
+/* Reports an endpoint that belongs to no node, and returns -ENETUNREACH. */
+long inet_refuse(struct shm_endpoint endpoint);
 
 /* Gives a new socket the default options. */
 void socket_options_init(struct shm_socket *socket);

@@ -12,9 +12,8 @@
 
 #include <linux/rtnetlink.h>
 
-#define INTERFACES    2
-#define PREFIX_BITS   8 /* of 127.0.0.0/8 and 10.0.0.0/8 */
-#define NETMASK       0xff000000U
+#define INTERFACES    INTERFACE_ETHERNET
+#define PREFIX_BITS   8 /* of SHM_NETMASK */
 #define HARDWARE_SIZE 6
 #define RESPONSE_SIZE 512
 
@@ -32,11 +31,11 @@ struct interface {
 static struct interface interface_at(int32_t index)
 {
     SHM_ASSERT(index >= 1 && index <= INTERFACES);
-    if (index == 1) {
+    if (index == INTERFACE_LOOPBACK) {
         return (struct interface){.name = "lo",
                                   .index = index,
                                   .flags = IFF_UP | IFF_RUNNING | IFF_LOOPBACK,
-                                  .mtu = 65536,
+                                  .mtu = SHM_LOOPBACK_MTU,
                                   .address = __builtin_bswap32(INADDR_LOOPBACK),
                                   .type = ARPHRD_LOOPBACK};
     }
@@ -44,9 +43,9 @@ static struct interface interface_at(int32_t index)
     struct interface ethernet = {.name = "eth0",
                                  .index = index,
                                  .flags = IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST,
-                                 .mtu = 1500,
+                                 .mtu = SHM_ETHERNET_MTU,
                                  .address = __builtin_bswap32(own),
-                                 .broadcast = __builtin_bswap32(own | ~NETMASK),
+                                 .broadcast = __builtin_bswap32(own | ~SHM_NETMASK),
                                  .type = ARPHRD_ETHER,
                                  .hardware = {2}}; /* a locally administered address */
     memcpy(ethernet.hardware + 2, &ethernet.address, sizeof(ethernet.address));
@@ -299,7 +298,7 @@ static void describe(uint32_t command, const struct interface *interface, struct
     } else {
         put_address(request, command == SIOCGIFADDR      ? interface->address
                              : command == SIOCGIFBRDADDR ? interface->broadcast
-                                                         : __builtin_bswap32(NETMASK));
+                                                         : __builtin_bswap32(SHM_NETMASK));
     }
 }
 

@@ -2,10 +2,11 @@
  *
  * setsockopt(2) and getsockopt(2). syscalls_net.def classifies the options, and this file stores
  * them with the defaults and limits of Linux. */
-#include "sim/process/preload/net/socket.h"
+#include "sim/process/preload/net/udp.h"
 
 #include <limits.h>
 #include <netinet/tcp.h>
+#include <netinet/udp.h>
 
 #define BUFFER_MAX     212992 /* net.core.wmem_max and rmem_max, and the default of a Unix socket */
 #define SEGMENT_SIZE   1448
@@ -19,6 +20,8 @@ enum clamp {
     CLAMP_BOOLEAN,
     CLAMP_BUFFER, /* doubled, and at least the minimum */
     CLAMP_RANGE,
+    CLAMP_BYTE,    /* higher bits are discarded */
+    CLAMP_DEFAULT, /* like CLAMP_NONE, but -1 selects the initial value */
 };
 
 /* The index of a row is that of its value in shm_socket_options. */
@@ -42,10 +45,24 @@ static const struct integer_option {
     [SOCKET_RECEIVE_LOW_WATER] = {SOL_SOCKET, SO_RCVLOWAT, 1, 1, INT_MAX, CLAMP_RANGE},
     [SOCKET_PASS_CREDENTIALS] = {SOL_SOCKET, SO_PASSCRED, 0, BOOLEAN},
     [SOCKET_FREE_BIND] = {SOL_IP, IP_FREEBIND, 0, BOOLEAN},
-    {SOL_SOCKET, SO_RCVBUF, BUFFER_MAX, 2304, BUFFER_MAX, CLAMP_BUFFER},
+    [SOCKET_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, BUFFER_MAX, 2304, BUFFER_MAX, CLAMP_BUFFER},
+    [SOCKET_BROADCAST] = {SOL_SOCKET, SO_BROADCAST, 0, BOOLEAN},
+    [SOCKET_TIMESTAMP_US] = {SOL_SOCKET, SO_TIMESTAMP, 0, BOOLEAN},
+    [SOCKET_TIMESTAMP_NS] = {SOL_SOCKET, SO_TIMESTAMPNS, 0, BOOLEAN},
+    [SOCKET_TOS] = {SOL_IP, IP_TOS, 0, 0, UINT8_MAX, CLAMP_BYTE},
+    [SOCKET_TTL] = {SOL_IP, IP_TTL, 64, 1, UINT8_MAX, CLAMP_DEFAULT},
+    [SOCKET_MTU_DISCOVERY] = {SOL_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT,
+                              RANGE(0, IP_PMTUDISC_OMIT)},
+    [SOCKET_RECEIVE_ERRORS] = {SOL_IP, IP_RECVERR, 0, BOOLEAN},
+    [SOCKET_RECEIVE_PACKET_INFO] = {SOL_IP, IP_PKTINFO, 0, BOOLEAN},
+    [SOCKET_RECEIVE_TOS] = {SOL_IP, IP_RECVTOS, 0, BOOLEAN},
+    [SOCKET_RECEIVE_TTL] = {SOL_IP, IP_RECVTTL, 0, BOOLEAN},
+    [SOCKET_RECEIVE_DESTINATION] = {SOL_IP, IP_RECVORIGDSTADDR, 0, BOOLEAN},
+    [SOCKET_MULTICAST_ALL] = {SOL_IP, IP_MULTICAST_ALL, 1, RANGE(0, 1)},
+    [SOCKET_MULTICAST_LOOP] = {SOL_IP, IP_MULTICAST_LOOP, 1, BOOLEAN},
+    [SOCKET_MULTICAST_TTL] = {SOL_IP, IP_MULTICAST_TTL, 1, 0, UINT8_MAX, CLAMP_DEFAULT},
     {SOL_SOCKET, SO_DEBUG, 0, BOOLEAN},
     {SOL_SOCKET, SO_DONTROUTE, 0, BOOLEAN},
-    {SOL_SOCKET, SO_BROADCAST, 0, BOOLEAN},
     {SOL_SOCKET, SO_OOBINLINE, 0, BOOLEAN},
     {SOL_SOCKET, SO_NO_CHECK, 0, BOOLEAN},
     {SOL_SOCKET, SO_PRIORITY, 0, ANY},
@@ -53,8 +70,6 @@ static const struct integer_option {
     {SOL_SOCKET, SO_BUSY_POLL, 0, RANGE(0, INT_MAX)},
     {SOL_SOCKET, SO_INCOMING_CPU, -1, ANY},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
-    {SOL_SOCKET, SO_TIMESTAMP, 0, BOOLEAN},
-    {SOL_SOCKET, SO_TIMESTAMPNS, 0, BOOLEAN},
     {SOL_SOCKET, SO_PASSSEC, 0, BOOLEAN},
     {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
     {SOL_TCP, TCP_CORK, 0, BOOLEAN},
@@ -68,16 +83,8 @@ static const struct integer_option {
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, RANGE(0, 1)},
     {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
     {SOL_TCP, TCP_INQ, 0, RANGE(0, 1)},
-    {SOL_IP, IP_TOS, 0, ANY},
-    {SOL_IP, IP_TTL, 64, RANGE(-1, 255)},
     {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
-    {SOL_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT, RANGE(0, IP_PMTUDISC_OMIT)},
-    {SOL_IP, IP_RECVERR, 0, BOOLEAN},
-    {SOL_IP, IP_PKTINFO, 0, BOOLEAN},
-    {SOL_IP, IP_RECVTOS, 0, BOOLEAN},
     {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, BOOLEAN},
-    {SOL_IP, IP_MULTICAST_ALL, 1, BOOLEAN},
-    {SOL_IP, IP_MULTICAST_LOOP, 1, BOOLEAN},
 };
 #define INTEGER_COUNT (sizeof(integers) / sizeof(integers[0]))
 _Static_assert(INTEGER_COUNT <= SOCKET_OPTIONS, "every option has a value");
@@ -108,8 +115,11 @@ static long check_option(const struct shm_socket *socket, int level, int name)
     if (socket->family == AF_UNIX) {
         return -EOPNOTSUPP;
     }
-    if (level != SOL_TCP && level != SOL_IP) {
-        return -ENOPROTOOPT; /* an IPv4 TCP socket has no other level */
+    if (shm_is_udp(socket) && level == SOL_UDP) {
+        return flag_check(FLAGS_UDP_OPTION, name);
+    }
+    if (level != SOL_IP && (level != SOL_TCP || shm_is_udp(socket))) {
+        return -ENOPROTOOPT; /* an IPv4 socket has no other level */
     }
     return flag_check(level == SOL_TCP ? FLAGS_TCP_OPTION : FLAGS_IP_OPTION, name);
 }
@@ -128,10 +138,15 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
 {
     const struct integer_option *option = &integers[index];
     switch (option->clamp) {
+    case CLAMP_DEFAULT:
     case CLAMP_NONE:
+        value = option->clamp == CLAMP_DEFAULT && value == -1 ? option->initial : value;
         if (value < option->min || value > option->max) {
             return -EINVAL;
         }
+        break;
+    case CLAMP_BYTE:
+        value &= option->max;
         break;
     case CLAMP_BOOLEAN:
         value = value != 0;
@@ -146,7 +161,14 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
     }
     SHM_ASSERT(value >= option->min);
     const bool changes = socket->options.value[index] != value;
+    if (index == SOCKET_TIMESTAMP_US ||
+        index == SOCKET_TIMESTAMP_NS) { /* they exclude each other */
+        socket->options.value[SOCKET_TIMESTAMP_US] = socket->options.value[SOCKET_TIMESTAMP_NS] = 0;
+    }
     socket->options.value[index] = value;
+    if (index == SOCKET_RECEIVE_ERRORS && value == 0 && shm_is_udp(socket)) {
+        udp_discard_errors(socket);
+    }
     if (changes && shm_is_tcp(socket) && index >= SOCKET_KEEPALIVE && index <= SOCKET_SYN_RETRIES) {
         tcp_options_changed(socket);
     }
@@ -207,6 +229,9 @@ long sys_setsockopt(const long *arg)
         return error;
     }
     error = (int)arg[4] < 0 ? -EINVAL : check_option(socket, level, name);
+    if (error == 0 && udp_has_option(socket, level, name)) {
+        return udp_set_option(socket, level, name, (struct iovec){POINTER(void, arg[3]), size});
+    }
     if (error != 0 || is_discarded(level, name)) {
         return error;
     }
@@ -310,6 +335,9 @@ static long get_value(struct shm_socket *socket, const long *arg, union option_v
     }
     if (level == SOL_SOCKET) {
         return get_socket_level(socket, name, value);
+    }
+    if (udp_has_option(socket, level, name)) {
+        return udp_get_option(socket, name, &value->integer);
     }
     if (level == SOL_TCP && name == TCP_INFO) {
         value->info = info_of(socket);

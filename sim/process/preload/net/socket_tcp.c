@@ -38,32 +38,6 @@ void tcp_options_changed(const struct shm_socket *socket)
 
 /* ----------------------------------------------------------------------------------- addresses */
 
-static bool may_bind(const struct shm_socket *socket, struct shm_address address)
-{
-    return shm_address_is_any(address) || shm_address_equals(address, shm_own_address(shm)) ||
-           shm_address_is_loopback(address) || shm_address_is_group(address) ||
-           socket->options.value[SOCKET_FREE_BIND] != 0;
-}
-
-static long bind_tcp(struct shm_socket *socket, const struct socket_address *address)
-{
-    const struct shm_endpoint wanted = shm_endpoint_from_sockaddr(&address->inet);
-    if (address->size < sizeof(address->inet)) {
-        return -EINVAL;
-    }
-    if (address->family != AF_INET &&
-        (address->family != AF_UNSPEC || !shm_address_is_any(wanted.address))) {
-        return -EAFNOSUPPORT;
-    }
-    if (!may_bind(socket, wanted.address)) {
-        return -EADDRNOTAVAIL;
-    }
-    if (socket->state != SOCKET_IDLE || socket->inet.is_port_bound) {
-        return -EINVAL;
-    }
-    return ports_bind(shm, socket, wanted) ? 0 : -EADDRINUSE;
-}
-
 static long listen_tcp(struct shm_socket *socket)
 {
     if (socket->state != SOCKET_IDLE || socket->tcp.phase != CONNECT_NONE) {
@@ -86,13 +60,6 @@ static long name_tcp(const struct shm_socket *socket, bool of_peer, struct socke
 }
 
 /* --------------------------------------------------------------------------------- connections */
-
-static long refuse_endpoint(struct shm_endpoint endpoint)
-{
-    char text[SHM_ENDPOINT_TEXT];
-    shm_endpoint_text(endpoint, text);
-    return outbox_refuse(REFUSAL_CONNECT, text, ENETUNREACH);
-}
 
 /* Makes the socket unconnected, so that it can connect or listen again. */
 static void disconnect(struct shm_socket *socket)
@@ -132,7 +99,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
         return -EINVAL;
     }
     if (host == NULL) {
-        return refuse_endpoint(peer);
+        return inet_refuse(peer);
     }
     if (!ports_connect(shm, socket)) {
         return -EADDRNOTAVAIL;
@@ -361,7 +328,7 @@ static long queued_tcp(const struct shm_socket *socket, bool is_output)
     return is_output ? 0 : shm_unread(socket);
 }
 
-const struct socket_methods tcp_methods = {.bind = bind_tcp,
+const struct socket_methods tcp_methods = {.bind = inet_bind,
                                            .listen = listen_tcp,
                                            .connect = connect_tcp,
                                            .name = name_tcp,

@@ -428,21 +428,6 @@ static long parse_control(const struct socket_call *call, struct message *messag
     return 0;
 }
 
-/* Appends one control message, truncated to the room that is left. */
-static void add_control(struct socket_call *call, int type, const void *data, size_t size)
-{
-    SHM_ASSERT(call->control_used <= call->control_size);
-    const size_t room = call->control_size - call->control_used;
-    const size_t length = CMSG_LEN(size) < room ? CMSG_LEN(size) : room;
-    const struct cmsghdr header = {.cmsg_len = length, .cmsg_level = SOL_SOCKET, .cmsg_type = type};
-    call->result_flags |= length < CMSG_LEN(size) ? MSG_CTRUNC : 0;
-    if (length >= sizeof(header)) {
-        memcpy(call->control + call->control_used, &header, sizeof(header));
-        memcpy(call->control + call->control_used + sizeof(header), data, length - sizeof(header));
-        call->control_used += CMSG_SPACE(size) < room ? CMSG_SPACE(size) : room;
-    }
-}
-
 /* Gives the caller the sender's credentials, and descriptors for the rights that fit. */
 static void deliver_control(const struct shm_socket *socket, struct socket_call *call,
                             const struct message *message)
@@ -452,7 +437,8 @@ static void deliver_control(const struct shm_socket *socket, struct socket_call 
     if (socket->options.value[SOCKET_PASS_CREDENTIALS] != 0) {
         const struct ucred sender =
             ucred_of(message != NULL ? message->owner : peer_of(socket)->local.owner);
-        add_control(call, SCM_CREDENTIALS, &sender, sizeof(sender));
+        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_CREDENTIALS}, &sender,
+                           sizeof(sender));
     }
     if (message == NULL) {
         return;
@@ -468,7 +454,8 @@ static void deliver_control(const struct shm_socket *socket, struct socket_call 
     }
     call->result_flags |= count < message->right_count ? MSG_CTRUNC : 0;
     if (count > 0) {
-        add_control(call, SCM_RIGHTS, files, count * sizeof(int));
+        socket_add_control(call, (struct control_type){SOL_SOCKET, SCM_RIGHTS}, files,
+                           count * sizeof(int));
     }
 }
 

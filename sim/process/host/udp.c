@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * UDP between nodes. Datagrams arrive also while the process is paused. A broadcast or multicast
+ * is one datagram to each other node, so every link applies its own faults. */
+#include "sim/host/kernel.h"
+#include "sim/process/host/process.h"
+#include "sim/process/shm/shm_udp.h"
+
+#include <stdio.h>
+
+_Static_assert(sizeof(struct shm_datagram) + SHM_UDP_QUOTED == KERNEL_RETURNED_MAX,
+               "a returned datagram has all that the error queue keeps");
+
+static struct shm_datagram header_of(const void *data, size_t size)
+{
+    struct shm_datagram header;
+    SHM_ASSERT(size >= sizeof(header));
+    memcpy(&header, data, sizeof(header));
+    return header;
+}
+
+void udp_record(struct process *process, const void *data, size_t size)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    struct shm_datagram header = header_of(data, size);
+    const struct sq_buffer parts[] = {{&header, sizeof(header)},
+                                      {(const char *)data + sizeof(header), header.size}};
+    SHM_ASSERT(size == sizeof(header) + header.size);
+    process->has_sent = true;
+    if (!shm_is_group(header.destination)) {
+        const struct shm_host *host =
+            shm_hosts_route(hosts, shm_address_from_ipv4(header.destination));
+        SHM_ASSERT(host != NULL); /* the library refuses other addresses */
+        header.kind = KERNEL_UNICAST;
+        kernel_send_datagram(process->env, host->node, parts);
+        return;
+    }
+    header.kind = KERNEL_MULTICAST;
+    for (uint32_t i = 0; i < hosts->count; i++) {
+        if (hosts->host[i].node != process->env->self) {
+            kernel_send_datagram(process->env, hosts->host[i].node, parts);
+        }
+    }
+}
+
+bool udp_is_datagram(const void *data, size_t size)
+{
+    const uint8_t kind = size >= sizeof(struct shm_datagram) ? *(const uint8_t *)data : 0;
+    return kind == KERNEL_UNICAST || kind == KERNEL_MULTICAST || kind == KERNEL_UNREACHABLE;
+}
+
+bool udp_receive(struct process *process, sq_node from, const void *data, size_t size)
+{
+    const struct shm_udp_entry entry = {.header = header_of(data, size),
+                                        .date_ns = kernel_date(process->env)};
+    const char *payload = (const char *)data + sizeof(entry.header);
+    if (entry.header.kind == KERNEL_UNREACHABLE) {
+        return shm_udp_report_refusal(process->shm, &entry, payload);
+    }
+    const enum shm_udp_result result = shm_udp_deliver(process->shm, &entry, payload);
+    if (result == UDP_REFUSED) {
+        kernel_return_datagram(process->env, from, (struct sq_buffer){data, size});
+    }
+    return result == UDP_QUEUED;
+}
+
+void udp_describe(const void *data, size_t size, char *text, size_t room)
+{
+    const struct shm_datagram header = header_of(data, size);
+    if (header.kind == KERNEL_UNREACHABLE) {
+        (void)snprintf(text, room, "UDP port %u is unreachable", header.destination_port);
+    } else {
+        (void)snprintf(text, room, "UDP %s of %u bytes to port %u",
+                       header.kind == KERNEL_UNICAST      ? "datagram"
+                       : IN_MULTICAST(header.destination) ? "multicast"
+                                                          : "broadcast",
+                       header.size, header.destination_port);
+    }
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Delivery of UDP datagrams and ICMP errors to the sockets of a node. squall delivers those from
+ * other nodes, and the library delivers local ones. IPv4 addresses are in host order. */
+#ifndef SQUALL_PROCESS_SHM_UDP_H
+#define SQUALL_PROCESS_SHM_UDP_H
+
+#include "sim/process/shm/shm_socket.h"
+
+#define SHM_UDP_QUOTED 520 /* bytes of payload in an ICMP error */
+
+/* It precedes the payload. It has the size of the IP and UDP headers, so that a datagram needs the
+ * same bandwidth as on a real link. */
+struct shm_datagram {
+    uint8_t kind; /* between nodes: enum kernel_datagram */
+    uint8_t ttl;
+    uint8_t tos;
+    uint8_t interface; /* enum shm_interface, on which it arrives */
+    uint32_t source;
+    uint32_t destination;
+    uint16_t source_port;
+    uint16_t destination_port;
+    uint32_t size; /* of the payload */
+    uint32_t padding[2];
+};
+
+_Static_assert(sizeof(struct shm_datagram) == 28, "the IP and UDP headers have 28 bytes");
+
+/* It precedes each payload in the receive queue and the error queue of a socket. */
+struct shm_udp_entry {
+    struct shm_datagram header;
+    uint32_t mtu; /* of an EMSGSIZE error; 0: it is a datagram or an ECONNREFUSED error */
+    int64_t date_ns;
+};
+
+enum shm_udp_result {
+    UDP_QUEUED,
+    UDP_DROPPED, /* the receive buffer is full, or no socket receives the group */
+    UDP_REFUSED, /* no socket has the port */
+};
+
+static inline bool shm_udp_is_connected(const struct shm_socket *socket)
+{
+    return !shm_address_is_any(socket->inet.peer.address);
+}
+
+/* The bytes of SO_RCVBUF that an entry with this payload uses. */
+uint32_t shm_udp_charge(uint32_t size);
+/* The index of a membership in socket->udp.group, or group_count. */
+uint32_t shm_udp_find_group(const struct shm_socket *socket, uint32_t group,
+                            enum shm_interface interface);
+
+/* Gives a datagram to its socket, or to all sockets of its group. */
+enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry *entry,
+                                    const void *payload);
+/* Reports ECONNREFUSED to the socket that sent a datagram. False: no socket wants the error. */
+bool shm_udp_report_refusal(struct shm *shm, const struct shm_udp_entry *entry,
+                            const void *payload);
+/* Appends to the error queue, if the socket has IP_RECVERR. */
+void shm_udp_queue_error(struct shm *shm, struct shm_socket *socket,
+                         const struct shm_udp_entry *entry, const void *payload);
+
+#endif
