@@ -8,7 +8,7 @@ cat >kernel.yaml <<'END'
 squall: 2
 name: kernel
 time: {warmup: 0s, limit: 3s}
-system: {model: process, nodes: 1, options: {command: [./kernel, stay], protocol: none}}
+system: {model: process, nodes: 1, options: {command: [./kernel, stay], protocol: none, cpus: 2}}
 load: {app: {rate: 1/s}}
 checks: [{always: process.runs}]
 seeds: 1..3

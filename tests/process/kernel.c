@@ -3,12 +3,17 @@
  * Checks signals, processes and time. It passes on Linux and under squall. With an argument, it
  * keeps running afterwards, as a node must. */
 #include <errno.h>
+#include <linux/ioprio.h>
+#include <linux/membarrier.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -133,6 +138,59 @@ static void clocks(void)
     }
 }
 
+static void in_child(void (*function)(void))
+{
+    int status = 0;
+    const pid_t child = fork();
+    if (child == 0) {
+        function();
+        _exit(0);
+    }
+    MUST(waitpid(child, &status, 0) == child && status == 0);
+}
+
+static void impossible_requests(void)
+{
+    MUST(syscall(SYS_rseq, NULL, 32, 0, 0) == -1);
+    MUST(prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, 0, 0, 0) == -1 && errno == EPERM);
+    MUST(sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){1}) == -1 && errno == EINVAL);
+    MUST(getuid() != 65534 || sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){1}) == -1);
+    MUST((syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0) & MEMBARRIER_CMD_PRIVATE_EXPEDITED) !=
+         0);
+    MUST(syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0) == -1 && errno == EPERM);
+    MUST(syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0) == 0);
+    MUST(syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0) == 0);
+}
+
+static int last_cpu;
+
+static void inherited_settings(void)
+{
+    cpu_set_t cpus;
+    MUST(sched_getaffinity(0, sizeof(cpus), &cpus) == 0 && CPU_COUNT(&cpus) == 1);
+    MUST(sched_getcpu() == last_cpu && sched_getscheduler(0) == SCHED_BATCH);
+    MUST(syscall(SYS_ioprio_get, IOPRIO_WHO_PROCESS, 0) == IOPRIO_CLASS_IDLE << IOPRIO_CLASS_SHIFT);
+    MUST(prctl(PR_GET_TIMERSLACK) == 7 && prctl(PR_GET_DUMPABLE) == 0);
+    MUST(prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) == 1);
+}
+
+static void settings(void)
+{
+    cpu_set_t cpus;
+    MUST(sched_getaffinity(0, sizeof(cpus), &cpus) == 0);
+    while (CPU_COUNT(&cpus) > 1 || !CPU_ISSET(last_cpu, &cpus)) {
+        CPU_CLR(last_cpu, &cpus);
+        last_cpu++;
+    }
+    MUST(sched_setaffinity(0, sizeof(cpus), &cpus) == 0);
+    MUST(sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0}) == 0);
+    MUST(syscall(SYS_ioprio_set, IOPRIO_WHO_PROCESS, 0, IOPRIO_CLASS_IDLE << IOPRIO_CLASS_SHIFT) ==
+         0);
+    MUST(prctl(PR_SET_TIMERSLACK, 7) == 0 && prctl(PR_SET_DUMPABLE, 0) == 0);
+    MUST(prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) == 0);
+    in_child(inherited_settings);
+}
+
 int main(int argc, char **argv)
 {
     (void)argv;
@@ -143,6 +201,8 @@ int main(int argc, char **argv)
     alternate_stack();
     groups();
     clocks();
+    in_child(impossible_requests);
+    in_child(settings);
     (void)fputs("as on Linux\n", stderr);
     if (argc > 1) {
         stay();

@@ -30,6 +30,7 @@ static const struct {
                          "squall cannot replace it in this program, so it reads the CPU's "
                          "random numbers. If the program uses it, runs are not repeatable",
                          false},
+    [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
@@ -83,7 +84,7 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, "std::random_device", refusals[reason].reason);
         return;
     }
-    if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS) {
+    if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS || reason == REFUSAL_NO_EFFECT) {
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
                        has_detail ? ")" : "");

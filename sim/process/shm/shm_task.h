@@ -41,11 +41,20 @@ enum shm_thread_state {
     THREAD_DELAYED, /* only its deadline wakes it */
 };
 
+/* The settings that a thread inherits from its creator and keeps in execve(2). 0 is the default. */
+struct shm_thread_settings {
+    uint64_t excluded_cpus; /* the complement of its affinity mask */
+    int64_t timer_slack_ns;
+    uint32_t policy; /* of sched_setscheduler(2), with SCHED_RESET_ON_FORK */
+    uint32_t io_priority;
+};
+
 struct shm_thread {
     uint32_t state;   /* enum shm_thread_state */
     uint32_t process; /* index in shm.process */
     int32_t tid;      /* as the program sees it */
     char name[SHM_TASK_NAME];
+    struct shm_thread_settings settings;
 
     /* Wake conditions. */
     uint32_t was_woken;   /* another thread woke it; the waiter clears this */
@@ -117,6 +126,8 @@ struct shm_process {
     int32_t exit_signal;   /* for the parent */
     int32_t orphan_signal; /* of PR_SET_PDEATHSIG */
     int32_t nice;
+    bool is_undumpable;   /* PR_SET_DUMPABLE */
+    bool is_thp_disabled; /* PR_SET_THP_DISABLE */
     uint32_t is_stopped;
     uint32_t is_launched; /* squall has started it, with `streams` */
     struct shm_streams streams;

@@ -184,6 +184,9 @@ static const char *file_exclusion_of(long number, const long *arg)
     if (number == SYS_sendfile && is_same_file(arg[0], arg[1])) {
         return "host: the result of an overlapping copy depends on the page cache";
     }
+    if (number == SYS_readahead && has_type(arg[0], S_IFDIR)) {
+        return "limit: readahead accepts a directory";
+    }
     if (number == SYS_lseek && has_type(arg[0], S_IFDIR)) {
         return "host: the offsets of a directory depend on the file system";
     }

@@ -389,7 +389,7 @@ static long set_status(struct shm_description *description, uint32_t mask, uint3
         return -EINVAL;
     }
     if ((mask & flags & ~description->flags & O_ASYNC) != 0) {
-        outbox_refuse(REFUSAL_UNSUPPORTED, "O_ASYNC", 0);
+        outbox_refuse(REFUSAL_NO_EFFECT, "O_ASYNC", 0);
     }
     description->flags = (description->flags & ~mask) | (flags & mask);
     return 0;

@@ -229,6 +229,18 @@ static long set_name(const char *name)
     return 0;
 }
 
+static long control_ambient_set(const long *arg)
+{
+    if (arg[1] == PR_CAP_AMBIENT_CLEAR_ALL) {
+        return arg[2] == 0 ? 0 : -EINVAL;
+    }
+    if (arg[1] < PR_CAP_AMBIENT_IS_SET || arg[1] > PR_CAP_AMBIENT_LOWER ||
+        (unsigned long)arg[2] > CAP_CHECKPOINT_RESTORE) {
+        return -EINVAL;
+    }
+    return arg[1] == PR_CAP_AMBIENT_RAISE ? -EPERM : 0;
+}
+
 long sys_prctl(const long *arg)
 {
     const enum call_class class = flag_class(FLAGS_PRCTL, arg[0]);
@@ -256,6 +268,28 @@ long sys_prctl(const long *arg)
         return 0;
     case PR_CAPBSET_READ:
         return (unsigned long)arg[1] <= CAP_CHECKPOINT_RESTORE ? 1 : -EINVAL;
+    case PR_CAP_AMBIENT:
+        return control_ambient_set(arg);
+    case PR_SET_DUMPABLE:
+        if ((unsigned long)arg[1] > 1) {
+            return -EINVAL;
+        }
+        own_process()->is_undumpable = arg[1] == 0;
+        return 0;
+    case PR_GET_DUMPABLE:
+        return own_process()->is_undumpable ? 0 : 1;
+    case PR_SET_THP_DISABLE:
+        own_process()->is_thp_disabled = arg[1] != 0;
+        return 0;
+    case PR_GET_THP_DISABLE:
+        return own_process()->is_thp_disabled ? 1 : 0;
+    case PR_SET_TIMERSLACK:
+        thread_self()->settings.timer_slack_ns = arg[1] > 0 ? arg[1] : 0;
+        return 0;
+    case PR_GET_TIMERSLACK:
+        return time_slack_ns();
+    case PR_SET_SPECULATION_CTRL:
+        return -ENXIO;
     default:
         return -EPERM;
     }

@@ -205,6 +205,9 @@ enum clock_kind {
 /* Classifies a clockid_t, and reads it. */
 enum clock_kind time_read(long clock, int64_t *ns);
 
+/* The timer slack of the calling thread. */
+int64_t time_slack_ns(void);
+
 static inline struct timespec time_split(int64_t ns)
 {
     return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};

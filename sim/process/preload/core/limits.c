@@ -4,10 +4,25 @@
  * host, and change them under the rules for an unprivileged user. */
 #include "sim/process/preload/core/kernel.h"
 
+#include <linux/ioprio.h>
 #include <sched.h>
 #include <sys/resource.h>
 
 #define NICE_MAX 19
+
+/* The first version of struct sched_attr. The kernel's header conflicts with that of libc. */
+struct scheduling {
+    uint32_t size;
+    uint32_t policy;
+    uint64_t flags;
+    int32_t nice;
+    uint32_t priority;
+    uint64_t deadline_parameters[3];
+};
+
+#define FLAG_RESET_ON_FORK 1 /* in its `flags` */
+#define FLAG_KEEP_POLICY   8
+#define FLAG_KEEP_PARAMS   16
 
 void limits_begin(void)
 {
@@ -44,8 +59,8 @@ static long set_limit(struct shm_process *process, int resource, struct shm_limi
     }
     if (flag_class(FLAGS_RLIMIT, resource) == CLASS_PASSED) {
         enforce(process, resource, new.soft);
-    } else if (new.soft != RLIM_INFINITY) {
-        flag_check(FLAGS_RLIMIT, resource); /* the summary names a limit that has no effect */
+    } else if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
+        outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
     }
     *limit = new;
     return 0;
@@ -109,18 +124,64 @@ long sys_setpriority(const long *arg)
     return old >= 0 ? 0 : old;
 }
 
-/* Checks the thread id of a sched_ call. */
-long sys_sched_target(const long *arg)
+/* Finds the thread of a sched_ call. Returns 0 or -errno. */
+static long find_settings(long tid, struct shm_thread_settings **settings)
 {
-    if ((int)arg[0] < 0) {
+    const uint32_t slot = task_find_thread(tid);
+    if (slot == SHM_THREADS) {
+        return (int)tid < 0 ? -EINVAL : -ESRCH;
+    }
+    *settings = &shm->thread[slot].settings;
+    return 0;
+}
+
+static long check_thread(long tid)
+{
+    struct shm_thread_settings *settings = NULL;
+    return find_settings(tid, &settings);
+}
+
+/* RLIMIT_RTPRIO is 0, so no thread may have a real-time policy. */
+static long set_policy(struct shm_thread_settings *settings, uint32_t policy, int64_t priority)
+{
+    switch (policy & ~(uint32_t)SCHED_RESET_ON_FORK) {
+    case SCHED_OTHER:
+    case SCHED_BATCH:
+    case SCHED_IDLE:
+        if (priority != 0) {
+            return -EINVAL;
+        }
+        settings->policy = policy;
+        return 0;
+    case SCHED_FIFO:
+    case SCHED_RR:
+        return priority >= 1 && priority <= 99 ? -EPERM : -EINVAL;
+    case SCHED_DEADLINE:
+        return -EPERM;
+    default:
         return -EINVAL;
     }
-    return task_find_process(arg[0]) == SHM_PROCESSES ? -ESRCH : 0;
+}
+
+long sys_sched_setscheduler(const long *arg)
+{
+    struct shm_thread_settings *settings = NULL;
+    const long error = arg[2] == 0 ? -EINVAL : find_settings(arg[0], &settings);
+    return error != 0 ? error
+                      : set_policy(settings, (uint32_t)arg[1],
+                                   POINTER(const struct sched_param, arg[2])->sched_priority);
+}
+
+long sys_sched_getscheduler(const long *arg)
+{
+    struct shm_thread_settings *settings = NULL;
+    const long error = find_settings(arg[0], &settings);
+    return error != 0 ? error : (long)settings->policy;
 }
 
 long sys_sched_getparam(const long *arg)
 {
-    const long result = sys_sched_target(arg);
+    const long result = check_thread(arg[0]);
     if (result == 0) {
         POINTER(struct sched_param, arg[1])->sched_priority = 0;
     }
@@ -129,50 +190,110 @@ long sys_sched_getparam(const long *arg)
 
 long sys_sched_setparam(const long *arg)
 {
-    const long result = sys_sched_target(arg);
+    const long result = check_thread(arg[0]);
     return result == 0 && POINTER(struct sched_param, arg[1])->sched_priority != 0 ? -EINVAL
                                                                                    : result;
 }
 
+long sys_sched_setattr(const long *arg)
+{
+    const struct scheduling *wanted = POINTER(const struct scheduling, arg[1]);
+    struct shm_thread_settings *settings = NULL;
+    long error = wanted == NULL || (int)arg[2] != 0 ? -EINVAL : find_settings(arg[0], &settings);
+    if (error == 0 && (wanted->flags & FLAG_KEEP_POLICY) == 0) {
+        const uint32_t reset = (wanted->flags & FLAG_RESET_ON_FORK) != 0 ? SCHED_RESET_ON_FORK : 0;
+        error = set_policy(settings, wanted->policy | reset, wanted->priority);
+    }
+    return error != 0 || (wanted->flags & FLAG_KEEP_PARAMS) != 0
+               ? error
+               : sys_setpriority((const long[]){PRIO_PROCESS, arg[0], wanted->nice});
+}
+
 long sys_sched_getattr(const long *arg)
 {
-    const uint32_t size = 48; /* the first version of struct sched_attr */
-    const long result = (uint32_t)arg[2] < size ? -EINVAL : sys_sched_target(arg);
-    if (result == 0) {
-        memset(POINTER(void, arg[1]), 0, size);
-        *POINTER(uint32_t, arg[1]) = size;
+    struct shm_thread_settings *settings = NULL;
+    const long error =
+        (uint32_t)arg[2] < sizeof(struct scheduling) ? -EINVAL : find_settings(arg[0], &settings);
+    if (error == 0) {
+        *POINTER(struct scheduling, arg[1]) = (struct scheduling){
+            .size = sizeof(struct scheduling),
+            .policy = settings->policy & ~(uint32_t)SCHED_RESET_ON_FORK,
+            .flags = (settings->policy & SCHED_RESET_ON_FORK) != 0 ? FLAG_RESET_ON_FORK : 0,
+            .nice = shm->process[task_find_process(arg[0])].nice};
     }
-    return result;
+    return error;
 }
 
 long sys_sched_interval(const long *arg)
 {
-    const long result = sys_sched_target(arg);
+    const long result = check_thread(arg[0]);
     if (result == 0) {
         *POINTER(struct timespec, arg[1]) = (struct timespec){0, 0};
     }
     return result;
 }
 
-/* The mask has no effect, but it must have a CPU of the node. */
+/* A group or a user stands for the caller. */
+static long find_io_settings(const long *arg, struct shm_thread_settings **settings)
+{
+    const int which = (int)arg[0];
+    return which < IOPRIO_WHO_PROCESS || which > IOPRIO_WHO_USER
+               ? -EINVAL
+               : find_settings(which == IOPRIO_WHO_PROCESS ? arg[1] : 0, settings);
+}
+
+long sys_ioprio_set(const long *arg)
+{
+    struct shm_thread_settings *settings = NULL;
+    const uint32_t class = (uint32_t)arg[2] >> IOPRIO_CLASS_SHIFT;
+    if (class == IOPRIO_CLASS_RT || class > IOPRIO_CLASS_IDLE) {
+        return class == IOPRIO_CLASS_RT ? -EPERM : -EINVAL;
+    }
+    const long error = find_io_settings(arg, &settings);
+    if (error == 0) {
+        settings->io_priority = (uint32_t)arg[2];
+    }
+    return error;
+}
+
+long sys_ioprio_get(const long *arg)
+{
+    struct shm_thread_settings *settings = NULL;
+    const long error = find_io_settings(arg, &settings);
+    return error != 0 ? error : (long)settings->io_priority;
+}
+
+/* ------------------------------------------------------------------------------------ affinity */
+
+static uint64_t node_cpus(void)
+{
+    SHM_ASSERT(shm->files.cpus >= 1 && shm->files.cpus <= 64);
+    return UINT64_MAX >> (64 - shm->files.cpus);
+}
+
 long sys_sched_setaffinity(const long *arg)
 {
+    struct shm_thread_settings *settings = NULL;
     uint64_t mask = 0;
-    const long error = sys_sched_target(arg);
+    const long error = find_settings(arg[0], &settings);
     memcpy(&mask, POINTER(const void, arg[2]),
            (uint32_t)arg[1] < sizeof(mask) ? (uint32_t)arg[1] : sizeof(mask));
-    return error == 0 && mask << (64 - shm->files.cpus) == 0 ? -EINVAL : error;
+    if (error != 0 || (mask & node_cpus()) == 0) {
+        return error != 0 ? error : -EINVAL;
+    }
+    settings->excluded_cpus = ~mask;
+    return 0;
 }
 
 long sys_sched_getaffinity(const long *arg)
 {
+    struct shm_thread_settings *settings = NULL;
     if ((uint32_t)arg[1] < sizeof(long) || (uint32_t)arg[1] % sizeof(long) != 0) {
         return -EINVAL;
     }
-    if (task_find_process(arg[0]) == SHM_PROCESSES) {
+    if (find_settings(arg[0], &settings) != 0) {
         return -ESRCH;
     }
-    SHM_ASSERT(shm->files.cpus >= 1 && shm->files.cpus <= 64);
-    *POINTER(uint64_t, arg[2]) = UINT64_MAX >> (64 - shm->files.cpus);
+    *POINTER(uint64_t, arg[2]) = node_cpus() & ~settings->excluded_cpus;
     return sizeof(long);
 }

@@ -88,6 +88,8 @@ static inline long libc_result(long result)
 
 /* The class of one value of a FLAG_VALUES set. A value without a row is CLASS_REFUSED. */
 enum call_class flag_class(enum flag_set set, long value);
+/* The name of a value that has a row. */
+const char *flag_name(enum flag_set set, long value);
 /* Returns 0 if the value, or each bit of it in a FLAG_BITS set, is simulated or harmless. Otherwise
  * it reports the refusal by name and returns the -errno of the set. */
 long flag_check(enum flag_set set, long value);
@@ -157,6 +159,12 @@ static inline int32_t task_pid(uint32_t process)
 static inline struct credentials credentials_self(void)
 {
     return shm->process[process_self()].credentials;
+}
+
+/* The CPU on which the calling thread appears to run. */
+static inline uint32_t cpu_self(void)
+{
+    return (uint32_t)__builtin_ctzll(~thread_self()->settings.excluded_cpus);
 }
 
 /* Sends a signal, such as SIGPIPE, to the calling thread. It is delivered when the call ends. */

@@ -4,6 +4,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/sysinfo.h"
 
+#include <linux/membarrier.h>
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/times.h>
@@ -13,7 +14,7 @@ long sys_getcpu(const long *arg)
 {
     for (int i = 0; i < 2; i++) {
         if (arg[i] != 0) {
-            *POINTER(uint32_t, arg[i]) = 0;
+            *POINTER(uint32_t, arg[i]) = i == 0 ? cpu_self() : 0;
         }
     }
     return 0;
@@ -47,6 +48,33 @@ long sys_pkey(const long *arg)
 {
     (void)arg;
     return shm->call == SYS_pkey_alloc ? -ENOSPC : -EINVAL;
+}
+
+/* libc probes for it in every static program, so the failure is not reported. */
+long sys_rseq(const long *arg)
+{
+    (void)arg;
+    return -ENOSYS;
+}
+
+/* Only one thread runs at a time, so every barrier holds already. As in Linux, a registration is a
+ * part of the address space. Its command is the next bit after that of its barrier. */
+long sys_membarrier(const long *arg)
+{
+    static uint32_t registered;
+    const uint32_t private =
+        MEMBARRIER_CMD_PRIVATE_EXPEDITED | MEMBARRIER_CMD_PRIVATE_EXPEDITED_SYNC_CORE;
+    const uint32_t commands = MEMBARRIER_CMD_GLOBAL | MEMBARRIER_CMD_GLOBAL_EXPEDITED |
+                              MEMBARRIER_CMD_REGISTER_GLOBAL_EXPEDITED | private | private << 1;
+    const uint32_t command = (uint32_t)arg[0];
+    if ((uint32_t)arg[1] != 0 || (command & ~commands) != 0 || (command & (command - 1)) != 0) {
+        return -EINVAL;
+    }
+    if (command == MEMBARRIER_CMD_QUERY) {
+        return commands;
+    }
+    registered |= command & private << 1;
+    return (command & private) != 0 && (registered & command << 1) == 0 ? -EPERM : 0;
 }
 
 long sys_personality(const long *arg)

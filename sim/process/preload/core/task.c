@@ -76,6 +76,7 @@ void task_finish_exec(void)
     *thread = (struct shm_thread){.state = THREAD_READY,
                                   .process = thread->process,
                                   .tid = process->pid,
+                                  .settings = thread->settings,
                                   .has_signal = 1,
                                   .is_stopped = thread->is_stopped,
                                   .until_ns = SHM_NEVER,
@@ -87,6 +88,7 @@ void task_finish_exec(void)
     signal_clear_handlers(process);
     process->exit_signal = SIGCHLD;
     process->has_executed = 1;
+    process->is_undumpable = false;
     shm->events++; /* the parent may wait in vfork(2) */
     timer_exec(process_self());
     fd_exec();
@@ -119,6 +121,8 @@ static void start_process(struct shm_process *child, const struct clone_args *re
                                   .credentials = parent->credentials,
                                   .exit_signal = (int32_t)request->exit_signal,
                                   .nice = parent->nice,
+                                  .is_undumpable = parent->is_undumpable,
+                                  .is_thp_disabled = parent->is_thp_disabled,
                                   .start_ns = shm->now_ns,
                                   .cpu_timer_ns = SHM_NEVER};
     memcpy(child->limit, parent->limit, sizeof(child->limit));
@@ -142,12 +146,14 @@ static void start_thread(struct shm_thread *child, uint32_t process,
         .state = THREAD_READY,
         .process = process,
         .tid = shm->last_id,
+        .settings = parent->settings,
         .until_ns = SHM_NEVER,
         .has_seen = NO_DESCRIPTORS,
         .blocked = parent->blocked,
         .has_signal = 1,
         .clear_tid = (request->flags & CLONE_CHILD_CLEARTID) != 0 ? request->child_tid : 0};
     memcpy(child->name, parent->name, sizeof(child->name));
+    child->settings.policy &= ~(uint32_t)SCHED_RESET_ON_FORK;
     if (process != parent->process) {
         child->stack_base = parent->stack_base;
         child->stack_size = parent->stack_size;

@@ -102,6 +102,12 @@ long sys_time(const long *arg)
     return now;
 }
 
+int64_t time_slack_ns(void)
+{
+    const int64_t own_ns = thread_self()->settings.timer_slack_ns;
+    return own_ns != 0 ? own_ns : SLACK_NS;
+}
+
 long sys_clock_nanosleep(const long *arg)
 {
     const struct timespec *wanted = POINTER(const struct timespec, arg[2]);
@@ -119,7 +125,8 @@ long sys_clock_nanosleep(const long *arg)
         scheduler_yield();
         return 0;
     }
-    const int64_t slack_ns = until_ns - shm->now_ns < SHORT_SLEEP_NS ? SLACK_NS : 0;
+    const int64_t late_ns = time_slack_ns() < SLACK_NS ? time_slack_ns() : SLACK_NS;
+    const int64_t slack_ns = until_ns - shm->now_ns < SHORT_SLEEP_NS ? late_ns : 0;
     if (scheduler_sleep(until_ns + slack_ns) == 0 || until_ns <= shm->now_ns) {
         return 0;
     }

@@ -216,6 +216,9 @@ long sys_timerfd_settime(const long *arg)
     if (arg[3] != 0) {
         *POINTER(struct itimerspec, arg[3]) = setting_of(timer);
     }
+    if (is_absolute && timer->is_date != 0 && (arg[1] & TFD_TIMER_CANCEL_ON_SET) != 0) {
+        outbox_refuse(REFUSAL_NO_EFFECT, "TFD_TIMER_CANCEL_ON_SET", 0);
+    }
     timer->has_expired = 0;
     timer->is_absolute = is_absolute && timer->is_date != 0;
     timer->interval_ns = time_add(0, &wanted.it_interval);

@@ -422,6 +422,47 @@ long sys_fadvise(const long *arg)
                                                                  : flag_check(FLAGS_ADVICE, arg[3]);
 }
 
+/* The type of the file behind a descriptor, as in st_mode, or -EBADF. */
+static long type_of(long file)
+{
+    struct shm_description *description = fd_get(file);
+    struct stat status;
+    if (description != NULL && (description->flags & O_PATH) != 0) {
+        return -EBADF;
+    }
+    if (description != NULL && description->kind == FD_DISK) {
+        return S_IFREG; /* or a directory; asking would cost a switch to squall */
+    }
+    const long error =
+        description != NULL ? fd_stat(description, &status) : REAL(SYS_fstat, file, ARG(&status));
+    return error != 0 ? error : (long)(status.st_mode & S_IFMT);
+}
+
+long sys_sync_file_range(const long *arg)
+{
+    const uint32_t flags =
+        SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+    const long type = type_of(arg[0]);
+    if (type < 0) {
+        return type;
+    }
+    if (((uint32_t)arg[3] & ~flags) != 0 || arg[1] < 0 || arg[2] < 0 ||
+        arg[2] > INT64_MAX - arg[1]) {
+        return -EINVAL;
+    }
+    return type == S_IFREG || type == S_IFDIR ? 0 : -ESPIPE;
+}
+
+long sys_readahead(const long *arg)
+{
+    const struct shm_description *description = fd_peek(arg[0]);
+    const long type = type_of(arg[0]);
+    if (type < 0 || (description != NULL && (description->flags & O_ACCMODE) == O_WRONLY)) {
+        return -EBADF;
+    }
+    return type == S_IFREG ? 0 : -EINVAL;
+}
+
 /* The only writable files without a description are those of memfd_create(2). */
 static long resize(long number, const long *arg, struct fs_call call)
 {

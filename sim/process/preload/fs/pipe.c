@@ -185,7 +185,7 @@ static long fcntl_pipe(struct shm_description *description, const long *arg)
             return -EBUSY;
         }
         pipe->pipe.pages_max = pages;
-        notify_ends(pipe, WRITABLE);
+        notify_ends(pipe, ~(uint32_t)POLLIN); /* Linux wakes all that watch a write end */
     } else if ((int)arg[1] != F_GETPIPE_SZ) {
         return file_control(description, arg);
     }

@@ -104,13 +104,13 @@ unsigned own_sleep(unsigned wanted_s)
 
 int own_sched_getcpu(void)
 {
-    return 0;
+    return shm != NULL ? (int)cpu_self() : 0;
 }
 
 int own_getcpu(unsigned *processor, unsigned *memory)
 {
     if (processor != NULL) {
-        *processor = 0;
+        *processor = (unsigned)own_sched_getcpu();
     }
     if (memory != NULL) {
         *memory = 0;
