@@ -111,6 +111,7 @@ static void release(struct disk *disk)
 
 static void lose_memories(struct disk *disk)
 {
+    disk->boot_id = 0;
     for (uint32_t i = 0; i < DISK_MEMORIES; i++) {
         if (disk->memories[i] != NULL) {
             release(disk->memories[i]);

@@ -32,6 +32,7 @@ struct disk {
     struct disk_power power;
     /* The in-memory file systems of the same machine (fs/fs_memory.c), or NULL. */
     struct disk *memories[DISK_MEMORIES];
+    uint64_t boot_id; /* of that machine, which is lost with them; 0: it has none yet */
 };
 
 /* Data of this age, or older, have been written back; -1: none have. */

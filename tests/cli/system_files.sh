@@ -41,7 +41,7 @@ restart()
 {
     probe restart --set "faults=[{name: down, kind: NodeChaos, action: $1, at: 1s, duration: 100ms}]"
 }
-expect 1 "left: \['/tmp/mark', '/dev/shm/mark'\]" -- restart kill
+expect 1 "left: \['/tmp/mark', '/dev/shm/mark', 'boot_id'\]" -- restart kill
 expect 1 'left: \[\]' -- restart power-loss
 
 finish

@@ -3,6 +3,8 @@
  * Checks signals, processes and time. It passes on Linux and under squall. With an argument, it
  * keeps running afterwards, as a node must. */
 #include <errno.h>
+#include <fcntl.h>
+#include <linux/futex.h>
 #include <linux/ioprio.h>
 #include <linux/membarrier.h>
 #include <poll.h>
@@ -12,9 +14,14 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -191,6 +198,67 @@ static void settings(void)
     in_child(inherited_settings);
 }
 
+static int *map_shared(int file)
+{
+    int *page = mmap(NULL, 4096, PROT_READ | PROT_WRITE,
+                     MAP_SHARED | (file < 0 ? MAP_ANONYMOUS : 0), file, 0);
+    MUST(page != MAP_FAILED);
+    return page;
+}
+
+/* The child keeps waking one word while the parent waits on another for at most `ms`. */
+static long wake_from_child(int *waited, int *woken, long ms)
+{
+    const pid_t child = fork();
+    while (child == 0) {
+        usleep(1000);
+        syscall(SYS_futex, woken, FUTEX_WAKE, 1);
+    }
+    const long result = syscall(SYS_futex, waited, FUTEX_WAIT, 0,
+                                &(struct timespec){ms / 1000, ms % 1000 * 1000000});
+    MUST(kill(child, SIGKILL) == 0 && waitpid(child, NULL, 0) == child);
+    return result;
+}
+
+static void shared_futexes(void)
+{
+    static int word;
+    int *anonymous = map_shared(-1);
+    const int memory = memfd_create("futex", 0);
+    MUST(ftruncate(memory, 4096) == 0);
+    MUST(wake_from_child(map_shared(memory), map_shared(memory), 60000) == 0);
+    MUST(wake_from_child(anonymous, anonymous, 60000) == 0);
+    MUST(wake_from_child(anonymous, map_shared(-1), 20) == -1);
+    MUST(wake_from_child(&word, &word, 20) == -1);
+}
+
+static void thread_names(void)
+{
+    char name[16];
+    pthread_t thread;
+    MUST(pthread_create(&thread, NULL, sleep_indefinitely, NULL) == 0);
+    MUST(pthread_setname_np(thread, "worker") == 0);
+    MUST(pthread_getname_np(thread, name, sizeof(name)) == 0 && strcmp(name, "worker") == 0);
+    MUST(prctl(PR_GET_NAME, name) == 0 && strcmp(name, "kernel") == 0);
+}
+
+static void missing_socket_directory(void)
+{
+    const struct sockaddr_un name = {AF_UNIX, "/no/such/directory/socket"};
+    const int file = socket(AF_UNIX, SOCK_STREAM, 0);
+    MUST(bind(file, (const struct sockaddr *)&name, sizeof(name)) == -1 && errno == ENOENT);
+}
+
+static void mappings_without_descriptors(void)
+{
+    const int file = open("mapped", O_RDWR | O_CREAT, 0600);
+    MUST(ftruncate(file, 4096) == 0 && setrlimit(RLIMIT_NOFILE, &(struct rlimit){32, 32}) == 0);
+    while (dup(file) >= 0) {
+    }
+    MUST(msync(map_shared(file), 4096, MS_SYNC) == 0);
+    MUST(dup(file) == -1 && errno == EMFILE);
+}
+
 int main(int argc, char **argv)
 {
     (void)argv;
@@ -203,6 +271,10 @@ int main(int argc, char **argv)
     clocks();
     in_child(impossible_requests);
     in_child(settings);
+    shared_futexes();
+    in_child(thread_names);
+    missing_socket_directory();
+    in_child(mappings_without_descriptors);
     (void)fputs("as on Linux\n", stderr);
     if (argc > 1) {
         stay();

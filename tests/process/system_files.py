@@ -182,9 +182,12 @@ def restart():
     """Each boot prints what the last one left."""
     left = [path for path in ('/tmp/mark', '/dev/shm/mark') if os.path.exists(path) and read(path) == 'x']
     left += ['segment'] if libc.shmget(1, 0, 0) >= 0 else []
+    boot_id = read('/proc/sys/kernel/random/boot_id')
     if os.path.exists('booted'):
+        left += ['boot_id'] if read('booted') == boot_id else []
         sys.exit(f'left: {left}')
-    for path in 'booted', '/tmp/mark', '/dev/shm/mark':
+    write('booted', boot_id)
+    for path in '/tmp/mark', '/dev/shm/mark':
         write(path, 'x')
     assert libc.shmget(1, 8, IPC_CREAT | 0o600) >= 0
     os.sync()

@@ -29,6 +29,10 @@ void fs_mount(struct sq_env *env, const struct fs_options *options);
 void fs_unmount(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
 
+/* A number that lasts as long as the files in memory do. It becomes `fresh` at the first call after
+ * a power loss. */
+uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh);
+
 struct fs_content {
     const char *path; /* from the root; missing directories are created */
     uint32_t mode;    /* with the type: a regular file, a directory or a symbolic link */

@@ -31,6 +31,13 @@ struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
     return *memory;
 }
 
+uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh)
+{
+    struct disk *disk = node_of(env)->disk;
+    disk->boot_id = disk->boot_id != 0 ? disk->boot_id : fresh;
+    return disk->boot_id;
+}
+
 uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
 {
     if (fs->mount == FS_MOUNT_DISK) {

@@ -9,6 +9,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
 #include "sim/process/shm/shm_handoff.h"
+#include "sim/host/fs/fs.h"
 #include "sim/host/program.h"
 #include "sim/host/assertions.h"
 
@@ -323,7 +324,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->timer_ns = SHM_NEVER;
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
-    shm->files.boot_id = shm->entropy ^ shm->sched_rng;
+    shm->files.boot_id = fs_boot_id(process->env, shm->entropy ^ shm->sched_rng);
     shm->files.cpus = (uint32_t)env->options[OPTION_CPUS].number;
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;

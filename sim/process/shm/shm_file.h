@@ -57,9 +57,8 @@ struct shm_files {
     uint64_t boot_id;
     uint32_t cpus; /* the option `cpus` */
     uint32_t segments_made;
-    uint32_t has_record_locks; /* each of these three stays set until the node boots again */
+    uint32_t has_record_locks; /* each of these two stays set until the node boots again */
     uint32_t has_lock_waiters;
-    uint32_t has_shared_mappings;
     uint32_t host_inodes;
     struct shm_directory directory[SHM_PROCESSES];
     struct shm_segment segment[SHM_SEGMENTS];

@@ -64,7 +64,8 @@ struct shm_thread {
     int64_t until_ns;
     uint64_t has_seen; /* shm->events when it last polled; UINT64_MAX: it awaits no event */
 
-    uint64_t futex; /* key of the futex that it waits on; 0: none */
+    uint64_t futex;        /* key of the futex that it waits on; 0: none */
+    uint64_t futex_memory; /* its mappings_key; 0: not known yet */
     uint32_t futex_bits;
     uint64_t queued; /* position in the futex queue: the lowest wakes first */
 

@@ -10,38 +10,64 @@
 
 #define ROBUST_MAX 2048 /* the kernel's limit for a robust list */
 
-/* The key of a private futex includes the process, because addresses repeat after a fork. Processes
- * may map a file at different addresses. */
+#define PROCESS_SHIFT 48
+#define SHARED_BIT    (UINT64_C(1) << 62)
+
+/* A key has the address and the process, because addresses repeat after a fork. */
 static uint64_t key_of(long address, long operation)
 {
-    if ((operation & FUTEX_PRIVATE_FLAG) != 0) {
-        return (uint64_t)address | (uint64_t)(process_self() + 1) << 48;
-    }
-    const uint64_t key = mappings_key((uintptr_t)address);
-    return key != 0 ? key : (uint64_t)address;
+    return (uint64_t)address % (UINT64_C(1) << PROCESS_SHIFT) |
+           (uint64_t)(process_self() + 1) << PROCESS_SHIFT |
+           ((operation & FUTEX_PRIVATE_FLAG) != 0 ? 0 : SHARED_BIT);
 }
 
-/* Wakes up to `count` waiters, longest waiting first. */
-static uint32_t wake(uint64_t address, uint32_t count, uint32_t bits)
+/* `memory` caches the result, because reading the mappings of a process is slow. */
+static uint64_t memory_of(uint64_t key, uint64_t *memory)
+{
+    if (*memory == 0) {
+        *memory = mappings_key((uint32_t)((key & ~SHARED_BIT) >> PROCESS_SHIFT) - 1,
+                               key % (UINT64_C(1) << PROCESS_SHIFT));
+    }
+    return *memory;
+}
+
+/* Two keys may name the same word of shared memory, but only at the same offset in a page. */
+static bool waits_on(struct shm_thread *thread, uint64_t key, uint64_t *memory)
+{
+    if (thread->futex == key) {
+        return true;
+    }
+    return (thread->futex & key & SHARED_BIT) != 0 && (thread->futex ^ key) % SHM_PAGE == 0 &&
+           memory_of(key, memory) != MAPPINGS_PRIVATE &&
+           memory_of(thread->futex, &thread->futex_memory) == *memory;
+}
+
+/* The longest waiting thread among those that were queued up to `last`, or NULL. */
+static struct shm_thread *first_waiter(uint64_t key, uint64_t *memory, uint32_t bits, uint64_t last)
 {
     SHM_ASSERT(has_turn());
+    struct shm_thread *first = NULL;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        struct shm_thread *thread = &shm->thread[i];
+        if (thread->state == THREAD_BLOCKED && (thread->futex_bits & bits) != 0 &&
+            thread->queued <= last && (first == NULL || thread->queued < first->queued) &&
+            waits_on(thread, key, memory)) {
+            first = thread;
+        }
+    }
+    return first;
+}
+
+/* Wakes up to `count` waiters. */
+static uint32_t wake(uint64_t key, uint32_t count, uint32_t bits)
+{
+    uint64_t memory = 0;
     uint32_t woken = 0;
-    while (woken < count) {
-        struct shm_thread *first = NULL;
-        for (uint32_t i = 0; i < shm->threads; i++) {
-            struct shm_thread *thread = &shm->thread[i];
-            if (thread->state == THREAD_BLOCKED && thread->futex == address &&
-                (thread->futex_bits & bits) != 0 &&
-                (first == NULL || thread->queued < first->queued)) {
-                first = thread;
-            }
-        }
-        if (first == NULL) {
-            break;
-        }
+    for (struct shm_thread *first = NULL;
+         woken < count && (first = first_waiter(key, &memory, bits, shm->queued)) != NULL;
+         woken++) {
         first->futex = 0;
         first->was_woken = 1;
-        woken++;
     }
     return woken;
 }
@@ -71,6 +97,7 @@ static long futex_wait(const long *arg, uint32_t bits)
     const int64_t until_ns = deadline_of(timeout, arg[1]);
     SHM_ASSERT(thread->futex == 0);
     thread->futex = key_of(arg[0], arg[1]);
+    thread->futex_memory = 0;
     thread->futex_bits = bits;
     thread->was_woken = 0;
     thread->queued = ++shm->queued;
@@ -100,27 +127,39 @@ static long requeue(const long *arg, bool is_compared)
         return -EAGAIN;
     }
     uint32_t moved = wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
-    for (uint32_t i = 0, left = (uint32_t)arg[3]; i < shm->threads && left > 0; i++) {
-        struct shm_thread *thread = &shm->thread[i];
-        if (thread->state == THREAD_BLOCKED && thread->futex == key_of(arg[0], arg[1])) {
-            thread->futex = key_of(arg[4], arg[1]);
-            moved++;
-            left--;
+    const uint64_t target = key_of(arg[4], arg[1]);
+    const uint64_t last = shm->queued;
+    uint64_t memory = 0;
+    uint64_t target_memory = 0;
+    for (uint32_t left = (uint32_t)arg[3]; left > 0; left--, moved++) {
+        struct shm_thread *thread = first_waiter(key_of(arg[0], arg[1]), &memory, UINT32_MAX, last);
+        if (thread == NULL) {
+            break;
         }
+        thread->futex = target;
+        /* The caller's process may be gone when the wake comes. */
+        thread->futex_memory = (target & SHARED_BIT) != 0 ? memory_of(target, &target_memory) : 0;
+        thread->queued = ++shm->queued;
     }
     return moved;
+}
+
+/* The operands of FUTEX_WAKE_OP are signed 12-bit numbers. */
+static uint32_t operand_of(uint32_t code)
+{
+    return ((code & 0xfff) ^ 0x800) - 0x800;
 }
 
 static long wake_operation(const long *arg)
 {
     uint32_t *other = POINTER(uint32_t, arg[4]);
     const uint32_t code = (uint32_t)arg[5];
-    const uint32_t argument = code >> 12 & 0xfff;
+    const uint32_t argument = operand_of(code >> 12);
     const uint32_t old = *other;
     const uint32_t operand = (code >> 31 & 1) != 0 ? 1U << (argument & 31) : argument;
     const uint32_t results[] = {operand, old + operand, old | operand, old & ~operand,
                                 old ^ operand};
-    const uint32_t limit = code & 0xfff;
+    const uint32_t limit = operand_of(code);
     const bool holds[] = {
         old == limit, old != limit,
         (int32_t)old<(int32_t)limit, (int32_t)old <= (int32_t)limit, (int32_t)old>(int32_t) limit,
@@ -201,11 +240,10 @@ static long release_robust_list(const long *arg)
     return 0;
 }
 
-/* A forked process may wait at the same address, so all waiters wake and check their word. */
 static long clear_tid(const long *arg)
 {
     *POINTER(int32_t, arg[0]) = 0;
-    return wake(key_of(arg[0], 0), UINT32_MAX, UINT32_MAX);
+    return wake(key_of(arg[0], 0), 1, UINT32_MAX);
 }
 
 void futex_exit(const struct shm_thread *thread)

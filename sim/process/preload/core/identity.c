@@ -218,15 +218,15 @@ long sys_capset(const long *arg)
 
 /* --------------------------------------------------------------------------------------- prctl */
 
-static long set_name(const char *name)
+void task_set_name(struct shm_thread *thread, const char *name)
 {
     char copy[SHM_TASK_NAME] = "";
+    struct shm_process *process = &shm->process[thread->process];
     memcpy(copy, name, strnlen(name, sizeof(copy) - 1));
-    memcpy(thread_self()->name, copy, sizeof(copy));
-    if (thread_self()->tid == own_process()->pid) {
-        memcpy(own_process()->name, copy, sizeof(copy));
+    memcpy(thread->name, copy, sizeof(copy));
+    if (thread->tid == process->pid) {
+        memcpy(process->name, copy, sizeof(copy));
     }
-    return 0;
 }
 
 static long control_ambient_set(const long *arg)
@@ -250,7 +250,8 @@ long sys_prctl(const long *arg)
     }
     switch ((int)arg[0]) {
     case PR_SET_NAME:
-        return set_name(POINTER(const char, arg[1]));
+        task_set_name(thread_self(), POINTER(const char, arg[1]));
+        return 0;
     case PR_GET_NAME:
         memcpy(POINTER(char, arg[1]), thread_self()->name, SHM_TASK_NAME);
         return 0;

@@ -178,6 +178,8 @@ void task_publish_title(void);
 /* Frees the slot of a thread whose process continues, with the signals that were sent to it
  * alone. */
 void task_free_thread(uint32_t slot);
+/* A name that is too long is cut. */
+void task_set_name(struct shm_thread *thread, const char *name);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
 _Noreturn void task_end(int event, int status);
 /* The index of the process with this pid, or with a thread of this tid. 0 means the caller.

@@ -4,6 +4,7 @@
  * host, and change them under the rules for an unprivileged user. */
 #include "sim/process/preload/core/kernel.h"
 
+#include <fcntl.h>
 #include <linux/ioprio.h>
 #include <sched.h>
 #include <sys/resource.h>
@@ -45,6 +46,17 @@ static void enforce(struct shm_process *process, int resource, uint64_t soft)
     REAL(SYS_prlimit64, process->real_pid, resource, 0, ARG(&real));
     real.soft = soft < real.hard ? soft : real.hard;
     REAL(SYS_prlimit64, process->real_pid, resource, ARG(&real));
+}
+
+long limits_open(const char *path, int flags)
+{
+    long file = REAL(SYS_openat, AT_FDCWD, ARG(path), flags);
+    if (file == -EMFILE) {
+        enforce(own_process(), RLIMIT_NOFILE, RLIM_INFINITY);
+        file = REAL(SYS_openat, AT_FDCWD, ARG(path), flags);
+        enforce(own_process(), RLIMIT_NOFILE, own_process()->limit[RLIMIT_NOFILE].soft);
+    }
+    return file;
 }
 
 static long set_limit(struct shm_process *process, int resource, struct shm_limit new)

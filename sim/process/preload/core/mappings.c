@@ -7,9 +7,7 @@
 
 #include <fcntl.h>
 
-#define KEY_BIT     (UINT64_C(1) << 62)
-#define OFFSET_BITS 34   /* a file has at most 16 GiB */
-#define LINE_SIZE   1024 /* a longer line is cut */
+#define LINE_SIZE 1024 /* a longer line is cut */
 
 static const char *read_number(const char *at, uint64_t base, uint64_t *number)
 {
@@ -36,7 +34,8 @@ static struct mapping parse_line(const char *line)
     SHM_ASSERT(mapping.start < mapping.end);
     mapping.device_at = (size_t)(device - line);
     mapping.name = next_column(next_column(device));
-    if (at[strlen(" rw-")] == 's' && path_begins(mapping.name, prefix)) {
+    mapping.is_shared = at[strlen(" rw-")] == 's';
+    if (mapping.is_shared && path_begins(mapping.name, prefix)) {
         read_number(mapping.name + strlen(prefix), 10, &mapping.inode);
     }
     return mapping;
@@ -50,7 +49,7 @@ void mappings_visit(uint32_t process, bool (*visit)(const struct mapping *, void
     const char *data = (const char *)shm->files.disk[self].data;
     SHM_ASSERT(shm->process[process].state == PROCESS_LIVE);
     stpcpy(task_real_directory(process, line), "maps");
-    const long file = REAL(SYS_openat, AT_FDCWD, ARG(line), O_RDONLY);
+    const long file = limits_open(line, O_RDONLY);
     long size = file;
     while (size >= 0 && continues && (size = REAL(SYS_read, file, ARG(data), SHM_CHUNK)) > 0) {
         for (long i = 0; i < size && continues; i++) {
@@ -87,12 +86,30 @@ bool mappings_find_shared(uint64_t address, struct mapping *mapping)
     return mapping->inode != 0;
 }
 
-uint64_t mappings_key(uintptr_t address)
+struct key_search {
+    uint64_t address;
+    uint64_t key;
+};
+
+/* Anonymous shared memory has an inode too. */
+static bool find_key(const struct mapping *mapping, void *context)
 {
-    struct mapping mapping;
-    if (shm->files.has_shared_mappings == 0 || !mappings_find_shared(address, &mapping) ||
-        mapping.start > address) {
-        return 0;
+    struct key_search *search = context;
+    if (mapping->is_shared && mapping->start <= search->address && search->address < mapping->end) {
+        const char *file = mapping->line + mapping->device_at;
+        const char *inode = next_column(file);
+        uint64_t state = mapping->offset + search->address - mapping->start;
+        for (const char *end = inode + strcspn(inode, " "); file < end; file++) {
+            state = shm_random(&state) ^ (uint8_t)*file;
+        }
+        search->key = shm_random(&state) | 2;
     }
-    return KEY_BIT | mapping.inode << OFFSET_BITS | (mapping.offset + address - mapping.start);
+    return mapping->end <= search->address;
+}
+
+uint64_t mappings_key(uint32_t process, uint64_t address)
+{
+    struct key_search search = {address, MAPPINGS_PRIVATE};
+    mappings_visit(process, find_key, &search);
+    return search.key;
 }

@@ -14,6 +14,7 @@ struct mapping {
     uint64_t end;
     uint64_t offset;
     uint64_t inode; /* of a file of the node in a shared mapping; else 0 */
+    bool is_shared;
     const char *line;
     size_t device_at; /* the position of that column */
     const char *name;
@@ -23,8 +24,9 @@ struct mapping {
 void mappings_visit(uint32_t process, bool (*visit)(const struct mapping *, void *), void *context);
 /* Finds the caller's first shared mapping of a file of the node that ends after the address. */
 bool mappings_find_shared(uint64_t address, struct mapping *mapping);
-/* A key for the byte at this address that is the same in all processes, with bit 62 set. 0: the
- * address is not in a shared mapping of a file of the node. */
-uint64_t mappings_key(uintptr_t address);
+/* A hash of the file and the offset behind an address of a live process, or MAPPINGS_PRIVATE if the
+ * mapping is not shared. It is never 0. It depends on the host, so only compare it for equality. */
+uint64_t mappings_key(uint32_t process, uint64_t address);
+#define MAPPINGS_PRIVATE 1
 
 #endif

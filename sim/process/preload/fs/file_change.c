@@ -153,6 +153,22 @@ long file_find_socket(const char *text, uint64_t *inode)
                                             : -ECONNREFUSED;
 }
 
+/* A read-only mount gets no file for a socket, but its directory must exist. */
+static long check_directory(const char *text)
+{
+    char directory[SHM_UNIX_NAME + sizeof("/.")];
+    struct path path;
+    struct stat status;
+    const char *slash = strrchr(text, '/');
+    SHM_ASSERT(strlen(text) <= SHM_UNIX_NAME);
+    stpcpy(mempcpy(directory, text, slash != NULL ? (size_t)(slash + 1 - text) : 0), ".");
+    long error = path_at(&path, AT_FDCWD, directory, 0);
+    error = error != 0
+                ? error
+                : path_call(&path, MOUNT_STAT, &(struct fs_call){.op = FS_STAT, .data = &status});
+    return error != 0 ? error : -EXDEV;
+}
+
 long file_make_socket(const char *text, uint64_t *inode)
 {
     struct path path;
@@ -163,7 +179,7 @@ long file_make_socket(const char *text, uint64_t *inode)
     if (error == 0) {
         *inode = ((const struct stat *)file_data())->st_ino;
     }
-    return error;
+    return error == -EXDEV ? check_directory(text) : error;
 }
 
 /* ---------------------------------------------------------------------------- modes and owners */

@@ -26,7 +26,7 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     }
     char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)REAL(SYS_getppid));
     append_decimal(stpcpy(end, "/fd/"), (uint64_t)memory);
-    const long file = REAL(SYS_openat, AT_FDCWD, ARG(link), stores ? O_RDWR : O_RDONLY);
+    const long file = limits_open(link, stores ? O_RDWR : O_RDONLY);
     if (file < 0) {
         shm->host_errno = (int32_t)-file;
         return -ENOMEM;
@@ -34,7 +34,6 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     const long address =
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, arg[5]});
     REAL(SYS_close, file);
-    shm->files.has_shared_mappings |= stores;
     return address;
 }
 

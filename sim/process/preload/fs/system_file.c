@@ -31,6 +31,12 @@ static bool is_directory(const struct entry *entry)
     return system_rows[entry->row].path[entry->length] != '\0';
 }
 
+/* Only the names of threads are writable. */
+static bool is_thread_name(const struct entry *entry)
+{
+    return !is_directory(entry) && strcmp(strrchr(system_rows[entry->row].path, '/'), "/comm") == 0;
+}
+
 static bool is_wildcard(char character)
 {
     return character == ANY_PROCESS || character == ANY_THREAD || character == ANY_CPU ||
@@ -186,6 +192,9 @@ static long look_up(struct path *path, struct entry *entry)
     mount_simplify(path->text, name);
     if (strcmp(name, "/dev/fd") == 0) {
         stpcpy(name, "/proc/self/fd");
+    } else if (strcmp(name, "/proc/thread-self/comm") == 0) {
+        stpcpy(append_decimal(stpcpy(name, "/proc/self/task/"), (uint64_t)thread_self()->tid),
+               "/comm");
     }
     const bool is_kernel = (path_begins(name, "/proc") && (name[5] == '/' || name[5] == '\0')) ||
                            (path_begins(name, "/sys") && (name[4] == '/' || name[4] == '\0'));
@@ -277,6 +286,20 @@ static long read_system(struct shm_description *description, const struct fd_io 
     return got;
 }
 
+static long write_thread_name(struct shm_description *description, const struct fd_io *io)
+{
+    const struct entry entry = entry_of(description);
+    const uint32_t slot = task_find_thread(entry.number != 0 ? entry.number : entry.pid);
+    char name[SHM_TASK_NAME] = "";
+    SHM_ASSERT(is_thread_name(&entry));
+    if (slot == SHM_THREADS || shm->thread[slot].process != process_self()) {
+        return slot == SHM_THREADS ? -ESRCH : -EINVAL;
+    }
+    fd_io_gather(io, 0, name, sizeof(name) - 1);
+    task_set_name(&shm->thread[slot], name);
+    return (long)io->size;
+}
+
 static uint64_t inode_of(const struct entry *entry)
 {
     uint64_t state = (uint64_t)entry->row << 56 ^ (uint64_t)entry->length << 48 ^
@@ -303,7 +326,9 @@ static void fill_status(const struct entry *entry, struct stat *status)
     *status = (struct stat){.st_dev = SYSTEM_DEVICE,
                             .st_ino = inode_of(entry),
                             .st_nlink = 1,
-                            .st_mode = is_directory(entry) ? S_IFDIR | 0555 : S_IFREG | 0444,
+                            .st_mode = is_directory(entry)     ? S_IFDIR | 0555
+                                       : is_thread_name(entry) ? S_IFREG | 0644
+                                                               : S_IFREG | 0444,
                             .st_uid = owner.user,
                             .st_gid = owner.group,
                             .st_size = has_size ? generate(entry, -1) : 0,
@@ -335,7 +360,7 @@ static long seek_system(struct shm_description *description, int64_t offset, int
 }
 
 const struct fd_ops system_file_ops = {
-    .read = read_system, .seek = seek_system, .stat = stat_system};
+    .read = read_system, .write = write_thread_name, .seek = seek_system, .stat = stat_system};
 
 /* ------------------------------------------------------------------------------------ the mount */
 
@@ -354,7 +379,7 @@ static long open_system(struct path *path, const struct fs_call *call)
     if (error != 0 || ((flags & O_DIRECTORY) != 0 && !is_directory(&entry))) {
         return error != 0 ? error : -ENOTDIR;
     }
-    if ((flags & (O_ACCMODE | O_TRUNC)) != 0) {
+    if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
         return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
     }
     struct shm_description initial = {.kind = FD_SYSTEM, .flags = flags};
@@ -390,7 +415,7 @@ static long access_system(struct path *path, const struct fs_call *call)
     if (error != 0) {
         return error == NOT_MINE ? path_call_below(path, MOUNT_ACCESS, call) : error;
     }
-    return (call->mode & W_OK) != 0 || (call->mode & ~status.st_mode & X_OK) != 0 ? -EACCES : 0;
+    return (call->mode & ~(status.st_mode >> 6)) != 0 ? -EACCES : 0;
 }
 
 /* Writes the target to the buffer of the path, and returns its length. */
