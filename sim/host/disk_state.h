@@ -10,7 +10,7 @@
 
 /* The interval at which the kernel writes back old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)
-#define DISK_MEMORIES      2
+#define DISK_MEMORIES      3
 
 /* The fields that every call uses come first, on as few cache lines as possible. */
 struct disk {

@@ -26,6 +26,7 @@ expect 0 '!refused-' -- probe etc
 expect 0 '!refused-' -- probe proc --recheck 100%
 expect 0 '!refused-' -- probe proc --set system.options.cpus=4 --set 'system.options.environment={CPUS: 4}'
 expect 0 '!refused-' -- probe interfaces
+expect 0 '!refused-' -- probe run_and_home
 expect 0 '!refused-' -- probe system_v
 expect 0 -- python3 system_files.py system_v natively
 expect 0 '!refused-' -- probe memory --recheck 100%
@@ -41,7 +42,7 @@ restart()
 {
     probe restart --set "faults=[{name: down, kind: NodeChaos, action: $1, at: 1s, duration: 100ms}]"
 }
-expect 1 "left: \['/tmp/mark', '/dev/shm/mark', 'boot_id'\]" -- restart kill
+expect 1 "left: \['/tmp/mark', '/run/mark', '/dev/shm/mark', 'boot_id'\]" -- restart kill
 expect 1 'left: \[\]' -- restart power-loss
 
 finish

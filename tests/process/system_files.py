@@ -178,16 +178,31 @@ def memory():
     assert os.listdir('/tmp') == ['c'] and read('link/c') == 'x'
 
 
+def run_and_home():
+    assert os.listdir('/run') == [] == os.listdir('/var/run')
+    os.mkdir('/var/run/server')
+    write('/run/server/pid', socket.gethostname())
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind('/var/run/server/socket')
+        listener.listen()
+        socket.socket(socket.AF_UNIX).connect('/run/server/socket')
+    time.sleep(0.1)
+    assert read('/var/run/server/pid') == socket.gethostname()
+    assert os.environ['HOME'] == pwd.getpwuid(os.getuid()).pw_dir
+    write(os.path.expanduser('~/.cookie'), 'x')
+    assert read('.cookie') == 'x'
+
+
 def restart():
     """Each boot prints what the last one left."""
-    left = [path for path in ('/tmp/mark', '/dev/shm/mark') if os.path.exists(path) and read(path) == 'x']
+    left = [path for path in ('/tmp/mark', '/run/mark', '/dev/shm/mark') if os.path.exists(path) and read(path) == 'x']
     left += ['segment'] if libc.shmget(1, 0, 0) >= 0 else []
     boot_id = read('/proc/sys/kernel/random/boot_id')
     if os.path.exists('booted'):
         left += ['boot_id'] if read('booted') == boot_id else []
         sys.exit(f'left: {left}')
     write('booted', boot_id)
-    for path in '/tmp/mark', '/dev/shm/mark':
+    for path in '/tmp/mark', '/run/mark', '/dev/shm/mark':
         write(path, 'x')
     assert libc.shmget(1, 8, IPC_CREAT | 0o600) >= 0
     os.sync()

@@ -9,6 +9,7 @@
 /* The operations run only inside a program. The search needs just their addresses. */
 const struct mount_ops node_mount_ops;
 const struct mount_ops overlay_mount_ops;
+const struct mount_ops run_mount_ops;
 const struct mount_ops host_mount_ops;
 const struct mount_ops system_mount_ops;
 const struct mount_ops device_mount_ops;

@@ -163,7 +163,7 @@ static void add_variables(struct process *process, struct start *start, const ch
     char search_path[PATH_SIZE];
     requires_search_path(values, search_path);
     add_variable(process, start, "PATH", search_path);
-    add_variable(process, start, "HOME", "/nonexistent");
+    add_variable(process, start, "HOME", "/squall-node");
     add_variable(process, start, "LANG", "C.UTF-8");
     add_variable(process, start, "TZ", "UTC");
     for (const char *const *at = assertions_variables(process->env); *at != NULL; at += 2) {

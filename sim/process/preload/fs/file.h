@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Files and paths. The node's directory is a file system in squall (sim/host/fs/), and exists
- * nowhere on the host. So are /tmp and /dev/shm. Every other path names a system file
- * (system_file.h) or a file of the host, and is read-only. mount.h has the table. */
+ * nowhere on the host. So are /tmp, /run and /dev/shm. Every other path names a system
+ * file (system_file.h) or a file of the host, and is read-only. mount.h has the table. */
 #ifndef SQUALL_PRELOAD_FILE_H
 #define SQUALL_PRELOAD_FILE_H
 

@@ -52,6 +52,13 @@ const struct mount mounts[MOUNTS] = {
                    .source = "tmpfs",
                    .device = "0:34",
                    .is_writable = true},
+    [MOUNT_RUN] = {.point = "/run",
+                   .ops = &run_mount_ops,
+                   .root = ROOT_OF(FS_MOUNT_RUN),
+                   .type = "tmpfs",
+                   .source = "tmpfs",
+                   .device = "0:35",
+                   .is_writable = true},
 };
 
 /* ----------------------------------------------------------------------------------- components */

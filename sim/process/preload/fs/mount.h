@@ -50,11 +50,12 @@ struct mount_ops {
     long (*name)(const struct path *path, char name[FS_PATH_SIZE]);
 };
 
-extern const struct mount_ops node_mount_ops;       /* the simulated disk, or memory */
-extern const struct mount_ops overlay_mount_ops;    /* memory, above a directory of the host */
-extern const struct mount_ops host_mount_ops;       /* a read-only directory of the host */
-extern const struct mount_ops system_mount_ops;     /* system files */
-extern const struct mount_ops device_mount_ops;     /* the simulated devices */
+extern const struct mount_ops node_mount_ops;    /* the simulated disk, or memory */
+extern const struct mount_ops overlay_mount_ops; /* memory, above a directory of the host */
+extern const struct mount_ops run_mount_ops;     /* memory, above a few directories of the host */
+extern const struct mount_ops host_mount_ops;    /* a read-only directory of the host */
+extern const struct mount_ops system_mount_ops;  /* system files */
+extern const struct mount_ops device_mount_ops;  /* the simulated devices */
 extern const struct mount_ops descriptor_mount_ops; /* pipes, sockets and other descriptions */
 
 struct mount {
@@ -80,6 +81,7 @@ enum mount_id {
     MOUNT_HOME, /* this one and the following are in the order of enum fs_mount */
     MOUNT_TMP,
     MOUNT_SHM,
+    MOUNT_RUN,
     MOUNTS,
 };
 

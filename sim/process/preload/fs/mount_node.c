@@ -170,6 +170,19 @@ static bool look_up_overlay(struct path *path, const char *rest)
     return look_up_node(path, rest);
 }
 
+/* The pid files and sockets of the host's servers are hidden. Scenarios, programs and their inputs
+ * may be in the other directories. */
+static bool look_up_run(struct path *path, const char *rest)
+{
+    static const char *const shown[] = {"current-system", "host", "media", "secrets", "user"};
+    for (size_t i = 0; i < sizeof(shown) / sizeof(shown[0]); i++) {
+        if (mount_after(rest, shown[i]) != NULL) {
+            return look_up_overlay(path, rest);
+        }
+    }
+    return look_up_node(path, rest);
+}
+
 /* A change goes to the overlay, unless it is in a directory of the host. */
 static void claim_overlay(struct path *path, const char *rest)
 {
@@ -195,3 +208,5 @@ static void claim_overlay(struct path *path, const char *rest)
 const struct mount_ops node_mount_ops = {NODE_OPERATIONS, .look_up = look_up_node};
 const struct mount_ops overlay_mount_ops = {NODE_OPERATIONS, .look_up = look_up_overlay,
                                             .claim = claim_overlay};
+const struct mount_ops run_mount_ops = {NODE_OPERATIONS, .look_up = look_up_run,
+                                        .claim = claim_overlay};

@@ -140,6 +140,9 @@ static const char *replace_own_pid(struct path *path, const char *text)
 /* Gives an absolute path to the topmost mount that accepts it. */
 static void set_mount(struct path *path, const char *text)
 {
+    if (mount_after(text, "var/run") != NULL) { /* a link to /run in every distribution */
+        text = mount_after(text, "var");
+    }
     path->upper = NULL;
     path->text = text;
     path->mount = mount_find(text, NULL);
