@@ -25,6 +25,8 @@ probe()
 expect 0 '!refused-' -- probe etc
 expect 0 '!refused-' -- probe proc --recheck 100%
 expect 0 '!refused-' -- probe proc --set system.options.cpus=4 --set 'system.options.environment={CPUS: 4}'
+expect 0 '!refused-' -- probe inotify --recheck 100% --set time.limit=5s
+expect 0 -- python3 system_files.py inotify natively
 expect 0 '!refused-' -- probe interfaces
 expect 0 '!refused-' -- probe run_and_home
 expect 0 '!refused-' -- probe system_v

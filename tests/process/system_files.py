@@ -7,6 +7,7 @@ import mmap
 import multiprocessing
 import os
 import pwd
+import select
 import signal
 import socket
 import struct
@@ -191,6 +192,40 @@ def run_and_home():
     assert os.environ['HOME'] == pwd.getpwuid(os.getuid()).pw_dir
     write(os.path.expanduser('~/.cookie'), 'x')
     assert read('.cookie') == 'x'
+
+
+def events_of(watcher):
+    data, events = os.read(watcher, 1 << 20), []
+    while data:
+        watch, mask, _, size = struct.unpack_from('iIII', data)
+        events.append((watch, mask, data[16:16 + size].rstrip(b'\0').decode()))
+        data = data[16 + size:]
+    return events
+
+
+def inotify():
+    """It also passes on Linux. The differential test covers the events of changes."""
+    access, attributes, closed, opened, moved_to, overflow = 0x1, 0x4, 0x10, 0x20, 0x80, 0x4000
+    watcher = libc.inotify_init()
+    with tempfile.TemporaryDirectory() as directory, select.epoll() as epoll:
+        write(directory + '/new', 'x')
+        assert libc.inotify_add_watch(watcher, directory.encode(), access | closed | opened | moved_to) == 1
+        assert libc.inotify_add_watch(watcher, b'/usr', moved_to) == 2
+        epoll.register(watcher, select.EPOLLIN)
+        child = start_child(lambda: (time.sleep(0.05), os.rename(directory + '/new', directory + '/config')))
+        assert epoll.poll() == [(watcher, select.EPOLLIN)] and error_of(os.read, watcher, 16) == errno.EINVAL
+        assert fcntl.ioctl(watcher, 0x541b, bytes(4)) == struct.pack('i', 32)  # FIONREAD
+        assert events_of(watcher) == [(1, moved_to, 'config')] and os.waitpid(child, 0)[1] == 0
+        read(directory + '/config')
+        assert events_of(watcher) == [(1, mask, 'config') for mask in (opened, access, closed)]
+        assert libc.inotify_add_watch(watcher, directory.encode(), attributes) == 1
+        limit = int(read('/proc/sys/fs/inotify/max_queued_events'))
+        assert libc.inotify_add_watch(watcher, directory.encode() + b'/config', attributes) == 3
+        for _ in range(limit // 2 + 2 if limit == 16384 else 0):  # each call causes two events
+            os.utime(directory + '/config')
+        if limit == 16384:
+            data = os.read(watcher, 1 << 20)
+            assert len(data) == limit // 2 * 48 + 16 and data[-16:] == struct.pack('iIII', -1, overflow, 0, 0)
 
 
 def restart():

@@ -15,7 +15,17 @@
 struct disk_call;
 struct fs;
 
+/* An event of inotify(7) for the watches of one inode. */
+struct fs_event {
+    uint64_t inode;
+    uint32_t mask;
+    uint32_t cookie;
+    const char *name; /* of an entry of that directory, or "" */
+    bool is_unlinked; /* IN_EXCL_UNLINK hides it */
+};
+
 struct fs_options {
+    void (*observer)(struct sq_env *env, const struct fs_event *event); /* after FS_WATCH */
     struct credentials owner; /* of the root directory of an empty disk, and of installed files */
     uint32_t root_mode;       /* permissions of the root directory of an empty disk */
     bool is_below_root; /* absolute paths, and `..` of its root, lead out of it (FS_OUTSIDE) */

@@ -6,12 +6,37 @@
 #include "sim/process/host/process.h"
 
 #include <stdio.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
+
+/* Gives an event to the inotify watches of its inode. */
+static void observe(struct sq_env *env, const struct fs_event *event)
+{
+    struct shm *shm = process_of(env)->shm;
+    for (uint32_t i = 0; shm != NULL && i < shm->inotify.watch_end; i++) {
+        struct shm_watch *watch = &shm->inotify.watch[i];
+        if (watch->id == 0 || watch->device != 0 || watch->inode != event->inode) {
+            continue;
+        }
+        const bool is_wanted = (watch->mask & event->mask & IN_ALL_EVENTS) != 0 &&
+                               !(event->is_unlinked && (watch->mask & IN_EXCL_UNLINK) != 0);
+        if (is_wanted) {
+            struct shm_inotify_event queued = {.mask = event->mask, .cookie = event->cookie};
+            (void)snprintf(queued.name, sizeof(queued.name), "%s", event->name);
+            shm_inotify_queue(shm, watch, queued);
+        }
+        if (event->mask == IN_DELETE_SELF || (is_wanted && (watch->mask & IN_ONESHOT) != 0)) {
+            shm_inotify_remove(shm, watch);
+        }
+    }
+}
 
 void disk_mount(struct process *process)
 {
-    fs_mount(process->env,
-             &(struct fs_options){.owner = SHM_NOBODY, .root_mode = 0700, .is_below_root = true});
+    fs_mount(process->env, &(struct fs_options){.observer = observe,
+                                                .owner = SHM_NOBODY,
+                                                .root_mode = 0700,
+                                                .is_below_root = true});
 }
 
 static void drop_stage(struct process *process, uint32_t thread)

@@ -12,6 +12,7 @@
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_hosts.h"
+#include "sim/process/shm/shm_inotify.h"
 #include "sim/process/shm/shm_net.h"
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_task.h"
@@ -114,6 +115,7 @@ struct shm {
     uint8_t outbox[SHM_OUTBOX];
     struct shm_hosts hosts;
     struct shm_files files;
+    struct shm_inotify inotify;
     struct shm_net net;
 };
 

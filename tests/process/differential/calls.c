@@ -55,6 +55,10 @@
 #define TIMEOUT   OF(SO_RCVTIMEO, SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW)
 #define IP_FLAG   OF(IP_RECVERR, IP_RECVERR, IP_PKTINFO, IP_RECVTOS, IP_RECVTTL, IP_RECVORIGDSTADDR)
 #define SIGNAL    TO(1 << (SIGURG - 1))
+/* The events of opens and reads differ between versions of Linux. */
+#define CHANGES   FLAGS(0x1000, IN_CREATE | IN_DELETE | IN_MOVE | IN_ATTRIB, IN_MODIFY, IN_MODIFY, \
+                        IN_CLOSE_WRITE, IN_CLOSE_WRITE, IN_DELETE_SELF, IN_MOVE_SELF, IN_MASK_ADD, \
+                        IN_EXCL_UNLINK, IN_DONT_FOLLOW)
 #define FOREVER   OF(-1)
 /* A call with the level and the name of an integer option, and one that reads it back. */
 #define INTEGER_OPTION(families, level, names, ...) \
@@ -216,6 +220,12 @@ const struct call calls[] = {
     CALL(fdatasync, FILES, 3, CLOSED, FD(ANY)),
     CALL(sync_file_range, FILES, 3, CLOSED, FD(ANY), AT, SMALL, OR(8, 0, SYNC_FILE_RANGE_WRITE)),
     CALL(readahead, FILES, 3, CLOSED, FD(ANY), ZERO, SMALL),
+    CALL(inotify_init, FILES, 0, OTHER, A(NONE)),
+    CALL(inotify_init1, FILES, 0, OTHER, CREATION),
+    CALL(inotify_add_watch, FILES, 60, CLOSED, OF(WATCHER), A(PATH), CHANGES),
+    CALL(inotify_add_watch, FILES, 10, CLOSED, OF(WATCHER), A(PATH),
+         FLAGS(0, IN_ATTRIB, IN_ONESHOT, IN_ONLYDIR, IN_MASK_CREATE)),
+    CALL(inotify_rm_watch, FILES, 5, CLOSED, OF(WATCHER), OF(2, 3, 4)),
     CALL(syncfs, FILES, 0, CLOSED, FD(ANY)),
     CALL(sync, FILES, 0, CLOSED, A(NONE)),
     CALL(ftruncate, FILES, 20, CLOSED, FD(ANY), AT),

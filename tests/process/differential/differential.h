@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -34,6 +35,7 @@
 #define END_FILE     15
 #define REFUSER      40 /* a bound TCP socket that never listens */
 #define TOP          41 /* the directory in which the program started */
+#define WATCHER      42 /* an inotify instance, whose events are printed after each call */
 #define ARGUMENTS    6
 #define SEND_BUFFER  200000 /* SO_SNDBUF or SO_RCVBUF, once a sequence has set it */
 

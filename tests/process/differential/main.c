@@ -106,6 +106,47 @@ static void settle(void)
     } while (peer_settle());
 }
 
+static bool has_fifo(void)
+{
+    struct stat status;
+    for (int file = FIRST_FILE; file < END_FILE; file++) {
+        if (kinds[file] == A_FILE && fstat(file, &status) == 0 && S_ISFIFO(status.st_mode)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Limit: an open FIFO causes no events, and the peer may have one. The name of an unnamed file has
+ * its inode number. */
+static void show_changes(void)
+{
+    _Alignas(struct inotify_event) char data[4096];
+    static bool has_open_fifo;
+    const bool had_open_fifo = has_open_fifo;
+    has_open_fifo = has_fifo() || seed % PEER_EVERY == 0;
+    const ssize_t size = read(WATCHER, data, sizeof(data));
+    for (ssize_t at = 0; at < size;) {
+        const struct inotify_event *event = (const void *)(data + at);
+        const char *name = event->len == 0 ? "" : event->name[0] == '#' ? "#" : event->name;
+        if ((event->mask & (IN_MODIFY | IN_CLOSE_WRITE)) == 0 ||
+            !(had_open_fifo || has_open_fifo)) {
+            printf(" event:%d:%x:%d:%s", event->wd, event->mask, event->cookie != 0, name);
+        }
+        at += (ssize_t)(sizeof(*event) + event->len);
+    }
+}
+
+static void watch_directory(void)
+{
+    const int file = inotify_init1(IN_NONBLOCK);
+    require(dup2(file, WATCHER) == WATCHER && close(file) == 0, "create an inotify instance");
+    require(inotify_add_watch(WATCHER, ".",
+                              IN_CREATE | IN_DELETE | IN_MOVE | IN_ATTRIB | IN_MODIFY |
+                                  IN_CLOSE_WRITE) == 1,
+            "watch the directory");
+}
+
 /* Prints the readiness of all descriptors, and forgets the closed ones. */
 static void observe(void)
 {
@@ -115,6 +156,9 @@ static void observe(void)
             (struct pollfd){kinds[file] != CLOSED ? file : -1, POLLIN | POLLOUT | POLLRDHUP, 0};
     }
     require(poll(entries, END_FILE, 0) >= 0, "poll");
+    if (family == FILES) {
+        show_changes();
+    }
     printf("%s |", broken_pipes != 0 ? " SIGPIPE" : "");
     broken_pipes = 0;
     for (int file = FIRST_FILE; file < END_FILE; file++) {
@@ -277,6 +321,7 @@ static void run_sequence(bool is_first)
     if (family == FILES) {
         snprintf(name, sizeof(name), "%ld", seed);
         require(fchdir(TOP) == 0 && mkdir(name, 0700) == 0 && chdir(name) == 0, "make a directory");
+        watch_directory();
     }
     begin_sequence();
     for (int i = 0; i < (family == UDP ? 2 * LENGTH : LENGTH); i++) {

@@ -68,6 +68,9 @@ void file_notify(enum fs_op op, uint32_t file, uint32_t process)
     const struct shm_record_notice notice = {
         .op = op, .file = file, .pid = task_pid(process), .thread = (uint32_t)self};
     outbox_add(&(struct shm_record){.kind = RECORD_DISK_NOTICE, .notice = notice}, NULL);
+    if (op == FS_CLOSE && shm->inotify.watch_end > 0 && thread_self()->state != THREAD_FREE) {
+        scheduler_flush_outbox(); /* its event must be queued when close(2) returns */
+    }
     wake_lock_waiters();
 }
 

@@ -469,6 +469,9 @@ const struct system_row system_rows[] = {
     TEXT("/proc/net/dev", interfaces),
     WRITTEN("/proc/stat", write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),
+    TEXT("/proc/sys/fs/inotify/max_queued_events", "16384\n"),
+    TEXT("/proc/sys/fs/inotify/max_user_instances", "128\n"),
+    TEXT("/proc/sys/fs/inotify/max_user_watches", "8192\n"),
     TEXT("/proc/sys/fs/nr_open", "4096\n"),
     TEXT("/proc/sys/kernel/cap_last_cap", "40\n"), /* libcap-ng reads it at startup */
     WRITTEN("/proc/sys/kernel/hostname", write_host_name),
