@@ -11,6 +11,9 @@
 
 #include <string.h>
 
+#define REFUSED_CALL "refused-call"
+#define NAMES_MAX    6 /* in the line of harmless refusals */
+
 static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\t', " "}, {0, NULL}};
 
 static uint64_t key_of(const struct outcome_claim *claim)
@@ -51,19 +54,32 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
 enum section {
     SECTION_NONE,
     SECTION_UNMET,
+    SECTION_HARMLESS,
     SECTION_INTERFERENCE,
     SECTION_ERRORS,
     SECTION_WARNINGS
 };
 
+/* Programs probe for features that they can do without. A refusal may explain a failure, but needs
+ * no details once all runs have passed. The exception warns that runs may not be repeatable. */
+static bool is_harmless(const struct outcome *outcome, const struct outcome_claim *claim)
+{
+    return outcome->status == EXIT_HELD && outcome->failing == 0 &&
+           strcmp(claim->topic, REFUSED_CALL) == 0 &&
+           strcmp(claim->name, REFUSED_CALL ": std::random_device") != 0;
+}
+
 /* Faults normally cause the error responses of servers, so these have a section of their own. */
-static enum section section_of(const struct outcome_claim *claim)
+static enum section section_of(const struct outcome *outcome, const struct outcome_claim *claim)
 {
     if (claim->kind == OUTCOME_INTERFERENCE) {
         return outcome_is_warning(claim) ? SECTION_WARNINGS : SECTION_INTERFERENCE;
     }
     if (claim->kind != OUTCOME_UNMET) {
         return SECTION_NONE;
+    }
+    if (is_harmless(outcome, claim)) {
+        return SECTION_HARMLESS;
     }
     return strcmp(claim->topic, "server-error") == 0 ? SECTION_ERRORS : SECTION_UNMET;
 }
@@ -95,7 +111,7 @@ static void print_section(const struct outcome *outcome, enum section section, b
     map_init(&counts);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
-        if (section_of(claim) == section &&
+        if (section_of(outcome, claim) == section &&
             (claim->status != EXIT_HELD || !is_quiet || section == SECTION_WARNINGS)) {
             const uint64_t *count = map_find(&counts, key_of(claim));
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
@@ -104,7 +120,7 @@ static void print_section(const struct outcome *outcome, enum section section, b
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         const uint64_t *count =
-            section_of(claim) == section ? map_find(&counts, key_of(claim)) : NULL;
+            section_of(outcome, claim) == section ? map_find(&counts, key_of(claim)) : NULL;
         if (count != NULL && *count > 0) {
             fputs(is_quiet ? "" : heading, out);
             heading = "";
@@ -116,12 +132,45 @@ static void print_section(const struct outcome *outcome, enum section section, b
     map_release(&counts);
 }
 
+static void print_harmless(const struct outcome *outcome, FILE *out)
+{
+    struct map seen;
+    struct text text;
+    uint32_t count = 0;
+    map_init(&seen);
+    text_init(&text);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (section_of(outcome, claim) != SECTION_HARMLESS ||
+            map_find(&seen, key_of(claim)) != NULL) {
+            continue;
+        }
+        map_put(&seen, key_of(claim), 1);
+        if (count++ < NAMES_MAX) {
+            text_add(&text, count > 1 ? ", " : "");
+            text_add_escaped(&text, claim->name + strlen(REFUSED_CALL ": "), escapes);
+        }
+    }
+    if (count > NAMES_MAX) {
+        text_printf(&text, " and %u more", count - NAMES_MAX);
+    }
+    if (count > 0) {
+        fprintf(out, "\n  " REFUSED_CALL ": %s. `--format json` has the details.\n",
+                text_of(&text));
+    }
+    text_release(&text);
+    map_release(&seen);
+}
+
 void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     print_section(outcome, SECTION_UNMET, is_quiet, "\n  REQUESTED BUT NOT DONE\n", out);
     print_section(outcome, SECTION_INTERFERENCE, is_quiet, "\n  INTERFERENCE BY SQUALL\n", out);
     print_section(outcome, SECTION_ERRORS, is_quiet,
                   "\n  ERROR RESPONSES (N stands for a number)\n", out);
+    if (!is_quiet) {
+        print_harmless(outcome, out);
+    }
 }
 
 void text_warnings(const struct outcome *outcome, bool is_quiet, FILE *out)

@@ -125,9 +125,12 @@ expect 0 -- squall merge lookups
 expect 3 "n1, n2: .*primary.*\(4 .* 2 .* 2 " -- squall gate lookups
 # 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
-expect 0 'refused-call: socket \(IPv6\)' 'n1: .*\(1 ' -- node 'net.socket(net.AF_INET6)'
+expect 0 'refused-call: socket \(IPv6\)' -- node 'net.socket(net.AF_INET6)'
 expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
-expect 0 'refused-call: mkdir \(' "$work/new" -- node "os.mkdir('$work/new')"
+# A passing run only names its refused calls. JSON and any other verdict have the details.
+expect_outcome 0 "claims(\"unmet\").observed | contains(\"$work/new\")" -- node "os.mkdir('$work/new')"
+shows 'refused-call: mkdir \(' "!$work/new"
+expect 3 'refused-call: mkdir \(' "$work/new" -- node "os.mkdir('$work/new')" --set 'checks=[{always: process.runs}, {sometimes: {probe: never.hit}}]'
 
 cat >opening.c <<'END'
 #include <dlfcn.h>
@@ -144,7 +147,7 @@ const struct sq_model *squall_plugin_v1(void)
 }
 END
 plugin -o opening.so opening.c
-expect 0 'refused-call: dlopen' 'n1: .*\(1 ' -- squall run node.yaml --out opening \
+expect_outcome 0 'claim("refused-call: dlopen").observed | test("n1: .*[(]1 ")' -- squall run node.yaml --out opening \
     --set 'system={model: ./opening.so, nodes: 1}' --set 'checks=[{always: model.always}]'
 
 # tell REPLY [OPTION...]: with `protocol: none`, the command is all that the program receives.

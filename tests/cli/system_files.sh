@@ -32,8 +32,8 @@ expect 0 '!refused-' -- probe run_and_home
 expect 0 '!refused-' -- probe system_v
 expect 0 -- python3 system_files.py system_v natively
 expect 0 '!refused-' -- probe memory --recheck 100%
-expect 0 'refused-call: .*/proc' -- probe unsimulated
-snapshot unsimulated grep -o 'refused-call: [^)]*)'
+expect_outcome 0 '[claims("unmet").observed] | length == 2 and any(contains("/proc/interrupts"))' -- probe unsimulated
+snapshot unsimulated grep 'refused-call: '
 if /usr/bin/python3 -c 'import psutil' 2>/dev/null; then
     expect 0 '!refused-' -- probe psutil
 else
