@@ -259,6 +259,54 @@ static void mappings_without_descriptors(void)
     MUST(dup(file) == -1 && errno == EMFILE);
 }
 
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static int is_done;
+
+static void *finish_later(void *unused)
+{
+    usleep(1000);
+    pthread_mutex_lock(&mutex);
+    is_done = 1;
+    pthread_mutex_unlock(&mutex);
+    return unused;
+}
+
+/* The count makes every iteration differ. It is printed, so it must be the same in every run. */
+static void polling_loop(void)
+{
+    pthread_t thread;
+    long tries = 0;
+    MUST(pthread_create(&thread, NULL, finish_later, NULL) == 0);
+    for (int seen = 0; seen == 0; tries++) {
+        pthread_mutex_lock(&mutex);
+        seen = is_done;
+        pthread_mutex_unlock(&mutex);
+    }
+    MUST(pthread_join(thread, NULL) == 0 && fprintf(stderr, "%ld tries\n", tries) > 0);
+}
+
+static int64_t now_ns(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
+}
+
+/* .NET does this at startup. */
+static void calibration_loop(void)
+{
+    for (int trial = 0; trial < 20; trial++) {
+        int64_t elapsed_ns = 0;
+        for (long rounds = 8; elapsed_ns < 1000; rounds *= 2) {
+            MUST(rounds < 1L << 24);
+            const int64_t start_ns = now_ns();
+            for (volatile long i = 0; i < rounds; i++) {
+            }
+            elapsed_ns = now_ns() - start_ns;
+        }
+    }
+}
+
 int main(int argc, char **argv)
 {
     (void)argv;
@@ -271,6 +319,8 @@ int main(int argc, char **argv)
     clocks();
     in_child(impossible_requests);
     in_child(settings);
+    polling_loop();
+    calibration_loop();
     shared_futexes();
     in_child(thread_names);
     missing_socket_directory();

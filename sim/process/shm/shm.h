@@ -45,7 +45,8 @@
  * sleeps now and then (scheduler_account), or waits for the simulated CPU (shm_compute.h). A thread
  * that spins on memory makes no system call.
  * squall samples it with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating
- * (scheduler_sample). Any other endless loop ends the run at time.cpuLimit.
+ * (scheduler_sample). It also sleeps if it keeps releasing locks (scheduler_count_unlock). Any
+ * other endless loop ends the run at time.cpuLimit.
  *
  * Lookahead saves the two context switches for a timer that has no effect outside the node. When
  * squall runs a node for a timer, it may set a horizon before which no other event exists. Until

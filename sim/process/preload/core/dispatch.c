@@ -111,6 +111,7 @@ long syscall_run(long number, const struct syscall_args *args)
     shm->running = 0;
     shm->call = (uint32_t)number;
     own->is_uncounted = false;
+    own->unlocks = 0;
     syscall_entries++;
     const bool is_metered = shm->meter.is_on;
     const bool is_program_time = is_metered && !meter_stop();

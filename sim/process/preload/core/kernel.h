@@ -23,6 +23,8 @@ struct thread_private {
     bool has_result;
     bool is_uncounted;
     bool has_stack;
+    uint32_t clock_reads; /* since its last call of another kind */
+    uint64_t unlocks;     /* of mutexes, since its last system call */
     void *suspended; /* its stack pointer while another thread of the process has the real thread */
 };
 extern struct thread_private thread_privates[SHM_THREADS];

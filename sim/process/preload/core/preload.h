@@ -114,6 +114,8 @@ static inline long restartable(long result)
 void scheduler_yield(void);
 /* Yields after a poll that found nothing. Repeated empty polls let virtual time advance. */
 void scheduler_idle(void);
+/* Call it from the program's code after each release of a lock. It may sleep. */
+void scheduler_count_unlock(void);
 /* Lets squall empty the outbox. The same thread continues afterwards. */
 void scheduler_flush_outbox(void);
 

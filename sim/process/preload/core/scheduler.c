@@ -20,6 +20,14 @@
 #define SPINS_SHORT    100    /* sleeps of IDLE_NS in one loop; each later one is twice as long */
 #define SPINS_MAX      116
 
+#define TICK_READS     32   /* consecutive readings of the clock, after which it advances */
+#define TICK_READS_MAX 2048 /* a longer series waits for a deadline, and BUSY_CALLS suffices */
+#define TICK_NS        2000
+
+#define POLL_UNLOCKS 4096   /* unlocks without a system call, after which the thread sleeps */
+#define POLL_NS      100000 /* about the real time that they take */
+#define POLLS_SHORT  64     /* each later sleep in the same loop is IDLE_NS */
+
 struct shm *shm;
 
 static void give(uint32_t next)
@@ -215,6 +223,16 @@ static int64_t draw_stall(void)
     return 1 + (int64_t)(shm_random(&stalls->rng) % (uint64_t)stalls->max_ns);
 }
 
+/* A calibration loop doubles its work until the clock differs between two readings, so it would
+ * never reach BUSY_CALLS. The clock advances after two readings in a row, because either of them
+ * may be the one that starts the measurement. */
+static bool is_tick_due(void)
+{
+    uint32_t *reads = &private_self()->clock_reads;
+    *reads = !is_clock_call() ? 0 : *reads < TICK_READS_MAX ? *reads + 1 : *reads;
+    return *reads >= TICK_READS && *reads < TICK_READS_MAX && *reads % TICK_READS < 2;
+}
+
 /* Virtual time stops while threads run. Once a node has made BUSY_CALLS at one instant, each
  * thread that makes another one sleeps, so the node becomes idle and the simulation continues.
  * With CPU costs, threads wait for the simulated CPU instead. */
@@ -233,6 +251,7 @@ void scheduler_account(bool may_switch)
     shm->busy_calls++;
     const int64_t stall_ns = may_switch ? draw_stall() : 0;
     const bool ends_turn = shm->calls % CALLS_IN_A_ROW == 0;
+    const bool ticks = is_tick_due();
     if (has_costs && may_switch) {
         compute_pay();
     }
@@ -240,8 +259,26 @@ void scheduler_account(bool may_switch)
         scheduler_delay(stall_ns);
     } else if (shm->busy_calls > BUSY_CALLS && may_switch && !has_costs) {
         scheduler_delay((int64_t)BUSY_CALLS * CALL_NS);
+    } else if (ticks && may_switch) {
+        scheduler_delay(TICK_NS);
     } else if ((ends_turn && may_switch) || thread->is_stopped) {
         scheduler_yield();
+    }
+}
+
+/* A loop that polls under a mutex may change other variables, so samples do not reveal it. */
+void scheduler_count_unlock(void)
+{
+    if (shm == NULL || shm->running == 0 || (shm->threads == 1 && shm->timer_ns == SHM_NEVER)) {
+        return;
+    }
+    struct thread_private *own = private_self();
+    const uint64_t unlocks = ++own->unlocks;
+    if (unlocks % POLL_UNLOCKS == 0) {
+        const struct timespec pause = {0,
+                                       unlocks / POLL_UNLOCKS <= POLLS_SHORT ? POLL_NS : IDLE_NS};
+        syscall_dispatch(SYS_nanosleep, &(struct syscall_args){{ARG(&pause)}});
+        own->unlocks = unlocks;
     }
 }
 
@@ -289,7 +326,8 @@ static int count_spins(uint64_t state)
 
 bool scheduler_sample(uint64_t state)
 {
-    const int spins = count_spins(state);
+    /* The host's speed must not decide whether a sample or an unlock interrupts a loop. */
+    const int spins = count_spins(state ^ private_self()->unlocks);
     if (spins < 0) {
         return false;
     }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Interposed libc functions. Frequent calls are here because a SIGSYS trap costs more than the
- * call. Clocks are here because libc reads them through vdso(7), without a system call. The
- * others would expose the host. */
+ * call. Clocks are here because libc reads them through vdso(7), without a system call. Unlocks
+ * reveal polling loops. The others would expose the host. */
 #include "sim/process/preload/core/preload.h"
 
 #include <dlfcn.h>
@@ -24,6 +24,8 @@ int own_setrlimit(int resource, const void *limit) AS(setrlimit64);
 int own_clock_gettime(clockid_t clock, struct timespec *result) AS(clock_gettime);
 int own_gettimeofday(struct timeval *restrict result, void *restrict zone) AS(gettimeofday);
 time_t own_time(time_t *result) AS(time);
+int own_mutex_unlock(pthread_mutex_t *mutex) AS(pthread_mutex_unlock);
+int own_rwlock_unlock(pthread_rwlock_t *lock) AS(pthread_rwlock_unlock);
 int own_sched_getcpu(void) AS(sched_getcpu);
 int own_getcpu(unsigned *processor, unsigned *memory) AS(getcpu);
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
@@ -98,6 +100,22 @@ unsigned own_sleep(unsigned wanted_s)
 {
     struct timespec rest = {wanted_s, 0};
     return own_nanosleep(&rest, &rest) == 0 ? 0 : (unsigned)rest.tv_sec;
+}
+
+/* ------------------------------------------------------------------------------- polling loops */
+
+int own_mutex_unlock(pthread_mutex_t *mutex)
+{
+    const int error = REAL_OF(own_mutex_unlock, "pthread_mutex_unlock")(mutex);
+    scheduler_count_unlock();
+    return error;
+}
+
+int own_rwlock_unlock(pthread_rwlock_t *lock)
+{
+    const int error = REAL_OF(own_rwlock_unlock, "pthread_rwlock_unlock")(lock);
+    scheduler_count_unlock();
+    return error;
 }
 
 /* ------------------------------------------------------------------------------------ the host */
