@@ -55,8 +55,7 @@ system:
             export primary_conninfo="application_name=${{name}} tcp_user_timeout=300 \
               target_session_attrs=primary host=${{others}}"
             # Each standby needs a WAL sender, and a second one while it reconnects.
-            IFS=,; set -- ${{others}}; unset IFS
-            [ $# -le 5 ] || export max_wal_senders="${max_wal_senders:-$(($# * 2))}"
+            [ ${{size}} -le 5 ] || export max_wal_senders="${max_wal_senders:-$((2 * ${{size}}))}"
             env | sed -n "s/^\([a-z][^=]*\)=\(.*\)/\1 = '\2'/p" >/tmp/settings.conf
             if [ -e data/standby.signal ]; then
               [ ${{index}} != 1 ] || rm data/standby.signal
