@@ -130,7 +130,7 @@ expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
 # A passing run only names its refused calls. JSON and any other verdict have the details.
 expect_outcome 0 "claims(\"unmet\").observed | contains(\"$work/new\")" -- node "os.mkdir('$work/new')"
 shows 'refused-call: mkdir \(' "!$work/new"
-expect 3 'refused-call: mkdir \(' "$work/new" -- node "os.mkdir('$work/new')" --set 'checks=[{always: process.runs}, {sometimes: {probe: never.hit}}]'
+expect 3 'refused-call: mkdir \(' "$work/new" -- node "os.system('mkdir $work/new') and $lookup"
 
 cat >opening.c <<'END'
 #include <dlfcn.h>

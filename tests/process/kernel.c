@@ -210,9 +210,11 @@ static int *map_shared(int file)
 static long wake_from_child(int *waited, int *woken, long ms)
 {
     const pid_t child = fork();
-    while (child == 0) {
-        usleep(1000);
-        syscall(SYS_futex, woken, FUTEX_WAKE, 1);
+    if (child == 0) {
+        for (;;) {
+            usleep(1000);
+            syscall(SYS_futex, woken, FUTEX_WAKE, 1);
+        }
     }
     const long result = syscall(SYS_futex, waited, FUTEX_WAIT, 0,
                                 &(struct timespec){ms / 1000, ms % 1000 * 1000000});

@@ -5,6 +5,8 @@
  * its name through renames. */
 #include "sim/host/fs/fs_state.h"
 
+#include "sim/base/base.h"
+
 #include <string.h>
 
 static bool is_watched(const struct fs *fs)
@@ -54,6 +56,7 @@ static void report_both(const struct fs *fs, const struct disk_inode *inode,
 
 void fs_name_of(const struct fs_place *place, struct fs_name *name)
 {
+    ASSERT(place->last == FS_LAST_NAME || place->inode != NULL);
     const struct disk_name *entry = place->last == FS_LAST_NAME ? NULL : place->inode->entry;
     name->directory = place->last == FS_LAST_NAME ? place->parent->serial
                       : entry != NULL             ? entry->parent->serial
