@@ -173,6 +173,15 @@ static bool renames_onto_parent(long number, const long *arg)
                              (is_in_subdirectory && slash[1] == '\0'));
 }
 
+static bool has_removed_file(void)
+{
+    long file = 0;
+    while (file < END_FILE && !(has_type(file, S_IFREG) && is_removed(file) && file > 2)) {
+        file++;
+    }
+    return file < END_FILE;
+}
+
 static const char *file_exclusion_of(long number, const long *arg)
 {
     if (number == SYS_creat && is_fifo((const char *)arg[0])) {
@@ -196,6 +205,9 @@ static const char *file_exclusion_of(long number, const long *arg)
     }
     if ((number == SYS_select || number == SYS_pselect6) && selects_path_descriptor(arg)) {
         return "limit: select fails with EBADF for an O_PATH descriptor";
+    }
+    if ((number == SYS_rmdir || (number == SYS_unlinkat && arg[2] != 0)) && has_removed_file()) {
+        return "limit: an open, removed file does not delay IN_DELETE_SELF of its directory";
     }
     if (renames_onto_parent(number, arg)) {
         return "host: for a file, it fails with ENOTDIR or with ENOTEMPTY";
