@@ -187,6 +187,10 @@ def run_and_home():
         listener.bind('/var/run/server/socket')
         listener.listen()
         socket.socket(socket.AF_UNIX).connect('/run/server/socket')
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind('/run/missing/socket')
+        listener.listen()
+        socket.socket(socket.AF_UNIX).connect('/run/missing/socket')
     time.sleep(0.1)
     assert read('/var/run/server/pid') == socket.gethostname()
     assert os.environ['HOME'] == pwd.getpwuid(os.getuid()).pw_dir

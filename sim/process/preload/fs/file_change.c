@@ -138,13 +138,22 @@ long file_refuse_socket(struct path *path, const struct fs_call *call)
     return -EXDEV;
 }
 
+/* A host creates directories such as /run/mysqld at boot, and a node does not. A socket in such a
+ * missing directory has only a name, as on a read-only mount. */
+static long allow_missing_run_directory(const char *text, long error)
+{
+    const bool is_in_run = strncmp(text, "/run/", strlen("/run/")) == 0 ||
+                           strncmp(text, "/var/run/", strlen("/var/run/")) == 0;
+    return error == -ENOENT && is_in_run ? -EXDEV : error;
+}
+
 long file_find_socket(const char *text, uint64_t *inode)
 {
     struct path path;
     long error = path_at(&path, AT_FDCWD, text, 0);
     error = error != 0 ? error : path_call(&path, MOUNT_SOCKET, &(struct fs_call){.op = FS_STAT});
     if (error != 0) {
-        return error;
+        return allow_missing_run_directory(text, error);
     }
     const struct stat *status = file_data();
     *inode = status->st_ino;
@@ -179,7 +188,7 @@ long file_make_socket(const char *text, uint64_t *inode)
     if (error == 0) {
         *inode = ((const struct stat *)file_data())->st_ino;
     }
-    return error == -EXDEV ? check_directory(text) : error;
+    return error == -EXDEV ? check_directory(text) : allow_missing_run_directory(text, error);
 }
 
 /* ---------------------------------------------------------------------------- modes and owners */
