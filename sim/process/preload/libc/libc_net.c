@@ -140,7 +140,7 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     return error;
 }
 
-/* gethostbyname and its variants query DNS, whose socket is refused. Their failure is reported
+/* gethostbyname and its variants query DNS, which has no server. Their failure is reported
  * as a lookup. */
 static void check_lookup(const char *name, const struct hostent *found)
 {
