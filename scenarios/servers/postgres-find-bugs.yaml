@@ -17,4 +17,4 @@ knownDefects:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=2s --set knownDefects=[]
+# tests/servers.sh adds: --set time.limit=2s
