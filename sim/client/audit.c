@@ -118,7 +118,7 @@ static void collect_keys(struct audit *audit)
             operation->process >= audit->process ? operation->process + 1 : audit->process;
         /* Each attempt may have added an element, and each replica may return it once. */
         audit->takes_max += (uint64_t)operation->attempts * (world->node_count + 1);
-        if (operation->outcome != SQ_OUTCOME_OK) {
+        if (operation->outcome != SQ_OUTCOME_OK || operation->load >= world->load_count) {
             continue;
         }
         if (operation->kind == SQ_KV_UPDATE) {
