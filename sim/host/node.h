@@ -149,6 +149,8 @@ struct node {
     bool has_heap;
     bool has_left; /* its last process has ended itself (sq_fiber_ops.exit) */
     bool has_disk_error; /* a fault has failed a disk call of its current process */
+    bool has_no_address; /* it has given up its address, and its next process gets a new one */
+    uint32_t address_generation; /* of its latest address (sim/base/node_address.h) */
     struct node_death death;
     struct node_last_words last_words;
     struct supervisor supervisor;

@@ -2,6 +2,7 @@
 #include "sim/host/program.h"
 
 #include "sim/base/base.h"
+#include "sim/base/node_address.h"
 #include "sim/host/node.h"
 
 #include <string.h>
@@ -71,6 +72,23 @@ const char *program_node_name(const struct sq_env *env, sq_node node)
 {
     const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;
     return node < world->node_count ? world->nodes[node].env.name : NULL;
+}
+
+uint32_t program_node_address(const struct sq_env *env, sq_node node)
+{
+    const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;
+    ASSERT(node < world->node_count);
+    return node_address(node, world->nodes[node].address_generation);
+}
+
+sq_node program_address_owner(const struct sq_env *env, uint32_t address)
+{
+    const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;
+    const sq_node node = node_address_node(address);
+    const uint32_t generation = node_address_generation(address);
+    const bool was_assigned = node < world->node_count && generation < NODE_ADDRESS_GENERATIONS &&
+                              generation <= world->nodes[node].address_generation;
+    return was_assigned ? node : SQ_NODE_NONE;
 }
 
 const char *program_other_model(const struct sq_env *env, sq_node node)

@@ -25,6 +25,11 @@ uint32_t program_pauses(struct sq_env *env);
 int64_t program_quiet_ns(struct sq_env *env, int64_t *delay_ns);
 /* The name of any node of the system; NULL: there is no such node. */
 const char *program_node_name(const struct sq_env *env, sq_node node);
+/* The latest IPv4 address of any node, in host order (sim/base/node_address.h). A node gets a new
+ * address only when it boots. */
+uint32_t program_node_address(const struct sq_env *env, sq_node node);
+/* The node that has this IPv4 address now, or had it before; SQ_NODE_NONE: there is none. */
+sq_node program_address_owner(const struct sq_env *env, uint32_t address);
 /* The model of a node that runs no program; NULL: it runs one. */
 const char *program_other_model(const struct sq_env *env, sq_node node);
 

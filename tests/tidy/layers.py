@@ -82,7 +82,7 @@ PARTS = {
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/host/', 'models/models.h',
           'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
-          'sim/host/fs/host_status.h']
+          'sim/host/fs/host_status.h', 'sim/base/node_address.h']
 # Every part may include the tables of options, which are plain data.
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():
