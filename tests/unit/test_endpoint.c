@@ -9,7 +9,37 @@
 
 static struct shm_address parse(const char *text)
 {
-    return shm_address_from_ipv4(ntohl(inet_addr(text)));
+    struct in6_addr in6;
+    return inet_pton(AF_INET6, text, &in6) == 1 ? shm_address_from_in6(&in6)
+                                                : shm_address_from_ipv4(ntohl(inet_addr(text)));
+}
+
+TEST(endpoint, ipv6_text_agrees_with_libc)
+{
+    for (uint32_t zeros = 0; zeros < 256; zeros++) { /* each bit clears one group */
+        struct in6_addr in6 = {0};
+        char expected[INET6_ADDRSTRLEN];
+        char text[SHM_ADDRESS_TEXT];
+        for (size_t i = 0; i < 8; i++) {
+            const uint16_t group = (zeros >> i & 1) != 0 ? 0 : htons((uint16_t)(0xf0a1U >> 2 * i));
+            memcpy(in6.s6_addr + 2 * i, &group, sizeof(group));
+        }
+        REQUIRE(inet_ntop(AF_INET6, &in6, expected, sizeof(expected)) != NULL);
+        CHECK(shm_address_text(shm_address_from_in6(&in6), text) == text + strlen(text));
+        CHECK(strchr(expected, '.') != NULL || strcmp(text, expected) == 0);
+    }
+}
+
+TEST(endpoint, a_node_has_an_address_in_each_family)
+{
+    CHECK(shm_address_equals(shm_address_ipv6_of(parse("10.0.1.2")), parse("fd00::a00:102")));
+    CHECK(shm_address_equals(shm_address_ipv4_of(parse("fd00::a00:102")), parse("10.0.1.2")));
+    CHECK(shm_address_equals(shm_address_ipv6_of(parse("127.0.0.1")), parse("::1")));
+    CHECK(shm_address_is_loopback(parse("::1")) && !shm_address_is_loopback(parse("fd00::7f00:1")));
+    CHECK_EQUAL(shm_address_route(parse("fd01::a00:102")), 0);
+    CHECK(shm_address_equals(parse("::ffff:10.0.0.1"), parse("10.0.0.1")));
+    CHECK(!shm_address_overlaps(parse("::"), parse("0.0.0.0")));
+    CHECK(shm_address_overlaps(parse("::"), parse("::1")));
 }
 
 TEST(endpoint, agrees_with_libc)
@@ -32,9 +62,9 @@ TEST(endpoint, agrees_with_libc)
 TEST(endpoint, the_longest_text_fills_its_buffer)
 {
     char text[SHM_ENDPOINT_TEXT];
-    const struct shm_endpoint last = {parse("255.255.255.255"), 65535};
+    const struct shm_endpoint last = {parse("ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff"), 65535};
     CHECK(shm_endpoint_text(last, text) == text + sizeof(text) - 1);
-    CHECK(strcmp(text, "255.255.255.255:65535") == 0);
+    CHECK(strcmp(text, "[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535") == 0);
 }
 
 TEST(endpoint, classes_of_addresses)

@@ -35,7 +35,8 @@ enum message_kind {
 };
 
 struct message {
-    uint32_t kind; /* enum message_kind */
+    uint16_t kind;    /* enum message_kind */
+    uint16_t is_ipv6; /* of MESSAGE_OPEN */
     uint32_t word;
     uint64_t from; /* stream->id of the sender */
     uint64_t to;
@@ -139,7 +140,7 @@ static void send_next(struct process *process, struct stream *stream, struct mes
 
 static void send_kind(struct process *process, struct stream *stream, enum message_kind kind)
 {
-    send_next(process, stream, (struct message){.kind = (uint32_t)kind},
+    send_next(process, stream, (struct message){.kind = (uint16_t)kind},
               (struct sq_buffer){NULL, 0});
 }
 
@@ -154,20 +155,23 @@ static void open_route(struct process *process, struct stream *stream)
 static struct message request_message(const struct shm_inet *ends, uint64_t from)
 {
     return (struct message){.kind = MESSAGE_OPEN,
+                            .is_ipv6 = ends->peer.address.family == AF_INET6,
                             .word = (uint32_t)ends->own.port << PORT_BITS | ends->peer.port,
                             .from = from,
-                            .to = (uint64_t)shm_address_to_ipv4(ends->own.address) << 32 |
-                                  shm_address_to_ipv4(ends->peer.address)};
+                            .to = (uint64_t)shm_address_route(ends->own.address) << 32 |
+                                  shm_address_route(ends->peer.address)};
 }
 
 /* The endpoints in a request, as its receiver sees them. */
 static struct shm_inet request_ends(const struct message *message)
 {
     SHM_ASSERT(message->kind == MESSAGE_OPEN);
+    const uint32_t family = message->is_ipv6 != 0 ? AF_INET6 : AF_INET;
+    const struct shm_address own = shm_address_from_ipv4((uint32_t)message->to);
+    const struct shm_address peer = shm_address_from_ipv4((uint32_t)(message->to >> 32));
     return (struct shm_inet){
-        .own = {shm_address_from_ipv4((uint32_t)message->to), (uint16_t)message->word},
-        .peer = {shm_address_from_ipv4((uint32_t)(message->to >> 32)),
-                 (uint16_t)(message->word >> PORT_BITS)}};
+        .own = {shm_address_in_family(own, family), (uint16_t)message->word},
+        .peer = {shm_address_in_family(peer, family), (uint16_t)(message->word >> PORT_BITS)}};
 }
 
 void tcp_send_request(struct process *process, uint32_t socket)
@@ -229,17 +233,17 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
 /* ----------------------------------------------------------------------------------- accepting */
 
 /* How well a socket matches the destination of a connection; 0: not at all. A simulated client
- * also reaches a listener that is bound to a loopback address. */
+ * also reaches a listener that is bound to a loopback address or only to IPv6. */
 static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet *ends)
 {
     const struct shm_endpoint *bound = &socket->inet.own;
     if (socket->state != SOCKET_LISTENING || !shm_is_tcp(socket) || bound->port != ends->own.port) {
         return 0;
     }
-    return shm_address_equals(bound->address, ends->own.address) ? 3
-           : shm_address_is_any(bound->address)                  ? 2
-           : shm_is_client_address(ends->peer.address)           ? 1
-                                                                 : 0;
+    if (shm_address_overlaps(bound->address, ends->own.address)) {
+        return (shm_address_is_any(bound->address) ? 3U : 5U) + (socket->family == AF_INET);
+    }
+    return shm_is_client_address(ends->peer.address) ? 1U + (socket->family == AF_INET) : 0;
 }
 
 /* Among equal listeners (SO_REUSEPORT), a hash of the source decides. NULL: nothing listens. */
@@ -247,7 +251,7 @@ static struct shm_socket *find_listener(const struct process *process, const str
 {
     struct shm_socket *best = NULL;
     uint64_t best_score = 0;
-    const uint64_t peer = (uint64_t)shm_address_to_ipv4(ends->peer.address) << 32 |
+    const uint64_t peer = (uint64_t)shm_address_route(ends->peer.address) << 32 |
                           (uint64_t)ends->peer.port << PORT_BITS;
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const uint64_t match = match_of(socket_at(process, i), ends);
@@ -266,7 +270,7 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
                              const struct shm_inet *ends)
 {
     SHM_ASSERT(process->shm->holder == SHM_THREADS);
-    const uint32_t index = shm_socket_new(process->shm, AF_INET, SOCK_STREAM);
+    const uint32_t index = shm_socket_new(process->shm, listener->family, SOCK_STREAM);
     if (index != 0) {
         struct shm_socket *socket = socket_at(process, index);
         socket->state = SOCKET_OPEN;
@@ -285,9 +289,13 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
                          struct connection *client)
 {
     SHM_ASSERT(port < SHM_PORTS);
-    const struct shm_inet ends = {.own = {shm_own_address(process->shm), (uint16_t)port},
-                                  .peer = {source, CLIENT_PORT}};
+    struct shm_inet ends = {.own = {shm_own_address(process->shm), (uint16_t)port},
+                            .peer = {source, CLIENT_PORT}};
     struct shm_socket *listener = find_listener(process, &ends);
+    if (listener != NULL && listener->inet.own.address.family == AF_INET6) {
+        ends.own.address = shm_address_ipv6_of(ends.own.address);
+        ends.peer.address = shm_address_ipv6_of(source);
+    }
     const uint32_t socket = listener != NULL ? add_accepted(process, listener, &ends) : 0;
     if (socket == 0) {
         return SHM_SOCKETS;

@@ -66,7 +66,7 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
         return &hosts->host[LOCALHOST];
     }
     for (uint32_t i = 0; i < hosts->count; i++) {
-        if (shm_address_equals(hosts->host[i].address, address)) {
+        if (shm_address_equals(hosts->host[i].address, shm_address_ipv4_of(address))) {
             return &hosts->host[i];
         }
     }

@@ -40,7 +40,7 @@ static inline struct shm_address shm_client_address(uint32_t client)
 
 static inline bool shm_is_client_address(struct shm_address address)
 {
-    return shm_address_to_ipv4(address) >= SHM_CLIENTS && !shm_address_is_loopback(address);
+    return shm_address_route(address) >= SHM_CLIENTS && !shm_address_is_loopback(address);
 }
 
 /* True for 255.255.255.255 and for the broadcast address of each interface. */
