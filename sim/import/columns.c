@@ -143,6 +143,11 @@ void columns_refuse(struct import *import)
         cause =
             arena_printf(import->arena, "column %s has starts, but no column has ends or durations",
                          sheet_label(&table, columns[BEGIN]));
+    } else if (columns[END] != SHEET_NO_COLUMN || columns[DURATION] != SHEET_NO_COLUMN) {
+        const bool has_ends = columns[END] != SHEET_NO_COLUMN;
+        cause = arena_printf(import->arena, "column %s has %s, but no column has starts",
+                             sheet_label(&table, columns[has_ends ? END : DURATION]),
+                             has_ends ? "ends" : "durations");
     }
     diag_error(import->diag, (struct spec_place){import->path, table.header.line, 1}, 1,
                MISTAKE_MISSING_COLUMN,
