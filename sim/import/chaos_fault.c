@@ -8,6 +8,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/import/chaos_machine.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -24,6 +25,10 @@ struct fault {
     const char *leader; /* the first fault of the same spec, which chooses the nodes; or NULL */
     const char *set;    /* the StatefulSet whose pods are the nodes; NULL: none so far */
 };
+
+static const struct import_field delays[] = {{"latency", "latency", IMPORT_DURATION},
+                                             {"jitter", "jitter", IMPORT_DURATION},
+                                             {"correlation", "correlation", IMPORT_PERCENT}};
 
 static const char *with_word(struct import *import, const char *list, const char *word)
 {
@@ -224,9 +229,6 @@ static void begin_network(struct fault *fault, const char *action)
 /* Adds a fault for one section of the spec, if it has that section. */
 static void read_netem(struct fault *fault, const char *key)
 {
-    static const struct import_field delays[] = {{"latency", "latency", IMPORT_DURATION},
-                                                 {"jitter", "jitter", IMPORT_DURATION},
-                                                 {"correlation", "correlation", IMPORT_PERCENT}};
     static const struct import_field reorders[] = {{"reorder", "reorder", IMPORT_PERCENT},
                                                    {"gap", "gap", IMPORT_COUNT},
                                                    {"correlation", "correlation", IMPORT_PERCENT}};
@@ -358,6 +360,23 @@ static void read_io(struct fault *fault)
     }
 }
 
+/* Delays the requests to a block device. */
+static void read_block(struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *delay = import_mapping(import, fault->spec, "delay");
+    if (import_choice(import, import_find(fault->spec, "action"), "delay") < 0 || delay == NULL) {
+        import_miss(import, fault->spec, "the fault is left out");
+        return;
+    }
+    begin(fault, "IOChaos", "latency");
+    put_duration(fault);
+    outline_put(fault->draft, "methods", "[fsync]",
+                "add read and write if the program bypasses the page cache");
+    import_fields(import, delay, outline_at(fault->draft, "delay"), delays, ARRAY_COUNT(delays));
+    import_ignore(import, fault->spec, "volumeName");
+}
+
 /* ------------------------------------------------------------------------------- the others */
 
 static void read_time(struct fault *fault)
@@ -434,17 +453,21 @@ void chaos_fault_read(struct import *import, const char *kind, const struct yaml
     static const struct {
         const char *kind;
         void (*read)(struct fault *fault);
-    } kinds[] = {{"NetworkChaos", read_network},
-                 {"IOChaos", read_io},
-                 {"TimeChaos", read_time},
-                 {"StressChaos", read_stress},
-                 {"PodChaos", read_pod}};
+    } kinds[] = {{"NetworkChaos", read_network}, {"IOChaos", read_io},
+                 {"BlockChaos", read_block},     {"TimeChaos", read_time},
+                 {"StressChaos", read_stress},   {"PodChaos", read_pod}};
     struct fault fault = {.import = import, .spec = spec, .time = time};
+    if (text_is_same_word(kind, "PhysicalMachineChaos")) {
+        fault.spec = chaos_machine_rewrite(import, spec, &kind);
+        if (fault.spec == NULL) {
+            return;
+        }
+    }
     for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         if (text_is_same_word(kind, kinds[i].kind)) {
             kinds[i].read(&fault);
             return;
         }
     }
-    import_miss(import, spec, "squall has no fault like %s", kind);
+    import_miss(import, spec, "squall does not import %s", kind);
 }

@@ -142,11 +142,8 @@ static void put_route(struct import *import, const struct route *route, struct o
         }
         return;
     }
-    const struct yaml_node *backoff = import_mapping(import, policy, "retry_back_off");
     outline_put(retry, "maxAttempts", "2", "Envoy's default is 1 retry (route_components.proto)");
-    proxy_put_attempts(import, retry, import_find(policy, "num_retries"));
-    proxy_put_backoff(import, retry, import_find(backoff, "base_interval"));
-    import_copy(import, retry, "maxBackoff", import_find(backoff, "max_interval"), IMPORT_DURATION);
+    proxy_put_retries(import, retry, policy);
     put_predicates(import, policy, retry);
 }
 

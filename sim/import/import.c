@@ -17,8 +17,8 @@
 
 const struct import_kind import_kinds[] = {
     {"chaos-mesh", "Chaos Mesh manifests, including Schedule and Workflow",
-     "NetworkChaos, PodChaos, IOChaos (latency, fault), TimeChaos and StressChaos (cpu), also in a "
-     "Schedule or a Workflow",
+     "NetworkChaos, PodChaos, IOChaos (latency, fault), BlockChaos, TimeChaos, StressChaos, "
+     "DNSChaos and PhysicalMachineChaos, also in a Schedule or a Workflow",
      chaos_mesh_fits, chaos_mesh_read, NULL, NULL},
     {"grpc", "a gRPC service config",
      "a method's timeout, retryPolicy, hedgingPolicy and waitForReady, and the load balancing",
@@ -31,8 +31,9 @@ const struct import_kind import_kinds[] = {
      "outlier_detection of their clusters",
      envoy_fits, envoy_read, NULL, NULL},
     {"istio", "Istio's VirtualService and DestinationRule, as client policies",
-     "the timeout and retries of a VirtualService's HTTP routes, and the loadBalancer, "
-     "connectionPool limits and outlierDetection of a DestinationRule",
+     "the timeout, retries and delay of a VirtualService's HTTP routes, the loadBalancer, "
+     "connectionPool limits and outlierDetection of a DestinationRule, and an EnvoyFilter's "
+     "patches of clusters and routes",
      istio_fits, istio_read, NULL, NULL},
     {"resilience4j", "a Resilience4j application.yml or application.properties",
      "the instances and the default configuration of retry, circuitbreaker, timelimiter, bulkhead "

@@ -2,14 +2,18 @@
  *
  * Imports Istio's traffic management. Each HTTP route of a VirtualService becomes the client of one
  * load, with the DestinationRule of its first destination. A rule that no route uses becomes a load
- * too, and so does an EnvoyFilter that patches clusters. A single load's policy applies to all
- * loads. Source files in the comments are in Istio's pilot/pkg/networking/core. */
+ * too, and so does an EnvoyFilter that patches clusters or routes. A single load's policy applies
+ * to all loads. Source files in the comments are in Istio's pilot/pkg/networking/core. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
+#include "sim/base/units.h"
 #include "sim/import/proxy.h"
+#include "sim/input/table/cell.h"
 
 #include <string.h>
+
+#define ALL_REQUESTS 1000000 /* in millionths */
 
 /* What applies to one load; each part may be NULL. */
 struct caller {
@@ -17,7 +21,8 @@ struct caller {
     const struct yaml_node *route;
     const struct yaml_node *rule;   /* the spec of a DestinationRule */
     const struct yaml_node *subset; /* of that rule */
-    const struct yaml_node *patch;  /* an Envoy cluster */
+    const struct yaml_node *cluster_patch;
+    const struct yaml_node *route_patch; /* the action of an Envoy route */
 };
 
 bool istio_fits(const struct yaml_node *document)
@@ -50,7 +55,6 @@ static void put_route(struct import *import, struct outline *client, const struc
     const struct yaml_node *attempts = import_find(retries, "attempts");
     struct outline *retry = outline_at(client, "retry");
     proxy_put_timeout(import, client, "deadline", import_find(route, "timeout"));
-    import_miss(import, import_find(route, "fault"), "squall does not import Istio's faults");
     if (retries == NULL) {
         return;
     }
@@ -69,6 +73,19 @@ static void put_route(struct import *import, struct outline *client, const struc
         import_put(import, retry, "maxAttempts", "1", import_find(retries, "retryOn"))->remark =
             "no condition in retryOn applies";
     }
+}
+
+/* An EnvoyFilter merges this action into the route that Istio generates. */
+static void put_route_patch(struct import *import, struct outline *client,
+                            const struct yaml_node *action)
+{
+    const struct yaml_node *policy = import_mapping(import, action, "retry_policy");
+    struct outline *retry = outline_at(client, "retry");
+    proxy_put_timeout(import, client, "deadline", import_find(action, "timeout"));
+    proxy_put_timeout(import, client, "timeout", import_find(policy, "per_try_timeout"));
+    proxy_put_conditions(import, retry, import_find(policy, "retry_on"),
+                         import_list(import, policy, "retriable_status_codes"));
+    proxy_put_retries(import, retry, policy);
 }
 
 /* A section of a subset's trafficPolicy replaces that of the whole rule. */
@@ -130,14 +147,19 @@ static void put_rule(struct import *import, struct outline *client, const struct
 {
     static const char *const routes[] = {"round-robin", "least-requests", "least-requests",
                                          "random"};
-    const struct yaml_node *simple =
-        import_find(section_of(import, caller, "loadBalancer"), "simple");
+    const struct yaml_node *balancer = section_of(import, caller, "loadBalancer");
+    const struct yaml_node *simple = import_find(balancer, "simple");
+    const struct yaml_node *hash = import_find(balancer, "consistentHash");
     const struct yaml_node *outliers = section_of(import, caller, "outlierDetection");
     const struct yaml_node *budget = section_of(import, caller, "retryBudget");
     const int32_t choice =
         import_choice(import, simple, "ROUND_ROBIN|LEAST_REQUEST|LEAST_CONN|RANDOM");
     if (choice >= 0) {
         import_put(import, client, "route", routes[choice], simple);
+    } else if (hash != NULL ||
+               (simple != NULL && strcmp(import_peek(balancer, "simple"), "UNSPECIFIED") != 0)) {
+        outline_put(client, "route", "random", "placeholder");
+        import_miss(import, hash, "squall does not import consistent hashing");
     }
     put_pool(import, client, section_of(import, caller, "connectionPool"));
     if (outliers != NULL) {
@@ -150,6 +172,73 @@ static void put_rule(struct import *import, struct outline *client, const struct
         import_copy(import, own, "minRetryConcurrency", import_find(budget, "minRetryConcurrency"),
                     IMPORT_COUNT);
     }
+}
+
+/* -------------------------------------------------------------------------------------- faults */
+
+/* In millionths. Without a percentage, Istio injects nothing (virtual_service.proto). */
+static int64_t share_of(struct import *import, const struct yaml_node *fault)
+{
+    const struct yaml_node *node = import_find(import_find(fault, "percentage"), "value");
+    const char *text =
+        import_value(import, node != NULL ? node : import_find(fault, "percent"), IMPORT_PERCENT);
+    int64_t millionths = 0;
+    return text != NULL && units_ratio(text, &millionths, NULL) ? millionths : 0;
+}
+
+/* Why the delay of this route is not imported, or NULL. */
+static const char *obstacle_to_delay(struct import *import, const struct yaml_node *route)
+{
+    if (import_find(route, "timeout") != NULL ||
+        import_find(import_find(route, "retries"), "perTryTimeout") != NULL) {
+        return "the route's timeouts start after this delay in Istio, but would include it here";
+    }
+    return outline_is_empty(outline_at(import->draft, "faults"))
+               ? NULL
+               : "a delay affects all loads, so only the first one is imported";
+}
+
+/* The requests that are not delayed skip the delay, as with netem's `reorder`. */
+static void put_delay(struct import *import, const struct yaml_node *route, bool is_only_load)
+{
+    const struct yaml_node *faults = import_mapping(import, route, "fault");
+    const struct yaml_node *from = import_mapping(import, faults, "delay");
+    const char *obstacle = obstacle_to_delay(import, route);
+    import_miss(import, import_find(faults, "abort"),
+                "squall does not import aborts. Set the option 'errors' of the model 'server'");
+    if (from == NULL || obstacle != NULL) {
+        import_miss(import, from, "%s", from == NULL ? "" : obstacle);
+        return;
+    }
+    const struct yaml_node *fixed = import_find(from, "fixedDelay");
+    const int64_t share = share_of(import, from);
+    if (share <= 0 || share > ALL_REQUESTS || import_number(import, fixed, IMPORT_DURATION) <= 0) {
+        account_miss(&import->account, from, "a delay needs a fixedDelay and a percentage", true);
+        return;
+    }
+    struct outline *fault = outline_item(outline_list(import->draft, "faults"));
+    fault->origin = from;
+    outline_put(fault, "name", import_name(import, "route-delay", "delay"), NULL);
+    outline_put(fault, "kind", "NetworkChaos", NULL);
+    outline_put(fault, "action", "delay", NULL);
+    outline_put(fault, "mode", "all", NULL);
+    outline_put(fault, "clients", "true", NULL);
+    outline_put(fault, "direction", "from", "requests only");
+    outline_put(fault, "at", "10s", "placeholder");
+    outline_put(fault, "duration", "30s", "placeholder");
+    import_copy(import, outline_at(fault, "delay"), "latency", fixed, IMPORT_DURATION);
+    if (share < ALL_REQUESTS) {
+        char text[UNITS_BYTES];
+        units_format(UNITS_RATIO, ALL_REQUESTS - share, text, sizeof(text));
+        outline_put(outline_at(fault, "delay"), "reorder", arena_strdup(import->arena, text),
+                    "the requests that are not delayed");
+    }
+    if (!is_only_load) {
+        const char *reason = "the delay affects the loads of all routes";
+        import_miss(import, import_find(route, "match"), "%s", reason);
+        outline_at(fault, "name")->remark = reason;
+    }
+    import_until(import, 40 * NS_PER_S);
 }
 
 /* ------------------------------------------------------------------------------------- callers */
@@ -234,13 +323,19 @@ static void add_patches(struct import *import, struct vec *callers, const struct
     for (uint32_t i = 0; i < import_length(patches); i++) {
         const struct yaml_node *item = patches->items[i];
         const struct yaml_node *patch = import_find(item, "patch");
-        const struct caller caller = {
-            .name = import_peek(import_find(import_find(item, "match"), "cluster"), "service"),
-            .patch = import_find(patch, "value")};
-        if (caller.patch != NULL &&
-            import_choice(import, import_find(item, "applyTo"), "CLUSTER") == 0 &&
+        const struct yaml_node *value = import_find(patch, "value");
+        const struct yaml_node *match = import_find(item, "match");
+        const int32_t target = import_choice(
+            import, value == NULL ? NULL : import_find(item, "applyTo"), "CLUSTER|HTTP_ROUTE");
+        const struct caller cluster = {
+            .name = import_peek(import_find(match, "cluster"), "service"), .cluster_patch = value};
+        const struct caller route = {
+            .name =
+                import_peek(import_find(import_find(match, "routeConfiguration"), "vhost"), "name"),
+            .route_patch = import_find(value, "route")};
+        if ((target == 0 || (target == 1 && route.route_patch != NULL)) &&
             import_choice(import, import_find(patch, "operation"), "MERGE") == 0) {
-            vec_append(callers, &caller);
+            vec_append(callers, target == 0 ? &cluster : &route);
         }
     }
 }
@@ -273,6 +368,23 @@ static void find_callers(struct import *import, const struct yaml_node *document
     }
 }
 
+/* Descends only into known sections. Elsewhere, as in `mirror: {host: ...}`, a name is the only
+ * trace of a setting that was not imported. */
+static void ignore_names(struct import *import, const struct yaml_node *tree)
+{
+    static const char sections[] = "spec|http|tcp|route|subsets|trafficPolicy|portLevelSettings|"
+                                   "configPatches|patch|value";
+    import_ignore(import, tree,
+                  "apiVersion|kind|metadata|status|name|host|hosts|gateways|match|destination|"
+                  "weight|labels|tls|exportTo|workloadSelector");
+    for (uint32_t i = 0; i < tree->count; i++) {
+        const char *key = tree->kind == YAML_MAPPING ? tree->keys[i]->text : NULL;
+        if (key == NULL || cell_is_among(sections, key, strlen(key))) {
+            ignore_names(import, tree->items[i]);
+        }
+    }
+}
+
 void istio_read(struct import *import, const struct yaml_node *documents)
 {
     struct vec callers;
@@ -285,13 +397,12 @@ void istio_read(struct import *import, const struct yaml_node *documents)
         put_defaults(client);
         put_route(import, client, caller->route);
         put_rule(import, client, caller);
-        if (caller->patch != NULL) {
-            proxy_put_cluster(import, client, caller->patch);
+        put_route_patch(import, client, caller->route_patch);
+        put_delay(import, caller->route, callers.count == 1);
+        if (caller->cluster_patch != NULL) {
+            proxy_put_cluster(import, client, caller->cluster_patch);
         }
     }
-    import_ignore_below(
-        import, documents,
-        "apiVersion|kind|metadata|status|name|host|hosts|gateways|match|destination|"
-        "weight|labels|tls|exportTo|workloadSelector");
+    ignore_names(import, documents);
     vec_release(&callers);
 }

@@ -93,6 +93,14 @@ void proxy_put_backoff(struct import *import, struct outline *retry, const struc
     }
 }
 
+void proxy_put_retries(struct import *import, struct outline *retry, const struct yaml_node *policy)
+{
+    const struct yaml_node *backoff = import_mapping(import, policy, "retry_back_off");
+    proxy_put_attempts(import, retry, import_find(policy, "num_retries"));
+    proxy_put_backoff(import, retry, import_find(backoff, "base_interval"));
+    import_copy(import, retry, "maxBackoff", import_find(backoff, "max_interval"), IMPORT_DURATION);
+}
+
 void proxy_put_limit(struct import *import, struct outline *client, const char *key,
                      const struct yaml_node *node)
 {

@@ -16,6 +16,9 @@ void proxy_put_conditions(struct import *import, struct outline *retry,
                           const struct yaml_node *words, const struct yaml_node *codes);
 /* Sets the initial backoff, and Envoy's default maximum for it. */
 void proxy_put_backoff(struct import *import, struct outline *retry, const struct yaml_node *base);
+/* Converts the number of retries and the backoff of an Envoy retry_policy. */
+void proxy_put_retries(struct import *import, struct outline *retry,
+                       const struct yaml_node *policy);
 /* Sets one of the client's 'limits'. */
 void proxy_put_limit(struct import *import, struct outline *client, const char *key,
                      const struct yaml_node *node);
