@@ -6,10 +6,12 @@ description: >
   Does the HTTP service need a sync for each write? Yes. With synchronous=normal, a power loss discards
   acknowledged writes. The client uses TLS, whose random numbers come from the seed.
 labels: {class: durability, tier: server}
+system:
+  groups:
+    app: {options: {environment: {URL: "https://web-1:8443"}}}
 checks:
   - always: {invariant: no-lost-acked-write}
 sweep:
-  url=system.groups.app.options.environment.URL: ["https://web-1:8443"]
   synchronous=system.groups.web.options.environment.SYNCHRONOUS: [normal, full]
 expect: {violated: [no-lost-acked-write], cells: [synchronous=normal]}
 seeds: 1..10

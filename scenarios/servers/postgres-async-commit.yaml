@@ -8,12 +8,14 @@ description: >
   of 7 with synchronous_commit=on.
 labels: {class: durability, tier: server}
 time: {limit: 1200ms}
+system:
+  groups:
+    db: {nodes: 1}
 load:
   app: {rate: 100/s, workload: {recordCount: 1000, requestDistribution: uniform}}
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, at: 750ms, duration: 100ms}
 sweep:
-  system.groups.db.nodes: [1]
   system.groups.db.options.environment.synchronous_commit: ["off", "on"]
 expect: {violated: [no-lost-acked-write], cells: [synchronous_commit=off]}
 seeds: 1..10

@@ -9,6 +9,9 @@ description: >
   lost in 5 of 5 runs with ANY 1, and in 0 of 5 with ANY 2.
 labels: {class: replication, tier: server}
 time: {limit: 7s}
+system:
+  groups:
+    db: {nodes: 3}
 load:
   app: {rate: 15/s, workload: {recordCount: 1000, requestDistribution: uniform}}
 faults:
@@ -18,7 +21,6 @@ faults:
   # The new primary has too few standbys for synchronous commits.
   - {name: stop-waiting, kind: AppChaos, signal: stop-waiting, selector: {node: db-2}, at: 1900ms}
 sweep:
-  system.groups.db.nodes: [3]
   standbys=system.groups.db.options.environment.synchronous_standby_names: [ANY 1 (*), ANY 2 (*)]
 expect: {violated: [no-lost-acked-write], cells: [ANY 1]}
 seeds: 1..10

@@ -9,6 +9,9 @@ description: >
   were lost in 10 of 10 runs with data_sync_retry=on, and in 0 of 10 with the default.
 labels: {class: durability, tier: server}
 time: {limit: 3s}
+system:
+  groups:
+    db: {nodes: 1}
 load:
   app: {rate: 40/s, duration: 1s}
 faults:
@@ -19,7 +22,6 @@ faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, at: 2500ms, duration: 100ms}
 accept: [failed-command: first-checkpoint]
 sweep:
-  system.groups.db.nodes: [1]
   system.groups.db.options.environment.data_sync_retry: ["on", "off"]
 expect: {violated: [no-lost-acked-write], cells: [data_sync_retry=on]}
 seeds: 1..10

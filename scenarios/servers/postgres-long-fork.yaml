@@ -9,6 +9,10 @@ description: >
   8 of 10 runs, and in 0 of 10 with all reads on the primary.
 labels: {class: consistency, tier: server}
 time: {limit: 3s}
+system:
+  groups:
+    db: {options: {environment: {default_transaction_isolation: repeatable read, synchronous_standby_names: "*"}}}
+    app: {options: {copies: 5}}
 load:
   app:
     rate: 25/s
@@ -25,9 +29,6 @@ faults:
 checks:
   - always: {consistency: snapshot-isolation}
 sweep:
-  system.groups.app.options.copies: [5]
-  isolation=system.groups.db.options.environment.default_transaction_isolation: [repeatable read]
-  standbys=system.groups.db.options.environment.synchronous_standby_names: ["*"]
   reads=system.groups.app.options.environment.READS: [both, primary]
 expect: {violated: [snapshot-isolation], cells: [reads=both]}
 seeds: 1..10

@@ -8,6 +8,10 @@ description: >
   Write skew occurred in 6 of 6 runs at REPEATABLE READ, and in 0 of 5 at SERIALIZABLE.
 labels: {class: consistency, tier: server}
 time: {limit: 2s}
+system:
+  groups:
+    db: {nodes: 1}
+    app: {options: {copies: 3}}
 load:
   app: {rate: 150/s, arrivals: poisson, workload: {type: list-append, recordCount: 4, requestDistribution: uniform, minSteps: 2, updateProportion: 40%}}
 faults: []
@@ -15,8 +19,6 @@ checks:
   - always: {consistency: snapshot-isolation}
   - always: {consistency: serializable}
 sweep:
-  system.groups.db.nodes: [1]
-  system.groups.app.options.copies: [3]
   isolation=system.groups.db.options.environment.default_transaction_isolation: [repeatable read, serializable]
 expect: {violated: [serializable], cells: [repeatable read]}
 seeds: 1..10

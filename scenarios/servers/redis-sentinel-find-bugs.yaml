@@ -13,9 +13,10 @@ faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100}}
 # The safest settings. With the recipe's, most runs lose writes: see redis-sentinel-partition and redis-sentinel-empty-primary.
-sweep:
-  appendonly=system.groups.redis.options.environment.APPENDONLY: ["yes"]
-  wait=system.groups.app.options.environment.WAIT: [2]
+system:
+  groups:
+    redis: {options: {environment: {APPENDONLY: "yes"}}}
+    app: {options: {environment: {WAIT: 2}}}
 knownDefects:
   - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.0, reason: see redis-torn-log}
 thresholds:

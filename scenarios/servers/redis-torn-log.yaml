@@ -10,12 +10,14 @@ description: >
   at the same moment, Redis starts.
 labels: {class: durability, tier: server}
 time: {limit: 3s}
+system:
+  groups:
+    redis: {options: {environment: {APPENDONLY: "yes"}}}
+    app: {options: {environment: {WAIT: 2}}}  # so that a failover loses no acknowledged write
 faults:
   - {name: outage, kind: NodeChaos, action: power-loss, when: {fsync: "*.incr.aof", again: true, selector: {node: redis-1}},
      selector: {as: event}, between: [500ms, 2s], duration: 1ms}
 sweep:
-  appendonly=system.groups.redis.options.environment.APPENDONLY: ["yes"]
-  wait=system.groups.app.options.environment.WAIT: [2]  # so that a failover loses no acknowledged write
   faults.outage.action: [power-loss, kill]
 thresholds:
   success: ["rate > 5%"]

@@ -14,6 +14,7 @@
 #include "sim/input/about.h"
 #include "sim/input/scenario_private.h"
 #include "sim/input/table/access_log.h"
+#include "sim/input/base_groups.h"
 #include "sim/input/base_paths.h"
 #include "sim/input/edit.h"
 #include "sim/input/expand.h"
@@ -125,7 +126,8 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
                              folder_of(arena, yaml_find(scenario->own, "extends")->text), arena);
     base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);
     scenario->base = version_fill_base(&version, base, arena);
-    return yaml_overlay(arena, below != own ? scenario->base : base, tree, &expand_restart);
+    base = below != own ? scenario->base : base;
+    return yaml_overlay(arena, base, base_groups_merge(base, tree, arena, diag), &expand_restart);
 }
 
 /* ------------------------------------------------------------------------------- axes, seeds */

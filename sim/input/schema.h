@@ -68,6 +68,7 @@ struct schema_key {
     bool is_inherited;       /* what is not written comes from elsewhere, not from defaults */
     bool is_overlay;         /* laid over something else when it is built: never filled */
     bool has_pairs;          /* of a list of texts: the item {a: b} is the text "a: b" */
+    bool merges_by_name;     /* of a list of objects: base_groups.h describes its other forms */
     bool is_usual;           /* of the whole file: most scenarios have it */
     const char *description; /* one sentence and no full stop */
     const char *example;

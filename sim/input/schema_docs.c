@@ -668,6 +668,26 @@ static void add_list_schema(struct text *out, const struct schema_key *key)
     text_add(out, "}");
 }
 
+/* A complete list, or changes to the list of the base scenario, as a mapping or a list. */
+static void add_merged_list_schema(struct text *out, const struct schema_key *key)
+{
+    static const char *const openings[] = {
+        "{\"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]",
+        "{\"type\": \"array\", \"contains\": {\"not\": {\"required\": [\"model\"]}}, "
+        "\"items\": {\"type\": \"object\", \"required\": [\"name\"]"};
+    text_add(out, "{\"anyOf\": [");
+    add_list_schema(out, key);
+    for (uint32_t form = 0; form < ARRAY_COUNT(openings); form++) {
+        text_printf(out, ", %s, \"propertyNames\": {\"enum\": [", openings[form]);
+        for (uint32_t index = 0; index < key->object->key_count; index++) {
+            text_add(out, index == 0 ? "" : ", ");
+            text_add_json(out, key->object->keys[index].name);
+        }
+        text_add(out, "]}}}");
+    }
+    text_add(out, "]}");
+}
+
 static void add_value_schema(struct text *out, const struct schema_key *key)
 {
     switch (key->form) {
@@ -683,7 +703,7 @@ static void add_value_schema(struct text *out, const struct schema_key *key)
         text_add(out, "]}");
         return;
     case SCHEMA_LIST:
-        add_list_schema(out, key);
+        (key->merges_by_name ? add_merged_list_schema : add_list_schema)(out, key);
         return;
     case SCHEMA_ONE_OR_MANY:
         text_add(out, "{\"anyOf\": [");

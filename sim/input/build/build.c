@@ -81,11 +81,13 @@ static const struct schema_key root_keys[] = {
      .example = "2"},
     {.name = "extends",
      .type = SCHEMA_TEXT,
-     .description = "Path of a base scenario to inherit from, relative to this scenario file. The "
-                    "base scenario supplies every setting that the extending scenario omits. A "
-                    "list in the extending scenario replaces the corresponding list of the base "
-                    "scenario. Paths of latency samples and access logs in the base scenario are "
-                    "relative to the base scenario's own file",
+     .description =
+         "Path of a base scenario to inherit from, relative to this scenario file. The "
+         "base scenario supplies every setting that the extending scenario omits. A "
+         "list in the extending scenario replaces the corresponding list of the base "
+         "scenario. 'system.groups' merges by name instead if it is a mapping, or if one of its "
+         "groups lacks 'model'. Paths of latency samples and access logs in the base scenario are "
+         "relative to the base scenario's own file",
      .example = "base.yaml"},
     {.name = "name",
      .is_usual = true,

@@ -339,8 +339,11 @@ static const struct schema_key system_keys[] = {
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,
-     .description = "Groups of nodes that run different software. Use 'groups' instead of 'model'. "
-                    "Nodes are named after their group: store-1, store-2, and so on"},
+     .merges_by_name = true,
+     .description =
+         "Groups of nodes that run different software. Use 'groups' instead of 'model'. "
+         "Nodes are named after their group: store-1, store-2, and so on. With 'extends', write a "
+         "mapping such as '{db: {nodes: 5}}' to change groups of the base scenario by name"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,

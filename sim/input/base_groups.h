@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Merges the groups of a scenario with those of its base, by name.
+ *
+ * A list in which every group has `model` replaces the base's list, like any other list. Two forms
+ * merge: a mapping from names to groups, and a list in which some group lacks `model`. Neither is
+ * valid without a base. In these forms:
+ *
+ *   - A group without `model` changes the base's group. Mappings merge, other values replace, and
+ *     `null` removes a key.
+ *   - A group with `model` is complete. It replaces the base's group, or follows the base's groups.
+ *   - `NAME: null` removes the group. */
+#ifndef SQUALL_INPUT_BASE_GROUPS_H
+#define SQUALL_INPUT_BASE_GROUPS_H
+
+#include "sim/input/yaml.h"
+
+/* Returns `tree` with the complete list in `system.groups`. A group that cannot be merged is
+ * reported and left out. */
+const struct yaml_node *base_groups_merge(const struct yaml_node *base,
+                                          const struct yaml_node *tree, struct arena *arena,
+                                          struct diag *diag);
+
+#endif
