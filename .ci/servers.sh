@@ -1,7 +1,9 @@
 #!/bin/sh
 # Provides the servers of scenarios/servers/ without starting or enabling a service.
 # Debian's server packages are unpacked into DIRECTORY, not installed. Their programs are linked in DIRECTORY/bin.
-#   servers.sh DIRECTORY [redis]     with `redis`, only that server
+#   servers.sh DIRECTORY          the servers that CI runs
+#   servers.sh DIRECTORY redis    only Redis
+#   servers.sh DIRECTORY all      also the heavy servers, which only `make soak` runs
 set -eu
 deps=$(cd "$(dirname "$0")" && pwd)/deps.sh
 mkdir -p "$1/bin"
@@ -13,7 +15,7 @@ cd "$1"
 [ "${2:-}" != redis ] || exit 0
 
 # None of these packages has a daemon.
-"$deps" etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata \
+"$deps" etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata curl iproute2 lsof net-tools \
     python3 python3-redis python3-psycopg2 python3-kazoo \
     python3-cdiff python3-click python3-dateutil python3-etcd python3-pkg-resources python3-prettytable python3-psutil python3-yaml
 
@@ -37,9 +39,17 @@ unpack()
 }
 
 postgresql=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
-for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server patroni; do
+for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server patroni nginx; do
     unpack "$package"
 done
+if [ "${2:-}" = all ]; then
+    "$deps" gawk procps psmisc socat python3-pymysql python3-pymongo python3-pika
+    erlang=$(apt-cache depends --recurse --important rabbitmq-server | grep '^erlang-' | sort -u)
+    for package in mariadb-server-core mariadb-server mariadb-client-core mariadb-client galera-4 rsync \
+        $erlang rabbitmq-server prometheus-alertmanager corosync; do
+        unpack "$package"
+    done
+fi
 for program in root/usr/bin/* root/usr/sbin/* root/usr/lib/postgresql/*/bin/*; do
     [ ! -f "$program" ] || ln -sf "../$program" bin/
 done
@@ -55,11 +65,31 @@ END
     chmod +x bin/patroni
 fi
 
-# Two scenarios need an etcd that is older than Debian's.
-if [ ! -e bin/etcd-3.4.16 ]; then
-    if command -v micromamba >/dev/null && micromamba create -y -q -p "$PWD/conda" -c conda-forge etcd=3.4.16 >conda.log 2>&1; then
-        ln -sf ../conda/bin/etcd bin/etcd-3.4.16
+# The unpacked Erlang must be told where it is.
+if [ -e root/usr/lib/erlang/bin/erl ]; then
+    sed -i "s|ROOTDIR=\"*/.*usr/lib/erlang\"*$|ROOTDIR='$PWD/root/usr/lib/erlang'|" root/usr/lib/erlang/bin/erl root/usr/lib/erlang/erts-*/bin/erl
+fi
+# Debian's wrappers of RabbitMQ's scripts work only for the users root and rabbitmq.
+for program in /usr/lib/rabbitmq/lib/*/sbin/* root/usr/lib/rabbitmq/lib/*/sbin/*; do
+    [ ! -f "$program" ] || ln -sfr "$program" bin/
+done
+
+# from_conda ENVIRONMENT PACKAGE PROGRAM [LINK]: PROGRAM is a path in the environment.
+from_conda()
+{
+    link=bin/${4:-${3##*/}}
+    [ ! -e "$link" ] || return 0
+    if [ -e "$1/$3" ] || { command -v micromamba >/dev/null && micromamba create -y -q -p "$PWD/$1" -c conda-forge "$2" >"$1.log" 2>&1; }; then
+        ln -sf "../$1/$3" "$link"
     else
-        echo 'etcd 3.4.16 is unavailable: it needs micromamba and conda-forge'
+        echo "$2 is unavailable: it needs micromamba and conda-forge"
     fi
+}
+
+# Two scenarios need an etcd that is older than Debian's.
+from_conda conda etcd=3.4.16 bin/etcd etcd-3.4.16
+from_conda conda-consul consul bin/consul
+if [ "${2:-}" = all ]; then
+    from_conda conda-mongodb mongodb=8 bin/mongod
+    from_conda conda-dotnet dotnet lib/dotnet/dotnet
 fi
