@@ -140,6 +140,7 @@ const char *answer_action_noun(const char *action)
         {"duplicate", "message duplication"},
         {"bandwidth", "bandwidth limit"},
         {"reset", "connection reset"},
+        {"idle-drop", "idle connection drop"},
         {"latency", "disk latency"},
         {"fault", "disk error"},
         {"shortWrite", "short write"},

@@ -186,6 +186,9 @@ static const char *excuse(struct judging *judging, const struct effect *effect)
     if (effect->reach < FAULT_BEGAN) {
         return NULL;
     }
+    if (effect->reach == FAULT_KEPT_ALIVE) {
+        return "dropped nothing, because TCP keepalive probes kept the idle connections open";
+    }
     if (!asks_for_change(fault)) {
         return "is configured to change nothing";
     }
@@ -232,6 +235,15 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
     if (fault->kind == SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_STOP &&
         fault->clock_drift_ppm == 0 && !fault->jumps_monotonic) {
         return "no node read the wall-clock time while the fault shifted it";
+    }
+    if (fault->packet_bytes_min > 0) {
+        return arena_printf(arena, "no packet of at least %lld bytes was sent on its links%s",
+                            (long long)fault->packet_bytes_min,
+                            fault->port_count > 0 ? " and ports" : "");
+    }
+    if (fault->port_count > 0) {
+        return fault->action == SPEC_ACTION_RESET ? "its links had no open connection to its ports"
+                                                  : "no traffic on its links used its ports";
     }
     return wording_of(fault).no_items;
 }
@@ -290,6 +302,7 @@ static const char *reason(struct judging *judging, const struct effect *effect)
         return "its nodes served no request and exchanged no message; select other nodes";
     case FAULT_BEGAN:
     case FAULT_FOUND_FILE:
+    case FAULT_KEPT_ALIVE:
         return effect->passed == 0 ? lonely(judging, effect) : powerless(judging, fault);
     }
     UNREACHABLE();
@@ -313,6 +326,8 @@ static const char *gap_of(const struct effect *effect)
     case FAULT_BEGAN:
     case FAULT_FOUND_FILE:
         return effect->passed == 0 ? "nothing-exposed" : "nothing-changed";
+    case FAULT_KEPT_ALIVE:
+        return "kept-alive";
     }
     UNREACHABLE();
 }

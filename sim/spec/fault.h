@@ -106,6 +106,11 @@ enum spec_direction {
     SPEC_DIRECTION_FROM, /* only from the target to the selected nodes */
 };
 
+struct spec_port_range {
+    uint16_t first;
+    uint16_t last;
+};
+
 /* Loss in bursts, by Gilbert and Elliott: a link is good or bad. Probabilities out of 2^32 for each
  * message, as those of `loss gemodel` of tc-netem(8). */
 struct spec_bursts {
@@ -155,6 +160,7 @@ enum fault_reach {
     FAULT_BEGAN,
     FAULT_FOUND_FILE,   /* IOChaos: a matching file existed or was requested */
     FAULT_UNUSED_NODES, /* NodeChaos: its nodes neither sent nor received anything in the run */
+    FAULT_KEPT_ALIVE,   /* IDLE_DROP: only keepalive probes kept a connection from being idle */
     FAULT_REACH_COUNT
 };
 
@@ -186,6 +192,8 @@ struct spec_fault {
     bool targets_clients; /* links between selected nodes and clients are affected too */
     enum spec_direction direction;
     enum spec_shape shape; /* PARTITION */
+    uint32_t port_count;   /* 0: the network fault affects all traffic */
+    const struct spec_port_range *ports;
     /* Schedule: once at `at_ns`, once after an event in [from, until), or as a renewal process in
      * [from, until): wait `every`, inject, stay active for `duration`, and repeat. */
     bool has_at;

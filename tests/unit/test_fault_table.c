@@ -53,6 +53,7 @@ static void check_row(const struct fault_row *row)
 {
     const bool needs_programs = row->action == SPEC_ACTION_UPGRADE ||
                                 row->action == SPEC_ACTION_DOWNGRADE ||
+                                row->action == SPEC_ACTION_IDLE_DROP ||
                                 row->action == SPEC_ACTION_STALL;
     struct text text;
     text_init(&text);
@@ -62,7 +63,7 @@ static void check_row(const struct fault_row *row)
                 needs_programs ? "process, options: {upgrade: [new]}" : "raft",
                 kinds[row->kind].name, row->word);
     const bool is_instant = spec_is_restart(row->action) || row->action == SPEC_ACTION_RESET;
-    text_add(&text, is_instant ? "" : ", duration: 1s");
+    text_add(&text, is_instant ? "" : ", duration: 1h");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);
     text_add(&text, "}\n");
     struct arena arena;

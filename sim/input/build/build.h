@@ -118,6 +118,8 @@ void build_victims(struct build *build, struct view fault, struct view view,
 /* What a fault does to packets, and `delay`, which disks have as well. */
 void build_packets(struct build *build, struct view view, struct spec_fault *fault);
 void build_delayed(struct build *build, struct view view, struct spec_fault *fault);
+/* Reads `ports`, and checks that the nodes have the sockets that the network fault needs. */
+void build_ports(struct build *build, struct view view, struct spec_fault *fault);
 /* The faults that `swarm` adds: how many, and into this array. */
 uint32_t build_swarm_size(const struct build *build);
 void build_swarm(struct build *build, struct spec_fault *faults);

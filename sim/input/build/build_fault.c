@@ -449,12 +449,14 @@ static void read_network(struct build *build, struct view view, struct spec_faul
             build, view, "duration", MISTAKE_ENDLESS_FAULT,
             "a clog that never ends is a partition: write a duration, or 'action: partition'");
     }
-    const bool is_both =
-        fault->action == SPEC_ACTION_PARTITION || fault->action == SPEC_ACTION_RESET;
+    const bool is_both = fault->action == SPEC_ACTION_PARTITION ||
+                         fault->action == SPEC_ACTION_RESET ||
+                         fault->action == SPEC_ACTION_IDLE_DROP;
     const enum spec_direction usual = is_both ? SPEC_DIRECTION_BOTH : SPEC_DIRECTION_TO;
     fault->direction = (enum spec_direction)view_number(view, "direction", usual);
     fault->bandwidth = view_number(view_at(view, "bandwidth"), "rate", 0);
     build_packets(build, view, fault);
+    build_ports(build, view, fault);
     check_sides(build, view, fault);
 }
 

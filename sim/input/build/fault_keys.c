@@ -120,6 +120,14 @@ static const struct schema_key fault_keys[] = {
      .description = "Whether the network fault also affects the links between nodes and clients "
                     "(NetworkChaos). Default: false",
      .example = "true"},
+    {.name = "ports",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Ports and ranges of ports to which a network fault is limited (NetworkChaos "
+                    "with real programs). A TCP connection matches by its listening port, in both "
+                    "directions. A UDP datagram matches by its source or destination port. "
+                    "Default: all traffic",
+     .example = "[2380, 7000-7010]"},
     {.name = "at",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,

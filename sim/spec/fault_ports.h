@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The ports of network faults and of real programs. */
+#ifndef SQUALL_SPEC_FAULT_PORTS_H
+#define SQUALL_SPEC_FAULT_PORTS_H
+
+#include "sim/spec/program.h"
+
+#define SPEC_REDIS_PORT 6379
+#define SPEC_ETCD_PORT  2379
+
+/* True if the key `ports` is absent or includes the port. Port 0 means that there is no port. */
+static inline bool spec_fault_has_port(const struct spec_fault *fault, uint16_t port)
+{
+    for (uint32_t i = 0; i < fault->port_count; i++) {
+        if (fault->ports[i].first <= port && port <= fault->ports[i].last) {
+            return true;
+        }
+    }
+    return fault->port_count == 0;
+}
+
+/* True if the nodes of the group communicate over sockets. Maelstrom nodes use pipes. */
+static inline bool spec_has_sockets(const struct spec_group *group)
+{
+    return spec_runs_programs(group) &&
+           strcmp(spec_program_option(group, "protocol").text, "maelstrom") != 0;
+}
+
+/* The port that simulated clients connect to; 0: their requests use no port. */
+static inline uint16_t spec_client_port(const struct spec_group *group)
+{
+    const char *protocol = spec_program_option(group, "protocol").text;
+    const uint16_t port = (uint16_t)spec_program_option(group, "port").number;
+    const uint16_t usual = strcmp(protocol, "redis") == 0  ? SPEC_REDIS_PORT
+                           : strcmp(protocol, "etcd") == 0 ? SPEC_ETCD_PORT
+                                                           : 0;
+    return port != 0 && usual != 0 ? port : usual;
+}
+
+#endif
