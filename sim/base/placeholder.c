@@ -4,16 +4,16 @@
 #include "sim/base/placeholder.h"
 
 #include "sim/base/base.h"
+#include "sim/base/node_address.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#define FIRST_ADDRESS 0x0a000001 /* address of the first node: 10.0.0.1 */
-#define WORD_SIZE     128
-#define SPACES        " \t\r\n"
-#define LETTERS       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define WORD_SIZE 128
+#define SPACES    " \t\r\n"
+#define LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /* The kinds before KIND_SIZE are properties of one node, which a pattern may use too. */
 enum kind { KIND_NAME, KIND_INDEX, KIND_ADDRESS, KIND_SIZE, KIND_NODES, KIND_OTHERS, KIND_COUNT };
@@ -68,10 +68,30 @@ static enum kind kind_of(const char *word)
     return (enum kind)kind;
 }
 
+static struct placeholder_node state_of(const struct placeholder_scope *scope,
+                                        const struct placeholder_group *group, uint32_t member)
+{
+    const uint32_t node = group->first + member;
+    return scope->nodes != NULL
+               ? scope->nodes[node]
+               : (struct placeholder_node){node_address(node, 0),
+                                           member < group->count - group->spare_count};
+}
+
+static uint32_t count_members(const struct placeholder_scope *scope,
+                              const struct placeholder_group *group)
+{
+    uint32_t count = 0;
+    for (uint32_t member = 0; member < group->count; member++) {
+        count += state_of(scope, group, member).is_member ? 1 : 0;
+    }
+    return count;
+}
+
 static void add_property(const struct expansion *expansion, enum kind kind,
                          const struct placeholder_group *group, uint32_t member)
 {
-    const uint32_t address = FIRST_ADDRESS + group->first + member;
+    const uint32_t address = state_of(expansion->scope, group, member).address;
     ASSERT(kind < KIND_SIZE);
     if (kind == KIND_ADDRESS) {
         text_printf(expansion->out, "%" PRIu32 ".%" PRIu32 ".%" PRIu32 ".%" PRIu32, address >> 24,
@@ -123,11 +143,11 @@ static void add_placeholder(const struct expansion *expansion, const struct plac
         return;
     }
     if (parsed->kind == KIND_SIZE) {
-        text_printf(expansion->out, "%" PRIu32, group->count);
+        text_printf(expansion->out, "%" PRIu32, count_members(scope, group));
         return;
     }
     for (uint32_t member = 0; member < group->count; member++) {
-        if (skips_self && member == scope->member) {
+        if ((skips_self && member == scope->member) || !state_of(scope, group, member).is_member) {
             continue;
         }
         if (!is_first) {

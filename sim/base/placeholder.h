@@ -12,6 +12,13 @@ struct placeholder_group {
     const char *name;
     uint32_t first; /* the index of its first node in the system */
     uint32_t count;
+    uint32_t spare_count; /* its last nodes, which are not members at first */
+};
+
+/* The state of a node that can change during a run. */
+struct placeholder_node {
+    uint32_t address;
+    bool is_member;
 };
 
 /* The system, and the node for which a text is expanded. */
@@ -19,7 +26,8 @@ struct placeholder_scope {
     const struct placeholder_group *groups;
     uint32_t group_count;
     uint32_t group;
-    uint32_t member; /* position in the group, from 0 */
+    uint32_t member;                      /* position in the group, from 0 */
+    const struct placeholder_node *nodes; /* all of the system; NULL: as they are at first */
 };
 
 /* What placeholder_expand found. The messages describe the first case, and are "" without one. */

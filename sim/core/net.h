@@ -47,6 +47,7 @@ struct packet {
     enum sq_priority priority;  /* REQUEST */
     uint32_t slot;              /* REQUEST, REPLY: which stub of the caller (group called) */
     uint32_t channel; /* REQUEST: the connection of the caller, from 1; 0: those are not made */
+    uint32_t address; /* NET_SLOT_KERNEL: the IPv4 destination; 0: any address of `to` */
     struct sq_reply_to reply_to;
     uint64_t number;   /* of the record of its sending (sim/core/trace.h); 0: it was not sent */
     uint64_t sequence; /* from here on: of sim/core/tcp.c, which sets them */

@@ -167,8 +167,15 @@ static bool is_stopped(const struct fault_set *set, const struct node *node)
     return is_stopped;
 }
 
+/* Call before the process ends. An overlapping fault without `newAddress` does not undo it. */
+static void plan_address(const struct fault_process *process, struct node *node)
+{
+    node->needs_new_address |= process->fault->has_new_address != 0;
+}
+
 void strike_kill(struct fault_process *process, struct node *node)
 {
+    plan_address(process, node);
     fault_pass(process, node->state != NODE_DOWN);
     if (process->fault->grace_ns > 0) {
         operator_stop(node, process->fault);
@@ -184,6 +191,7 @@ void revert_kill(struct fault_process *process, struct node *node)
 
 void strike_restart(struct fault_process *process, struct node *node)
 {
+    plan_address(process, node);
     fault_pass(process, true);
     if (process->fault->grace_ns > 0) {
         operator_stop(node, process->fault);
@@ -266,6 +274,7 @@ void revert_suspend(struct fault_process *process, struct node *node)
 void strike_power_loss(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
+    plan_address(process, node);
     power_off(node, false, process->fault->survival, process->state);
     /* An injection counts once, however many disks it affects. */
     const uint64_t injection = process->count->began + 1;
@@ -288,6 +297,7 @@ const struct power_count *fault_power_counts(const struct fault_set *set)
 void strike_wipe(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
+    plan_address(process, node);
     power_off(node, true, SPEC_SURVIVAL_DRAWN, 0);
 }
 

@@ -111,12 +111,13 @@ struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag)
     return shared == NULL ? NULL : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag});
 }
 
-static struct packet *packet_to(const struct node *node, sq_node to,
+static struct packet *packet_to(const struct node *node, struct kernel_peer to,
                                 const struct sq_buffer parts[2])
 {
     struct packet *packet = packet_new(node->world->net, parts[0].size + parts[1].size);
     packet->from = node->index;
-    packet->to = to;
+    packet->to = to.node;
+    packet->address = to.address;
     packet->kind = PACKET_MESSAGE;
     packet->slot = NET_SLOT_KERNEL;
     memcpy(packet->data, parts[0].data, parts[0].size);
@@ -126,10 +127,11 @@ static struct packet *packet_to(const struct node *node, sq_node to,
     return packet;
 }
 
-void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2])
+void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
+                 const struct sq_buffer parts[2])
 {
     struct node *node = node_of(env);
-    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
+    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to.node, 0);
     struct packet *packet = packet_to(node, to, parts);
     if (used == NULL) {
         net_send(node->world->net, packet);
@@ -141,10 +143,11 @@ void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct s
     }
 }
 
-void kernel_send_datagram(struct sq_env *env, sq_node to, const struct sq_buffer parts[2])
+void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
+                          const struct sq_buffer parts[2])
 {
     const struct node *node = node_of(env);
-    ASSERT(to < node->world->node_count && to != node->index);
+    ASSERT(to.node < node->world->node_count && to.node != node->index);
     net_send_datagram(node->world->net, packet_to(node, to, parts));
 }
 
@@ -154,7 +157,7 @@ void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer
     const uint8_t kind = KERNEL_UNREACHABLE;
     const size_t size = message.size < KERNEL_RETURNED_MAX ? message.size : KERNEL_RETURNED_MAX;
     if (size > 0 && bytes[0] == KERNEL_UNICAST) {
-        kernel_send_datagram(env, sender,
+        kernel_send_datagram(env, (struct kernel_peer){.node = sender},
                              (const struct sq_buffer[]){{&kind, 1}, {bytes + 1, size - 1}});
     }
 }

@@ -23,6 +23,12 @@ enum kernel_datagram {
 
 #define KERNEL_RETURNED_MAX 548 /* bytes of a datagram that an ICMP error quotes (RFC 1812) */
 
+/* The receiver of a message. The message is lost if the node no longer has the address. */
+struct kernel_peer {
+    sq_node node;
+    uint32_t address; /* IPv4, in host order; 0: the node's current one */
+};
+
 /* A callback that returns true has left work for the process, and `wake` follows in turn with the
  * node's other input. */
 struct kernel_ops {
@@ -59,10 +65,12 @@ void *kernel_memory(struct sq_env *env, size_t size);
  * in on_broken. NULL: the link carries datagrams. The functions below accept NULL. */
 struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag);
 /* Sends a message to the stack of another node. Without a connection it is not retransmitted. */
-void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2]);
+void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
+                 const struct sq_buffer parts[2]);
 /* Sends a datagram, which the network may lose or duplicate whatever the link's transport. A host
  * that has power but no process returns a KERNEL_UNICAST. */
-void kernel_send_datagram(struct sq_env *env, sq_node to, const struct sq_buffer parts[2]);
+void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
+                          const struct sq_buffer parts[2]);
 /* Returns a message to its sender as KERNEL_UNREACHABLE, if it is a KERNEL_UNICAST. */
 void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer message);
 /* Gives up the connection. Unacknowledged messages are still retransmitted. */

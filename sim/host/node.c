@@ -543,10 +543,17 @@ static bool is_for_kernel(const struct packet *packet)
     return packet->kind == PACKET_MESSAGE && packet->slot == NET_SLOT_KERNEL;
 }
 
+/* True if no host has the packet's destination address any more. */
+static bool is_for_old_address(const struct node *node, const struct packet *packet)
+{
+    return (node->state == NODE_DOWN && node->needs_new_address) ||
+           (packet->address != 0 && packet->address != node_latest_address(node));
+}
+
 enum net_port node_port(const struct node *node, const struct packet *packet)
 {
     const bool is_awaited = packet->kind >= PACKET_REPLY && node->state == NODE_BOOTING;
-    if (node->host->is_off || node->host->is_suspended) {
+    if (node->host->is_off || node->host->is_suspended || is_for_old_address(node, packet)) {
         return NET_PORT_OFF;
     }
     if (is_for_kernel(packet) && node->kernel.ops == NULL) {

@@ -7,6 +7,7 @@
 #ifndef SQUALL_SIM_NODE_H
 #define SQUALL_SIM_NODE_H
 
+#include "sim/base/node_address.h"
 #include "sim/base/signature.h"
 #include "sim/base/text.h"
 #include "sim/core/net.h"
@@ -26,6 +27,15 @@ enum node_state {
     NODE_DOWN,    /* crashed, or host off */
     NODE_BOOTING, /* boot has not returned */
     NODE_UP,
+};
+
+/* A node's place in its group's cluster (sim/host/membership.h). */
+enum node_membership {
+    NODE_MEMBER,
+    NODE_JOINING, /* it has been started, and has not been ready yet */
+    NODE_LEAVING, /* the command of its leave is running, or its program is stopping */
+    NODE_SPARE,   /* it has never been started */
+    NODE_LEFT,
 };
 
 enum item_kind {
@@ -61,10 +71,10 @@ struct task {
     struct task *next_ready;
     bool is_ready;
     bool is_parked;
-    bool is_resting;    /* it has nothing to do, and no stack */
-    bool rests;         /* when its entry returns (sq_fiber_ops.rest) */
-    bool has_permit;    /* an unpark came before the park */
-    sched_handle wait;  /* event that will wake it, 0 = none */
+    bool is_resting;   /* it has nothing to do, and no stack */
+    bool rests;        /* when its entry returns (sq_fiber_ops.rest) */
+    bool has_permit;   /* an unpark came before the park */
+    sched_handle wait; /* event that will wake it, 0 = none */
     void (*entry)(struct sq_env *env, void *argument);
     void *argument;
     enum sq_priority priority; /* of the request that it works for, and so of its calls */
@@ -123,7 +133,7 @@ struct node {
     uint32_t inbox_count;
     struct item *inbox_first;
     struct item *inbox_last;
-    struct item *current; /* on the main fiber, or waiting for the processor */
+    struct item *current;    /* on the main fiber, or waiting for the processor */
     const char *last_signal; /* the name of the latest signal that it handled in this run */
     struct task *main;
     struct task *running;
@@ -147,9 +157,10 @@ struct node {
     const struct sq_model *model; /* of the group, which may be gone when the last process ends */
     uint32_t group_index;
     bool has_heap;
-    bool has_left; /* its last process has ended itself (sq_fiber_ops.exit) */
+    bool has_left;       /* its last process has ended itself (sq_fiber_ops.exit) */
     bool has_disk_error; /* a fault has failed a disk call of its current process */
-    bool has_no_address; /* it has given up its address, and its next process gets a new one */
+    enum node_membership membership;
+    bool needs_new_address; /* its address ends with its process, and the next one gets another */
     uint32_t address_generation; /* of its latest address (sim/base/node_address.h) */
     struct node_death death;
     struct node_last_words last_words;
@@ -171,6 +182,18 @@ void node_step_back(struct node *node);
 static inline struct node *node_of(struct sq_env *env)
 {
     return (struct node *)env;
+}
+
+/* False for a spare, and for a node that has left its cluster. */
+static inline bool node_is_member(const struct node *node)
+{
+    return node->membership != NODE_SPARE && node->membership != NODE_LEFT;
+}
+
+/* The node's latest IPv4 address, in host order. */
+static inline uint32_t node_latest_address(const struct node *node)
+{
+    return node_address(node->index, node->address_generation);
 }
 
 /* The node whose code runs now on this thread, or NULL. */

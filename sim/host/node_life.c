@@ -8,6 +8,7 @@
 #include "sim/client/read_back.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/operator.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 #include "sim/host/usage.h"
@@ -59,6 +60,8 @@ void node_reset(struct node *node, const struct spec_group *group, uint32_t grou
         .group_index = group_index,
         .index = node->index,
         .host = host,
+        .membership = node->index - group->first < group->count - group->spare_count ? NODE_MEMBER
+                                                                                     : NODE_SPARE,
         .policies = group->clients,
         .heap = node->heap,
         .has_heap = true,
@@ -111,10 +114,22 @@ static void announce_restart(const struct node *node)
     node_happen(node, SPEC_EVENT_RESTART, 0, NULL);
 }
 
+/* The ports in TIME_WAIT belong to the old address. */
+static void take_new_address(struct node *node)
+{
+    node->needs_new_address = false;
+    node->address_generation++;
+    node->kernel.memory = NULL;
+    operator_refresh(node->world);
+}
+
 void node_boot(struct node *node)
 {
     ASSERT(node->state == NODE_DOWN);
     ASSERT(!node->host->is_off);
+    if (node->needs_new_address) {
+        take_new_address(node);
+    }
     node->life++;
     node->env.incarnation++;
     node->env.state = NULL;
@@ -192,6 +207,9 @@ void node_crash(struct node *node, enum sq_life how)
     }
     node->role = SQ_ROLE_NONE;
     net_hang_up(node->world->net, node->index, how != SQ_LIFE_POWER);
+    if (node->needs_new_address) { /* the old address retransmits nothing */
+        net_hang_up(node->world->net, node->index, false);
+    }
     fs_unmount(&node->env);
     disk_crash(node->disk);
     spec_end(node->model, &node->env);

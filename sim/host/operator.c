@@ -10,6 +10,7 @@
 #include "sim/host/operator_check.h"
 #include "sim/host/operator_compare.h"
 #include "sim/host/operator_ready.h"
+#include "sim/host/program_options.h"
 #include "sim/spec/program.h"
 
 struct operator_node {
@@ -18,6 +19,10 @@ struct operator_node {
     const struct spec_fault *stopping_fault;
     bool is_upgraded;
     bool is_swapped; /* its options are those of an upgraded node */
+    uint32_t command_option;
+    uint32_t upgrade_option;
+    const struct sq_value *boot_options;     /* env->options at its latest boot */
+    const struct sq_value *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
     struct ready_watch watch;
 };
@@ -43,18 +48,29 @@ static struct operator_node *state_of(struct node *node)
     return &world->operator_state->nodes[node->index];
 }
 
+static void swap_commands(struct node *node)
+{
+    const struct operator_node *own = state_of(node);
+    const struct sq_value *before = node->env.options;
+    struct sq_value *values =
+        arena_memdup(&node->world->arena, before, node->model->option_count * sizeof(*values));
+    values[own->command_option] = before[own->upgrade_option];
+    values[own->upgrade_option] = before[own->command_option];
+    node->env.options = values;
+}
+
 struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
                                         uint32_t command_option, uint32_t upgrade_option)
 {
     struct node *node = node_of(env);
     struct operator_node *own = state_of(node);
     own->ops = ops;
+    own->command_option = command_option;
+    own->upgrade_option = upgrade_option;
+    own->previous_options = own->boot_options;
+    own->boot_options = env->options;
     if (own->is_swapped != own->is_upgraded) {
-        struct sq_value *values = arena_memdup(&node->world->arena, env->options,
-                                               node->model->option_count * sizeof(*values));
-        values[command_option] = env->options[upgrade_option];
-        values[upgrade_option] = env->options[command_option];
-        env->options = values;
+        swap_commands(node);
         own->is_swapped = own->is_upgraded;
         own->watch.is_new_version = true;
     }
@@ -62,6 +78,29 @@ struct operator_stalls *operator_attach(struct sq_env *env, const struct operato
         command_checks_after_restart(node->world->operator_state->checks, node);
     }
     return &own->stalls;
+}
+
+void operator_refresh(struct world *world)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        const struct operator_node *own = state_of(node);
+        if (own->ops == NULL) {
+            continue;
+        }
+        node->env.options = program_options_current(&node->env);
+        if (own->is_swapped) {
+            swap_commands(node);
+        }
+        if (node->state != NODE_DOWN) {
+            own->ops->refresh(&node->env);
+        }
+    }
+}
+
+const struct sq_value *operator_previous_options(struct sq_env *env)
+{
+    return state_of(node_of(env))->previous_options;
 }
 
 bool operator_has_new_version(struct sq_env *env)

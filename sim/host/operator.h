@@ -50,6 +50,9 @@ struct operator_ops {
     void (*run)(struct sq_env *env, void *job);
     /* The run has ended while the node is up. The program must not run again. */
     void (*finish)(struct sq_env *env);
+    /* An address or the membership has changed, and env->options has been expanded again. The
+     * program must not run in this call. */
+    void (*refresh)(struct sq_env *env);
     /* These three apply after operator_await_ready. The program does not notice the first two. */
     struct operator_readiness (*readiness)(struct sq_env *env);
     void (*report_unready)(struct sq_env *env);
@@ -71,6 +74,8 @@ struct operator_stalls {
  * node's stall settings, which faults change between events. */
 struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
                                         uint32_t command_option, uint32_t upgrade_option);
+/* The options with which the node booted before this boot; NULL: this is its first. */
+const struct sq_value *operator_previous_options(struct sq_env *env);
 /* True from an upgrade or a downgrade until the node has been ready. */
 bool operator_has_new_version(struct sq_env *env);
 /* The node has restarted, and must become ready again. */
@@ -87,6 +92,8 @@ _Noreturn void operator_expected_exit(struct sq_env *env);
 
 /* Call at time 0, after all nodes have booted. */
 void operator_start(struct world *world);
+/* An address or the membership has changed. Expands the placeholders of all programs again. */
+void operator_refresh(struct world *world);
 /* An injection of the fault has ended, or has begun and will not end. */
 void operator_after_fault(struct world *world, const struct spec_fault *fault);
 /* Issues a command to a node that is up. */

@@ -18,7 +18,6 @@ struct command_check {
     struct command_check *next;
     const struct spec_check *spec;
     struct node *node;
-    const char *text;
     bool is_due;
     bool is_polled;     /* an event is scheduled */
     bool awaits_others; /* it starts once operator_is_busy is false */
@@ -64,11 +63,11 @@ static void poll_check(void *context, struct sched_event *event)
     if (check->is_due && check->job == NULL && can_start(check)) {
         check->is_due = false;
         check->before = disturbance_of(world);
-        struct operator_job *job =
-            operator_issue(&(struct operator_job){.node = check->node,
-                                                  .command = check->spec->name,
-                                                  .check = check,
-                                                  .text = check->text});
+        struct operator_job *job = operator_issue(&(struct operator_job){
+            .node = check->node,
+            .command = check->spec->name,
+            .check = check,
+            .text = program_expand(&check->node->env, check->spec->command->text)});
         check->job = job->is_done ? NULL : job;
     }
     check->is_polled = check->is_due || check->job != NULL;
@@ -116,8 +115,7 @@ static void fire_every(void *context, struct sched_event *event)
 static struct command_check *new_check(const struct spec_check *spec, struct node *node)
 {
     struct command_check *check = arena_alloc(&node->world->arena, sizeof(*check));
-    *check = (struct command_check){
-        .spec = spec, .node = node, .text = program_expand(&node->env, spec->command->text)};
+    *check = (struct command_check){.spec = spec, .node = node};
     if (spec->command->at_ns != INT64_MAX) {
         schedule(check, spec->command->at_ns, fire_at);
     }

@@ -2,7 +2,6 @@
 #include "sim/host/program.h"
 
 #include "sim/base/base.h"
-#include "sim/base/node_address.h"
 #include "sim/host/node.h"
 
 #include <string.h>
@@ -74,11 +73,26 @@ const char *program_node_name(const struct sq_env *env, sq_node node)
     return node < world->node_count ? world->nodes[node].env.name : NULL;
 }
 
-uint32_t program_node_address(const struct sq_env *env, sq_node node)
+static const struct node *node_at(const struct sq_env *env, sq_node node)
 {
     const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;
     ASSERT(node < world->node_count);
-    return node_address(node, world->nodes[node].address_generation);
+    return &world->nodes[node];
+}
+
+uint32_t program_node_address(const struct sq_env *env, sq_node node)
+{
+    return node_latest_address(node_at(env, node));
+}
+
+uint32_t program_address_generation(const struct sq_env *env, sq_node node)
+{
+    return node_at(env, node)->address_generation;
+}
+
+bool program_is_member(const struct sq_env *env, sq_node node)
+{
+    return node_is_member(node_at(env, node));
 }
 
 sq_node program_address_owner(const struct sq_env *env, uint32_t address)

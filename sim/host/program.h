@@ -28,6 +28,10 @@ const char *program_node_name(const struct sq_env *env, sq_node node);
 /* The latest IPv4 address of any node, in host order (sim/base/node_address.h). A node gets a new
  * address only when it boots. */
 uint32_t program_node_address(const struct sq_env *env, sq_node node);
+/* How many new addresses the node has had. */
+uint32_t program_address_generation(const struct sq_env *env, sq_node node);
+/* False if the node is a spare, or has left its cluster. */
+bool program_is_member(const struct sq_env *env, sq_node node);
 /* The node that has this IPv4 address now, or had it before; SQ_NODE_NONE: there is none. */
 sq_node program_address_owner(const struct sq_env *env, uint32_t address);
 /* The model of a node that runs no program; NULL: it runs one. */

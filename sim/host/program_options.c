@@ -6,17 +6,33 @@
 #include "sim/base/placeholder.h"
 #include "sim/host/node.h"
 
-static struct placeholder_scope scope_of(const struct node *node)
+/* The system as it is at the start of the run. */
+static struct placeholder_scope initial_scope(const struct node *node)
 {
     const struct run_spec *spec = node->world->spec;
     struct placeholder_group *groups =
         arena_alloc_array(&node->world->arena, spec->group_count, sizeof(*groups));
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        groups[i] = (struct placeholder_group){group->name, group->first, group->count};
+        groups[i] =
+            (struct placeholder_group){group->name, group->first, group->count, group->spare_count};
     }
     return (struct placeholder_scope){groups, spec->group_count, node->group_index,
-                                      node->index - node->group->first};
+                                      node->index - node->group->first, NULL};
+}
+
+static struct placeholder_scope current_scope(const struct node *node)
+{
+    struct world *world = node->world;
+    struct placeholder_scope scope = initial_scope(node);
+    struct placeholder_node *nodes =
+        arena_alloc_array(&world->arena, world->node_count, sizeof(*nodes));
+    for (sq_node i = 0; i < world->node_count; i++) {
+        nodes[i] = (struct placeholder_node){node_latest_address(&world->nodes[i]),
+                                             node_is_member(&world->nodes[i])};
+    }
+    scope.nodes = nodes;
+    return scope;
 }
 
 static int64_t string_count(const struct sq_option *option, const struct sq_value *value)
@@ -27,17 +43,13 @@ static int64_t string_count(const struct sq_option *option, const struct sq_valu
     return option->type == SQ_OPTION_TEXT ? 1 : 0;
 }
 
-void program_options_expand(struct sq_env *env)
+static const struct sq_value *expand_options(const struct node *node,
+                                             struct placeholder_scope scope)
 {
-    const struct node *node = node_of(env);
     const struct sq_model *model = node->model;
     struct arena *arena = &node->world->arena;
-    if (env->options != node->group->options) {
-        return;
-    }
-    const struct placeholder_scope scope = scope_of(node);
     struct sq_value *values =
-        arena_memdup(arena, env->options, model->option_count * sizeof(*values));
+        arena_memdup(arena, node->group->options, model->option_count * sizeof(*values));
     struct placeholder_report report = {0};
     struct text expanded;
     text_init(&expanded);
@@ -54,13 +66,44 @@ void program_options_expand(struct sq_env *env)
         }
     }
     text_release(&expanded);
-    env->options = values;
+    return values;
+}
+
+const struct sq_value *program_options_current(struct sq_env *env)
+{
+    return expand_options(node_of(env), current_scope(node_of(env)));
+}
+
+const struct sq_value *program_options_initial(struct sq_env *env)
+{
+    return expand_options(node_of(env), initial_scope(node_of(env)));
+}
+
+void program_options_expand(struct sq_env *env)
+{
+    if (env->options == node_of(env)->group->options) {
+        env->options = program_options_current(env);
+    }
+}
+
+bool program_options_differ(const struct sq_value *one, const struct sq_value *other)
+{
+    const char *texts[] = {one->text, other->text};
+    ASSERT(one->number == other->number);
+    for (int64_t i = 0; i < one->number; i++) {
+        if (strcmp(texts[0], texts[1]) != 0) {
+            return true;
+        }
+        texts[0] += strlen(texts[0]) + 1;
+        texts[1] += strlen(texts[1]) + 1;
+    }
+    return false;
 }
 
 const char *program_expand(struct sq_env *env, const char *text)
 {
     const struct node *node = node_of(env);
-    const struct placeholder_scope scope = scope_of(node);
+    const struct placeholder_scope scope = current_scope(node);
     struct placeholder_report report = {0};
     struct text expanded;
     text_init(&expanded);
@@ -73,7 +116,7 @@ const char *program_expand(struct sq_env *env, const char *text)
 bool program_options_vary(struct sq_env *env, uint32_t option, int64_t index)
 {
     const struct node *node = node_of(env);
-    const struct placeholder_scope scope = scope_of(node);
+    const struct placeholder_scope scope = initial_scope(node);
     const char *text = node->group->options[option].text;
     struct placeholder_report report = {0};
     struct text expanded;

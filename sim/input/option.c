@@ -451,10 +451,10 @@ void option_check_placeholders(struct build *build, const struct spec_group *gro
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *other = &spec->groups[i];
         groups[i] = (struct placeholder_group){other->name != NULL ? other->name : "", other->first,
-                                               other->count};
+                                               other->count, other->spare_count};
     }
     const struct placeholder_scope scope = {groups, spec->group_count,
-                                            (uint32_t)(group - spec->groups), 0};
+                                            (uint32_t)(group - spec->groups), 0, NULL};
     check_placeholders_in(build->diag, key, &scope, node);
 }
 

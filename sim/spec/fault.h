@@ -227,6 +227,7 @@ struct spec_fault {
     uint32_t limit;              /* CONNECTIONS */
     uint32_t factor; /* millionths. CAPACITY: at most 1000000, SCALE: at most 100000000 */
 
+    const char *command;  /* JOIN, LEAVE: a name from the option `commands`; NULL: none */
     const char *signal;   /* SIGNAL: its name ... */
     int64_t signal_value; /* ... its value at injection ... */
     bool has_end_value;   /* ... and whether signal_end_value is sent at the end */

@@ -67,7 +67,8 @@ struct spec_group {
     const char *model_name;         /* as written: "raft", "./mine.so" */
     const struct sq_value *options; /* model->option_count of them */
     sq_node first;
-    uint32_t count;
+    uint32_t count;       /* including the spares */
+    uint32_t spare_count; /* its last nodes, which are not started and not members at first */
     uint32_t nodes_per_host;
     struct spec_host host;
     struct spec_client *clients; /* policies of the calls that this group makes, one for each group
@@ -220,9 +221,9 @@ struct spec_load {
     uint32_t steps_max;
     bool is_paired; /* closed loop: each user updates a key and then reads it, again and again */
     uint32_t read_back_count; /* latest writes that are read back after a restart */
-    uint32_t value_bytes; /* padding of an update */
-    bool is_trigger;      /* of the four arms: the control arm does without it */
-    uint32_t region;      /* where its clients stand: index + 1; 0 = nowhere */
+    uint32_t value_bytes;     /* padding of an update */
+    bool is_trigger;          /* of the four arms: the control arm does without it */
+    uint32_t region;          /* where its clients stand: index + 1; 0 = nowhere */
     struct spec_client client;
     struct spec_watch watch;
     struct spec_lock lock;
@@ -311,8 +312,8 @@ struct run_spec {
     struct spec_fault *faults;
     uint32_t fault_count;
     const struct spec_mix *mix; /* NULL: the scenario has no fault mix */
-    bool is_quorum_spared; /* by faults with a coin: a majority of each group */
-    bool has_one_history;  /* that of seed 1, up to where a fault with is_every_state strikes */
+    bool is_quorum_spared;      /* by faults with a coin: a majority of each group */
+    bool has_one_history; /* that of seed 1, up to where a fault with is_every_state strikes */
     struct spec_check *checks;
     uint32_t check_count;
     struct spec_known *known;
@@ -429,6 +430,16 @@ static inline bool spec_accepts(const struct run_spec *spec, const char *word, c
 static inline bool spec_fault_is_permanent(const struct spec_fault *fault, int64_t warmup_ns)
 {
     return fault->has_at && fault->at_ns <= warmup_ns && fault->has_no_end;
+}
+
+/* Can a node get a new address during a run? */
+static inline bool spec_has_new_addresses(const struct run_spec *spec)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has = has || spec->faults[i].has_new_address != 0;
+    }
+    return has;
 }
 
 /* Does a load share its keys out among copies of a group? */

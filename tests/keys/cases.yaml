@@ -344,9 +344,9 @@ contexts:
     switch: {"faults[].kind": AppChaos, "faults[].action": signal, "faults[].signal": lie, "faults[].value": 1}
   - {keys: "faults[].count", switch: {"faults[].mode": fixed, "faults[].count": 1}, values: [2]}
   - {keys: "faults[].signal", with: {system.model: branch}, switch: {"faults[].signal": squash}, values: [checkout]}
-  - keys: "faults[].{gracePeriod,maxDelay}"
+  - keys: "faults[].{gracePeriod,maxDelay,newAddress}"
     with: {system: {model: process, nodes: 3, options: {command: [./node], protocol: maelstrom}}}
-  - {keys: "faults[].gracePeriod", switch: {"faults[].action": kill}}
+  - {keys: "faults[].{gracePeriod,newAddress}", switch: {"faults[].action": kill}}
   - keys: "faults[].maxDelay"
     switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
   - {keys: "faults[].selector.node", values: [n1, n2]}

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-static const struct placeholder_group groups[] = {{"db", 0, 3}, {"app", 3, 1}};
-static const struct placeholder_scope second_db = {groups, 2, 0, 1};
+static const struct placeholder_group groups[] = {{"db", 0, 3, 0}, {"app", 3, 1, 0}};
+static const struct placeholder_scope second_db = {groups, 2, 0, 1, NULL};
 static struct placeholder_report report;
 
 static bool expands(const struct placeholder_scope *scope, const char *text, const char *expected)
@@ -30,7 +30,7 @@ TEST(placeholder, properties_of_the_node)
     CHECK(expands(&second_db, "${{name}} ${{ index }}/${{size}} ${{address}} ${{size app}}",
                   "db-2 2/3 10.0.0.2 1"));
     CHECK(report.depends_on_node && report.error[0] == '\0' && report.warning[0] == '\0');
-    CHECK(expands(&(struct placeholder_scope){groups, 1, 0, 2}, "${{name}}", "n3"));
+    CHECK(expands(&(struct placeholder_scope){groups, 1, 0, 2, NULL}, "${{name}}", "n3"));
     CHECK_EQUAL(SHM_NODES, 0x0a000001); /* the address that programs see */
 }
 
@@ -45,7 +45,7 @@ TEST(placeholder, lists_of_nodes)
                   "1=10.0.0.1\n2=10.0.0.2\n3=10.0.0.3"));
     CHECK(expands(&second_db, "[${{others app '{\"a\": {\"b\": \"{name}\"}}'}}]",
                   "[{\"a\": {\"b\": \"app-1\"}}]"));
-    CHECK(expands(&(struct placeholder_scope){groups, 2, 1, 0}, "<${{others}}>", "<>"));
+    CHECK(expands(&(struct placeholder_scope){groups, 2, 1, 0, NULL}, "<${{others}}>", "<>"));
 }
 
 TEST(placeholder, mistakes_are_reported)

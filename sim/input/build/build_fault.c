@@ -558,7 +558,9 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
 static void read_program_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const bool is_upgrade = spec_is_restart(fault->action) && fault->action != SPEC_ACTION_RESTART;
-    const char *key = is_upgrade || fault->action == SPEC_ACTION_STALL ? "action" : "gracePeriod";
+    const char *key = is_upgrade || fault->action == SPEC_ACTION_STALL ? "action"
+                      : fault->has_new_address                         ? "newAddress"
+                                                                       : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
         fault->grace_ns = UPGRADE_GRACE_NS;
     }

@@ -261,12 +261,20 @@ void operate_end(struct sq_env *env)
     shell_end(process_of(env));
 }
 
+static void refresh(struct sq_env *env)
+{
+    if (process_of(env)->shm != NULL) {
+        launch_update_addresses(process_of(env));
+    }
+}
+
 void operate_begin(struct process *process)
 {
     SHM_ASSERT(process->stalls == NULL);
     static const struct operator_ops ops = {.stop = stop,
                                             .run = run_job,
                                             .finish = operate_end,
+                                            .refresh = refresh,
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
                                             .test_ready = ready_run_command};

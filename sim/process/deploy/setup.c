@@ -2,10 +2,11 @@
  *
  * Files that are the same on all nodes are created before the command runs, so it can use, change
  * and remove them. Files with a placeholder that differs between nodes are created on top of the
- * image. */
+ * image. A file is written again at a boot if an address or a member in its text has changed. */
 #include "sim/process/deploy/setup.h"
 
 #include "sim/host/fs/fs.h"
+#include "sim/host/operator.h"
 #include "sim/host/program.h"
 #include "sim/host/disk_image.h"
 #include "sim/host/program_options.h"
@@ -126,11 +127,20 @@ bool setup_disk(struct process *process)
     const struct sq_value *files = &env->options[OPTION_FILES];
     const char *name = files->text;
     const bool is_new = install_image(process);
+    const struct sq_value *written =
+        is_new ? program_options_initial(env) : operator_previous_options(env);
+    const char *old_name = written != NULL ? written[OPTION_FILES].text : name;
     disk_mount(process);
-    for (int64_t i = 0; is_new && i < files->number; i += 2) {
-        const char *content = name + strlen(name) + 1;
+    for (int64_t i = 0; i < files->number; i += 2, old_name = next_text(next_text(old_name))) {
+        const char *content = next_text(name);
         const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
-        const int error = prepare_file(process, i, name) ? fs_install(env, &file) : 0;
+        const bool is_outdated =
+            strcmp(name, old_name) != 0 || strcmp(content, next_text(old_name)) != 0;
+        if (is_outdated) {
+            disk_image_remove(env, name);
+        }
+        const bool is_due = is_outdated || (is_new && prepare_file(process, i, name));
+        const int error = is_due ? fs_install(env, &file) : 0;
         if (error != 0) {
             char phrase[2 * SHM_NAME];
             char text[sizeof(phrase) + 16];

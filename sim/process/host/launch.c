@@ -304,6 +304,15 @@ static int exec_child(void *argument)
     return 0;
 }
 
+void launch_update_addresses(struct process *process)
+{
+    struct shm_hosts *hosts = &process->shm->hosts;
+    for (uint32_t i = 1; i < hosts->count; i++) {
+        shm_host_set_generation(&hosts->host[i],
+                                program_address_generation(process->env, hosts->host[i].node));
+    }
+}
+
 static void fill_hosts(struct process *process, struct shm_hosts *hosts)
 {
     const struct sq_env *env = process->env;
@@ -329,6 +338,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;
     fill_hosts(process, &shm->hosts);
+    launch_update_addresses(process);
 }
 
 void launch_begin(struct process *process)

@@ -118,6 +118,8 @@ const char *launch_loader(void);
  * error, which does not return. */
 void launch_begin(struct process *process);
 void launch_main(struct process *process);
+/* Copies the current addresses of all nodes to the shared memory. */
+void launch_update_addresses(struct process *process);
 /* The part of launch_spawn (spawn.h) that creates the process. */
 int32_t launch_process(struct process *process, const char *const *words,
                        const char *const *variables, const struct shm_streams *streams);

@@ -81,9 +81,12 @@ struct stream *tcp_stream(struct process *process, uint32_t socket)
 static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
 {
     struct stream *stream = tcp_stream(process, socket);
+    const struct shm_address address = socket_at(process, socket)->inet.peer.address;
     SHM_ASSERT(stream->kind == STREAM_NONE);
     *stream = (struct stream){.kind = STREAM_NODE,
                               .peer = peer,
+                              .address =
+                                  shm_address_is_loopback(address) ? 0 : shm_address_route(address),
                               .id = (uint64_t)process->env->incarnation << 48 |
                                     ++process->streams->made * SHM_SOCKETS | socket,
                               .active_ns = kernel_now(process->env)};
@@ -112,9 +115,12 @@ static void transmit(struct process *process, const struct stream *route,
     SHM_ASSERT(data.size == 0 || message->kind == MESSAGE_DATA);
     struct streams *streams = process->streams;
     if (route->peer != process->env->self) {
-        kernel_send(process->env, route->peer, route->tcp,
+        kernel_send(process->env, (struct kernel_peer){route->peer, route->address}, route->tcp,
                     (const struct sq_buffer[]){{message, sizeof(*message)}, data});
         return;
+    }
+    if (route->address != 0 && route->address != shm_address_route(shm_own_address(process->shm))) {
+        return; /* an old address of this node */
     }
     SHM_ASSERT(streams->local_count < LOCAL_MAX);
     streams->local[streams->local_count].message = *message;
@@ -190,8 +196,9 @@ void tcp_send_probe(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NODE);
-    send_once(process, stream->peer,
-              (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
+    transmit(process, &(struct stream){.peer = stream->peer, .address = stream->address},
+             &(struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id},
+             (struct sq_buffer){NULL, 0});
 }
 
 /* Ends the connection with an error. Received data stays readable. */

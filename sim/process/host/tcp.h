@@ -17,6 +17,7 @@ enum stream_kind {
 struct stream {
     enum stream_kind kind;
     sq_node peer;
+    uint32_t address; /* of the peer, as in struct kernel_peer */
     uint64_t id;      /* of this end, unique across all boots of the node */
     uint64_t peer_id; /* 0: not known yet */
     uint32_t sent;    /* numbered messages sent by this end */

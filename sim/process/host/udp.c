@@ -32,13 +32,17 @@ void udp_record(struct process *process, const void *data, size_t size)
             shm_hosts_route(hosts, shm_address_from_ipv4(header.destination));
         SHM_ASSERT(host != NULL); /* the library refuses other addresses */
         header.kind = KERNEL_UNICAST;
-        kernel_send_datagram(process->env, host->node, parts);
+        if (host->node != process->env->self) { /* else it is an old address of this node */
+            kernel_send_datagram(process->env, (struct kernel_peer){host->node, header.destination},
+                                 parts);
+        }
         return;
     }
     header.kind = KERNEL_MULTICAST;
     for (uint32_t i = 0; i < hosts->count; i++) {
         if (hosts->host[i].node != process->env->self) {
-            kernel_send_datagram(process->env, hosts->host[i].node, parts);
+            kernel_send_datagram(process->env, (struct kernel_peer){.node = hosts->host[i].node},
+                                 parts);
         }
     }
 }

@@ -10,7 +10,11 @@
  * Unless the scenario sets `copies`, a request of a load that finds all copies busy starts another.
  * Otherwise it waits for a free copy during the first half of its caller's timeout. After that it
  * is rejected, early enough for the caller to learn that it had no effect. That is interference,
- * except for squall's own requests, which are repeated. */
+ * except for squall's own requests, which are repeated.
+ *
+ * A free copy restarts when an address or a member in its command line or environment has changed,
+ * as after a rollout of new configuration. A pinned copy does not, because it would lose state that
+ * the checks rely on. */
 #include "sim/host/program.h"
 #include "sim/process/protocol/client_operations.h"
 #include "sim/base/json.h"
@@ -18,6 +22,7 @@
 #include "sim/process/deploy/log.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program_load.h"
+#include "sim/host/program_options.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -63,9 +68,11 @@ struct copy {
     int32_t pid;
     uint32_t exits; /* since its last response */
     sq_time due;
-    bool has_input;  /* stdin is open */
-    struct job *job; /* COPY_BUSY */
-    char *line;      /* the incomplete line on stdout */
+    const struct sq_value *options; /* with which it started */
+    bool is_pinned;                 /* it has served a watch, a lease or a checked session */
+    bool has_input;                 /* stdin is open */
+    struct job *job;                /* COPY_BUSY */
+    char *line;                     /* the incomplete line on stdout */
     size_t line_size;
     size_t line_capacity;
     char errors[STDERR_HEAD + STDERR_TAIL + 1]; /* the start and the end of stderr */
@@ -303,6 +310,31 @@ static uint64_t pin_of(const struct client *client, const struct client_request 
     return request->pin != 0 ? request->pin : client->needs_sessions ? request->session : 0;
 }
 
+static bool is_outdated(const struct copy *copy, const struct sq_value *options)
+{
+    static const enum process_option read[] = {OPTION_COMMAND, OPTION_ARGUMENTS,
+                                               OPTION_ENVIRONMENT};
+    bool differs = false;
+    for (size_t i = 0; copy->options != options && i < sizeof(read) / sizeof(read[0]); i++) {
+        differs = differs || program_options_differ(&copy->options[read[i]], &options[read[i]]);
+    }
+    return differs;
+}
+
+static void kill_outdated_copies(struct process *process)
+{
+    struct client *client = client_of(process);
+    for (uint32_t i = 0; i < client->copy_count; i++) {
+        struct copy *copy = &client->copies[i];
+        if (copy->state == COPY_FREE && !copy->is_pinned &&
+            is_outdated(copy, process->env->options)) {
+            process->env->trace->log(process->env, "copy %u restarts with the new servers",
+                                     copy->number);
+            kill_copy(process, copy);
+        }
+    }
+}
+
 /* Copies take turns, so that every driver has a share of the operations. */
 static struct copy *choose_copy(struct client *client, const struct client_request *request)
 {
@@ -384,6 +416,7 @@ static void start_job(struct process *process, struct copy *copy, struct job *jo
     line[size] = '\n';
     launch_write(process, copy->pid, line, size + 1);
     copy->state = COPY_BUSY;
+    copy->is_pinned |= pin_of(client, &job->request) != 0;
     copy->job = job;
     copy->due = now + process->env->options[OPTION_STUCK_TIMEOUT].number;
     if (client->flush_test_at == 0 && copy->number == 1) {
@@ -422,6 +455,7 @@ static void dispatch(struct process *process)
     const sq_time now = now_of(process);
     sq_time next = NEVER;
     struct job **link = &client->first;
+    kill_outdated_copies(process);
     while (*link != NULL) {
         struct job *job = *link;
         struct copy *copy = now < job->start_by ? choose_copy(client, &job->request) : NULL;
@@ -573,6 +607,8 @@ static void start_copy(struct process *process, struct copy *copy)
         fail_client(process, "copy", text);
     }
     copy->state = COPY_FREE;
+    copy->options = process->env->options;
+    copy->is_pinned = false;
     copy->has_input = true;
     copy->line_size = 0;
     copy->error_size = 0;

@@ -39,6 +39,12 @@ bool shm_hosts_add(struct shm_hosts *hosts, uint32_t node, const char *name)
     return true;
 }
 
+void shm_host_set_generation(struct shm_host *host, uint32_t generation)
+{
+    host->generation = generation;
+    host->address = shm_address_from_ipv4(node_address(host->node, generation));
+}
+
 const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts)
 {
     SHM_ASSERT(hosts->own != LOCALHOST);
@@ -65,9 +71,12 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
     if (shm_address_is_loopback(address)) {
         return &hosts->host[LOCALHOST];
     }
-    for (uint32_t i = 0; i < hosts->count; i++) {
-        if (shm_address_equals(hosts->host[i].address, shm_address_ipv4_of(address))) {
-            return &hosts->host[i];
+    const uint32_t number = shm_address_route(address);
+    const uint32_t generation = node_address_generation(number);
+    for (uint32_t i = LOCALHOST + 1; i < hosts->count && generation < NODE_ADDRESS_GENERATIONS;
+         i++) {
+        if (hosts->host[i].node == node_address_node(number)) {
+            return generation <= hosts->host[i].generation ? &hosts->host[i] : NULL;
         }
     }
     return NULL;

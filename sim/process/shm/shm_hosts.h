@@ -5,15 +5,17 @@
 #ifndef SQUALL_PROCESS_SHM_HOSTS_H
 #define SQUALL_PROCESS_SHM_HOSTS_H
 
+#include "sim/base/node_address.h"
 #include "sim/process/shm/shm_address.h"
 
-#define SHM_NODES      0x0a000001 /* 10.0.0.1 is the first node */
+#define SHM_NODES      NODE_ADDRESS_FIRST
 #define SHM_CLIENTS    0x0a800001 /* 10.128.0.1 is the first client */
 #define SHM_HOSTS      65536
 #define SHM_HOST_NAMES (1 << 18) /* bytes of all names */
 
 struct shm_host {
-    struct shm_address address;
+    struct shm_address address; /* its latest one */
+    uint32_t generation;        /* of that address */
     uint32_t node;
     uint32_t name; /* offset in `names` */
 };
@@ -26,10 +28,10 @@ struct shm_hosts {
     char names[SHM_HOST_NAMES];
 };
 
+/* The address with which a node starts. */
 static inline struct shm_address shm_node_address(uint32_t node)
 {
-    SHM_ASSERT(node < SHM_CLIENTS - SHM_NODES);
-    return shm_address_from_ipv4(SHM_NODES + node);
+    return shm_address_from_ipv4(node_address(node, 0));
 }
 
 /* The source address of a simulated client. */
@@ -60,13 +62,16 @@ static inline bool shm_is_group(uint32_t address)
 void shm_hosts_init(struct shm_hosts *hosts, uint32_t own_node);
 /* Adds a node with its address. False: the table is full. */
 bool shm_hosts_add(struct shm_hosts *hosts, uint32_t node, const char *name);
+/* Gives a node's entry the address of this generation. */
+void shm_host_set_generation(struct shm_host *host, uint32_t generation);
 
 const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
 const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host *host);
 /* NULL: no host has the name. A later entry hides an earlier one. */
 const struct shm_host *shm_hosts_find(const struct shm_hosts *hosts, const char *name);
 /* The host that receives the packets for an address. Every loopback address leads to `localhost`.
- * NULL: the address is unreachable. */
+ * An old address of a node still leads to it, and the packets are lost there. NULL: no node has
+ * ever had the address. */
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address);
 
 #endif

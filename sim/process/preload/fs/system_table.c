@@ -85,7 +85,7 @@ static void write_time_zone(struct system_text *text)
 
 static void write_machine_id(struct system_text *text)
 {
-    uint64_t state = shm_address_to_ipv4(shm_own_address(shm));
+    uint64_t state = node_address(shm_hosts_own(&shm->hosts)->node, 0);
     put_hex(text, shm_random(&state), 16);
     put_hex(text, shm_random(&state), 16);
     put(text, "\n");
