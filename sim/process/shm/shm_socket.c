@@ -11,6 +11,8 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
+#define FIRST_INODE 10000 /* netstat ignores sockets whose inode has one digit */
+
 /* ----------------------------------------------------------------------------------- readiness */
 
 void shm_wake(struct shm *shm, uint32_t description)
@@ -149,7 +151,7 @@ uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type)
     socket->state = SOCKET_IDLE;
     socket->family = family;
     socket->type = type;
-    socket->inode = ++net->inodes;
+    socket->inode = FIRST_INODE + net->inodes++;
     return index;
 }
 

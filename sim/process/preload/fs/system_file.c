@@ -388,13 +388,28 @@ static long open_system(struct path *path, const struct fs_call *call)
     return fd_adopt(host_checked(REAL(SYS_memfd_create, ARG("system"), closes)), &initial);
 }
 
+/* The description behind /proc/PID/fd/N, or NULL. */
+static struct shm_description *description_behind(const struct entry *entry)
+{
+    if (entry->length == 0 || system_rows[entry->row].path[entry->length - 1] != ANY_DESCRIPTOR) {
+        return NULL;
+    }
+    const uint32_t process = task_find_process(entry->pid);
+    const uint32_t index = shm->net.fd.descriptor[process][entry->number].description;
+    return index != 0 ? &shm->net.fd.description[index] : NULL;
+}
+
 static long stat_entry(struct path *path, uint32_t flags, struct stat *status)
 {
     struct entry entry;
     const bool is_link =
         (flags & AT_SYMLINK_NOFOLLOW) != 0 && strcmp(path->text, "/proc/self") == 0;
     const long error = look_up(path, &entry);
+    struct shm_description *target = error == NOT_MINE ? description_behind(&entry) : NULL;
     syscall_uncounted();
+    if (target != NULL && target->kind == FD_SOCKET && (flags & AT_SYMLINK_NOFOLLOW) == 0) {
+        return fd_stat(target, status); /* lsof finds a socket's process by this inode */
+    }
     if (error == 0) {
         fill_status(&entry, status);
         status->st_mode = is_link ? S_IFLNK | 0777 : status->st_mode;
@@ -434,11 +449,8 @@ static long read_link(struct path *path)
         const struct mount_ops *ops = directory.mount->ops;
         return ops->name != NULL ? ops->name(&directory, path->buffer) : error;
     }
-    const uint32_t index = pattern[entry.length - 1] == ANY_DESCRIPTOR
-                               ? shm->net.fd.descriptor[process][entry.number].description
-                               : 0;
-    return index != 0 ? descriptor_link_target(&shm->net.fd.description[index], path->buffer)
-                      : error;
+    struct shm_description *target = description_behind(&entry);
+    return target != NULL ? descriptor_link_target(target, path->buffer) : error;
 }
 
 static long readlink_system(struct path *path, const struct fs_call *call)

@@ -6,7 +6,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/sysinfo.h"
-#include "sim/process/preload/fs/system_file.h"
+#include "sim/process/preload/fs/system_sockets.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -425,6 +425,11 @@ static void write_maps(struct system_text *text)
     {                                                                                              \
         path, type, NULL, NULL                                                                     \
     }
+#define NETWORK(path)                                                                              \
+    TEXT(path "/dev", interfaces), WRITTEN(path "/raw", system_write_raw),                         \
+        WRITTEN(path "/raw6", system_write_raw6), WRITTEN(path "/tcp", system_write_tcp),          \
+        WRITTEN(path "/tcp6", system_write_tcp6), WRITTEN(path "/udp", system_write_udp),          \
+        WRITTEN(path "/udp6", system_write_udp6), WRITTEN(path "/unix", system_write_unix)
 #define CPU "/sys/devices/system/cpu"
 
 const struct system_row system_rows[] = {
@@ -453,7 +458,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/#/maps", write_maps),
     WRITTEN("/proc/#/mountinfo", write_mountinfo),
     WRITTEN("/proc/#/mounts", write_mounts),
-    TEXT("/proc/#/net/dev", interfaces),
+    NETWORK("/proc/#/net"),
     TEXT("/proc/#/oom_score_adj", "0\n"),
     WRITTEN("/proc/#/stat", write_stat),
     WRITTEN("/proc/#/statm", write_statm),
@@ -466,7 +471,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/proc/loadavg", write_loadavg),
     WRITTEN("/proc/meminfo", write_meminfo),
     WRITTEN("/proc/mounts", write_mounts),
-    TEXT("/proc/net/dev", interfaces),
+    NETWORK("/proc/net"),
     WRITTEN("/proc/stat", write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),
     TEXT("/proc/sys/fs/inotify/max_queued_events", "16384\n"),
@@ -510,11 +515,18 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/smaps", SYSTEM_ABSENT),
     OTHER("/proc/#/smaps_rollup", SYSTEM_ABSENT),
     OTHER("/proc/cgroups", SYSTEM_ABSENT),
+    OTHER("/proc/net/ax25", SYSTEM_ABSENT),
     OTHER("/proc/net/if_inet6", SYSTEM_ABSENT),
     OTHER("/proc/net/ipv6_route", SYSTEM_ABSENT),
+    OTHER("/proc/net/ipx", SYSTEM_ABSENT),
+    OTHER("/proc/net/packet", SYSTEM_ABSENT),
+    OTHER("/proc/net/sctp", SYSTEM_ABSENT),
+    OTHER("/proc/net/udplite", SYSTEM_ABSENT),
+    OTHER("/proc/net/udplite6", SYSTEM_ABSENT),
     OTHER("/proc/pressure", SYSTEM_ABSENT),
     OTHER("/proc/sys/crypto", SYSTEM_ABSENT),
     OTHER("/proc/sys/net/ipv6", SYSTEM_ABSENT),
+    OTHER("/proc/version_signature", SYSTEM_ABSENT),
     OTHER("/proc/vz", SYSTEM_ABSENT),
     OTHER("/proc/xen", SYSTEM_ABSENT),
     OTHER("/sys", SYSTEM_ABSENT),

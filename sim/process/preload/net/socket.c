@@ -185,7 +185,8 @@ static long check_kind(const long *arg, const struct socket_kind **kind)
     if (family == AF_UNIX && protocol != 0 && protocol != PF_UNIX) {
         return -EPROTONOSUPPORT;
     }
-    if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE)) {
+    if (family == AF_UNIX ||
+        (family == AF_NETLINK && (protocol == NETLINK_ROUTE || protocol == NETLINK_SOCK_DIAG))) {
         *kind = find_kind(family, type == SOCK_RAW ? SOCK_DGRAM : type);
         return *kind != NULL ? 0 : -ESOCKTNOSUPPORT;
     }
@@ -225,7 +226,7 @@ long sys_socket(const long *arg)
     if (index == 0) {
         return -ENFILE;
     }
-    socket_at(index)->transport = kind->transport;
+    socket_at(index)->transport = kind->family == AF_NETLINK ? (uint32_t)arg[2] : kind->transport;
     socket_options_init(socket_at(index));
     const long file = describe(index, arg[1]);
     if (file < 0) {

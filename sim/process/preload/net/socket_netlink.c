@@ -2,7 +2,9 @@
  *
  * The network interfaces of a node: lo, and eth0 with the node's address. Programs list them with
  * the dumps of rtnetlink(7) or the requests of netdevice(7). They never change, so a socket that
- * subscribes to changes receives nothing. */
+ * subscribes to changes receives nothing.
+ *
+ * sock_diag(7) responds like a kernel without its modules, so ss reads /proc/net instead. */
 #include "sim/process/preload/net/socket.h"
 
 #include <net/if.h>
@@ -205,7 +207,12 @@ static long send_netlink(struct shm_socket *socket, const struct socket_call *ca
         struct response response = {
             .header = {.nlmsg_seq = request.nlmsg_seq, .nlmsg_pid = socket_index(socket)}};
         fd_io_gather(&call->io, at + sizeof(request), &family, sizeof(family));
-        respond(&response, &request, family);
+        if (socket->transport == NETLINK_SOCK_DIAG) {
+            add_message(&response, NLMSG_ERROR, &(struct nlmsgerr){-ENOENT, request},
+                        sizeof(struct nlmsgerr));
+        } else {
+            respond(&response, &request, family);
+        }
         shm_put(shm, socket_index(socket), response.data, (uint32_t)response.size);
     }
     return (long)call->io.size;

@@ -1,0 +1,21 @@
+squall: 2
+extends: mongodb.yaml
+name: mongodb-find-bugs
+summary: MongoDB under the generic fault mix
+description: >
+  Which bugs does MongoDB have? Each seed draws faults, operator actions and options from the fault
+  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 30s}
+faultMix: true
+faults: []
+load:
+  writes: {rate: 5/s, workload: {recordCount: 10}}
+checks:
+  - always: {consistency: linearizable}
+  - always: {invariant: no-lost-acked-write}
+  - always: {invariant: process.agrees}
+thresholds:
+  success: ["rate > 5%"]
+seeds: 1..1

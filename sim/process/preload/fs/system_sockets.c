@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Writes the socket tables in the formats of proc_net(5). A closed socket is not listed, so there
+ * are no rows in TIME_WAIT. Timers, send queues and kernel addresses are 0. */
+#include "sim/process/preload/fs/system_sockets.h"
+
+#include "sim/process/preload/core/kernel.h"
+
+#include <linux/net.h>
+#include <netinet/tcp.h>
+
+#define ACCEPTS_CONNECTIONS 0x10000 /* the flag of a Unix socket that listens */
+
+static void put(struct system_text *text, const char *string)
+{
+    system_append(text, string, strlen(string));
+}
+
+/* Appends the separator, and then the value in uppercase. */
+static void put_hex(struct system_text *text, const char *separator, uint32_t value, int digits)
+{
+    SHM_ASSERT(digits <= 8);
+    put(text, separator);
+    while (digits-- > 0) {
+        system_append(text, &"0123456789ABCDEF"[value >> digits * 4 & 15], 1);
+    }
+}
+
+static void put_decimal(struct system_text *text, uint64_t value, size_t width)
+{
+    char digits[24];
+    append_decimal(digits, value);
+    for (size_t size = strlen(digits); size < width; size++) {
+        put(text, " ");
+    }
+    put(text, digits);
+}
+
+static bool is_open(const struct shm_socket *socket, uint32_t family)
+{
+    return socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED &&
+           socket->family == family;
+}
+
+/* A connection has no inode until it is accepted. */
+static uint64_t inode_of(const struct shm_socket *socket)
+{
+    return socket->description != 0 ? socket->inode : 0;
+}
+
+/* --------------------------------------------------------------------------------- TCP and UDP */
+
+uint8_t system_tcp_state(const struct shm_socket *socket)
+{
+    SHM_ASSERT(shm_is_tcp(socket));
+    if (socket->state == SOCKET_OPEN) {
+        return socket->tcp.has_fin ? TCP_CLOSE_WAIT
+               : socket->is_shut   ? TCP_FIN_WAIT2
+                                   : TCP_ESTABLISHED;
+    }
+    return socket->state == SOCKET_CONNECTING  ? TCP_SYN_SENT
+           : socket->state == SOCKET_LISTENING ? TCP_LISTEN
+                                               : TCP_CLOSE;
+}
+
+static uint8_t state_of(const struct shm_socket *socket)
+{
+    return shm_is_tcp(socket)                              ? system_tcp_state(socket)
+           : shm_address_is_any(socket->inet.peer.address) ? TCP_CLOSE
+                                                           : TCP_ESTABLISHED;
+}
+
+/* Linux prints each 32-bit word of the address as a number in host order. */
+static void put_endpoint(struct system_text *text, uint32_t family, struct shm_endpoint endpoint)
+{
+    uint32_t words[4];
+    const struct in6_addr in6 = shm_address_to_in6(endpoint.address);
+    memcpy(words, family == AF_INET6 ? in6.s6_addr : endpoint.address.bytes, sizeof(words));
+    for (int i = 0; i < (family == AF_INET6 ? 4 : 1); i++) {
+        put_hex(text, i == 0 ? " " : "", words[i], 8);
+    }
+    put_hex(text, ":", endpoint.port, 4);
+}
+
+static void put_inet_row(struct system_text *text, uint32_t row, const struct shm_socket *socket)
+{
+    const uint8_t state = state_of(socket);
+    const bool has_peer = state != TCP_LISTEN && state != TCP_CLOSE;
+    const uint32_t queued = shm_is_udp(socket)    ? socket->udp.charged
+                            : state == TCP_LISTEN ? socket->backlog_count
+                                                  : shm_unread(socket);
+    put_decimal(text, row, shm_is_udp(socket) ? 5 : 4);
+    put(text, ":");
+    put_endpoint(text, socket->family, socket->inet.own);
+    put_endpoint(text, socket->family, has_peer ? socket->inet.peer : (struct shm_endpoint){0});
+    put_hex(text, " ", state, 2);
+    put_hex(text, " 00000000:", queued, 8);
+    put(text, " 00:00000000 00000000 ");
+    put_decimal(text, credentials_self().user, 5); /* as fstat reports it */
+    put(text, "        0 ");
+    put_decimal(text, inode_of(socket), 0);
+    put(text,
+        shm_is_udp(socket) ? " 2 0000000000000000 0\n" : " 1 0000000000000000 100 0 0 10 0\n");
+}
+
+static void put_inet_header(struct system_text *text, uint32_t family, uint32_t transport)
+{
+    put(text, family == AF_INET6 ? "  sl  local_address                         "
+                                   "remote_address                        "
+                                 : "  sl  local_address rem_address   ");
+    put(text, "st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode");
+    put(text, transport == IPPROTO_TCP ? "\n" : " ref pointer drops\n");
+}
+
+/* Linux lists a TCP socket once it listens or connects, and a UDP socket once it has a port. */
+static void put_inet_table(struct system_text *text, uint32_t family, uint32_t transport)
+{
+    uint32_t row = 0;
+    put_inet_header(text, family, transport);
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        const struct shm_socket *socket = &shm->net.socket[i];
+        if (is_open(socket, family) && socket->transport == transport &&
+            (shm_is_udp(socket) ? socket->inet.own.port != 0 : state_of(socket) != TCP_CLOSE)) {
+            put_inet_row(text, row++, socket);
+        }
+    }
+}
+
+void system_write_tcp(struct system_text *text)
+{
+    put_inet_table(text, AF_INET, IPPROTO_TCP);
+}
+
+void system_write_tcp6(struct system_text *text)
+{
+    put_inet_table(text, AF_INET6, IPPROTO_TCP);
+}
+
+void system_write_udp(struct system_text *text)
+{
+    put_inet_table(text, AF_INET, IPPROTO_UDP);
+}
+
+void system_write_udp6(struct system_text *text)
+{
+    put_inet_table(text, AF_INET6, IPPROTO_UDP);
+}
+
+void system_write_raw(struct system_text *text)
+{
+    put_inet_header(text, AF_INET, IPPROTO_RAW);
+}
+
+void system_write_raw6(struct system_text *text)
+{
+    put_inet_header(text, AF_INET6, IPPROTO_RAW);
+}
+
+/* -------------------------------------------------------------------------------- Unix sockets */
+
+static void put_unix_row(struct system_text *text, const struct shm_socket *socket)
+{
+    const struct shm_unix_name *name = &socket->local.name;
+    const bool is_connected = socket->state == SOCKET_OPEN || socket->local.peer != 0;
+    const uint32_t state = socket->description == 0 ? SS_CONNECTING
+                           : is_connected           ? SS_CONNECTED
+                                                    : SS_UNCONNECTED;
+    put_hex(text, "0000000000000000: ", is_connected ? 3 : 2, 8); /* references */
+    put_hex(text, " 00000000 ", socket->state == SOCKET_LISTENING ? ACCEPTS_CONNECTIONS : 0, 8);
+    put_hex(text, " ", socket->type, 4);
+    put_hex(text, " ", state, 2);
+    put(text, " ");
+    put_decimal(text, inode_of(socket), 5);
+    put(text, name->size > 0 ? " " : "");
+    for (uint32_t i = 0; i < name->size; i++) {
+        system_append(text, name->text[i] != '\0' ? &name->text[i] : "@", 1);
+    }
+    put(text, "\n");
+}
+
+void system_write_unix(struct system_text *text)
+{
+    put(text, "Num       RefCount Protocol Flags    Type St Inode Path\n");
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        if (is_open(&shm->net.socket[i], AF_UNIX)) {
+            put_unix_row(text, &shm->net.socket[i]);
+        }
+    }
+}
