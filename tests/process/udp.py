@@ -142,6 +142,9 @@ def errors():
 def buffers():
     own, large = udp(PORT), udp(PORT + 1)
     own.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    for option in socket.SO_RCVBUF, socket.SO_SNDBUF:  # corosync does not work with less
+        large.setsockopt(socket.SOL_SOCKET, option, 1 << 30)
+        assert large.getsockopt(socket.SOL_SOCKET, option) == 8 << 20
     payload = bytes(range(256)) * 256
     for second in (0.2, 0.6):
         sleep_until(second)
