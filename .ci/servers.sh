@@ -74,6 +74,13 @@ for program in /usr/lib/rabbitmq/lib/*/sbin/* root/usr/lib/rabbitmq/lib/*/sbin/*
     [ ! -f "$program" ] || ln -sfr "$program" bin/
 done
 
+# Debian's Alertmanager reads its notification templates from a fixed path, and does not start without them.
+templates=usr/share/prometheus/alertmanager
+if [ -e "root/$templates" ] && [ ! -e "/$templates/default.tmpl" ]; then
+    if [ "$(id -u)" -eq 0 ]; then as_root=''; else as_root=sudo; fi
+    $as_root install -D -m 644 -t "/$templates" "root/$templates"/*.tmpl
+fi
+
 # from_conda ENVIRONMENT PACKAGE PROGRAM [LINK]: PROGRAM is a path in the environment.
 from_conda()
 {
