@@ -15,6 +15,8 @@ TIMES = ROOT / 'tests/runner/times.txt'
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
 # Heavy servers, and long scenarios whose features shorter ones have too. The item soak/GROUP/NAME runs each.
 TOO_LONG = {
+    'servers/galera', 'servers/galera-crash', 'servers/galera-find-bugs',
+    'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
     'servers/patroni-failover', 'servers/zookeeper-2332-empty-log', 'servers/zookeeper-4409-log-gap',
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',

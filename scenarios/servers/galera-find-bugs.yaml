@@ -1,0 +1,21 @@
+squall: 2
+extends: galera.yaml
+name: galera-find-bugs
+summary: MariaDB with Galera under the generic fault mix
+description: >
+  Which bugs does MariaDB with Galera have? Each seed draws faults, operator actions and options from the fault
+  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 20s}
+faultMix: true
+faults: []
+load:
+  app: {rate: 8/s, workload: {recordCount: 10}}
+checks:
+  - always: {consistency: linearizable}
+  - always: {invariant: no-lost-acked-write}
+  - always: {invariant: process.agrees}
+thresholds:
+  success: ["rate > 5%"]
+seeds: 1..1
