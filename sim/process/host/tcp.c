@@ -247,7 +247,8 @@ static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet 
     if (socket->state != SOCKET_LISTENING || !shm_is_tcp(socket) || bound->port != ends->own.port) {
         return 0;
     }
-    if (shm_address_overlaps(bound->address, ends->own.address)) {
+    if (shm_address_overlaps(bound->address, ends->own.address) &&
+        shm_uses_interface(socket, shm_address_interface(ends->own.address))) {
         return (shm_address_is_any(bound->address) ? 3U : 5U) + (socket->family == AF_INET);
     }
     return shm_is_client_address(ends->peer.address) ? 1U + (socket->family == AF_INET) : 0;

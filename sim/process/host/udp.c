@@ -24,8 +24,8 @@ void udp_record(struct process *process, const void *data, size_t size)
     const struct shm_hosts *hosts = &process->shm->hosts;
     struct shm_datagram header = header_of(data, size);
     const struct sq_buffer parts[] = {{&header, sizeof(header)},
-                                      {(const char *)data + sizeof(header), header.size}};
-    SHM_ASSERT(size == sizeof(header) + header.size);
+                                      {(const char *)data + sizeof(header), size - sizeof(header)}};
+    SHM_ASSERT(size == shm_udp_header_size(&header) + header.size);
     process->has_sent = true;
     if (!shm_is_group(header.destination)) {
         const struct shm_host *host =
@@ -55,9 +55,13 @@ bool udp_is_datagram(const void *data, size_t size)
 
 bool udp_receive(struct process *process, sq_node from, const void *data, size_t size)
 {
-    const struct shm_udp_entry entry = {.header = header_of(data, size),
-                                        .date_ns = kernel_date(process->env)};
-    const char *payload = (const char *)data + sizeof(entry.header);
+    struct shm_udp_entry entry = {.header = header_of(data, size),
+                                  .date_ns = kernel_date(process->env)};
+    const uint32_t header_size = shm_udp_header_size(&entry.header);
+    const char *payload = (const char *)data + header_size;
+    SHM_ASSERT(size >= header_size);
+    memcpy(&entry, data, header_size);
+    entry.header.size = (uint32_t)size - header_size; /* a returned datagram may be truncated */
     if (entry.header.kind == KERNEL_UNREACHABLE) {
         return shm_udp_report_refusal(process->shm, &entry, payload);
     }

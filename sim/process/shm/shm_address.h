@@ -98,6 +98,12 @@ static inline bool shm_address_is_loopback(struct shm_address address)
     return shm_address_route(address) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
 }
 
+/* The interface that carries the packets for a unicast address. */
+static inline enum shm_interface shm_address_interface(struct shm_address address)
+{
+    return shm_address_is_loopback(address) ? INTERFACE_LOOPBACK : INTERFACE_ETHERNET;
+}
+
 static inline bool shm_address_is_multicast(struct shm_address address)
 {
     return address.family == AF_INET6 ? address.bytes[0] == UINT8_MAX

@@ -14,8 +14,9 @@
 #define SHM_PAGES        65536 /* for the unread data of all sockets and pipes of a node */
 #define SHM_PORTS        65536
 #define SHM_UNIX_NAME    108
-#define SHM_MEMBERSHIPS  20    /* of a UDP socket: net.ipv4.igmp_max_memberships */
-#define SHM_IP_MAX       65535 /* bytes of an IP packet */
+#define SHM_MEMBERSHIPS  20                /* of a UDP socket: net.ipv4.igmp_max_memberships */
+#define SHM_IP_MAX       65535             /* bytes of an IPv4 packet */
+#define SHM_IPV6_MAX     (SHM_IP_MAX + 40) /* the limit of IPv6 does not include its header */
 #define SHM_TIME_WAIT_NS INT64_C(60000000000)
 
 enum shm_page_kind {
@@ -84,7 +85,24 @@ enum shm_socket_option {
     SOCKET_MULTICAST_ALL,
     SOCKET_MULTICAST_LOOP,
     SOCKET_MULTICAST_TTL,
-    SOCKET_OPTIONS = 56,
+    SOCKET_DEVICE, /* enum shm_interface; SO_BINDTODEVICE or the scope of an address selects it */
+    SOCKET_REPORTS_UNREAD,
+    SOCKET_SEGMENT_SIZE,
+    SOCKET_IPV6_ONLY,
+    SOCKET_IPV6_CLASS,
+    SOCKET_IPV6_HOPS,
+    SOCKET_IPV6_MTU_DISCOVERY,
+    SOCKET_IPV6_DONT_FRAGMENT,
+    SOCKET_IPV6_RECEIVE_ERRORS,
+    SOCKET_IPV6_RECEIVE_PACKET_INFO,
+    SOCKET_IPV6_RECEIVE_CLASS,
+    SOCKET_IPV6_RECEIVE_HOPS,
+    SOCKET_IPV6_RECEIVE_DESTINATION,
+    SOCKET_IPV6_MULTICAST_ALL,
+    SOCKET_IPV6_MULTICAST_LOOP,
+    SOCKET_IPV6_MULTICAST_HOPS,
+    SOCKET_IPV6_MULTICAST_INTERFACE,
+    SOCKET_OPTIONS = 76,
 };
 
 /* An accepted TCP socket inherits these from its listener. */
@@ -115,15 +133,14 @@ struct shm_tcp {
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
 };
 
-/* A UDP socket stays in SOCKET_IDLE. It is connected if its peer has an address. IPv4 addresses
- * are in host order. */
+/* A UDP socket stays in SOCKET_IDLE. It is connected if its peer has an address. */
 struct shm_udp {
     struct shm_queue errors;      /* for MSG_ERRQUEUE */
     uint32_t charged;             /* bytes of SO_RCVBUF that both queues use */
-    uint32_t multicast_source;    /* IP_MULTICAST_IF */
+    uint32_t multicast_source;    /* IP_MULTICAST_IF, in host order */
     uint32_t multicast_interface; /* enum shm_interface */
     uint32_t group_count;
-    uint32_t group[SHM_MEMBERSHIPS];
+    struct shm_address group[SHM_MEMBERSHIPS];
     uint8_t group_interface[SHM_MEMBERSHIPS];
     uint64_t bind_order; /* of sockets that share a port, the last one receives */
 };
@@ -206,7 +223,7 @@ struct shm_net {
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     struct shm_time_wait time_wait[SHM_PORTS];
-    uint8_t datagram[SHM_IP_MAX]; /* the one that a thread is sending */
+    uint8_t datagram[SHM_IPV6_MAX]; /* the one that a thread is sending */
     struct shm_page page[SHM_PAGES];
     _Alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];
 };

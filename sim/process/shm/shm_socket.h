@@ -55,6 +55,13 @@ static inline bool shm_is_udp(const struct shm_socket *socket)
     return socket->transport == IPPROTO_UDP;
 }
 
+/* False if the socket is bound to another interface. */
+static inline bool shm_uses_interface(const struct shm_socket *socket, enum shm_interface interface)
+{
+    const int32_t device = socket->options.value[SOCKET_DEVICE];
+    return device == INTERFACE_NONE || device == (int32_t)interface;
+}
+
 /* True if the data on this TCP socket consists of requests. A node's calls to itself, such as those
  * of a built-in HTTP gateway, are a part of another request. */
 static inline bool shm_takes_requests(const struct shm_socket *socket)

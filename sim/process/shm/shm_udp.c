@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The choice of sockets follows Linux's net/ipv4/udp.c. It runs inside system call handlers, so it
- * neither allocates nor makes system calls. */
+ * The choice of sockets follows Linux's net/ipv4/udp.c and net/ipv6/udp.c. It runs inside system
+ * call handlers, so it neither allocates nor makes system calls. */
 #include "sim/process/shm/shm_udp.h"
 
 #include <errno.h>
@@ -13,7 +13,22 @@
 #define BUFFER_MIN      512
 #define LINEAR_MAX      16384 /* larger payloads are in pages */
 
-#define ORDER_BITS 61 /* of a score, below the two bits of its match */
+#define ORDER_BITS 61 /* of a score, below the three bits of its match */
+
+struct shm_endpoint shm_udp_source(const struct shm_udp_entry *entry)
+{
+    const struct shm_address ipv4 = shm_address_from_ipv4(entry->header.source);
+    return (struct shm_endpoint){entry->header.is_ipv6 != 0 ? shm_address_ipv6_of(ipv4) : ipv4,
+                                 entry->header.source_port};
+}
+
+struct shm_endpoint shm_udp_destination(const struct shm_udp_entry *entry)
+{
+    return (struct shm_endpoint){entry->header.is_ipv6 != 0
+                                     ? shm_address_from_in6(&entry->ipv6.destination)
+                                     : shm_address_from_ipv4(entry->header.destination),
+                                 entry->header.destination_port};
+}
 
 uint32_t shm_udp_charge(uint32_t size)
 {
@@ -46,32 +61,48 @@ static bool is_bound(const struct shm_socket *socket)
     return socket->state != SOCKET_FREE && shm_is_udp(socket) && socket->inet.is_port_bound;
 }
 
-static bool matches(const struct shm_socket *socket, const struct shm_datagram *header)
+/* A datagram as its receiver sees it. */
+struct arrival {
+    struct shm_endpoint source;
+    struct shm_endpoint destination;
+    enum shm_interface interface;
+};
+
+static struct arrival arrival_of(const struct shm_udp_entry *entry)
 {
-    const struct shm_inet *inet = &socket->inet;
-    return is_bound(socket) && inet->own.port == header->destination_port &&
-           (shm_address_is_any(inet->own.address) ||
-            shm_address_to_ipv4(inet->own.address) == header->destination) &&
-           (!shm_udp_is_connected(socket) ||
-            shm_address_to_ipv4(inet->peer.address) == header->source) &&
-           (inet->peer.port == 0 || inet->peer.port == header->source_port);
+    return (struct arrival){shm_udp_source(entry), shm_udp_destination(entry),
+                            entry->header.interface};
 }
 
-/* A connected socket is the best match, and one with the wildcard address is the worst. Among
- * equals, a hash of the source decides with SO_REUSEPORT, and otherwise the last bind. */
-static struct shm_socket *find_socket(struct shm *shm, const struct shm_datagram *header)
+static bool matches(const struct shm_socket *socket, const struct arrival *arrival)
+{
+    const struct shm_inet *inet = &socket->inet;
+    return is_bound(socket) && inet->own.port == arrival->destination.port &&
+           shm_address_overlaps(inet->own.address, arrival->destination.address) &&
+           shm_uses_interface(socket, arrival->interface) &&
+           (!shm_udp_is_connected(socket) ||
+            shm_address_equals(inet->peer.address, arrival->source.address)) &&
+           (inet->peer.port == 0 || inet->peer.port == arrival->source.port);
+}
+
+/* A connected socket is the best match, and one with the wildcard address is the worst. An IPv4
+ * socket precedes a dual-stack one. Among equals, a hash of the source decides with SO_REUSEPORT,
+ * and otherwise the last bind. */
+static struct shm_socket *find_socket(struct shm *shm, const struct arrival *arrival)
 {
     struct shm_socket *best = NULL;
     uint64_t best_score = 0;
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         struct shm_socket *socket = &shm->net.socket[i];
-        if (!matches(socket, header)) {
+        if (!matches(socket, arrival)) {
             continue;
         }
-        uint64_t source = (uint64_t)header->source << 32 | (uint64_t)header->source_port << 16 | i;
-        const uint64_t match = shm_udp_is_connected(socket)                    ? 3
-                               : !shm_address_is_any(socket->inet.own.address) ? 2
-                                                                               : 1;
+        uint64_t source = (uint64_t)shm_address_route(arrival->source.address) << 32 |
+                          (uint64_t)arrival->source.port << 16 | i;
+        const uint64_t match = (shm_udp_is_connected(socket)                    ? 6U
+                                : !shm_address_is_any(socket->inet.own.address) ? 4U
+                                                                                : 2U) +
+                               (socket->family == AF_INET);
         const uint64_t order = socket->options.value[SOCKET_REUSE_PORT] != 0
                                    ? shm_random(&source) >> 32
                                    : socket->udp.bind_order << 32;
@@ -96,50 +127,60 @@ static bool receive(struct shm *shm, struct shm_socket *socket, const struct shm
 
 /* -------------------------------------------------------------------------------------- groups */
 
-uint32_t shm_udp_find_group(const struct shm_socket *socket, uint32_t group,
+uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_address group,
                             enum shm_interface interface)
 {
     const struct shm_udp *udp = &socket->udp;
     uint32_t i = 0;
     while (i < udp->group_count &&
-           (udp->group[i] != group || udp->group_interface[i] != interface)) {
+           (!shm_address_equals(udp->group[i], group) || udp->group_interface[i] != interface)) {
         i++;
     }
     return i;
 }
 
-static bool is_member(const struct shm_socket *socket, const struct shm_datagram *header)
+static bool is_member(const struct shm_socket *socket, const struct arrival *arrival)
 {
     return socket->state != SOCKET_FREE && shm_is_udp(socket) &&
-           shm_udp_find_group(socket, header->destination, header->interface) <
+           shm_udp_find_group(socket, arrival->destination.address, arrival->interface) <
                socket->udp.group_count;
 }
 
-/* An interface accepts a multicast if any socket has joined the group on it. */
-static bool has_member(const struct shm *shm, const struct shm_datagram *header)
+/* An interface accepts a multicast if any socket has joined the group on it. It is always a member
+ * of 224.0.0.1, ff01::1 and ff02::1. */
+static bool has_member(const struct shm *shm, const struct arrival *arrival)
 {
+    static const struct shm_address all_hosts[] = {{AF_INET, {224, 0, 0, 1}},
+                                                   {AF_INET6, {0xff, 1, [15] = 1}},
+                                                   {AF_INET6, {0xff, 2, [15] = 1}}};
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
-        if (is_member(&shm->net.socket[i], header)) {
+        if (is_member(&shm->net.socket[i], arrival)) {
             return true;
         }
     }
-    return header->destination == INADDR_ALLHOSTS_GROUP;
+    for (size_t i = 0; i < sizeof(all_hosts) / sizeof(all_hosts[0]); i++) {
+        if (shm_address_equals(arrival->destination.address, all_hosts[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,
                              const void *payload)
 {
-    const struct shm_datagram *header = &entry->header;
-    const bool is_multicast = IN_MULTICAST(header->destination);
+    const struct arrival arrival = arrival_of(entry);
+    const bool is_multicast = shm_address_is_multicast(arrival.destination.address);
+    const enum shm_socket_option takes_all =
+        entry->header.is_ipv6 != 0 ? SOCKET_IPV6_MULTICAST_ALL : SOCKET_MULTICAST_ALL;
     bool is_queued = false;
-    if (is_multicast && !has_member(shm, header)) {
+    if (is_multicast && !has_member(shm, &arrival)) {
         return false;
     }
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         struct shm_socket *socket = &shm->net.socket[i];
-        if (matches(socket, header) &&
-            (!is_multicast || socket->options.value[SOCKET_MULTICAST_ALL] != 0 ||
-             is_member(socket, header))) {
+        if (matches(socket, &arrival) && (!is_multicast || socket->options.value[takes_all] != 0 ||
+                                          is_member(socket, &arrival))) {
             is_queued = receive(shm, socket, entry, payload) || is_queued;
         }
     }
@@ -152,7 +193,8 @@ enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry 
     if (shm_is_group(entry->header.destination)) {
         return deliver_to_group(shm, entry, payload) ? UDP_QUEUED : UDP_DROPPED;
     }
-    struct shm_socket *socket = find_socket(shm, &entry->header);
+    const struct arrival arrival = arrival_of(entry);
+    struct shm_socket *socket = find_socket(shm, &arrival);
     if (socket == NULL) {
         return UDP_REFUSED;
     }
@@ -161,10 +203,17 @@ enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry 
 
 /* -------------------------------------------------------------------------------------- errors */
 
+static bool queues_errors(const struct shm_socket *socket, const struct shm_datagram *header)
+{
+    return socket->options
+               .value[header->is_ipv6 != 0 ? SOCKET_IPV6_RECEIVE_ERRORS : SOCKET_RECEIVE_ERRORS] !=
+           0;
+}
+
 void shm_udp_queue_error(struct shm *shm, struct shm_socket *socket,
                          const struct shm_udp_entry *entry, const void *payload)
 {
-    if (socket->options.value[SOCKET_RECEIVE_ERRORS] != 0 &&
+    if (queues_errors(socket, &entry->header) &&
         enqueue(shm, socket, &socket->udp.errors, entry, payload)) {
         shm_notify(shm, socket->description, EPOLLERR);
     }
@@ -173,17 +222,14 @@ void shm_udp_queue_error(struct shm *shm, struct shm_socket *socket,
 bool shm_udp_report_refusal(struct shm *shm, const struct shm_udp_entry *entry, const void *payload)
 {
     const struct shm_datagram *sent = &entry->header;
+    const uint32_t size_max = sent->is_ipv6 != 0 ? SHM_UDP_IPV6_QUOTED : SHM_UDP_QUOTED;
     struct shm_udp_entry quoted = *entry;
-    struct shm_socket *socket =
-        find_socket(shm, &(struct shm_datagram){.source = sent->destination,
-                                                .destination = sent->source,
-                                                .source_port = sent->destination_port,
-                                                .destination_port = sent->source_port});
-    if (socket == NULL ||
-        (!shm_udp_is_connected(socket) && socket->options.value[SOCKET_RECEIVE_ERRORS] == 0)) {
+    struct shm_socket *socket = find_socket(
+        shm, &(struct arrival){shm_udp_destination(entry), shm_udp_source(entry), sent->interface});
+    if (socket == NULL || (!shm_udp_is_connected(socket) && !queues_errors(socket, sent))) {
         return false;
     }
-    quoted.header.size = sent->size < SHM_UDP_QUOTED ? sent->size : SHM_UDP_QUOTED;
+    quoted.header.size = sent->size < size_max ? sent->size : size_max;
     shm_udp_queue_error(shm, socket, &quoted, payload);
     socket->error = ECONNREFUSED;
     shm_notify(shm, socket->description, EPOLLERR);

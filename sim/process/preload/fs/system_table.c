@@ -105,6 +105,22 @@ static void put_uuid(struct system_text *text, uint64_t state)
     }
 }
 
+static void write_ipv6_addresses(struct system_text *text)
+{
+    const struct shm_address own = shm_address_ipv6_of(shm_own_address(shm));
+    put(text, "00000000000000000000000000000001 01 80 10 80       lo\n");
+    for (size_t i = 0; i < sizeof(own.bytes); i++) {
+        put_hex(text, own.bytes[i], 2);
+    }
+    put(text, " 02 40 00 80     eth0\n");
+}
+
+#define ZEROS "00000000000000000000000000000000"
+static const char ipv6_routes[] =
+    "fd000000000000000000000000000000 40 " ZEROS " 00 " ZEROS
+    " 00000100 00000001 00000000 00000001     eth0\n" ZEROS " 00 " ZEROS " 00 " ZEROS
+    " 00000400 00000001 00000000 00000001     eth0\n";
+
 static void write_boot_id(struct system_text *text)
 {
     put_uuid(text, shm->files.boot_id);
@@ -426,7 +442,8 @@ static void write_maps(struct system_text *text)
         path, type, NULL, NULL                                                                     \
     }
 #define NETWORK(path)                                                                              \
-    TEXT(path "/dev", interfaces), WRITTEN(path "/raw", system_write_raw),                         \
+    TEXT(path "/dev", interfaces), WRITTEN(path "/if_inet6", write_ipv6_addresses),                \
+        TEXT(path "/ipv6_route", ipv6_routes), WRITTEN(path "/raw", system_write_raw),             \
         WRITTEN(path "/raw6", system_write_raw6), WRITTEN(path "/tcp", system_write_tcp),          \
         WRITTEN(path "/tcp6", system_write_tcp6), WRITTEN(path "/udp", system_write_udp),          \
         WRITTEN(path "/udp6", system_write_udp6), WRITTEN(path "/unix", system_write_unix)
@@ -489,6 +506,8 @@ const struct system_row system_rows[] = {
     TEXT("/proc/sys/kernel/threads-max", "256\n"),
     TEXT("/proc/sys/net/core/somaxconn", "4096\n"),
     TEXT("/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"),
+    TEXT("/proc/sys/net/ipv6/bindv6only", "0\n"),
+    TEXT("/proc/sys/net/ipv6/conf/all/disable_ipv6", "0\n"),
     TEXT("/proc/sys/vm/max_map_count", "65530\n"),
     TEXT("/proc/sys/vm/overcommit_memory", "1\n"),
     TEXT("/proc/sys/vm/swappiness", "60\n"),
@@ -516,8 +535,6 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/smaps_rollup", SYSTEM_ABSENT),
     OTHER("/proc/cgroups", SYSTEM_ABSENT),
     OTHER("/proc/net/ax25", SYSTEM_ABSENT),
-    OTHER("/proc/net/if_inet6", SYSTEM_ABSENT),
-    OTHER("/proc/net/ipv6_route", SYSTEM_ABSENT),
     OTHER("/proc/net/ipx", SYSTEM_ABSENT),
     OTHER("/proc/net/packet", SYSTEM_ABSENT),
     OTHER("/proc/net/sctp", SYSTEM_ABSENT),

@@ -43,6 +43,8 @@ static bool is_taken(const struct shm *shm, const struct claim *claim)
         const int32_t *options = other->options.value;
         if (other != claim->socket && holds_port(other, claim) &&
             shm_address_overlaps(claim->endpoint.address, other->inet.own.address) &&
+            (options[SOCKET_DEVICE] == INTERFACE_NONE ||
+             shm_uses_interface(claim->socket, (enum shm_interface)options[SOCKET_DEVICE])) &&
             !(claim->reuses_port && options[SOCKET_REUSE_PORT] != 0) &&
             !(claim->reuses_address && options[SOCKET_REUSE_ADDRESS] != 0 &&
               other->state != SOCKET_LISTENING)) {
@@ -86,7 +88,9 @@ bool ports_bind(struct shm *shm, struct shm_socket *socket, struct shm_endpoint 
         return false;
     }
     socket->inet.own = (struct shm_endpoint){wanted.address, port};
-    socket->inet.is_address_bound = !shm_address_is_any(wanted.address);
+    socket->inet.is_address_bound =
+        !shm_address_is_any(wanted.address) ||
+        (socket->family == AF_INET6 && wanted.address.family == AF_INET);
     socket->inet.is_port_bound = true;
     socket->inet.is_port_automatic = wanted.port == 0;
     return true;

@@ -10,10 +10,10 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 
-#define TYPE_MASK     15
-#define TYPE_FLAGS    (SOCK_NONBLOCK | SOCK_CLOEXEC)
-#define BACKLOG_MAX   4096 /* net.core.somaxconn */
-#define SOCKET_DEVICE 8
+#define TYPE_MASK        15
+#define TYPE_FLAGS       (SOCK_NONBLOCK | SOCK_CLOEXEC)
+#define BACKLOG_MAX      4096 /* net.core.somaxconn */
+#define SOCKET_FS_DEVICE 8
 
 static const struct socket_kind {
     uint32_t family;
@@ -23,6 +23,8 @@ static const struct socket_kind {
 } kinds[] = {
     {AF_INET, SOCK_STREAM, IPPROTO_TCP, &tcp_methods},
     {AF_INET, SOCK_DGRAM, IPPROTO_UDP, &udp_methods},
+    {AF_INET6, SOCK_STREAM, IPPROTO_TCP, &tcp_methods},
+    {AF_INET6, SOCK_DGRAM, IPPROTO_UDP, &udp_methods},
     {AF_UNIX, SOCK_STREAM, 0, &unix_methods},
     {AF_UNIX, SOCK_DGRAM, 0, &unix_methods},
     {AF_UNIX, SOCK_SEQPACKET, 0, &unix_methods},
@@ -192,9 +194,8 @@ static long check_kind(const long *arg, const struct socket_kind **kind)
     }
     *kind = family != AF_NETLINK ? find_kind(family, type) : NULL;
     if (*kind == NULL) {
-        const char *text = family == AF_INET    ? "not TCP or UDP"
-                           : family == AF_INET6 ? "IPv6"
-                                                : "not IPv4";
+        const char *text =
+            family == AF_INET || family == AF_INET6 ? "not TCP or UDP" : "not IPv4 or IPv6";
         return outbox_refuse(REFUSAL_UNSUPPORTED, text, EAFNOSUPPORT);
     }
     return protocol == 0 || protocol == (*kind)->transport
@@ -228,6 +229,7 @@ long sys_socket(const long *arg)
     }
     socket_at(index)->transport = kind->family == AF_NETLINK ? (uint32_t)arg[2] : kind->transport;
     socket_options_init(socket_at(index));
+    socket_at(index)->inet.own.address = inet_wildcard(socket_at(index));
     const long file = describe(index, arg[1]);
     if (file < 0) {
         shm_socket_free(shm, index);
@@ -238,7 +240,8 @@ long sys_socket(const long *arg)
 long sys_socketpair(const long *arg)
 {
     int *ends = POINTER(int, arg[3]);
-    if (ends == NULL || (int)arg[0] == AF_INET || (int)arg[0] == AF_NETLINK) {
+    if (ends == NULL || (int)arg[0] == AF_INET || (int)arg[0] == AF_INET6 ||
+        (int)arg[0] == AF_NETLINK) {
         return ends == NULL ? -EFAULT : -EOPNOTSUPP;
     }
     const long first = sys_socket(arg);
@@ -556,7 +559,7 @@ static uint32_t poll_socket(struct shm_description *description)
 static long stat_socket(struct shm_description *description, struct stat *status)
 {
     status->st_mode = S_IFSOCK | 0777;
-    status->st_dev = SOCKET_DEVICE;
+    status->st_dev = SOCKET_FS_DEVICE;
     status->st_ino = socket_at(description->object)->inode;
     return 0;
 }

@@ -16,6 +16,7 @@ struct socket_address {
     union {
         sa_family_t family;
         struct sockaddr_in inet;
+        struct sockaddr_in6 inet6;
         struct sockaddr_un local;
         struct sockaddr_storage storage;
     };
@@ -85,6 +86,32 @@ size_t socket_receive_target(const struct shm_socket *socket, const struct socke
 void socket_add_control(struct socket_call *call, struct control_type kind, const void *data,
                         size_t size);
 
+/* The size of an IPv6 socket address without its scope, which Linux also accepts (RFC 2133). */
+#define INET6_SIZE_MIN offsetof(struct sockaddr_in6, sin6_scope_id)
+
+/* The address of a TCP or UDP socket that is not bound to one. */
+struct shm_address inet_wildcard(const struct shm_socket *socket);
+/* The interface that has an address; INTERFACE_NONE: it is not an address of this node. */
+enum shm_interface inet_interface_of(struct shm_address address);
+struct shm_address inet_address_of(enum shm_interface interface, uint32_t family);
+/* True for an IPv6 address that is valid only on one interface, its scope. */
+bool inet_needs_scope(struct shm_address address);
+/* The endpoint in an IPv6 socket address, or else in an IPv4 one. */
+struct shm_endpoint inet_read_endpoint(const struct socket_address *address);
+/* The interface index in a socket address; 0: it has none, or its address needs none. */
+uint32_t inet_read_scope(const struct socket_address *address);
+/* Binds the socket to the interface `scope`, unless that is 0. It fails if the address then lacks
+ * a scope that it needs. */
+long inet_use_scope(struct shm_socket *socket, struct shm_address address, uint32_t scope);
+/* Writes an endpoint in the family of the socket. */
+void inet_write_endpoint(const struct shm_socket *socket, struct shm_endpoint endpoint,
+                         enum shm_interface scope, struct socket_address *address);
+/* Writes the own endpoint of a socket, or its peer's. */
+void inet_name(const struct shm_socket *socket, bool of_peer, struct socket_address *address);
+/* Reads the destination of a connect or send, whose family and size are valid. `::` denotes a
+ * loopback address. An IPv6-only socket cannot reach an IPv4 address. */
+long inet_read_destination(const struct shm_socket *socket, const struct socket_address *address,
+                           struct shm_endpoint *endpoint);
 /* bind(2) of a TCP or UDP socket. */
 long inet_bind(struct shm_socket *socket, const struct socket_address *address);
 /* Reports an endpoint that belongs to no node, and returns -ENETUNREACH. */
@@ -96,6 +123,9 @@ void socket_options_init(struct shm_socket *socket);
 void unix_pair(struct shm_socket *first, struct shm_socket *second);
 /* SO_PEERCRED. */
 struct ucred unix_peer_credentials(const struct shm_socket *socket);
+/* The name of an interface, and the inverse. INTERFACE_NONE: no interface has the name. */
+const char *interface_name(enum shm_interface interface);
+enum shm_interface interface_find(const char *name);
 /* The requests of ioctl(2) about network interfaces. FD_UNHANDLED: it is another request. */
 long interface_ioctl(const long *arg);
 /* Tells squall that an option of a TCP socket has changed. */

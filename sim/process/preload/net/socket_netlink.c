@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The network interfaces of a node: lo, and eth0 with the node's address. Programs list them with
+ * The network interfaces of a node: lo, and eth0 with the node's addresses. Programs list them with
  * the dumps of rtnetlink(7) or the requests of netdevice(7). They never change, so a socket that
  * subscribes to changes receives nothing.
  *
@@ -17,7 +17,7 @@
 #define INTERFACES    INTERFACE_ETHERNET
 #define PREFIX_BITS   8 /* of SHM_NETMASK */
 #define HARDWARE_SIZE 6
-#define RESPONSE_SIZE 512
+#define RESPONSE_SIZE 1024
 
 struct interface {
     const char *name;
@@ -52,6 +52,20 @@ static struct interface interface_at(int32_t index)
                                  .hardware = {2}}; /* a locally administered address */
     memcpy(ethernet.hardware + 2, &ethernet.address, sizeof(ethernet.address));
     return ethernet;
+}
+
+const char *interface_name(enum shm_interface interface)
+{
+    return interface_at((int32_t)interface).name;
+}
+
+enum shm_interface interface_find(const char *name)
+{
+    enum shm_interface interface = INTERFACES;
+    while (interface != INTERFACE_NONE && strcmp(name, interface_name(interface)) != 0) {
+        interface--;
+    }
+    return interface;
 }
 
 /* ----------------------------------------------------------------------------------- responses */
@@ -116,22 +130,38 @@ static void add_address(struct response *response, const struct interface *inter
     add_attribute(response, IFA_LABEL, interface->name, strlen(interface->name) + 1);
 }
 
-static void add_default_route(struct response *response, const struct interface *interface)
+static void add_default_route(struct response *response, uint8_t family)
 {
-    const struct rtmsg route = {.rtm_family = AF_INET,
+    const struct shm_address own = inet_address_of(INTERFACE_ETHERNET, family);
+    const struct rtmsg route = {.rtm_family = family,
                                 .rtm_table = RT_TABLE_MAIN,
                                 .rtm_protocol = RTPROT_BOOT,
                                 .rtm_scope = RT_SCOPE_LINK,
                                 .rtm_type = RTN_UNICAST};
     add_message(response, RTM_NEWROUTE, &route, sizeof(route));
-    add_attribute(response, RTA_PREFSRC, &interface->address, sizeof(uint32_t));
-    add_attribute(response, RTA_OIF, &interface->index, sizeof(interface->index));
+    add_attribute(response, RTA_PREFSRC, own.bytes,
+                  family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr));
+    add_attribute(response, RTA_OIF, &(int){INTERFACE_ETHERNET}, sizeof(int));
+}
+
+static void add_ipv6_address(struct response *response, enum shm_interface interface)
+{
+    const bool is_loopback = interface == INTERFACE_LOOPBACK;
+    const struct in6_addr own = shm_address_to_in6(inet_address_of(interface, AF_INET6));
+    const struct ifaddrmsg address = {.ifa_family = AF_INET6,
+                                      .ifa_prefixlen = is_loopback ? 128 : SHM_IPV6_PREFIX_BITS,
+                                      .ifa_flags = IFA_F_PERMANENT,
+                                      .ifa_scope = is_loopback ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE,
+                                      .ifa_index = interface};
+    add_message(response, RTM_NEWADDR, &address, sizeof(address));
+    add_attribute(response, IFA_ADDRESS, &own, sizeof(own));
 }
 
 static void respond(struct response *response, const struct nlmsghdr *request, uint8_t family)
 {
     const uint16_t type = request->nlmsg_type;
     const bool wants_ipv4 = family != AF_INET6;
+    const bool wants_ipv6 = family != AF_INET;
     if ((type != RTM_GETLINK && type != RTM_GETADDR && type != RTM_GETROUTE) ||
         (request->nlmsg_flags & NLM_F_DUMP) == 0) {
         const long error = outbox_refuse(REFUSAL_UNSUPPORTED, "this netlink request", EOPNOTSUPP);
@@ -145,9 +175,17 @@ static void respond(struct response *response, const struct nlmsghdr *request, u
             add_link(response, &interface);
         } else if (type == RTM_GETADDR && wants_ipv4) {
             add_address(response, &interface);
-        } else if (wants_ipv4 && interface.broadcast != 0) {
-            add_default_route(response, &interface);
         }
+    }
+    if (type == RTM_GETADDR && wants_ipv6) {
+        add_ipv6_address(response, INTERFACE_LOOPBACK);
+        add_ipv6_address(response, INTERFACE_ETHERNET);
+    }
+    if (type == RTM_GETROUTE && wants_ipv4) {
+        add_default_route(response, AF_INET);
+    }
+    if (type == RTM_GETROUTE && wants_ipv6) {
+        add_default_route(response, AF_INET6);
     }
     add_message(response, NLMSG_DONE, &(int){0}, sizeof(int));
 }

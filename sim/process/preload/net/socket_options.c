@@ -5,6 +5,7 @@
 #include "sim/process/preload/net/udp.h"
 
 #include <limits.h>
+#include <net/if.h>
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
 
@@ -63,6 +64,28 @@ static const struct integer_option {
     [SOCKET_MULTICAST_ALL] = {SOL_IP, IP_MULTICAST_ALL, 1, RANGE(0, 1)},
     [SOCKET_MULTICAST_LOOP] = {SOL_IP, IP_MULTICAST_LOOP, 1, BOOLEAN},
     [SOCKET_MULTICAST_TTL] = {SOL_IP, IP_MULTICAST_TTL, 1, 0, UINT8_MAX, CLAMP_DEFAULT},
+    [SOCKET_DEVICE] = {SOL_SOCKET, SO_BINDTOIFINDEX, 0, RANGE(0, INTERFACE_ETHERNET)},
+    [SOCKET_REPORTS_UNREAD] = {SOL_TCP, TCP_INQ, 0, RANGE(0, 1)},
+    [SOCKET_SEGMENT_SIZE] = {SOL_TCP, TCP_MAXSEG, SEGMENT_SIZE, RANGE(0, 32767)},
+    [SOCKET_IPV6_ONLY] = {SOL_IPV6, IPV6_V6ONLY, 0, BOOLEAN},
+    [SOCKET_IPV6_CLASS] = {SOL_IPV6, IPV6_TCLASS, 0, 0, UINT8_MAX, CLAMP_DEFAULT},
+    [SOCKET_IPV6_HOPS] = {SOL_IPV6, IPV6_UNICAST_HOPS, 64, 0, UINT8_MAX, CLAMP_DEFAULT},
+    [SOCKET_IPV6_MTU_DISCOVERY] = {SOL_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_WANT,
+                                   RANGE(0, IPV6_PMTUDISC_OMIT)},
+    [SOCKET_IPV6_DONT_FRAGMENT] = {SOL_IPV6, IPV6_DONTFRAG, 0, BOOLEAN},
+    [SOCKET_IPV6_RECEIVE_ERRORS] = {SOL_IPV6, IPV6_RECVERR, 0, BOOLEAN},
+    [SOCKET_IPV6_RECEIVE_PACKET_INFO] = {SOL_IPV6, IPV6_RECVPKTINFO, 0, BOOLEAN},
+    [SOCKET_IPV6_RECEIVE_CLASS] = {SOL_IPV6, IPV6_RECVTCLASS, 0, BOOLEAN},
+    [SOCKET_IPV6_RECEIVE_HOPS] = {SOL_IPV6, IPV6_RECVHOPLIMIT, 0, BOOLEAN},
+    [SOCKET_IPV6_RECEIVE_DESTINATION] = {SOL_IPV6, IPV6_RECVORIGDSTADDR, 0, BOOLEAN},
+    [SOCKET_IPV6_MULTICAST_ALL] = {SOL_IPV6, IPV6_MULTICAST_ALL, 1, BOOLEAN},
+    [SOCKET_IPV6_MULTICAST_LOOP] = {SOL_IPV6, IPV6_MULTICAST_LOOP, 1, RANGE(0, 1)},
+    [SOCKET_IPV6_MULTICAST_HOPS] = {SOL_IPV6, IPV6_MULTICAST_HOPS, 1, 0, UINT8_MAX, CLAMP_DEFAULT},
+    [SOCKET_IPV6_MULTICAST_INTERFACE] = {SOL_IPV6, IPV6_MULTICAST_IF, 0,
+                                         RANGE(0, INTERFACE_ETHERNET)},
+    {SOL_IPV6, IPV6_AUTOFLOWLABEL, 1, BOOLEAN},
+    {SOL_IPV6, IPV6_RECVPATHMTU, 0, BOOLEAN},
+    {SOL_IPV6, IPV6_MINHOPCOUNT, 0, RANGE(0, UINT8_MAX)},
     {SOL_SOCKET, SO_DEBUG, 0, BOOLEAN},
     {SOL_SOCKET, SO_DONTROUTE, 0, BOOLEAN},
     {SOL_SOCKET, SO_OOBINLINE, 0, BOOLEAN},
@@ -76,7 +99,6 @@ static const struct integer_option {
     {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
     {SOL_TCP, TCP_CORK, 0, BOOLEAN},
     {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
-    {SOL_TCP, TCP_MAXSEG, SEGMENT_SIZE, RANGE(0, 32767)},
     {SOL_TCP, TCP_LINGER2, 60, ANY},
     {SOL_TCP, TCP_DEFER_ACCEPT, 0, ANY},
     {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
@@ -84,7 +106,6 @@ static const struct integer_option {
     {SOL_TCP, TCP_FASTOPEN, 0, RANGE(0, INT_MAX)},
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, RANGE(0, 1)},
     {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
-    {SOL_TCP, TCP_INQ, 0, RANGE(0, 1)},
     {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
     {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, BOOLEAN},
 };
@@ -102,6 +123,9 @@ void socket_options_init(struct shm_socket *socket)
 static size_t find_integer(int level, int name)
 {
     size_t i = 0;
+    if (level == SOL_IPV6 && name == IPV6_FREEBIND) {
+        return SOCKET_FREE_BIND;
+    }
     while (i < INTEGER_COUNT && (integers[i].level != level || integers[i].name != name)) {
         i++;
     }
@@ -120,8 +144,12 @@ static long check_option(const struct shm_socket *socket, int level, int name)
     if (shm_is_udp(socket) && level == SOL_UDP) {
         return flag_check(FLAGS_UDP_OPTION, name);
     }
+    if (socket->family == AF_INET6 && level == SOL_IPV6) {
+        return flag_check(FLAGS_IPV6_OPTION, name);
+    }
     if (level != SOL_IP && (level != SOL_TCP || shm_is_udp(socket))) {
-        return -ENOPROTOOPT; /* an IPv4 socket has no other level */
+        return socket->family == AF_INET && shm->call == SYS_getsockopt ? -EOPNOTSUPP
+                                                                        : -ENOPROTOOPT;
     }
     return flag_check(level == SOL_TCP ? FLAGS_TCP_OPTION : FLAGS_IP_OPTION, name);
 }
@@ -136,9 +164,61 @@ static int64_t *timeout_of(struct shm_socket *socket, int name)
 
 /* ---------------------------------------------------------------------------------- setsockopt */
 
+/* Returns 0 if this socket permits a change of the option, else -errno. */
+static long check_change(const struct shm_socket *socket, size_t index, int value)
+{
+    if (index == SOCKET_IPV6_ONLY && (socket->inet.is_port_bound || socket->state != SOCKET_IDLE)) {
+        return -EINVAL;
+    }
+    if ((index == SOCKET_IPV6_MULTICAST_HOPS || index == SOCKET_IPV6_MULTICAST_INTERFACE) &&
+        shm_is_tcp(socket)) {
+        return -ENOPROTOOPT;
+    }
+    return index == SOCKET_IPV6_MULTICAST_INTERFACE && (uint32_t)value > INTERFACE_ETHERNET
+               ? -ENODEV
+               : 0;
+}
+
+/* True if the option would change what a program observes on Linux, but has no effect here. */
+static bool is_missed(const struct shm_socket *socket, const struct integer_option *option)
+{
+    const int name = option->name;
+    switch (option->level) {
+    case SOL_SOCKET:
+        return name == SO_MAX_PACING_RATE ||
+               ((name == SO_TIMESTAMP || name == SO_TIMESTAMPNS) && !shm_is_udp(socket));
+    case SOL_TCP:
+        return name == TCP_WINDOW_CLAMP || name == TCP_THIN_LINEAR_TIMEOUTS;
+    default:
+        return name == (option->level == SOL_IP ? IP_MINTTL : IPV6_MINHOPCOUNT);
+    }
+}
+
+static void apply_change(struct shm_socket *socket, size_t index)
+{
+    const struct integer_option *option = &integers[index];
+    if (shm_is_tcp(socket) && index >= SOCKET_KEEPALIVE && index <= SOCKET_SYN_RETRIES) {
+        tcp_options_changed(socket);
+    } else if (index == SOCKET_SEND_BUFFER || index == SOCKET_RECEIVE_LOW_WATER) {
+        shm_notify(shm, socket->description, SHM_ALL_EVENTS);
+    } else if (index == SOCKET_IPV6_ONLY && !socket->inet.is_address_bound) {
+        socket->inet.own.address = inet_wildcard(socket);
+    } else if (is_missed(socket, option)) {
+        const enum flag_set set = option->level == SOL_SOCKET ? FLAGS_SOCKET_OPTION
+                                  : option->level == SOL_TCP  ? FLAGS_TCP_OPTION
+                                  : option->level == SOL_IP   ? FLAGS_IP_OPTION
+                                                              : FLAGS_IPV6_OPTION;
+        outbox_refuse(REFUSAL_NO_EFFECT, flag_name(set, option->name), 0);
+    }
+}
+
 static long set_integer(struct shm_socket *socket, size_t index, int value)
 {
     const struct integer_option *option = &integers[index];
+    const long error = check_change(socket, index, value);
+    if (error != 0) {
+        return error;
+    }
     switch (option->clamp) {
     case CLAMP_DEFAULT:
     case CLAMP_NONE:
@@ -168,14 +248,12 @@ static long set_integer(struct shm_socket *socket, size_t index, int value)
         socket->options.value[SOCKET_TIMESTAMP_US] = socket->options.value[SOCKET_TIMESTAMP_NS] = 0;
     }
     socket->options.value[index] = value;
-    if (index == SOCKET_RECEIVE_ERRORS && value == 0 && shm_is_udp(socket)) {
+    if ((index == SOCKET_RECEIVE_ERRORS || index == SOCKET_IPV6_RECEIVE_ERRORS) && value == 0 &&
+        shm_is_udp(socket)) {
         udp_discard_errors(socket);
     }
-    if (changes && shm_is_tcp(socket) && index >= SOCKET_KEEPALIVE && index <= SOCKET_SYN_RETRIES) {
-        tcp_options_changed(socket);
-    }
-    if (changes && (index == SOCKET_SEND_BUFFER || index == SOCKET_RECEIVE_LOW_WATER)) {
-        shm_notify(shm, socket->description, SHM_ALL_EVENTS);
+    if (changes) {
+        apply_change(socket, index);
     }
     return 0;
 }
@@ -210,12 +288,21 @@ static long set_linger(struct shm_socket *socket, const void *data, size_t size)
     return 0;
 }
 
-/* Options that have no effect and no stored value. */
-static bool is_discarded(int level, int name)
+/* An empty name removes the binding. */
+static long set_device(struct shm_socket *socket, const void *data, size_t size)
 {
-    return level == SOL_SOCKET
-               ? name == SO_BINDTODEVICE || name == SO_SNDBUFFORCE || name == SO_RCVBUFFORCE
-               : name == (level == SOL_TCP ? TCP_CONGESTION : IP_OPTIONS);
+    char name[IFNAMSIZ] = "";
+    if (size > 0 && data == NULL) {
+        return -EFAULT;
+    }
+    if (size > 0) {
+        memcpy(name, data, size < sizeof(name) ? size : sizeof(name) - 1);
+    }
+    if (name[0] != '\0' && interface_find(name) == INTERFACE_NONE) {
+        return -ENODEV;
+    }
+    socket->options.value[SOCKET_DEVICE] = (int32_t)interface_find(name);
+    return 0;
 }
 
 long sys_setsockopt(const long *arg)
@@ -231,11 +318,17 @@ long sys_setsockopt(const long *arg)
         return error;
     }
     error = (int)arg[4] < 0 ? -EINVAL : check_option(socket, level, name);
-    if (error == 0 && udp_has_option(socket, level, name)) {
+    if (error != 0 || (level == SOL_TCP && name == TCP_CONGESTION)) {
+        return error;
+    }
+    if (udp_has_option(level, name)) {
         return udp_set_option(socket, level, name, (struct iovec){POINTER(void, arg[3]), size});
     }
-    if (error != 0 || is_discarded(level, name)) {
-        return error;
+    if (level == SOL_SOCKET && name == SO_BINDTODEVICE) {
+        return set_device(socket, data, size);
+    }
+    if (level == SOL_IP && name == IP_OPTIONS) {
+        return size == 0 ? 0 : outbox_refuse(REFUSAL_NO_EFFECT, "IP_OPTIONS", 0);
     }
     if (size < (level == SOL_IP ? 1 : sizeof(value)) || data == NULL) {
         return size < sizeof(value) ? -EINVAL : -EFAULT;
@@ -245,6 +338,9 @@ long sys_setsockopt(const long *arg)
     }
     if (level == SOL_SOCKET && name == SO_LINGER) {
         return set_linger(socket, data, size);
+    }
+    if (level == SOL_SOCKET && (name == SO_SNDBUFFORCE || name == SO_RCVBUFFORCE)) {
+        return -EPERM;
     }
     const size_t index = find_integer(level, name);
     memcpy(&value, data, size < sizeof(value) ? 1 : sizeof(value));
@@ -281,6 +377,12 @@ static struct tcp_info info_of(const struct shm_socket *socket)
 }
 
 /* The functions below return the size of the value, or -errno. */
+static long get_device(const struct shm_socket *socket, char *name)
+{
+    const enum shm_interface device = (enum shm_interface)socket->options.value[SOCKET_DEVICE];
+    return device == INTERFACE_NONE ? 0 : stpcpy(name, interface_name(device)) + 1 - name;
+}
+
 static long get_socket_level(struct shm_socket *socket, int name, union option_value *value)
 {
     const int64_t *timeout_ns = timeout_of(socket, name);
@@ -298,7 +400,7 @@ static long get_socket_level(struct shm_socket *socket, int name, union option_v
                                                        : (struct ucred){0, (uid_t)-1, (gid_t)-1};
         return sizeof(value->credentials);
     case SO_BINDTODEVICE:
-        return 0;
+        return get_device(socket, value->text);
     case SO_ERROR:
         value->integer = (int)-socket_take_error(socket);
         break;
@@ -338,8 +440,8 @@ static long get_value(struct shm_socket *socket, const long *arg, union option_v
     if (level == SOL_SOCKET) {
         return get_socket_level(socket, name, value);
     }
-    if (udp_has_option(socket, level, name)) {
-        return udp_get_option(socket, name, &value->integer);
+    if (udp_has_option(level, name)) {
+        return udp_get_option(socket, level, name, &value->integer);
     }
     if (level == SOL_TCP && name == TCP_INFO) {
         value->info = info_of(socket);

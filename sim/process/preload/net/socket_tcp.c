@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program's side of TCP over IPv4. Sent data goes into the outbox, and squall (host/tcp.c) puts
+ * The program's side of TCP. Sent data goes into the outbox, and squall (host/tcp.c) puts
  * received data into the queue of the socket. The order of checks, and so each errno, follows
  * Linux's net/ipv4/af_inet.c and tcp.c. Only addresses of simulated nodes are reachable. Any other
  * is refused and reported. */
 #include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/socket.h"
 
+#include <netinet/tcp.h>
 #include <sys/poll.h>
 
 #define TAKEN_MIN (SHM_RING / 4) /* bytes read between window updates */
@@ -54,8 +55,7 @@ static long listen_tcp(struct shm_socket *socket)
 
 static long name_tcp(const struct shm_socket *socket, bool of_peer, struct socket_address *address)
 {
-    address->size = sizeof(address->inet);
-    address->inet = shm_endpoint_to_sockaddr(of_peer ? socket->inet.peer : socket->inet.own);
+    inet_name(socket, of_peer, address);
     return of_peer && socket->state != SOCKET_OPEN ? -ENOTCONN : 0;
 }
 
@@ -75,37 +75,58 @@ static void disconnect(struct shm_socket *socket)
     socket->tcp = (struct shm_tcp){.phase = CONNECT_NONE};
     inet->peer = (struct shm_endpoint){.port = 0};
     if (!inet->is_address_bound) {
-        inet->own.address = shm_address_from_ipv4(INADDR_ANY);
+        inet->own.address = inet_wildcard(socket);
     }
     shm_notify(shm, socket->description, SHM_ALL_EVENTS);
+}
+
+static long find_peer(struct shm_socket *socket, const struct socket_address *to,
+                      struct shm_endpoint *peer)
+{
+    const struct shm_address own = socket->inet.own.address;
+    if (to->size < (socket->family == AF_INET6 ? INET6_SIZE_MIN : sizeof(to->inet))) {
+        return -EINVAL;
+    }
+    long error =
+        to->family == socket->family ? inet_read_destination(socket, to, peer) : -EAFNOSUPPORT;
+    error = error != 0 ? error : inet_use_scope(socket, peer->address, inet_read_scope(to));
+    if (error != 0) {
+        return error;
+    }
+    if (shm_address_is_any(peer->address)) {
+        peer->address =
+            shm_address_is_any(own) ? inet_address_of(INTERFACE_LOOPBACK, AF_INET) : own;
+    }
+    if (own.family != AF_UNSPEC && own.family != peer->address.family) {
+        return -EAFNOSUPPORT;
+    }
+    if (shm_address_is_loopback(own) && inet_interface_of(peer->address) == INTERFACE_NONE) {
+        return own.family == AF_INET ? -EINVAL : -ENETUNREACH;
+    }
+    return shm_uses_interface(socket, shm_address_interface(peer->address)) ? 0 : -ENETUNREACH;
 }
 
 static long start_connection(struct shm_socket *socket, const struct socket_address *to)
 {
     SHM_ASSERT(socket->state == SOCKET_IDLE && socket->tcp.phase == CONNECT_NONE);
-    const struct shm_address loopback = shm_address_from_ipv4(INADDR_LOOPBACK);
     struct shm_tcp *tcp = &socket->tcp;
     struct shm_inet *inet = &socket->inet;
-    struct shm_endpoint peer = shm_endpoint_from_sockaddr(&to->inet);
-    if (to->size < sizeof(to->inet) || to->family != AF_INET) {
-        return to->size < sizeof(to->inet) ? -EINVAL : -EAFNOSUPPORT;
-    }
-    if (shm_address_is_any(peer.address)) {
-        peer.address = inet->is_address_bound ? inet->own.address : loopback;
+    struct shm_endpoint peer = {.port = 0};
+    const long error = find_peer(socket, to, &peer);
+    if (error != 0) {
+        return error;
     }
     const struct shm_host *host = shm_hosts_route(&shm->hosts, peer.address);
     const bool is_local = host != NULL && host->node == shm_hosts_own(&shm->hosts)->node;
-    if (!is_local && shm_address_is_loopback(inet->own.address)) {
-        return -EINVAL;
-    }
     if (host == NULL) {
         return inet_refuse(peer);
     }
     if (!ports_connect(shm, socket)) {
         return -EADDRNOTAVAIL;
     }
-    if (!inet->is_address_bound) {
-        inet->own.address = shm_address_is_loopback(peer.address) ? loopback : shm_own_address(shm);
+    if (shm_address_is_any(inet->own.address)) {
+        inet->own.address =
+            inet_address_of(shm_address_interface(peer.address), peer.address.family);
     }
     inet->peer = peer;
     tcp->is_local = is_local;
@@ -271,7 +292,7 @@ static size_t take(struct shm_socket *socket, const struct socket_call *call, si
     return done + got;
 }
 
-static long receive_tcp(struct shm_socket *socket, struct socket_call *call)
+static long read_stream(struct shm_socket *socket, const struct socket_call *call)
 {
     const size_t target = socket_receive_target(socket, call);
     size_t done = 0;
@@ -300,6 +321,18 @@ static long receive_tcp(struct shm_socket *socket, struct socket_call *call)
             return 0; /* any wakeup ends a receive of no bytes */
         }
     }
+}
+
+/* TCP_INQ counts a FIN as 1 byte, so that the program reads again. */
+static long receive_tcp(struct shm_socket *socket, struct socket_call *call)
+{
+    const long got = read_stream(socket, call);
+    if (got >= 0 && socket->options.value[SOCKET_REPORTS_UNREAD] != 0) {
+        const int unread = shm_unread(socket) > 0 ? (int)shm_unread(socket) : socket->tcp.has_fin;
+        socket_add_control(call, (struct control_type){SOL_TCP, TCP_CM_INQ}, &unread,
+                           sizeof(unread));
+    }
+    return got;
 }
 
 static uint32_t poll_tcp(const struct shm_socket *socket)

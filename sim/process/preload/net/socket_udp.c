@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program's side of UDP over IPv4. A datagram for this node is delivered before the call
+ * The program's side of UDP. A datagram for this node is delivered before the call
  * returns. One for another node goes into the outbox (host/udp.c), so a send never blocks. The
- * order of checks, and so each errno, follows Linux's net/ipv4/udp.c and datagram.c. */
+ * order of checks, and so each errno, follows Linux's udp.c and datagram.c in net/ipv4 and
+ * net/ipv6. */
 #include "sim/process/preload/net/ports.h"
 #include "sim/process/preload/net/udp.h"
 
@@ -24,10 +25,11 @@ static long bind_udp(struct shm_socket *socket, const struct socket_address *add
 /* A socket gets a port when it first connects or sends. False: no port is free. */
 static bool ensure_port(struct shm_socket *socket)
 {
-    const struct socket_address any = {.size = sizeof(any.inet),
-                                       .inet = shm_endpoint_to_sockaddr((struct shm_endpoint){
-                                           .address = socket->inet.own.address})};
-    return socket->inet.is_port_bound || bind_udp(socket, &any) == 0;
+    if (!socket->inet.is_port_bound &&
+        ports_bind(shm, socket, (struct shm_endpoint){.address = socket->inet.own.address})) {
+        socket->udp.bind_order = ++shm->net.udp_binds;
+    }
+    return socket->inet.is_port_bound;
 }
 
 static long listen_udp(struct shm_socket *socket)
@@ -37,16 +39,44 @@ static long listen_udp(struct shm_socket *socket)
 }
 
 /* The socket keeps only the address and the port that the program has chosen. */
-static void disconnect(struct shm_inet *inet)
+static void disconnect(struct shm_socket *socket)
 {
+    struct shm_inet *inet = &socket->inet;
+    socket->options.value[SOCKET_DEVICE] = INTERFACE_NONE;
     inet->peer = (struct shm_endpoint){.port = 0};
     if (!inet->is_address_bound) {
-        inet->own.address = shm_address_from_ipv4(INADDR_ANY);
+        inet->own.address = inet_wildcard(socket);
     }
     if (inet->is_port_automatic) {
         inet->own.port = 0;
         inet->is_port_bound = inet->is_port_automatic = false;
     }
+}
+
+static bool is_too_short(const struct shm_socket *socket, const struct socket_address *to)
+{
+    const bool is_ipv6 = socket->family == AF_INET6 && to->family != AF_INET;
+    return to->size < (is_ipv6 ? INET6_SIZE_MIN : sizeof(to->inet));
+}
+
+/* A dual-stack socket also accepts an IPv4 socket address. */
+static long find_peer(struct shm_socket *socket, const struct socket_address *to,
+                      struct shm_endpoint *peer)
+{
+    const int32_t *options = socket->options.value;
+    if (to->family == AF_INET && options[SOCKET_IPV6_ONLY] != 0) {
+        return -EAFNOSUPPORT;
+    }
+    if (is_too_short(socket, to) || (to->family != AF_INET && to->family != socket->family)) {
+        return is_too_short(socket, to) ? -EINVAL : -EAFNOSUPPORT;
+    }
+    const long error = inet_read_destination(socket, to, peer);
+    uint32_t scope = inet_read_scope(to);
+    if (scope == 0 && options[SOCKET_DEVICE] == INTERFACE_NONE && inet_needs_scope(peer->address) &&
+        shm_address_is_multicast(peer->address)) {
+        scope = (uint32_t)options[SOCKET_IPV6_MULTICAST_INTERFACE];
+    }
+    return error != 0 ? error : inet_use_scope(socket, peer->address, scope);
 }
 
 /* It sends nothing, so any address is allowed. Programs use it to learn their own address. */
@@ -55,36 +85,30 @@ static long connect_udp(struct shm_socket *socket, const struct socket_address *
 {
     (void)until_ns;
     struct shm_inet *inet = &socket->inet;
-    struct shm_datagram header = {.destination = ntohl(to->inet.sin_addr.s_addr)};
+    struct shm_endpoint peer = {.port = 0};
     if (to->size < sizeof(to->family)) {
         return -EINVAL;
     }
     if (to->family == AF_UNSPEC) {
-        disconnect(inet);
+        disconnect(socket);
         return 0;
     }
-    if (!ensure_port(socket)) {
-        return -EAGAIN;
-    }
-    if (to->size < sizeof(to->inet) || to->family != AF_INET) {
-        return to->size < sizeof(to->inet) ? -EINVAL : -EAFNOSUPPORT;
-    }
-    const long error = udp_route(socket, &header);
+    long error = ensure_port(socket) ? find_peer(socket, to, &peer) : -EAGAIN;
+    struct udp_packet packet = {.destination = peer.address};
+    error = error != 0 ? error : udp_route(socket, &packet);
     if (error != 0) {
         return error;
     }
-    if (shm_address_is_any(inet->own.address)) {
-        inet->own.address = shm_address_from_ipv4(header.source);
+    if (shm_address_is_any(inet->own.address) || inet->own.address.family != packet.source.family) {
+        inet->own.address = packet.source;
     }
-    inet->peer =
-        (struct shm_endpoint){shm_address_from_ipv4(header.destination), ntohs(to->inet.sin_port)};
+    inet->peer = (struct shm_endpoint){packet.destination, peer.port};
     return 0;
 }
 
 static long name_udp(const struct shm_socket *socket, bool of_peer, struct socket_address *address)
 {
-    address->size = sizeof(address->inet);
-    address->inet = shm_endpoint_to_sockaddr(of_peer ? socket->inet.peer : socket->inet.own);
+    inet_name(socket, of_peer, address);
     return of_peer && socket->inet.peer.port == 0 ? -ENOTCONN : 0;
 }
 
@@ -102,52 +126,92 @@ static long shutdown_udp(struct shm_socket *socket, int how)
 static long find_destination(const struct shm_socket *socket, const struct socket_address *to,
                              struct shm_endpoint *endpoint)
 {
-    if (to == NULL) {
+    const bool is_ipv6 = socket->family == AF_INET6;
+    if (to == NULL || (is_ipv6 && to->family == AF_UNSPEC && to->size >= sizeof(to->family))) {
         *endpoint = socket->inet.peer;
         return shm_udp_is_connected(socket) ? 0 : -EDESTADDRREQ;
     }
-    if (to->size < sizeof(to->inet) || (to->family != AF_INET && to->family != AF_UNSPEC)) {
-        return to->size < sizeof(to->inet) ? -EINVAL : -EAFNOSUPPORT;
+    if (to->family == AF_INET && socket->options.value[SOCKET_IPV6_ONLY] != 0) {
+        return -ENETUNREACH;
     }
-    *endpoint = shm_endpoint_from_sockaddr(&to->inet);
-    return endpoint->port != 0 ? 0 : -EINVAL;
+    if (is_too_short(socket, to)) {
+        return -EINVAL;
+    }
+    if (to->family != AF_INET && to->family != (is_ipv6 ? AF_INET6 : AF_UNSPEC)) {
+        return is_ipv6 ? -EINVAL : -EAFNOSUPPORT;
+    }
+    const long error = inet_read_destination(socket, to, endpoint);
+    return error != 0 || endpoint->port != 0 ? error : -EINVAL;
 }
 
-static long make_header(const struct shm_socket *socket, const struct socket_call *call,
-                        struct shm_datagram *header)
+/* The packet that the options of the socket describe. */
+static struct udp_packet default_packet(const struct shm_socket *socket, struct shm_address to)
 {
     const int32_t *options = socket->options.value;
-    struct shm_endpoint to = {.port = 0};
-    long error = find_destination(socket, call->address, &to);
-    const uint32_t destination = shm_address_to_ipv4(to.address);
-    *header = (struct shm_datagram){
-        .ttl = (uint8_t)options[IN_MULTICAST(destination) ? SOCKET_MULTICAST_TTL : SOCKET_TTL],
-        .tos = (uint8_t)options[SOCKET_TOS],
-        .destination = destination,
-        .source_port = socket->inet.own.port,
-        .destination_port = to.port,
-        .size = (uint32_t)call->io.size};
-    error = error != 0 ? error : udp_read_control(call, header);
-    error = error != 0 ? error : udp_route(socket, header);
-    if (error == 0 && !shm_is_group(header->destination) &&
-        shm_hosts_route(&shm->hosts, shm_address_from_ipv4(header->destination)) == NULL) {
+    const bool is_ipv6 = to.family == AF_INET6;
+    const int32_t discovery = options[is_ipv6 ? SOCKET_IPV6_MTU_DISCOVERY : SOCKET_MTU_DISCOVERY];
+    const enum shm_socket_option hops =
+        shm_address_is_multicast(to) ? (is_ipv6 ? SOCKET_IPV6_MULTICAST_HOPS : SOCKET_MULTICAST_TTL)
+                                     : (is_ipv6 ? SOCKET_IPV6_HOPS : SOCKET_TTL);
+    return (struct udp_packet){
+        .destination = to,
+        .hops = (uint8_t)options[hops],
+        .traffic_class = (uint8_t)options[is_ipv6 ? SOCKET_IPV6_CLASS : SOCKET_TOS],
+        .may_fragment = (discovery < IP_PMTUDISC_DO || discovery == IP_PMTUDISC_OMIT) &&
+                        !(is_ipv6 && options[SOCKET_IPV6_DONT_FRAGMENT] != 0)};
+}
+
+static long make_packet(const struct shm_socket *socket, const struct socket_call *call,
+                        struct shm_endpoint to, struct udp_packet *packet)
+{
+    const uint32_t scope = call->address != NULL ? inet_read_scope(call->address) : 0;
+    if (scope > INTERFACE_ETHERNET) {
+        return -ENETUNREACH;
+    }
+    *packet = default_packet(socket, to.address);
+    packet->interface = (enum shm_interface)scope;
+    long error = udp_read_control(socket, call, packet);
+    error = error != 0 ? error : udp_route(socket, packet);
+    if (error == 0 && !shm_address_is_multicast(packet->destination) &&
+        !shm_is_broadcast(shm_address_route(packet->destination)) &&
+        shm_hosts_route(&shm->hosts, packet->destination) == NULL) {
         return inet_refuse(to);
     }
     return error;
 }
 
-static long check_size(struct shm_socket *socket, const struct shm_udp_entry *entry)
+static void write_header(const struct udp_packet *packet, struct shm_udp_entry *entry)
 {
-    const int32_t discovery = socket->options.value[SOCKET_MTU_DISCOVERY];
-    const bool may_fragment = discovery < IP_PMTUDISC_DO || discovery == IP_PMTUDISC_OMIT;
+    struct shm_datagram *header = &entry->header;
+    header->ttl = packet->hops;
+    header->tos = packet->traffic_class;
+    header->interface = (uint8_t)packet->interface;
+    header->source = shm_address_route(packet->source);
+    header->destination = shm_address_route(packet->destination);
+    if (packet->destination.family == AF_INET6) {
+        header->is_ipv6 = 1;
+        entry->ipv6.destination = shm_address_to_in6(packet->destination);
+        if (shm_address_is_multicast(packet->destination)) {
+            header->destination = INADDR_UNSPEC_GROUP;
+        }
+    }
+}
+
+static long check_size(struct shm_socket *socket, const struct udp_packet *packet,
+                       const struct shm_udp_entry *entry, size_t size)
+{
+    const bool is_ipv6 = entry->header.is_ipv6 != 0;
     struct shm_udp_entry error = *entry;
-    error.mtu = udp_mtu(&entry->header);
-    if (sizeof(entry->header) + entry->header.size <= (may_fragment ? SHM_IP_MAX : error.mtu)) {
+    error.mtu = udp_mtu(packet);
+    const size_t size_max = !packet->may_fragment ? error.mtu : is_ipv6 ? SHM_IPV6_MAX : SHM_IP_MAX;
+    if (shm_udp_header_size(&entry->header) + size <= size_max) {
         return 0;
     }
-    error.header.size = 0;
-    error.header.destination_port = socket->inet.peer.port;
-    shm_udp_queue_error(shm, socket, &error, NULL);
+    error.header.destination_port =
+        is_ipv6 ? entry->header.destination_port : socket->inet.peer.port;
+    if (is_ipv6 || size <= SHM_IP_MAX) {
+        shm_udp_queue_error(shm, socket, &error, NULL);
+    }
     return -EMSGSIZE;
 }
 
@@ -162,45 +226,63 @@ static void deliver_here(const struct shm_udp_entry *entry, const void *payload)
     }
 }
 
-static void transmit(const struct shm_socket *socket, const struct shm_udp_entry *entry,
-                     const struct fd_io *io)
+/* A multicast with a hop limit of 0 or the scope of one interface stays on the node. */
+static void transmit(const struct shm_socket *socket, const struct udp_packet *packet,
+                     const struct shm_udp_entry *entry, const struct fd_io *io)
 {
     const struct shm_datagram *header = &entry->header;
-    const bool is_local = header->interface == INTERFACE_LOOPBACK ||
-                          udp_interface_of(header->destination) != INTERFACE_NONE;
+    const uint32_t header_size = shm_udp_header_size(header);
+    const bool is_local = udp_is_local(packet);
+    const bool is_multicast = IN_MULTICAST(header->destination);
+    const enum shm_socket_option loop =
+        header->is_ipv6 != 0 ? SOCKET_IPV6_MULTICAST_LOOP : SOCKET_MULTICAST_LOOP;
     const bool loops =
-        shm_is_broadcast(header->destination) ||
-        (IN_MULTICAST(header->destination) && socket->options.value[SOCKET_MULTICAST_LOOP] != 0);
-    uint8_t *payload = shm->net.datagram + sizeof(*header);
-    SHM_ASSERT(sizeof(*header) + header->size <= sizeof(shm->net.datagram));
-    memcpy(shm->net.datagram, header, sizeof(*header));
+        shm_is_broadcast(header->destination) || (is_multicast && socket->options.value[loop] != 0);
+    const bool is_confined =
+        is_multicast && (header->ttl == 0 || IN6_IS_ADDR_MC_NODELOCAL(&entry->ipv6.destination));
+    uint8_t *payload = shm->net.datagram + header_size;
+    SHM_ASSERT(header_size + header->size <= sizeof(shm->net.datagram));
+    memcpy(shm->net.datagram, entry, header_size);
     fd_io_gather(io, 0, payload, header->size);
     if (is_local || loops) {
         deliver_here(entry, payload);
     }
-    if (!is_local && header->ttl > 0) {
-        outbox_add(&(struct shm_record){.kind = RECORD_DATAGRAM,
-                                        .size = (uint32_t)sizeof(*header) + header->size},
-                   shm->net.datagram);
+    if (!is_local && !is_confined) {
+        outbox_add(
+            &(struct shm_record){.kind = RECORD_DATAGRAM, .size = header_size + header->size},
+            shm->net.datagram);
     }
 }
 
 static long send_udp(struct shm_socket *socket, const struct socket_call *call)
 {
-    struct shm_udp_entry entry = {.date_ns = shm->now_ns + shm->date_ns};
+    struct shm_endpoint to = {.port = 0};
+    struct udp_packet packet;
     if ((call->flags & MSG_MORE) != 0) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "MSG_MORE with UDP", EOPNOTSUPP);
     }
     if (!ensure_port(socket)) {
         return -EAGAIN;
     }
-    long error = call->io.size > SHM_IP_MAX ? -EMSGSIZE : make_header(socket, call, &entry.header);
-    error = error != 0 ? error : check_size(socket, &entry);
+    if (socket->family == AF_INET && call->io.size > SHM_IP_MAX) {
+        return -EMSGSIZE;
+    }
+    long error = find_destination(socket, call->address, &to);
+    error = error != 0 ? error : make_packet(socket, call, to, &packet);
+    if (error != 0) {
+        return error;
+    }
+    struct shm_udp_entry entry = {
+        .header = {.source_port = socket->inet.own.port, .destination_port = to.port},
+        .date_ns = shm->now_ns + shm->date_ns};
+    write_header(&packet, &entry);
+    error = check_size(socket, &packet, &entry, call->io.size);
     error = error != 0 ? error : socket_take_error(socket);
     if (error != 0 || socket->is_shut) {
         return error != 0 ? error : -EPIPE; /* without SIGPIPE */
     }
-    transmit(socket, &entry, &call->io);
+    entry.header.size = (uint32_t)call->io.size;
+    transmit(socket, &packet, &entry, &call->io);
     compute_add(COST_SEND, 1);
     return (long)call->io.size;
 }
@@ -260,8 +342,7 @@ static size_t copy_entry(const struct shm_socket *socket, const struct shm_queue
     const size_t got = copy_payload(queue, &call->io, entry.header.size);
     call->result_flags |= got < entry.header.size ? MSG_TRUNC : 0;
     if (call->address != NULL) {
-        call->address->size = sizeof(call->address->inet);
-        call->address->inet = shm_endpoint_to_sockaddr(name);
+        inet_write_endpoint(socket, name, entry.header.interface, call->address);
     }
     udp_write_control(socket, call, &entry);
     return got;
@@ -275,9 +356,7 @@ static long receive_error(struct shm_socket *socket, struct socket_call *call)
         return -EAGAIN;
     }
     const struct shm_udp_entry entry = first_entry(queue);
-    const struct shm_endpoint name = {shm_address_from_ipv4(entry.header.destination),
-                                      entry.header.destination_port};
-    const size_t got = copy_entry(socket, queue, call, name);
+    const size_t got = copy_entry(socket, queue, call, shm_udp_destination(&entry));
     call->result_flags |= MSG_ERRQUEUE;
     remove_first(socket, queue);
     socket->error = entry.mtu == 0 ? 0 : socket->error;
@@ -302,13 +381,12 @@ static long receive_udp(struct shm_socket *socket, struct socket_call *call)
     if (socket->error != 0) {
         return socket_take_error(socket);
     }
-    const struct shm_datagram header = first_entry(&socket->queue).header;
-    const struct shm_endpoint name = {shm_address_from_ipv4(header.source), header.source_port};
-    const size_t got = copy_entry(socket, &socket->queue, call, name);
+    const struct shm_udp_entry entry = first_entry(&socket->queue);
+    const size_t got = copy_entry(socket, &socket->queue, call, shm_udp_source(&entry));
     if ((call->flags & MSG_PEEK) == 0) {
         remove_first(socket, &socket->queue);
     }
-    return (long)((call->flags & MSG_TRUNC) != 0 ? header.size : got);
+    return (long)((call->flags & MSG_TRUNC) != 0 ? entry.header.size : got);
 }
 
 static uint32_t poll_udp(const struct shm_socket *socket)

@@ -1,157 +1,209 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The interface and the source address of a datagram, and the options that select interfaces and
- * multicast groups. The rules follow Linux's net/ipv4/route.c, ip_sockglue.c and igmp.c. */
+ * multicast groups. The rules follow Linux's route.c, ip_sockglue.c and igmp.c in net/ipv4, and
+ * their counterparts in net/ipv6. */
 #include "sim/process/preload/net/udp.h"
 
-enum shm_interface udp_interface_of(uint32_t address)
+static bool is_group(struct shm_address address)
 {
-    if (shm_address_is_loopback(shm_address_from_ipv4(address))) {
-        return INTERFACE_LOOPBACK;
-    }
-    return address == udp_address_of(INTERFACE_ETHERNET) ? INTERFACE_ETHERNET : INTERFACE_NONE;
+    return shm_address_is_multicast(address) || shm_is_broadcast(shm_address_route(address));
 }
 
-uint32_t udp_address_of(enum shm_interface interface)
+static enum shm_interface choose_interface(const struct udp_packet *packet)
 {
-    SHM_ASSERT(interface != INTERFACE_NONE);
-    return interface == INTERFACE_LOOPBACK ? INADDR_LOOPBACK
-                                           : shm_address_to_ipv4(shm_own_address(shm));
+    if (!shm_address_is_multicast(packet->destination) &&
+        shm_address_route(packet->destination) != INADDR_BROADCAST) {
+        return shm_address_interface(packet->destination);
+    }
+    if (packet->interface != INTERFACE_NONE) {
+        return packet->interface;
+    }
+    return !shm_address_is_any(packet->source) && packet->source.family == AF_INET
+               ? inet_interface_of(packet->source)
+               : INTERFACE_ETHERNET;
 }
 
-static enum shm_interface choose_interface(const struct shm_datagram *header)
+/* Fills in the source and the interface that the address and the options of the socket select. */
+static void apply_socket(const struct shm_socket *socket, struct udp_packet *packet)
 {
-    if (!IN_MULTICAST(header->destination) && header->destination != INADDR_BROADCAST) {
-        return udp_interface_of(header->destination) == INTERFACE_LOOPBACK ? INTERFACE_LOOPBACK
-                                                                           : INTERFACE_ETHERNET;
+    const struct shm_address bound = socket->inet.own.address;
+    const bool is_ipv6 = packet->destination.family == AF_INET6;
+    const int32_t *options = socket->options.value;
+    if (shm_address_is_any(packet->source) && bound.family == packet->destination.family &&
+        !is_group(bound)) {
+        packet->source = bound;
     }
-    if (header->interface != INTERFACE_NONE) {
-        return header->interface;
+    if (packet->interface == INTERFACE_NONE) {
+        packet->interface = (enum shm_interface)options[SOCKET_DEVICE];
     }
-    return header->source != INADDR_ANY ? udp_interface_of(header->source) : INTERFACE_ETHERNET;
+    if (!shm_address_is_multicast(packet->destination)) {
+        return;
+    }
+    if (shm_address_is_any(packet->source) && !is_ipv6) {
+        packet->source = shm_address_from_ipv4(socket->udp.multicast_source);
+    }
+    if (packet->interface == INTERFACE_NONE) {
+        packet->interface = is_ipv6 ? (enum shm_interface)options[SOCKET_IPV6_MULTICAST_INTERFACE]
+                                    : socket->udp.multicast_interface;
+    }
 }
 
-long udp_route(const struct shm_socket *socket, struct shm_datagram *header)
+long udp_route(const struct shm_socket *socket, struct udp_packet *packet)
 {
-    const uint32_t bound = shm_address_to_ipv4(socket->inet.own.address);
-    if (header->source == INADDR_ANY && !shm_is_group(bound)) {
-        header->source = bound;
+    const uint32_t family = packet->destination.family;
+    if (family == AF_INET6 && socket->inet.own.address.family == AF_INET &&
+        shm_address_is_any(packet->source)) {
+        return -EAFNOSUPPORT;
     }
-    if (IN_MULTICAST(header->destination) && header->source == INADDR_ANY) {
-        header->source = socket->udp.multicast_source;
-    }
-    if (IN_MULTICAST(header->destination) && header->interface == INTERFACE_NONE) {
-        header->interface = (uint8_t)socket->udp.multicast_interface;
-    }
-    if (header->source != INADDR_ANY && udp_interface_of(header->source) == INTERFACE_NONE) {
+    apply_socket(socket, packet);
+    const bool has_source = !shm_address_is_any(packet->source);
+    if (has_source && inet_interface_of(packet->source) == INTERFACE_NONE) {
         return -ENETUNREACH;
     }
-    if (header->destination == INADDR_ANY) {
-        header->destination = header->source != INADDR_ANY ? header->source : INADDR_LOOPBACK;
+    if (shm_address_is_any(packet->destination)) {
+        packet->destination =
+            has_source ? packet->source : inet_address_of(INTERFACE_LOOPBACK, family);
     }
-    const bool wants_loopback = header->interface == INTERFACE_LOOPBACK ||
-                                udp_interface_of(header->source) == INTERFACE_LOOPBACK;
-    header->interface = (uint8_t)choose_interface(header);
-    if (header->source == INADDR_ANY) {
-        header->source = udp_address_of(header->interface);
+    const bool wants_loopback =
+        packet->interface == INTERFACE_LOOPBACK || shm_address_is_loopback(packet->source);
+    packet->interface = choose_interface(packet);
+    if (!has_source) {
+        packet->source = inet_address_of(packet->interface, family);
     }
-    if (wants_loopback && header->interface == INTERFACE_ETHERNET &&
-        udp_interface_of(header->destination) == INTERFACE_NONE) {
-        return -EINVAL;
+    if (wants_loopback && !udp_is_local(packet)) {
+        return family == AF_INET ? -EINVAL : -ENETUNREACH;
     }
-    return shm_is_broadcast(header->destination) && socket->options.value[SOCKET_BROADCAST] == 0
+    const bool is_ipv6_group = family == AF_INET6 && is_group(packet->destination);
+    if (is_ipv6_group
+            ? packet->interface == INTERFACE_LOOPBACK /* it has no such route */
+            : !is_group(packet->destination) && !shm_uses_interface(socket, packet->interface)) {
+        return -ENETUNREACH;
+    }
+    return shm_is_broadcast(shm_address_route(packet->destination)) &&
+                   socket->options.value[SOCKET_BROADCAST] == 0
                ? -EACCES
                : 0;
 }
 
-uint32_t udp_mtu(const struct shm_datagram *header)
+bool udp_is_local(const struct udp_packet *packet)
 {
-    const bool is_local = header->interface == INTERFACE_LOOPBACK ||
-                          udp_interface_of(header->destination) != INTERFACE_NONE;
-    return is_local ? SHM_IP_MAX : SHM_ETHERNET_MTU;
+    return packet->interface == INTERFACE_LOOPBACK ||
+           inet_interface_of(packet->destination) != INTERFACE_NONE;
+}
+
+uint32_t udp_mtu(const struct udp_packet *packet)
+{
+    if (!udp_is_local(packet)) {
+        return SHM_ETHERNET_MTU;
+    }
+    return packet->destination.family == AF_INET6 ? SHM_LOOPBACK_MTU : SHM_IP_MAX;
 }
 
 /* ------------------------------------------------------------------------------------- options */
 
-/* Reads a struct ip_mreqn, a struct ip_mreq, or for IP_MULTICAST_IF also an address. */
-static long read_request(int name, struct iovec value, struct ip_mreqn *request)
+/* The argument of an option that selects a multicast group or an interface. */
+struct request {
+    struct shm_address group;
+    struct shm_address address; /* of the interface */
+    uint32_t index;             /* of the interface; 0: the address selects it */
+};
+
+static long read_general_request(int level, struct iovec value, struct request *request)
 {
     struct group_req general;
-    struct sockaddr_in group;
+    struct socket_address group;
+    memcpy(&general, value.iov_base, sizeof(general));
+    group.storage = general.gr_group;
+    request->group = inet_read_endpoint(&group).address;
+    request->index = general.gr_interface;
+    if (group.family != (level == SOL_IP ? AF_INET : AF_INET6)) {
+        return level == SOL_IP ? -EINVAL : -EADDRNOTAVAIL;
+    }
+    return 0;
+}
+
+/* Reads a struct group_req, ipv6_mreq, ip_mreqn or ip_mreq, or for IP_MULTICAST_IF an address. */
+static long read_request(int level, int name, struct iovec value, struct request *request)
+{
+    struct ipv6_mreq ipv6;
+    struct ip_mreqn ipv4 = {0};
     const bool is_general = name == MCAST_JOIN_GROUP || name == MCAST_LEAVE_GROUP;
-    const size_t size_min = is_general                ? sizeof(general)
+    const size_t size_min = is_general                ? sizeof(struct group_req)
+                            : level == SOL_IPV6       ? sizeof(ipv6)
                             : name == IP_MULTICAST_IF ? sizeof(struct in_addr)
                                                       : sizeof(struct ip_mreq);
     if (value.iov_len < size_min || value.iov_base == NULL) {
         return value.iov_len < size_min ? -EINVAL : -EFAULT;
     }
     if (is_general) {
-        memcpy(&general, value.iov_base, sizeof(general));
-        memcpy(&group, &general.gr_group, sizeof(group));
-        request->imr_multiaddr = group.sin_addr;
-        request->imr_ifindex = (int)general.gr_interface;
-        return group.sin_family == AF_INET ? 0 : -EINVAL;
+        return read_general_request(level, value, request);
+    }
+    if (level == SOL_IPV6) {
+        memcpy(&ipv6, value.iov_base, sizeof(ipv6));
+        request->group = shm_address_from_in6(&ipv6.ipv6mr_multiaddr);
+        request->index = ipv6.ipv6mr_interface;
+        return 0;
     }
     if (value.iov_len < sizeof(struct ip_mreq)) {
-        memcpy(&request->imr_address, value.iov_base, sizeof(request->imr_address));
+        memcpy(&ipv4.imr_address, value.iov_base, sizeof(ipv4.imr_address));
     } else {
-        memcpy(request, value.iov_base,
-               value.iov_len < sizeof(*request) ? sizeof(struct ip_mreq) : sizeof(*request));
+        memcpy(&ipv4, value.iov_base,
+               value.iov_len < sizeof(ipv4) ? sizeof(struct ip_mreq) : sizeof(ipv4));
     }
+    *request = (struct request){shm_address_from_ipv4(ntohl(ipv4.imr_multiaddr.s_addr)),
+                                shm_address_from_ipv4(ntohl(ipv4.imr_address.s_addr)),
+                                (uint32_t)ipv4.imr_ifindex};
     return 0;
 }
 
-static bool names_interface(const struct ip_mreqn *request)
+static bool names_interface(const struct request *request)
 {
-    return request->imr_ifindex != 0 || request->imr_address.s_addr != INADDR_ANY;
+    return request->index != 0 || !shm_address_is_any(request->address);
 }
 
 /* INTERFACE_NONE: the node has no such interface. */
-static enum shm_interface interface_in(const struct ip_mreqn *request)
+static enum shm_interface interface_in(const struct request *request)
 {
-    if (request->imr_ifindex != 0) {
-        return (uint32_t)request->imr_ifindex <= INTERFACE_ETHERNET
-                   ? (enum shm_interface)request->imr_ifindex
-                   : INTERFACE_NONE;
+    if (request->index != 0) {
+        return request->index <= INTERFACE_ETHERNET ? (enum shm_interface)request->index
+                                                    : INTERFACE_NONE;
     }
-    return names_interface(request) ? udp_interface_of(ntohl(request->imr_address.s_addr))
-                                    : INTERFACE_ETHERNET;
+    return names_interface(request) ? inet_interface_of(request->address) : INTERFACE_ETHERNET;
 }
 
-static long set_interface(struct shm_udp *udp, const struct ip_mreqn *request)
+static long set_interface(struct shm_udp *udp, const struct request *request)
 {
     if (interface_in(request) == INTERFACE_NONE) {
         return -EADDRNOTAVAIL;
     }
     udp->multicast_interface = names_interface(request) ? interface_in(request) : INTERFACE_NONE;
-    udp->multicast_source = ntohl(request->imr_address.s_addr);
+    udp->multicast_source = shm_address_to_ipv4(request->address);
     return 0;
 }
 
-static long join_group(struct shm_socket *socket, const struct ip_mreqn *request)
+static long join_group(struct shm_socket *socket, const struct request *request)
 {
     struct shm_udp *udp = &socket->udp;
-    const uint32_t group = ntohl(request->imr_multiaddr.s_addr);
     const enum shm_interface interface = interface_in(request);
-    if (!IN_MULTICAST(group) || interface == INTERFACE_NONE) {
-        return IN_MULTICAST(group) ? -ENODEV : -EINVAL;
+    if (interface == INTERFACE_NONE) {
+        return -ENODEV;
     }
-    if (shm_udp_find_group(socket, group, interface) < udp->group_count) {
+    if (shm_udp_find_group(socket, request->group, interface) < udp->group_count) {
         return -EADDRINUSE;
     }
     if (udp->group_count == SHM_MEMBERSHIPS) {
         return -ENOBUFS;
     }
-    udp->group[udp->group_count] = group;
+    udp->group[udp->group_count] = request->group;
     udp->group_interface[udp->group_count++] = (uint8_t)interface;
     return 0;
 }
 
-static long leave_group(struct shm_socket *socket, const struct ip_mreqn *request)
+static long leave_group(struct shm_socket *socket, const struct request *request)
 {
     struct shm_udp *udp = &socket->udp;
-    const uint32_t index =
-        shm_udp_find_group(socket, ntohl(request->imr_multiaddr.s_addr), interface_in(request));
+    const uint32_t index = shm_udp_find_group(socket, request->group, interface_in(request));
     if (index == udp->group_count) {
         return -EADDRNOTAVAIL;
     }
@@ -161,14 +213,23 @@ static long leave_group(struct shm_socket *socket, const struct ip_mreqn *reques
     return 0;
 }
 
-bool udp_has_option(const struct shm_socket *socket, int level, int name)
+static bool joins(int level, int name)
 {
-    if (level == SOL_SOCKET) {
-        return shm_is_udp(socket) && (name == SO_BINDTODEVICE || name == SO_RCVBUFFORCE);
-    }
-    return level == SOL_IP &&
-           (name == IP_MTU || name == IP_MULTICAST_IF || name == IP_ADD_MEMBERSHIP ||
-            name == IP_DROP_MEMBERSHIP || name == MCAST_JOIN_GROUP || name == MCAST_LEAVE_GROUP);
+    return name == MCAST_JOIN_GROUP ||
+           name == (level == SOL_IP ? IP_ADD_MEMBERSHIP : IPV6_JOIN_GROUP);
+}
+
+static bool is_mtu(int level, int name)
+{
+    return name == (level == SOL_IP ? IP_MTU : IPV6_MTU);
+}
+
+bool udp_has_option(int level, int name)
+{
+    return (level == SOL_IP || level == SOL_IPV6) &&
+           (is_mtu(level, name) || joins(level, name) || name == MCAST_LEAVE_GROUP ||
+            (level == SOL_IP ? name == IP_MULTICAST_IF || name == IP_DROP_MEMBERSHIP
+                             : name == IPV6_LEAVE_GROUP));
 }
 
 static long refuse_other_socket(void)
@@ -178,40 +239,44 @@ static long refuse_other_socket(void)
 
 long udp_set_option(struct shm_socket *socket, int level, int name, struct iovec value)
 {
-    struct ip_mreqn request = {0};
-    if (level == SOL_SOCKET) {
-        return name == SO_RCVBUFFORCE
-                   ? -EPERM
-                   : outbox_refuse(REFUSAL_UNSUPPORTED, "SO_BINDTODEVICE with UDP", ENOPROTOOPT);
-    }
+    struct request request = {.index = 0};
     if (!shm_is_udp(socket)) {
         return refuse_other_socket();
     }
-    const long error = name == IP_MTU ? -ENOPROTOOPT : read_request(name, value, &request);
+    const long error =
+        is_mtu(level, name) ? -ENOPROTOOPT : read_request(level, name, value, &request);
     if (error != 0) {
         return error;
     }
-    if (name == IP_MULTICAST_IF) {
+    if (level == SOL_IP && name == IP_MULTICAST_IF) {
         return set_interface(&socket->udp, &request);
     }
-    return name == IP_ADD_MEMBERSHIP || name == MCAST_JOIN_GROUP ? join_group(socket, &request)
-                                                                 : leave_group(socket, &request);
+    const bool is_valid = shm_address_is_multicast(request.group) &&
+                          (request.group.family == AF_INET) == (level == SOL_IP);
+    if (!is_valid && (joins(level, name) || level == SOL_IPV6)) {
+        return -EINVAL;
+    }
+    return joins(level, name) ? join_group(socket, &request) : leave_group(socket, &request);
 }
 
-long udp_get_option(const struct shm_socket *socket, int name, int *value)
+long udp_get_option(const struct shm_socket *socket, int level, int name, int *value)
 {
-    struct shm_datagram header = {.destination = shm_address_to_ipv4(socket->inet.peer.address)};
-    if (!shm_is_udp(socket)) {
-        return refuse_other_socket();
-    }
-    if (name == IP_MULTICAST_IF) {
-        *value = (int)htonl(socket->udp.multicast_source);
+    struct udp_packet packet = {.destination = socket->inet.peer.address};
+    if (is_mtu(level, name)) {
+        if (shm_is_udp(socket) ? !shm_udp_is_connected(socket) : socket->state != SOCKET_OPEN) {
+            return -ENOTCONN;
+        }
+        packet.interface = shm_address_interface(packet.destination);
+        if (shm_is_udp(socket)) {
+            packet.interface = INTERFACE_NONE;
+            udp_route(socket, &packet); /* it has succeeded in connect */
+        }
+        *value = (int)udp_mtu(&packet);
         return sizeof(*value);
     }
-    if (name != IP_MTU || !shm_udp_is_connected(socket)) {
-        return name != IP_MTU ? -ENOPROTOOPT : -ENOTCONN;
+    if (level != SOL_IP || name != IP_MULTICAST_IF) {
+        return -ENOPROTOOPT;
     }
-    udp_route(socket, &header); /* it has succeeded in connect */
-    *value = (int)udp_mtu(&header);
+    *value = shm_is_udp(socket) ? (int)htonl(socket->udp.multicast_source) : 0;
     return sizeof(*value);
 }
