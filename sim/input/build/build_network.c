@@ -92,7 +92,8 @@ static const struct schema_object duplicate_object =
          .object = &duplicate_object,                                                              \
          .initial = "0%",                                                                          \
          .example = "0.01%",                                                                       \
-         .description = "Probability that a message is duplicated"},                               \
+         .description = "Probability that a datagram is duplicated. TCP discards duplicates, "     \
+                        "but UDP between real programs does not"},                                 \
         {.name = "bandwidth",                                                                      \
          .type = SCHEMA_BANDWIDTH,                                                                 \
          .word = "unlimited",                                                                      \

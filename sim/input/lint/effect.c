@@ -12,6 +12,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/fault_ports.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 
@@ -287,6 +288,20 @@ static bool has_only_programs(const struct run_spec *spec)
     return has_only;
 }
 
+/* Real programs can send UDP datagrams over links between nodes, whatever their transport. */
+static bool is_udp_key(const struct run_spec *spec, const char *path)
+{
+    if (strcmp(path, "network.default.duplicate") != 0 &&
+        strcmp(path, "network.links.duplicate") != 0) {
+        return false;
+    }
+    bool has_sockets = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_sockets |= spec_has_sockets(&spec->groups[i]);
+    }
+    return has_sockets;
+}
+
 /* Options of programs that only faults use. A recipe may state its server's stop signal for later
  * use, so that option is reported only if a fault seems to send it. */
 static const char *why_unused_by_faults(const struct run_spec *spec, const char *key)
@@ -319,6 +334,7 @@ static void apply_context(const struct lint *lint, struct position *at)
                            is_within(at->path, "system.groups.client") ||
                            is_within(at->path, "system.groups.clients");
     at->is_unconditional |= is_client && lint->has_policy_fault;
+    at->is_unconditional |= is_udp_key(spec, at->path);
     if (strcmp(at->path, "client") == 0 && !lint->has_policy_fault) {
         at->why = ": no load and no group inherits it";
     } else if (strcmp(at->path, "system.host") == 0 && has_groups) {
