@@ -7,6 +7,7 @@
 #ifndef SQUALL_SIM_NET_H
 #define SQUALL_SIM_NET_H
 
+#include "sim/core/flow.h"
 #include "sim/core/world.h"
 
 /* Address on the network: a node, or node_count + index of a load. */
@@ -48,6 +49,7 @@ struct packet {
     uint32_t slot;              /* REQUEST, REPLY: which stub of the caller (group called) */
     uint32_t channel; /* REQUEST: the connection of the caller, from 1; 0: those are not made */
     uint32_t address; /* NET_SLOT_KERNEL: the IPv4 destination; 0: any address of `to` */
+    struct flow flow;
     struct sq_reply_to reply_to;
     uint64_t number;   /* of the record of its sending (sim/core/trace.h); 0: it was not sent */
     uint64_t sequence; /* from here on: of sim/core/tcp.c, which sets them */
@@ -62,13 +64,21 @@ struct packet {
 /* What filters may change about one message. */
 struct net_verdict {
     bool is_dropped;
+    bool is_ahead; /* it skipped a delay, so a UDP datagram may overtake others */
     int64_t extra_ns;
+    int64_t own_ns;    /* a further delay, for which other connections do not wait */
     uint32_t copies;   /* 1, or more when duplicated */
     int64_t bandwidth; /* bytes/s, 0 = infinite */
 };
 
+/* A message as filters see it. */
+struct net_frame {
+    const struct flow *flow;
+    uint32_t size; /* 0: a signal (net_carry_signal) */
+};
+
 struct net_filter {
-    void (*apply)(struct net_filter *filter, struct net_verdict *verdict, uint32_t size);
+    void (*apply)(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame);
     uint32_t rank; /* the lowest is asked first, of equal ones that which was added first */
     struct net_filter *next;
 };
@@ -108,10 +118,16 @@ bool net_tell_broken(struct net *net, struct net_way way, enum sq_status how);
 int64_t net_distance(const struct run_spec *spec, endpoint from, endpoint to);
 /* The process of a node has died; with power it closes its connections. */
 void net_hang_up(struct net *net, sq_node node, bool has_power);
-/* Have the two connections to each other? */
+/* Is the shared connection between the two endpoints open? */
 bool net_is_connected(const struct net *net, endpoint one, endpoint other);
-/* All of these are reset, of nodes: both learn it at once. */
+/* Resets the shared connection between two nodes. Both are notified immediately. */
 void net_break(struct net *net, sq_node one, sq_node other);
+/* The same for each private connection that the chooser selects. */
+struct net_chooser {
+    bool (*is_chosen)(void *context, const struct flow *flow);
+    void *context;
+};
+void net_break_private(struct net *net, struct net_way way, struct net_chooser chooser);
 /* All cuts are over, and nobody is to wait for the timers that they have doubled. */
 void net_hurry(struct net *net);
 /* A fault has just ended. TCP backoff can keep its connections silent for much longer. */
@@ -179,6 +195,17 @@ void net_cover_add(struct net *net, struct net_cover *cover);
 /* Makes no more filters; those that it has made are to be removed as well. */
 void net_cover_remove(struct net *net, struct net_cover *cover);
 void net_filter_remove(struct net *net, struct net_way way, struct net_filter *filter);
+/* The state that faults need for one TCP connection or UDP flow between two nodes. */
+struct net_connection {
+    int64_t last_arrival_ns[2];       /* of a message that had `own_ns`, by direction */
+    struct firewall_entry *firewalls; /* a list of sim/fault/firewall.c */
+};
+
+/* Both directions share one struct, which is zeroed at first and lasts for the run. */
+struct net_connection *net_connection_of(struct net *net, struct net_way way,
+                                         const struct flow *flow);
+/* The settings of a link. */
+const struct spec_link *net_link_spec(const struct run_spec *spec, endpoint from, endpoint to);
 /* Does a link from or to this endpoint exist? Links are made when they are first used. */
 bool net_is_used(const struct net *net, endpoint at);
 /* The same, for links with other nodes only. */
@@ -202,10 +229,10 @@ enum net_port net_port_of(const struct net *net, const struct packet *packet);
 /* When the packet arrives that is sent now over its link, behind all before it when `is_ordered`;
  * -1: it is lost. */
 int64_t net_carry(struct net *net, struct link *link, const struct packet *packet, bool is_ordered);
-/* The same for a few bytes without a packet, which take no room on the wire, on the way back from
- * `there`. */
+/* The same for a signal, such as an acknowledgement, on the way back from `there`. It has no packet
+ * and takes no bandwidth. It responds to a message with the header `flow`. */
 int64_t net_carry_signal(struct net *net, struct link *there, struct net_way back,
-                         struct rng *chance);
+                         const struct flow *flow, struct rng *chance);
 void net_hand_over(struct net *net, struct packet *packet);
 
 #endif

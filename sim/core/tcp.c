@@ -71,6 +71,7 @@ struct tcp {
     struct tcp *sibling;    /* the next private connection of the link */
     struct tcp_owner owner; /* on_broken is NULL unless it is private and claimed */
     bool is_private;
+    uint32_t in_flight; /* transmissions of messages that will arrive */
     /* the sender's side */
     uint32_t connection;  /* its number, from 1 */
     uint32_t timeouts;    /* consecutive timeouts without an acknowledgement */
@@ -230,6 +231,7 @@ static void transmit(struct tcp *tcp, struct packet *packet)
     const int64_t arrival_ns = net_carry(tcp->net, tcp->link, packet, true);
     if (arrival_ns >= 0) {
         packet->references++;
+        tcp->in_flight++;
         push(tcp, on_arrival, arrival_ns,
              &(struct sched_event){.kind = TRACE_DELIVER,
                                    .words = {packet->to, (uint64_t)(uintptr_t)packet,
@@ -416,9 +418,10 @@ static struct net_way back(const struct tcp *tcp)
     return (struct net_way){.from = tcp->way.to, .to = tcp->way.from};
 }
 
-static void close_connection(struct tcp *tcp, uint32_t connection, bool is_death)
+static void close_connection(struct tcp *tcp, const struct flow *flow, uint32_t connection,
+                             bool is_death)
 {
-    const int64_t at_ns = net_carry_signal(tcp->net, tcp->link, back(tcp), &tcp->chance);
+    const int64_t at_ns = net_carry_signal(tcp->net, tcp->link, back(tcp), flow, &tcp->chance);
     if (at_ns >= 0) {
         push(tcp, on_closed, at_ns,
              &(struct sched_event){.kind = TRACE_RESEND,
@@ -428,10 +431,10 @@ static void close_connection(struct tcp *tcp, uint32_t connection, bool is_death
 
 /* Acknowledges all messages before the expected one. Reports a gap if three later messages have
  * arrived. */
-static void acknowledge(struct tcp *tcp)
+static void acknowledge(struct tcp *tcp, const struct flow *flow)
 {
     const int64_t at_ns = tcp->connection == tcp->hearing
-                              ? net_carry_signal(tcp->net, tcp->link, back(tcp), &tcp->chance)
+                              ? net_carry_signal(tcp->net, tcp->link, back(tcp), flow, &tcp->chance)
                               : -1;
     if (at_ns < 0) {
         return;
@@ -478,7 +481,7 @@ static void hand_over(struct tcp *tcp, struct packet *packet)
         tcp->early--;
     }
     const uint64_t until = tcp->expected;
-    acknowledge(tcp);
+    acknowledge(tcp, &packet->flow);
     while (packet != NULL) {
         /* The connection may end while the process handles a message. */
         struct packet *next = packet->sequence + 1 < until ? packet->next : NULL;
@@ -495,10 +498,11 @@ static void on_arrival(void *context, struct sched_event *event)
     struct tcp *tcp = context;
     struct packet *packet = packet_at(event->words[1]);
     const enum net_port port = net_port_of(tcp->net, packet);
+    tcp->in_flight--;
     if (port != NET_PORT_OPEN || packet->connection <= tcp->dead) {
         if (port != NET_PORT_OFF) {
             tcp->dead = packet->connection > tcp->dead ? packet->connection : tcp->dead;
-            close_connection(tcp, packet->connection, false);
+            close_connection(tcp, &packet->flow, packet->connection, false);
         }
         trace_about(&tcp->world->trace, packet);
         world_trace(tcp->world, TRACE_DROP, packet->to, packet->from, port == NET_PORT_OFF ? 4 : 3);
@@ -513,8 +517,8 @@ static void on_arrival(void *context, struct sched_event *event)
         tcp->gaps = 0;
     }
     if (packet->has_arrived) { /* a duplicate, because its acknowledgement was lost or late */
+        acknowledge(tcp, &packet->flow);
         packet_unref(tcp->net, packet);
-        acknowledge(tcp);
         return;
     }
     packet->has_arrived = true;
@@ -525,8 +529,8 @@ static void on_arrival(void *context, struct sched_event *event)
         return;
     }
     tcp->early++;
+    acknowledge(tcp, &packet->flow);
     packet_unref(tcp->net, packet);
-    acknowledge(tcp);
 }
 
 /* ----------------------------------------------------------------------- requests and responses */
@@ -686,43 +690,44 @@ void tcp_hang_up(struct tcp *tcp, bool is_silent)
 {
     tcp->dead = tcp->connection;
     if (!is_silent) {
-        close_connection(tcp, tcp->connection, true);
+        close_connection(tcp, &tcp->owner.flow, tcp->connection, true);
     }
 }
 
 bool tcp_is_open(const struct tcp *tcp)
 {
-    bool is_open = tcp->sent > 0 || tcp->has_called;
-    for (tcp = tcp->sibling; tcp != NULL && !is_open; tcp = tcp->sibling) {
-        is_open = tcp->owner.on_broken != NULL;
-    }
-    return is_open;
+    return tcp->sent > 0 || tcp->has_called;
+}
+
+/* Discards the connection's messages that are in flight. */
+static void cut(struct tcp *tcp)
+{
+    tcp->dead = tcp->connection;
+    tcp->cut = tcp->connection;
 }
 
 void tcp_reset(struct tcp *tcp)
 {
-    ASSERT(tcp != NULL);
-    /* An owner may reconnect as soon as it is notified, and the new connection must survive. */
-    for (struct tcp *each = tcp; each != NULL; each = each->sibling) {
-        each->dead = each->connection;
-        each->cut = each->connection;
-    }
+    ASSERT(tcp != NULL && !tcp->is_private);
+    cut(tcp);
     break_off(tcp, SQ_E_REFUSED);
     if (tcp->has_called) {
         tell_caller(tcp);
-    }
-    for (tcp = tcp->sibling; tcp != NULL; tcp = tcp->sibling) {
-        if (tcp->cut == tcp->connection) {
-            break_off(tcp, SQ_E_REFUSED);
-        }
     }
 }
 
 /* -------------------------------------------------------------------------- private connections */
 
+static bool is_claimed(const struct tcp *tcp)
+{
+    return tcp->owner.on_broken != NULL;
+}
+
+/* A message in flight prevents reuse. A fault may delay only its port, and it would then arrive
+ * among the messages of the next owner. */
 static bool is_reusable(struct tcp *tcp)
 {
-    if (tcp->owner.on_broken != NULL) {
+    if (is_claimed(tcp) || tcp->in_flight > 0) {
         return false;
     }
     settle(tcp);
@@ -757,6 +762,54 @@ void tcp_release(struct tcp *tcp)
 {
     ASSERT(tcp->is_private);
     tcp->owner.on_broken = NULL;
+}
+
+/* The first private connection of a link, or NULL. */
+static struct tcp *first_private(const struct tcp *shared)
+{
+    return shared != NULL ? shared->sibling : NULL;
+}
+
+static bool has_claimed(const struct tcp *shared, const struct flow *flow)
+{
+    const struct tcp *tcp = first_private(shared);
+    while (tcp != NULL && !(is_claimed(tcp) && flow_is_same(&tcp->owner.flow, flow))) {
+        tcp = tcp->sibling;
+    }
+    return tcp != NULL;
+}
+
+/* Includes a direction that its owner has closed, because it may still retransmit. */
+static void cut_flow(struct tcp *shared, const struct flow *flow)
+{
+    for (struct tcp *tcp = first_private(shared); tcp != NULL; tcp = tcp->sibling) {
+        if (flow_is_same(&tcp->owner.flow, flow)) {
+            cut(tcp);
+        }
+    }
+}
+
+void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser chooser)
+{
+    struct tcp *const links[] = {there, back};
+    for (uint32_t i = 0; i < 2; i++) {
+        for (struct tcp *tcp = first_private(links[i]); tcp != NULL; tcp = tcp->sibling) {
+            const struct flow reply = flow_reply(&tcp->owner.flow);
+            if (is_claimed(tcp) && (i == 0 || !has_claimed(there, &reply)) &&
+                chooser.is_chosen(chooser.context, &tcp->owner.flow)) {
+                cut_flow(links[i], &tcp->owner.flow);
+                cut_flow(links[1 - i], &reply);
+            }
+        }
+    }
+    /* An owner may reconnect as soon as it is notified, and the new connection must survive. */
+    for (uint32_t i = 0; i < 2; i++) {
+        for (struct tcp *tcp = first_private(links[i]); tcp != NULL; tcp = tcp->sibling) {
+            if (tcp->cut == tcp->connection) {
+                break_off(tcp, SQ_E_REFUSED);
+            }
+        }
+    }
 }
 
 void tcp_end_private(struct tcp *shared)

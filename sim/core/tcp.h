@@ -32,16 +32,19 @@ void tcp_hurry(struct tcp *tcp);
 void tcp_renew_chance(struct tcp *tcp, uint64_t chance); /* see rng_renew */
 
 /* Private connections run in the same direction as the shared one of a link, each with its own
- * order and timer. tcp_is_open, tcp_reset, tcp_hurry and tcp_renew_chance of the shared connection
- * include them. */
+ * order and timer. tcp_hurry and tcp_renew_chance of the shared connection include them. */
 struct tcp_owner {
     void (*on_broken)(const struct tcp_owner *owner, enum sq_status how);
     void *context;
     uint64_t tag;
+    struct flow flow; /* identifies the opposite direction of the connection */
 };
 struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner);
 /* The owner gives up a private connection. It is reused once all its messages are acknowledged. */
 void tcp_release(struct tcp *tcp);
+/* Resets both directions of the private connections that the chooser selects. It is asked once for
+ * each connection. `there` and `back` are the shared connections of two opposite links, or NULL. */
+void tcp_reset_private(struct tcp *there, struct tcp *back, struct net_chooser chooser);
 /* The sending host lost power: tcp_end and tcp_release for all private connections. */
 void tcp_end_private(struct tcp *shared);
 /* How long messages have been waiting without any acknowledgement; -1: none is waiting. */

@@ -10,14 +10,21 @@
  * Filters that drop messages run first, so no other fault on the link changes a dropped message or
  * counts it as changed. The order makes no difference to the messages themselves.
  *
+ * With `ports`, a filter sees only the matching traffic. Like a tc-prio(8) band with its own netem,
+ * it has its own queue, so other connections never wait behind the messages that it delays.
+ *
  * A link gets its filter on first use: two halves of 1000 nodes have half a million links between
  * them, and use few. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/core/net.h"
+#include "sim/core/wire.h"
+#include "sim/fault/firewall.h"
 #include "sim/host/node.h"
+#include "sim/spec/fault_ports.h"
 
 #define FEW_NODES 64
 #define MILLION   1000000
@@ -35,8 +42,10 @@ struct fault_link {
     struct fault_link *next;
     struct chain effects;
     struct chain overtaking;
-    uint64_t delayed; /* messages since the last that overtook others */
-    bool is_bad;      /* bursts */
+    uint64_t delayed;     /* messages since the last that overtook others */
+    bool is_bad;          /* bursts */
+    uint16_t client_port; /* with `ports`: the port of simulated clients on this link; 0: none */
+    struct wire wire;     /* with `ports`: the queue of a bandwidth limit */
 };
 
 /* Returns a random number below 2^32. Correlation works as in Linux (net/sched/sch_netem.c:
@@ -119,56 +128,112 @@ static void pass(const struct net_filter *filter, const struct net_verdict *verd
     fault_pass(((const struct fault_link *)filter)->process, is_changed && !verdict->is_dropped);
 }
 
-static void cut(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void cut(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame)
 {
-    (void)size;
+    (void)frame;
     pass(filter, verdict, true);
     verdict->is_dropped = true;
 }
 
-/* Holds the message until the link reopens. */
-static void hold_until_open(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+/* True if the fault affects this message but not all others on its link. */
+static bool is_separate(const struct net_filter *filter, struct net_frame frame)
 {
-    (void)size;
+    return fault_of(filter)->port_count > 0 && frame.flow->protocol != FLOW_NONE;
+}
+
+/* Holds the message until the link reopens. */
+static void hold_until_open(struct net_filter *filter, struct net_verdict *verdict,
+                            struct net_frame frame)
+{
     const struct fault_process *process = ((const struct fault_link *)filter)->process;
     const int64_t wait_ns = process->end_ns - world_now(process->set->world);
     pass(filter, verdict, wait_ns > 0);
-    verdict->extra_ns = wait_ns > verdict->extra_ns ? wait_ns : verdict->extra_ns;
+    int64_t *extra_ns = is_separate(filter, frame) ? &verdict->own_ns : &verdict->extra_ns;
+    *extra_ns = max_i64(*extra_ns, wait_ns);
 }
 
-static void add_delay(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void add_delay(struct net_filter *filter, struct net_verdict *verdict,
+                      struct net_frame frame)
 {
-    (void)size;
-    const int64_t delay_ns = is_ahead(filter) ? 0 : delay_of(filter);
+    const bool overtakes = is_ahead(filter);
+    const int64_t delay_ns = overtakes ? 0 : delay_of(filter);
     pass(filter, verdict, delay_ns > 0);
-    verdict->extra_ns = time_add(verdict->extra_ns, delay_ns);
+    int64_t *extra_ns = is_separate(filter, frame) ? &verdict->own_ns : &verdict->extra_ns;
+    *extra_ns = time_add(*extra_ns, delay_ns);
+    verdict->is_ahead |= overtakes;
 }
 
-static void lose(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void lose(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame)
 {
-    (void)size;
+    const uint16_t packet_bytes = frame.flow->protocol != FLOW_NONE
+                                      ? frame.flow->packet_bytes
+                                      : flow_packet_bytes(FLOW_TCP_HEADER_BYTES + frame.size);
+    if (packet_bytes < fault_of(filter)->packet_bytes_min) {
+        return;
+    }
     const bool has_bursts = fault_of(filter)->bursts.loss_bad > 0;
     const bool is_lost = has_bursts ? is_hit_in_burst(filter) : is_hit(filter);
     pass(filter, verdict, is_lost);
     verdict->is_dropped |= is_lost;
 }
 
-static void copy(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void copy(struct net_filter *filter, struct net_verdict *verdict, struct net_frame frame)
 {
-    (void)size;
+    (void)frame;
     const bool is_copied = is_hit(filter);
     pass(filter, verdict, is_copied);
     verdict->copies += is_copied ? 1 : 0;
 }
 
-static void limit_bandwidth(struct net_filter *filter, struct net_verdict *verdict, uint32_t size)
+static void limit_bandwidth(struct net_filter *filter, struct net_verdict *verdict,
+                            struct net_frame frame)
 {
-    (void)size;
+    struct fault_link *link = (struct fault_link *)filter;
     const int64_t bandwidth = fault_of(filter)->bandwidth;
     const bool is_narrower = verdict->bandwidth == 0 || bandwidth < verdict->bandwidth;
     pass(filter, verdict, is_narrower);
-    verdict->bandwidth = is_narrower ? bandwidth : verdict->bandwidth;
+    if (!is_separate(filter, frame)) {
+        verdict->bandwidth = is_narrower ? bandwidth : verdict->bandwidth;
+    } else if (is_narrower && frame.size > 0 && !verdict->is_dropped) {
+        struct world *world = link->process->set->world;
+        const int64_t departure_ns = wire_depart(&link->wire, frame.size, world, bandwidth);
+        verdict->is_dropped = departure_ns < 0;
+        verdict->own_ns = time_add(verdict->own_ns, max_i64(departure_ns - world_now(world), 0));
+    }
 }
+
+/* A message that is already lost does not reach the firewall. */
+static void drop_idle(struct net_filter *filter, struct net_verdict *verdict,
+                      struct net_frame frame)
+{
+    struct fault_link *link = (struct fault_link *)filter;
+    verdict->is_dropped =
+        verdict->is_dropped || !firewall_passes(link->process, link->way, frame.flow);
+}
+
+/* --------------------------------------------------------------------------------------- ports */
+
+/* The port of the requests that simulated clients send between two endpoints; 0: they have none. */
+static uint16_t client_port_of(const struct world *world, struct net_way way)
+{
+    const endpoint ends[] = {way.from, way.to};
+    uint16_t port = 0;
+    for (uint32_t i = 0; i < ARRAY_COUNT(ends) && port == 0; i++) {
+        port = ends[i] < world->node_count ? spec_client_port(world->nodes[ends[i]].group) : 0;
+    }
+    return port;
+}
+
+/* A TCP connection matches by its listening port only. The port of its client is arbitrary. */
+static bool has_flow(const struct spec_fault *fault, const struct flow *flow)
+{
+    const bool is_udp = flow->protocol == FLOW_UDP;
+    return ((is_udp || flow->is_from_server) && spec_fault_has_port(fault, flow->source_port)) ||
+           ((is_udp || !flow->is_from_server) &&
+            spec_fault_has_port(fault, flow->destination_port));
+}
+
+/* -------------------------------------------------------------------------------------- resets */
 
 /* Is this connection reset? */
 static bool is_reset(void *context)
@@ -179,13 +244,25 @@ static bool is_reset(void *context)
     return is_reset;
 }
 
-/* Resets either all or none of the connections between two nodes. Each client connection is decided
- * separately. */
+static bool is_flow_reset(void *context, const struct flow *flow)
+{
+    const struct fault_process *process = context;
+    return has_flow(process->fault, flow) && is_reset(context);
+}
+
+/* Each connection of a client or a real program is decided separately. Two built-in nodes have one
+ * connection. */
 static void reset_pair(struct fault_process *process, endpoint one, endpoint other)
 {
     const struct world *world = process->set->world;
     const endpoint last = one > other ? one : other;
     const endpoint first = one > other ? other : one;
+    const struct net_way way = {one, other};
+    net_break_private(world->net, way, (struct net_chooser){is_flow_reset, process});
+    if (process->fault->port_count > 0 &&
+        !spec_fault_has_port(process->fault, client_port_of(world, way))) {
+        return;
+    }
     if (last >= world->node_count) {
         load_on_reset(world->loads[last - world->node_count], first, is_reset, process);
     } else if (net_is_connected(world->net, one, other) && is_reset(process)) {
@@ -305,11 +382,26 @@ static const struct net_filter effects[] = {
     [SPEC_ACTION_PARTITION] = {.apply = cut, .rank = 0},
     [SPEC_ACTION_LOSS] = {.apply = lose, .rank = 1},
     [SPEC_ACTION_CORRUPT] = {.apply = lose, .rank = 1},
-    [SPEC_ACTION_CLOG] = {.apply = hold_until_open, .rank = 2},
-    [SPEC_ACTION_DELAY] = {.apply = add_delay, .rank = 2},
-    [SPEC_ACTION_DUPLICATE] = {.apply = copy, .rank = 2},
-    [SPEC_ACTION_BANDWIDTH] = {.apply = limit_bandwidth, .rank = 2},
+    [SPEC_ACTION_IDLE_DROP] = {.apply = drop_idle, .rank = 2},
+    [SPEC_ACTION_CLOG] = {.apply = hold_until_open, .rank = 3},
+    [SPEC_ACTION_DELAY] = {.apply = add_delay, .rank = 3},
+    [SPEC_ACTION_DUPLICATE] = {.apply = copy, .rank = 3},
+    [SPEC_ACTION_BANDWIDTH] = {.apply = limit_bandwidth, .rank = 3},
 };
+
+/* The filter of a fault with `ports`. */
+static void apply_to_ports(struct net_filter *filter, struct net_verdict *verdict,
+                           struct net_frame frame)
+{
+    const struct spec_fault *fault = fault_of(filter);
+    const bool matches =
+        frame.flow->protocol == FLOW_NONE
+            ? spec_fault_has_port(fault, ((struct fault_link *)filter)->client_port)
+            : has_flow(fault, frame.flow);
+    if (matches) {
+        effects[fault->action].apply(filter, verdict, frame);
+    }
+}
 
 static bool is_covered(const struct fault_process *process, struct net_way way)
 {
@@ -338,6 +430,11 @@ static struct net_filter *filter_of(struct net_cover *cover, struct net_way way)
         .way = way,
         .next = process->links,
     };
+    if (process->fault->port_count > 0) {
+        link->filter.apply = apply_to_ports;
+        link->client_port = client_port_of(set->world, way);
+        link->wire.limit = net_link_spec(set->world->spec, way.from, way.to)->queue_limit;
+    }
     process->links = link;
     return &link->filter;
 }

@@ -102,13 +102,14 @@ static void on_broken(const struct tcp_owner *owner, enum sq_status how)
     }
 }
 
-struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag)
+struct tcp *kernel_connect(struct sq_env *env, struct kernel_peer to, uint64_t tag)
 {
     struct node *node = node_of(env);
-    ASSERT(to < node->world->node_count);
-    ASSERT(to != node->index);
-    struct tcp *shared = net_tcp(node->world->net, (struct net_way){node->index, to});
-    return shared == NULL ? NULL : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag});
+    ASSERT(to.node < node->world->node_count);
+    ASSERT(to.node != node->index);
+    struct tcp *shared = net_tcp(node->world->net, (struct net_way){node->index, to.node});
+    return shared == NULL ? NULL
+                          : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag, to.flow});
 }
 
 static struct packet *packet_to(const struct node *node, struct kernel_peer to,
@@ -118,6 +119,7 @@ static struct packet *packet_to(const struct node *node, struct kernel_peer to,
     packet->from = node->index;
     packet->to = to.node;
     packet->address = to.address;
+    packet->flow = to.flow;
     packet->kind = PACKET_MESSAGE;
     packet->slot = NET_SLOT_KERNEL;
     memcpy(packet->data, parts[0].data, parts[0].size);
@@ -131,7 +133,7 @@ void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
                  const struct sq_buffer parts[2])
 {
     struct node *node = node_of(env);
-    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to.node, 0);
+    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
     struct packet *packet = packet_to(node, to, parts);
     if (used == NULL) {
         net_send(node->world->net, packet);
@@ -151,13 +153,19 @@ void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
     net_send_datagram(node->world->net, packet_to(node, to, parts));
 }
 
+struct flow kernel_reply_flow(struct sq_env *env)
+{
+    return node_of(env)->kernel.reply_flow;
+}
+
 void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer message)
 {
     const uint8_t *bytes = message.data;
     const uint8_t kind = KERNEL_UNREACHABLE;
     const size_t size = message.size < KERNEL_RETURNED_MAX ? message.size : KERNEL_RETURNED_MAX;
     if (size > 0 && bytes[0] == KERNEL_UNICAST) {
-        kernel_send_datagram(env, (struct kernel_peer){.node = sender},
+        kernel_send_datagram(env,
+                             (struct kernel_peer){.node = sender, .flow = kernel_reply_flow(env)},
                              (const struct sq_buffer[]){{&kind, 1}, {bytes + 1, size - 1}});
     }
 }
@@ -185,10 +193,18 @@ int64_t kernel_waited_ns(struct tcp *tcp)
 bool kernel_receive(struct node *node, const struct packet *packet)
 {
     struct node *before = enter(node);
+    node->kernel.reply_flow = flow_reply(&packet->flow);
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);
     return has_work;
+}
+
+void kernel_refuse(struct node *node, const struct packet *packet)
+{
+    node->kernel.reply_flow = flow_reply(&packet->flow);
+    kernel_return_datagram(&node->env, packet->from,
+                           (struct sq_buffer){packet->data, packet->size});
 }
 
 void kernel_stop(struct node *node, bool has_power)

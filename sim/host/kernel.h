@@ -8,6 +8,7 @@
 #ifndef SQUALL_SIM_KERNEL_H
 #define SQUALL_SIM_KERNEL_H
 
+#include "sim/core/flow.h"
 #include "squall.h"
 
 struct node;
@@ -27,6 +28,7 @@ enum kernel_datagram {
 struct kernel_peer {
     sq_node node;
     uint32_t address; /* IPv4, in host order; 0: the node's current one */
+    struct flow flow; /* the header that network faults see */
 };
 
 /* A callback that returns true has left work for the process, and `wake` follows in turn with the
@@ -47,6 +49,7 @@ struct kernel {
     uint64_t timer;               /* 0: none */
     int64_t timer_ns;
     void *memory;
+    struct flow reply_flow; /* of the last message that arrived */
 };
 
 /* ------------------------------------------------------------------------------- for the model */
@@ -63,7 +66,7 @@ void *kernel_memory(struct sq_env *env, size_t size);
 
 /* Opens a connection to another node, with its own order and retransmission timer. `tag` names it
  * in on_broken. NULL: the link carries datagrams. The functions below accept NULL. */
-struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag);
+struct tcp *kernel_connect(struct sq_env *env, struct kernel_peer to, uint64_t tag);
 /* Sends a message to the stack of another node. Without a connection it is not retransmitted. */
 void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
                  const struct sq_buffer parts[2]);
@@ -71,7 +74,9 @@ void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
  * that has power but no process returns a KERNEL_UNICAST. */
 void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
                           const struct sq_buffer parts[2]);
-/* Returns a message to its sender as KERNEL_UNREACHABLE, if it is a KERNEL_UNICAST. */
+/* In on_message: the header for a response to the message. */
+struct flow kernel_reply_flow(struct sq_env *env);
+/* In on_message: returns the message as KERNEL_UNREACHABLE, if it is a KERNEL_UNICAST. */
 void kernel_return_datagram(struct sq_env *env, sq_node sender, struct sq_buffer message);
 /* Gives up the connection. Unacknowledged messages are still retransmitted. */
 void kernel_close(struct tcp *tcp);
@@ -84,6 +89,8 @@ int64_t kernel_waited_ns(struct tcp *tcp);
 
 /* Passes a message to on_message. */
 bool kernel_receive(struct node *node, const struct packet *packet);
+/* Handles a message for a node that has no process. */
+void kernel_refuse(struct node *node, const struct packet *packet);
 /* The process ends, or the host loses power. */
 void kernel_stop(struct node *node, bool has_power);
 

@@ -573,8 +573,7 @@ void node_receive(struct node *node, struct packet *packet)
     }
     if (port == NET_PORT_CLOSED) {
         if (is_for_kernel(packet)) {
-            kernel_return_datagram(&node->env, packet->from,
-                                   (struct sq_buffer){packet->data, packet->size});
+            kernel_refuse(node, packet);
         }
         refuse(node, packet, SQ_E_REFUSED);
         return;

@@ -61,7 +61,8 @@ static const struct schema_key delay_keys[] = {
      .object = &reorder_object,
      .description = "Percentage of messages that skip the delay which this network fault adds "
                     "(action delay). These messages overtake earlier, delayed messages on links "
-                    "that allow reordering ('order: any')",
+                    "that allow reordering ('order: any'). UDP datagrams of real programs overtake "
+                    "on every link",
      .example = "{reorder: 25%, gap: 5}"},
 };
 const struct schema_object delay_object = OBJECT_SHORT("delay", delay_keys, "latency");

@@ -18,10 +18,11 @@
 #include <poll.h>
 #include <stdio.h>
 
-#define CLIENT_PORT 40000
-#define PORT_BITS   16
-#define LOCAL_MAX   4  /* messages to this node that wait at a time */
-#define KEPT_PORTS  32 /* ports in TIME_WAIT that outlive the process */
+#define CLIENT_PORT      40000
+#define PORT_BITS        16
+#define IPV6_EXTRA_BYTES 20 /* of its header, compared with IPv4 */
+#define LOCAL_MAX        4  /* messages to this node that wait at a time */
+#define KEPT_PORTS       32 /* ports in TIME_WAIT that outlive the process */
 
 enum message_kind {
     MESSAGE_OPEN, /* word and to: see request_message */
@@ -77,6 +78,16 @@ struct stream *tcp_stream(struct process *process, uint32_t socket)
     return &streams->stream[socket];
 }
 
+static struct flow flow_of(const struct shm_socket *socket)
+{
+    const bool is_ipv6 = socket->inet.peer.address.family == AF_INET6;
+    return (struct flow){.protocol = FLOW_TCP,
+                         .is_from_server = socket->tcp.is_accepted,
+                         .source_port = socket->inet.own.port,
+                         .destination_port = socket->inet.peer.port,
+                         .packet_bytes = FLOW_TCP_HEADER_BYTES + (is_ipv6 ? IPV6_EXTRA_BYTES : 0)};
+}
+
 /* An id holds the socket index, and differs from those of earlier sockets at that index. */
 static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
 {
@@ -85,6 +96,7 @@ static struct stream *start_stream(struct process *process, uint32_t socket, sq_
     SHM_ASSERT(stream->kind == STREAM_NONE);
     *stream = (struct stream){.kind = STREAM_NODE,
                               .peer = peer,
+                              .flow = flow_of(socket_at(process, socket)),
                               .address =
                                   shm_address_is_loopback(address) ? 0 : shm_address_route(address),
                               .id = (uint64_t)process->env->incarnation << 48 |
@@ -109,13 +121,25 @@ static uint32_t find_socket(struct process *process, uint64_t id)
 
 /* ------------------------------------------------------------------------------------- sending */
 
+static struct kernel_peer peer_of(const struct stream *route, enum message_kind kind)
+{
+    struct kernel_peer peer = {route->peer, route->address, route->flow};
+    peer.flow.purpose = kind == MESSAGE_OPEN                             ? FLOW_OPENING
+                        : kind == MESSAGE_PROBE || kind == MESSAGE_ALIVE ? FLOW_PROBE
+                                                                         : FLOW_DATA;
+    if (kind == MESSAGE_DATA) {
+        peer.flow.packet_bytes = flow_packet_bytes(route->flow.packet_bytes + route->write_bytes);
+    }
+    return peer;
+}
+
 static void transmit(struct process *process, const struct stream *route,
                      const struct message *message, struct sq_buffer data)
 {
     SHM_ASSERT(data.size == 0 || message->kind == MESSAGE_DATA);
     struct streams *streams = process->streams;
     if (route->peer != process->env->self) {
-        kernel_send(process->env, (struct kernel_peer){route->peer, route->address}, route->tcp,
+        kernel_send(process->env, peer_of(route, (enum message_kind)message->kind), route->tcp,
                     (const struct sq_buffer[]){{message, sizeof(*message)}, data});
         return;
     }
@@ -127,10 +151,20 @@ static void transmit(struct process *process, const struct stream *route,
     streams->local[streams->local_count++].data = data;
 }
 
-/* Sends a message that is not retransmitted. */
+/* Responds to the message that is being received. The response is not retransmitted. */
 static void send_once(struct process *process, sq_node peer, struct message message)
 {
-    transmit(process, &(struct stream){.peer = peer}, &message, (struct sq_buffer){NULL, 0});
+    transmit(process, &(struct stream){.peer = peer, .flow = kernel_reply_flow(process->env)},
+             &message, (struct sq_buffer){NULL, 0});
+}
+
+/* Sends a message of a connection that is not retransmitted. */
+static void send_unnumbered(struct process *process, const struct stream *stream,
+                            struct message message)
+{
+    struct stream route = *stream;
+    route.tcp = NULL;
+    transmit(process, &route, &message, (struct sq_buffer){NULL, 0});
 }
 
 /* Sends the next message of a connection. */
@@ -153,7 +187,8 @@ static void send_kind(struct process *process, struct stream *stream, enum messa
 static void open_route(struct process *process, struct stream *stream)
 {
     const bool is_local = stream->peer == process->env->self;
-    stream->tcp = is_local ? NULL : kernel_connect(process->env, stream->peer, stream->id);
+    stream->tcp =
+        is_local ? NULL : kernel_connect(process->env, peer_of(stream, MESSAGE_OPEN), stream->id);
 }
 
 /* The size of a message affects its transmission time, so a request holds IPv4 endpoints in its
@@ -196,9 +231,9 @@ void tcp_send_probe(struct process *process, uint32_t socket)
 {
     const struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NODE);
-    transmit(process, &(struct stream){.peer = stream->peer, .address = stream->address},
-             &(struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id},
-             (struct sq_buffer){NULL, 0});
+    send_unnumbered(
+        process, stream,
+        (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
 }
 
 /* Ends the connection with an error. Received data stays readable. */
@@ -232,7 +267,8 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
 {
     const struct stream *stream = tcp_stream(process, socket);
     if (resets) {
-        send_reset(process, stream->peer, stream->peer_id);
+        send_unnumbered(process, stream,
+                        (struct message){.kind = MESSAGE_RESET, .to = stream->peer_id});
     }
     fail(process, socket, ETIMEDOUT);
 }
@@ -520,6 +556,8 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         process->hooks->on_client_data(process, stream->client, data.data, data.size);
     } else if (stream->kind == STREAM_NODE) {
+        stream->write_bytes =
+            flow_packet_bytes(data.size + (is_continued ? stream->write_bytes : 0));
         send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = is_continued},
                   data);
         stream->active_ns = kernel_now(process->env);

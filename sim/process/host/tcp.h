@@ -22,13 +22,15 @@ struct stream {
     uint64_t peer_id; /* 0: not known yet */
     uint32_t sent;    /* numbered messages sent by this end */
     uint32_t received;
-    uint32_t probes;   /* unanswered probes, or retries of the connection request */
-    bool is_full;      /* the peer's receive buffer is */
-    bool is_unread;    /* the simulated client has stopped reading */
-    int64_t active_ns; /* the last message of the peer, data of this end, or the connect call */
-    int64_t probe_ns;  /* the last probe or connection request */
-    int64_t full_ns;   /* since when is_full is set */
-    struct tcp *tcp;   /* NULL: the peer is this node, or the link carries datagrams */
+    uint32_t write_bytes; /* of the last write so far, which Linux sends in the same segments */
+    struct flow flow;     /* the header of a segment without payload */
+    uint32_t probes;      /* unanswered probes, or retries of the connection request */
+    bool is_full;         /* the peer's receive buffer is */
+    bool is_unread;       /* the simulated client has stopped reading */
+    int64_t active_ns;    /* the last message of the peer, data of this end, or the connect call */
+    int64_t probe_ns;     /* the last probe or connection request */
+    int64_t full_ns;      /* since when is_full is set */
+    struct tcp *tcp;      /* NULL: the peer is this node, or the link carries datagrams */
     struct connection *client;
 };
 

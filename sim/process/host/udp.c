@@ -26,6 +26,7 @@ void udp_record(struct process *process, const void *data, size_t size)
     const struct sq_buffer parts[] = {{&header, sizeof(header)},
                                       {(const char *)data + sizeof(header), size - sizeof(header)}};
     SHM_ASSERT(size == shm_udp_header_size(&header) + header.size);
+    const struct flow flow = flow_udp(header.source_port, header.destination_port, size);
     process->has_sent = true;
     if (!shm_is_group(header.destination)) {
         const struct shm_host *host =
@@ -33,15 +34,16 @@ void udp_record(struct process *process, const void *data, size_t size)
         SHM_ASSERT(host != NULL); /* the library refuses other addresses */
         header.kind = KERNEL_UNICAST;
         if (host->node != process->env->self) { /* else it is an old address of this node */
-            kernel_send_datagram(process->env, (struct kernel_peer){host->node, header.destination},
-                                 parts);
+            kernel_send_datagram(process->env,
+                                 (struct kernel_peer){host->node, header.destination, flow}, parts);
         }
         return;
     }
     header.kind = KERNEL_MULTICAST;
     for (uint32_t i = 0; i < hosts->count; i++) {
         if (hosts->host[i].node != process->env->self) {
-            kernel_send_datagram(process->env, (struct kernel_peer){.node = hosts->host[i].node},
+            kernel_send_datagram(process->env,
+                                 (struct kernel_peer){.node = hosts->host[i].node, .flow = flow},
                                  parts);
         }
     }
