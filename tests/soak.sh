@@ -6,6 +6,8 @@ set -u
 cd "$(dirname "$0")/.."
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
+# shellcheck source=tests/outcome.sh
+. tests/outcome.sh
 out=out/soak/$(basename "$2" .yaml)
 mkdir -p out/soak
 log=$out.log
@@ -15,6 +17,12 @@ scenarios/start/leader-crash.yaml) options='--seed 1..1000' ;;
 scenarios/metastable/*) options='--recheck 100' ;;
 *) options=--allow-processes ;;
 esac
-holds "$2" "$1" run "$2" $options --out "$out"
+if SQUALL_DIAGNOSTICS=$out.json "$1" run "$2" $options --out "$out" >"$log" 2>&1; then
+    good
+elif program=$(missing_program "$out.json"); then
+    skip "$2" "$program is not installed"
+else
+    bad "$2"
+fi
 [ ! -e "$out/results.sqlite" ] || holds "$2 replays" tests/replays.py "$1" "$out/results.sqlite"
 finish
