@@ -23,7 +23,7 @@ simulate()
 }
 
 expect 0 -- python3 socket_tables.py natively tcp udp unix
-expect 0 '!refused-' -- simulate 'tcp, udp, unix' --recheck 100%
+expect 0 '!refused-' -- simulate 'tcp, udp, ipv6, unix' --recheck 100%
 for tool in ss netstat lsof; do
     if ! command -v $tool >/dev/null; then
         skip $tool "$tool is not installed"

@@ -67,6 +67,19 @@ def udp():
     assert row_of('udp', datagrams)[4] != '00000000:00000000'
 
 
+def ipv6():
+    with socket.create_server(('::', 0), family=socket.AF_INET6, dualstack_ipv6=True) as both:
+        number = both.getsockname()[1]
+        assert row_of('tcp6', both)[1:4] == [f'{0:032X}:{number:04X}', f'{0:032X}:0000', '0A']
+        assert row_of('tcp', both) is None
+        for host, address in ('::1', f'{0:024X}01000000'), ('127.0.0.1', f'{0:016X}FFFF00000100007F'):
+            with socket.create_connection((host, number)), both.accept()[0] as accepted:
+                assert row_of('tcp6', accepted)[1] == f'{address}:{number:04X}'
+    with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as bound:
+        bound.bind(('::1', 0))
+        assert row_of('udp6', bound)[1] == f'{0:024X}01000000:{bound.getsockname()[1]:04X}'
+
+
 def unix():
     assert row_of('unix', local)[3:] == ['00010000', '0001', '01', inode(local), path]
     with socket.socket(socket.AF_UNIX) as connected, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as abstract:

@@ -2,6 +2,7 @@
  *
  * setsockopt(2) and getsockopt(2). syscalls_net.def classifies the options, and this file stores
  * them with the defaults and limits of Linux. */
+#include "sim/process/preload/fs/system_sockets.h"
 #include "sim/process/preload/net/udp.h"
 
 #include <limits.h>
@@ -361,15 +362,9 @@ union option_value {
 static struct tcp_info info_of(const struct shm_socket *socket)
 {
     const bool listens = socket->state == SOCKET_LISTENING;
-    const uint8_t open_state = socket->tcp.has_fin ? TCP_CLOSE_WAIT
-                               : socket->is_shut   ? TCP_FIN_WAIT2
-                                                   : TCP_ESTABLISHED;
     struct tcp_info info;
     memset(&info, 0, sizeof(info));
-    info.tcpi_state = socket->state == SOCKET_OPEN         ? open_state
-                      : socket->state == SOCKET_CONNECTING ? TCP_SYN_SENT
-                      : listens                            ? TCP_LISTEN
-                                                           : TCP_CLOSE;
+    info.tcpi_state = system_tcp_state(socket);
     info.tcpi_snd_mss = info.tcpi_rcv_mss = info.tcpi_advmss = SEGMENT_SIZE;
     info.tcpi_unacked = listens ? socket->backlog_count : 0;
     info.tcpi_sacked = listens ? socket->backlog_max : 0;
