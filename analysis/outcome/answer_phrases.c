@@ -156,6 +156,11 @@ const char *answer_action_noun(const char *action)
         {"malloc", "allocation failure"},
         {"scale", "load change"},
         {"policy", "client policy change"},
+        {"error", "DNS error"},
+        {"random", "wrong DNS answer"},
+        {"slow", "DNS delay"},
+        {"drop", "DNS timeout"},
+        {"stale", "stale DNS answer"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(nouns); i++) {
         if (strcmp(nouns[i][0], action) == 0) {

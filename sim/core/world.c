@@ -6,6 +6,7 @@
 #include "sim/core/world.h"
 
 #include "sim/core/net.h"
+#include "sim/host/dns_zone.h"
 
 void world_spin(struct world *world, const struct sq_env *node)
 {
@@ -28,6 +29,7 @@ void world_spin(struct world *world, const struct sq_env *node)
 void world_life(struct world *world, const struct sq_env *node, enum sq_life what)
 {
     world_trace(world, TRACE_LIFE, node->self, what, node->incarnation);
+    dns_zone_update(world->dns, node->self);
     if (world->observer->on_life != NULL) {
         const bool is_loss = what == SQ_LIFE_CRASH || what == SQ_LIFE_POWER || what == SQ_LIFE_WIPE;
         struct sq_life_event life = {.time = world_now(world),

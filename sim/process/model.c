@@ -15,6 +15,7 @@
  * time and its accesses to shared memory. */
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
+#include "sim/process/host/dns.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
 #include "sim/process/protocol/protocol.h"
@@ -117,6 +118,7 @@ static enum sq_status boot(struct sq_env *env)
         return SQ_E_IO;
     }
     launch_begin(process);
+    dns_configure(process);
     timestamp_disable();
     if (startup_is_setup(env)) {
         setup_start(process);
@@ -186,6 +188,9 @@ static void timer(struct sq_env *env, uint64_t tag)
         run_at_timer(process);
     } else if (tag == TIMER_SHELL) {
         shell_expire(process);
+        run_until_idle(process);
+    } else if (tag == TIMER_DNS) {
+        dns_expire(process);
         run_until_idle(process);
     } else if (tag == TIMER_ROLE) {
         roles_probe(process);

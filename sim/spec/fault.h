@@ -246,6 +246,9 @@ struct spec_fault {
     bool is_every_state; /* ... in one history that all seeds share (run_spec.has_one_history) */
     enum spec_survival survival; /* POWER_LOSS */
 
+    const char *const *patterns; /* DNSChaos: normalized globs of names; none: all names */
+    uint32_t pattern_count;
+
     /* The values of the keys that fault.def declares. */
 #define FAULT_KEY(field, ...) int64_t field;
 #include "sim/spec/fault.def"

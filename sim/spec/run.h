@@ -26,6 +26,7 @@ struct spec_checker;
 struct spec_known;
 struct spec_threshold;
 struct spec_mix; /* mix.h */
+struct spec_dns; /* dns.h */
 
 /* ----------------------------------------------------------------------------- groups and hosts */
 
@@ -303,6 +304,7 @@ struct run_spec {
     struct spec_link link_clients;     /* between loads and nodes, if no rule has both */
     struct spec_link_rule *link_rules; /* the last one that matches wins */
     uint32_t link_rule_count;
+    const struct spec_dns *dns; /* NULL: the scenario lacks the key */
     struct spec_disk disk;
     struct spec_disk_rule *disk_rules; /* the last one that has the node wins */
     uint32_t disk_rule_count;

@@ -49,7 +49,7 @@ nodes=1 passes shared
 nodes=1 scenario outside
 expect 3 'refused-connection: "192.0.2.1:8125"' -- squall run udp.yaml --allow-processes -j1
 nodes=1 scenario unsupported
-expect 0 'refused-call: sendto \(DNS query\)' ' sendto \(MSG_MORE' ' setsockopt \(UDP_CORK\)' -- \
+expect 0 'refused-call: .*sendto \(MSG_MORE' ' setsockopt \(UDP_CORK\)' -- \
     squall run udp.yaml --allow-processes -j1
 
 finish

@@ -62,7 +62,8 @@ def etc():
     assert pwd.getpwuid(os.getuid()).pw_name == 'nobody' and len(pwd.getpwall()) == 2
     assert grp.getgrgid(os.getgid()).gr_name == 'nogroup'
     assert len(bytes.fromhex(read('/etc/machine-id'))) == 16
-    assert 'nameserver' not in read('/etc/resolv.conf') and 'dns' not in read('/etc/nsswitch.conf')
+    assert read('/etc/resolv.conf') == 'nameserver 127.0.0.11\n' and read('/etc/gai.conf') == ''
+    assert 'hosts: files dns\n' in read('/etc/nsswitch.conf')
     with open('/etc/localtime', 'rb') as file:
         assert zoneinfo.ZoneInfo.from_file(file).tzname(None) == 'UTC'
 

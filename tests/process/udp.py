@@ -205,7 +205,6 @@ def outside():
 
 
 def unsupported():
-    assert probe('127.0.0.1', 53) == errno.ECONNREFUSED
     assert error_of(udp().sendto, b'x', socket.MSG_MORE, (N1, PORT)) == errno.EOPNOTSUPP
     assert error_of(udp().setsockopt, socket.SOL_UDP, 1, 1) == errno.ENOPROTOOPT
 

@@ -51,9 +51,10 @@ static void add_keys(struct text *text, const char *keys)
 /* The fault of a scenario that asks for the row and writes no more keys than it must. */
 static void check_row(const struct fault_row *row)
 {
-    const bool needs_programs =
-        row->action == SPEC_ACTION_UPGRADE || row->action == SPEC_ACTION_DOWNGRADE ||
-        row->action == SPEC_ACTION_IDLE_DROP || row->action == SPEC_ACTION_STALL;
+    const bool needs_programs = row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
+                                row->action == SPEC_ACTION_DOWNGRADE ||
+                                row->action == SPEC_ACTION_IDLE_DROP ||
+                                row->action == SPEC_ACTION_STALL;
     struct text text;
     text_init(&text);
     text_printf(&text,

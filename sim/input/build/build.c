@@ -3,6 +3,7 @@
  * The frame of the build: what belongs to no part, and the order of the parts. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_dns.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
 #include "sim/input/lint/accept_subject.h"
@@ -151,6 +152,11 @@ static const struct schema_key root_keys[] = {
      .object = &network_object,
      .initial = "{}",
      .description = "Settings of the network, both between nodes and between clients and nodes"},
+    {.name = "dns",
+     .form = SCHEMA_OBJECT,
+     .object = &dns_object,
+     .description = "Settings and additional names of the name server that real programs use",
+     .example = "{ttl: 5s, downNodes: remove}"},
     {.name = "disk",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
@@ -373,6 +379,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_system(&build);
     build_regions(&build);
     build_network(&build);
+    build_dns(&build);
     build_disk(&build);
     build_loads(&build);
     no_effect_check_groups(&build);

@@ -15,6 +15,14 @@ static const char *const words[] = {
 #include "sim/spec/interference.def"
 };
 
+/* A DNS query does not show whether the program wrote its name with a final dot. */
+static const char *relative_name(struct build *build, const char *name)
+{
+    const size_t length = strlen(name);
+    return length > 1 && name[length - 1] == '.' ? arena_strndup(build->arena, name, length - 1)
+                                                 : name;
+}
+
 /* False after an error message. */
 static bool read_entry(struct build *build, const struct yaml_node *node, struct spec_accept *entry)
 {
@@ -24,7 +32,9 @@ static bool read_entry(struct build *build, const struct yaml_node *node, struct
     subject += strspn(subject, " ");
     for (uint32_t kind = 0; kind < ARRAY_COUNT(words); kind++) {
         if (text_is_same_word(word, words[kind])) {
-            *entry = (struct spec_accept){words[kind], subject};
+            *entry = (struct spec_accept){words[kind], kind == SPEC_UNMET_REFUSED_LOOKUP
+                                                           ? relative_name(build, subject)
+                                                           : subject};
             return *subject != '\0' ||
                    diag_error(build->diag, node->place, node->width, MISTAKE_MISSING_VALUE,
                               "accept: '%s' has no subject: add one, or remove the colon", word);

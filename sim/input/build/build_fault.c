@@ -8,6 +8,7 @@
  * one; `between` alone lasts the whole span. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_dns.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
 #include "sim/spec/model.h"
@@ -647,6 +648,8 @@ void build_fault(struct build *build, struct view view, struct spec_fault *fault
         read_network(build, view, fault);
     } else if (row != NULL && row->kind == SPEC_IO_CHAOS) {
         read_disk(view, fault);
+    } else if (row != NULL && row->kind == SPEC_DNS_CHAOS) {
+        build_dns_fault(build, view, fault);
     } else if (row != NULL) {
         read_others(build, view, fault);
     }

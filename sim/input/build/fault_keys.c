@@ -34,6 +34,7 @@ static const char fault_actions[] =
 #define DOES_APP_CHAOS     "sends a command to the application"
 #define DOES_LOAD_CHAOS    "multiplies the rate of client requests"
 #define DOES_CLIENT_CHAOS  "changes client settings such as retries"
+#define DOES_DNS_CHAOS     "disrupts the name lookups of real programs"
 static const char fault_actions_by_kind[] =
     "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. If a "
     "kind of fault has only one action, 'action' may be omitted"
@@ -206,7 +207,8 @@ static const struct schema_key fault_keys[] = {
      .object = &delay_object,
      .max = HOUR,
      .description =
-         "Latency that the fault adds to each message or disk call (actions delay and latency)",
+         "Latency that the fault adds to each message, disk call or DNS lookup (actions delay, "
+         "latency and slow)",
      .example = "{latency: 90ms, jitter: 20ms}"},
     {.name = "loss",
      .form = SCHEMA_EITHER,
@@ -247,6 +249,12 @@ static const struct schema_key fault_keys[] = {
          "Pattern of the affected file names (IOChaos). The pattern supports * and ?. Default: "
          "all files",
      .example = "log*"},
+    {.name = "patterns",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "Patterns of the names whose lookups are affected (DNSChaos). A pattern "
+                    "supports * and ?. Default: all names",
+     .example = "[\"db-*\"]"},
     {.name = "errno",
      .type = SCHEMA_CHOICE,
      .choices = "EIO|ENOSPC",
@@ -256,7 +264,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_PERCENT,
      .description =
          "Percentage of operations that the fault affects. An IOChaos fault affects this "
-         "percentage of disk calls. With the action 'malloc', this percentage of memory "
+         "percentage of disk calls, and a DNSChaos fault this percentage of queries. "
+         "With the action 'malloc', this percentage of memory "
          "allocations fails. With 'stall', a thread is delayed after this percentage of system "
          "calls. The action 'reset' closes this percentage of connections with a TCP reset, like "
          "the setting 'toxicity' of Toxiproxy's reset_peer. Default: 100%",

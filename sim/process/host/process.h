@@ -17,6 +17,7 @@
 #define TIMER_PROGRAM 0                /* tag of the timer for the next deadline of a thread */
 #define TIMER_SHELL   UINT64_MAX       /* a shell command may have timed out */
 #define TIMER_ROLE    (UINT64_MAX - 1) /* the option `roleCommand` is due */
+#define TIMER_DNS     (UINT64_MAX - 2) /* a delayed DNS response is due */
 #define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
 
 enum process_option {
@@ -68,6 +69,7 @@ struct process {
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
     struct streams *streams;
+    struct dns_server *dns; /* NULL until the first query */
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
@@ -141,6 +143,8 @@ const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE]);
 /* Handle a RECORD_REFUSED and a RECORD_INPUT. */
 void note_refusal(struct process *process, const struct shm_record *record, const char *data);
 void note_input(struct process *process, const struct shm_record *record, const char *path);
+/* Reports the lookup of a name outside the simulation. */
+void note_refused_lookup(struct process *process, const char *name);
 /* For a process that has exited with this status of enum start_failure (start_failure.c). */
 _Noreturn void start_failure_report(struct process *process, const struct shm_process *failed,
                                     int status);

@@ -5,6 +5,7 @@
 #include "sim/base/bug.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/process.h"
+#include "sim/host/dns_zone.h"
 #include "sim/host/program.h"
 
 #include <arpa/inet.h>
@@ -17,9 +18,6 @@ static const struct {
     bool is_counted;    /* counted by process.refused, which is part of the digest */
 } refusals[REFUSAL_COUNT] = {
     [REFUSAL_CONNECT] = {"to connect to", NULL, true},
-    [REFUSAL_LOOKUP] = {"to look up", NULL, true},
-    [REFUSAL_RESOLVE] = {"to look up", NULL, false},
-    [REFUSAL_PARSE] = {"to look up", NULL, true},
     [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for " ARCH_TITLE, true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
@@ -49,7 +47,7 @@ static sq_node find_node(const struct sq_env *env, const char *target)
     return SQ_NODE_NONE;
 }
 
-static void note_unreachable(struct sq_env *env, uint32_t reason, const char *target)
+static void note_unreachable(struct sq_env *env, bool is_lookup, const char *target)
 {
     const sq_node node = find_node(env, target);
     const char *model = node != SQ_NODE_NONE ? program_other_model(env, node) : NULL;
@@ -58,15 +56,31 @@ static void note_unreachable(struct sq_env *env, uint32_t reason, const char *ta
         (void)snprintf(text, sizeof(text),
                        "node `%s` has the model `%s`, and programs can reach only programs",
                        program_node_name(env, node), model);
-    } else if (reason == REFUSAL_CONNECT) {
+    } else if (!is_lookup) {
         (void)snprintf(text, sizeof(text), "address `%s` is not a node", target);
     } else {
-        (void)snprintf(text, sizeof(text), "host `%s` is unknown%s", target,
-                       reason == REFUSAL_RESOLVE ? " to gethostbyname" : "");
+        (void)snprintf(text, sizeof(text), "host `%s` is unknown", target);
     }
-    env->trace->note(
-        env, reason == REFUSAL_CONNECT ? SQ_NOTE_REFUSED_CONNECTION : SQ_NOTE_REFUSED_LOOKUP,
-        target, text);
+    env->trace->note(env, is_lookup ? SQ_NOTE_REFUSED_LOOKUP : SQ_NOTE_REFUSED_CONNECTION, target,
+                     text);
+}
+
+void note_refused_lookup(struct process *process, const char *name)
+{
+    struct sq_env *env = process->env;
+    env->trace->log(env, PROGRAM_REFUSED "to look up %s", name);
+    env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
+    note_unreachable(env, true, name);
+}
+
+/* True if "ADDRESS:PORT" has an address that a fault gave out as a wrong DNS answer. */
+static bool is_injected(struct sq_env *env, const char *target)
+{
+    char host[INET_ADDRSTRLEN];
+    struct in_addr address;
+    (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target, ":"), target);
+    return inet_pton(AF_INET, host, &address) == 1 &&
+           dns_zone_is_random(env, ntohl(address.s_addr));
 }
 
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
@@ -80,6 +94,9 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
+    if (reason == REFUSAL_CONNECT && is_injected(env, argument)) {
+        return;
+    }
     if (reason == REFUSAL_ENTROPY) {
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, "std::random_device", refusals[reason].reason);
         return;
@@ -96,11 +113,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     if (refusals[reason].is_counted) {
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     }
-    if (reason == REFUSAL_PARSE || (reason == REFUSAL_LOOKUP && argument[0] == '\0')) {
-        return; /* these fail on a real machine too */
-    }
-    if (reason == REFUSAL_CONNECT || reason == REFUSAL_LOOKUP || reason == REFUSAL_RESOLVE) {
-        note_unreachable(env, reason, argument);
+    if (reason == REFUSAL_CONNECT) {
+        note_unreachable(env, false, argument);
     } else {
         (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
         (void)snprintf(text, sizeof(text), "refused (the first call was for `%s`)", argument);

@@ -4,6 +4,7 @@
  * watches for a dead or stuck process, and processes the outbox. */
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
+#include "sim/process/host/dns.h"
 #include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
@@ -196,7 +197,9 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     }
     if (record->kind >= SHM_RECORDS_NET) {
-        tcp_record(process, record, data);
+        if (!dns_take_record(process, record, data)) {
+            tcp_record(process, record, data);
+        }
         return;
     }
     SHM_ASSERT(record->kind <= RECORD_EXIT);
@@ -227,6 +230,9 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_DATAGRAM:
         udp_record(process, data, record->size);
+        return;
+    case RECORD_QUERY:
+        dns_receive_datagram(process, data, record->size);
         return;
     case RECORD_STEP:
         return;

@@ -9,6 +9,7 @@
 #define SQUALL_PROCESS_SHM_H
 
 #include "sim/process/shm/shm_compute.h"
+#include "sim/process/shm/shm_dns.h"
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_hosts.h"
@@ -114,6 +115,7 @@ struct shm {
     struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
+    struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;
     struct shm_inotify inotify;

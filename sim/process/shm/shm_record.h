@@ -22,6 +22,7 @@ enum shm_record_kind {
     RECORD_COMPUTE,  /* compute */
     RECORD_STEP,     /* no member; struct shm_step. Later records belong to its timer. */
     RECORD_DATAGRAM, /* no member; struct shm_datagram and its payload, for other nodes */
+    RECORD_QUERY,    /* the same over IPv4, for the name server */
     RECORD_ENDED,    /* ended */
     RECORD_EXIT,     /* ended, for the first process */
 };
@@ -48,9 +49,6 @@ enum shm_file_record {
 /* Why a call was refused. */
 enum shm_refusal {
     REFUSAL_CONNECT, /* connection to an address that no program has */
-    REFUSAL_LOOKUP,  /* lookup of a name that no program has */
-    REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
-    REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
     REFUSAL_PROGRAM,
     REFUSAL_WRITE,   /* write to a file outside the node's directory */
     REFUSAL_CHANGE,  /* any other change outside the node's directory */

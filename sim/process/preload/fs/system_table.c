@@ -61,16 +61,51 @@ static void write_host_name(struct system_text *text)
     put(text, "\n");
 }
 
+static void put_host(struct system_text *text, const struct shm_host *host, uint32_t family)
+{
+    const char *name = shm_hosts_name(&shm->hosts, host);
+    char address[SHM_ADDRESS_TEXT];
+    shm_address_text(shm_address_in_family(host->address, family), address);
+    put(text, address);
+    put(text, "\t");
+    put(text, name);
+    if (shm->dns.domain[0] != '\0' && !shm_address_is_loopback(host->address)) {
+        put(text, ".");
+        put(text, shm->dns.domain);
+        put(text, " ");
+        put(text, name);
+    }
+    put(text, "\n");
+}
+
+/* A name in this file never reaches the name server. */
 static void write_hosts(struct system_text *text)
 {
     for (uint32_t i = 0; i < shm->hosts.count; i++) {
-        char address[SHM_ADDRESS_TEXT];
-        shm_address_text(shm->hosts.host[i].address, address);
-        put(text, address);
-        put(text, "\t");
-        put(text, shm_hosts_name(&shm->hosts, &shm->hosts.host[i]));
+        const struct shm_host *host = &shm->hosts.host[i];
+        if (shm->dns.lists_nodes || host->node == shm_hosts_own(&shm->hosts)->node) {
+            put_host(text, host, AF_INET);
+            if (shm->dns.has_ipv6) {
+                put_host(text, host, AF_INET6);
+            }
+        }
+    }
+}
+
+static void put_setting(struct system_text *text, const char *keyword, const char *value)
+{
+    if (value[0] != '\0') {
+        put(text, keyword);
+        put(text, value);
         put(text, "\n");
     }
+}
+
+static void write_resolver(struct system_text *text)
+{
+    put_setting(text, "nameserver ", SHM_DNS_ADDRESS_TEXT);
+    put_setting(text, "search ", shm->dns.domain);
+    put_setting(text, "options ", shm->dns.options);
 }
 
 /* UTC in version 2 of tzfile(5): two equal blocks with one type and no transitions, and a rule. */
@@ -450,6 +485,7 @@ static void write_maps(struct system_text *text)
 #define CPU "/sys/devices/system/cpu"
 
 const struct system_row system_rows[] = {
+    TEXT("/etc/gai.conf", ""),
     TEXT("/etc/group", "root:x:0:\nnogroup:x:65534:\n"),
     TEXT("/etc/host.conf", "multi on\n"),
     WRITTEN("/etc/hostname", write_host_name),
@@ -457,11 +493,11 @@ const struct system_row system_rows[] = {
     WRITTEN("/etc/localtime", write_time_zone),
     WRITTEN("/etc/machine-id", write_machine_id),
     WRITTEN("/etc/mtab", write_mounts),
-    TEXT("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
+    TEXT("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\nnetworks: files\n"
                                "protocols: files\nservices: files\n"),
     TEXT("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n"
                         "nobody:x:65534:65534:nobody:" HOME ":/bin/sh\n"),
-    TEXT("/etc/resolv.conf", "# There is no name server. /etc/hosts lists the nodes.\n"),
+    WRITTEN("/etc/resolv.conf", write_resolver),
     TEXT("/etc/timezone", "Etc/UTC\n"),
 
     WRITTEN("/proc/#/auxv", write_vector),

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Interposed libc functions for descriptors, which are too frequent for a SIGSYS trap, and for
- * name lookups, which would read host files. */
+ * Interposed libc functions for descriptors, which are too frequent for a SIGSYS trap. */
 #include "sim/process/preload/core/fd.h"
 
-#include <dlfcn.h>
-#include <netdb.h>
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -29,13 +26,6 @@ int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout
 int own_poll(struct pollfd *files, nfds_t count, int timeout) AS(poll);
 int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
               const sigset_t *mask) AS(ppoll);
-int own_getaddrinfo(const char *restrict name, const char *restrict service,
-                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
-    AS(getaddrinfo);
-struct hostent *own_gethostbyname(const char *name) AS(gethostbyname);
-struct hostent *own_gethostbyname2(const char *name, int family) AS(gethostbyname2);
-int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
-                        struct hostent **found, int *why) AS(gethostbyname_r);
 
 ssize_t own_read(int file, void *data, size_t size)
 {
@@ -114,62 +104,4 @@ int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout
     struct timespec left = timeout != NULL ? *timeout : (struct timespec){0, 0};
     return (int)DISPATCH_BLOCKING(SYS_ppoll, ARG(files), (long)count,
                                   timeout != NULL ? ARG(&left) : 0, ARG(mask));
-}
-
-/* Resolves the names of the nodes, localhost and numeric addresses. */
-int own_getaddrinfo(const char *restrict name, const char *restrict service,
-                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
-{
-    __typeof__(&own_getaddrinfo) real = REAL_OF(own_getaddrinfo, "getaddrinfo");
-    char address[SHM_ADDRESS_TEXT];
-    struct addrinfo asked = hints != NULL ? *hints : (struct addrinfo){0};
-    if (shm == NULL || name == NULL) {
-        return real(name, service, hints, result);
-    }
-    asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
-    const struct shm_host *host = shm_hosts_find(&shm->hosts, name);
-    if (host != NULL) {
-        shm_address_text(host->address, address);
-        return real(address, service, &asked, result);
-    }
-    const int error = real(name, service, &asked, result);
-    if (error == EAI_NONAME) {
-        const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
-        outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
-    }
-    return error;
-}
-
-/* gethostbyname and its variants query DNS, which has no server. Their failure is reported
- * as a lookup. */
-static void check_lookup(const char *name, const struct hostent *found)
-{
-    if (found == NULL && shm != NULL) {
-        outbox_refuse(REFUSAL_RESOLVE, name, 0);
-    }
-}
-
-struct hostent *own_gethostbyname(const char *name)
-{
-    struct hostent *found = REAL_OF(own_gethostbyname, "gethostbyname")(name);
-    check_lookup(name, found);
-    return found;
-}
-
-struct hostent *own_gethostbyname2(const char *name, int family)
-{
-    struct hostent *found = REAL_OF(own_gethostbyname2, "gethostbyname2")(name, family);
-    check_lookup(name, found);
-    return found;
-}
-
-int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
-                        struct hostent **found, int *why)
-{
-    const int error =
-        REAL_OF(own_gethostbyname_r, "gethostbyname_r")(name, entry, buffer, size, found, why);
-    if (error != ERANGE) { /* the caller tries again with a larger buffer */
-        check_lookup(name, *found);
-    }
-    return error;
 }

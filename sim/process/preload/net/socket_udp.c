@@ -9,8 +9,6 @@
 
 #include <sys/poll.h>
 
-#define DNS_PORT 53
-
 /* ----------------------------------------------------------------------------------- addresses */
 
 static long bind_udp(struct shm_socket *socket, const struct socket_address *address)
@@ -215,14 +213,18 @@ static long check_size(struct shm_socket *socket, const struct udp_packet *packe
     return -EMSGSIZE;
 }
 
+/* shm->net.datagram has the header and the payload. */
 static void deliver_here(const struct shm_udp_entry *entry, const void *payload)
 {
-    if (shm_udp_deliver(shm, entry, payload) != UDP_REFUSED) {
+    const struct shm_endpoint to = shm_udp_destination(entry);
+    if (!shm_dns_is_server(to) && shm_udp_deliver(shm, entry, payload) != UDP_REFUSED) {
         return;
     }
-    shm_udp_report_refusal(shm, entry, payload);
-    if (entry->header.destination_port == DNS_PORT) { /* the default server of a resolver */
-        outbox_refuse(REFUSAL_UNSUPPORTED, "DNS query", 0);
+    if (shm_dns_may_serve(to)) {
+        const uint32_t size = (uint32_t)sizeof(entry->header) + entry->header.size;
+        outbox_add(&(struct shm_record){.kind = RECORD_QUERY, .size = size}, shm->net.datagram);
+    } else {
+        shm_udp_report_refusal(shm, entry, payload);
     }
 }
 

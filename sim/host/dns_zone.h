@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The records of the simulated name server: `localhost`, the nodes that run programs, and the names
+ * of the scenario key `dns`. sim/process/host/dns.c serves them to programs.
+ *
+ * The zone keeps the history of each node's address, role and state. Records that lag behind
+ * (`dns.delay`) and stale answers are those of an earlier time. Addresses are IPv4 in host order.
+ * Types and response codes are those of <arpa/nameser.h>. */
+#ifndef SQUALL_SIM_DNS_ZONE_H
+#define SQUALL_SIM_DNS_ZONE_H
+
+#include "squall.h"
+
+#include <arpa/nameser.h>
+
+/* 198.18.0.0/15, which RFC 2544 reserves for tests. DNSChaos takes random answers from it. */
+#define DNS_RANDOM_FIRST 0xc6120000U
+#define DNS_RANDOM_COUNT 0x20000U
+
+struct dns_zone;
+struct world;
+
+struct dns_question {
+    const char *name; /* normalized (sim/base/dns_name.h); "" is the root */
+    uint16_t type;
+    bool is_reverse;  /* the name is below in-addr.arpa or ip6.arpa */
+    uint32_t address; /* that a reverse name denotes; 0: none */
+};
+
+/* One record of the requested type. */
+struct dns_record {
+    sq_node node; /* SQ_NODE_NONE: `localhost`, or a random address */
+    uint32_t address;
+};
+
+struct dns_answer {
+    ns_rcode rcode;
+    uint32_t ttl_s;
+    uint16_t port; /* of SRV records */
+    uint32_t count;
+    struct dns_record *records; /* with room for all nodes */
+    bool is_outside;            /* the name is not a part of the simulation */
+    bool is_injected;           /* a fault has replaced the answer */
+    bool is_dropped;
+    int64_t delay_ns;
+};
+
+/* What the resolver files of every node contain. */
+struct dns_settings {
+    const char *domain;  /* "": none */
+    const char *options; /* "": none */
+    bool has_ipv6;
+    bool lists_nodes; /* /etc/hosts lists all nodes, because no answer can ever change */
+};
+
+/* ------------------------------------------------------------------------------- for the model */
+
+struct dns_settings dns_zone_settings(struct sq_env *env);
+/* Answers a node's query, with the effects of active faults. The records are valid until the next
+ * call. */
+struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *question);
+/* True if a normalized name is not a part of the simulation. */
+bool dns_zone_is_outside(struct sq_env *env, const char *name);
+/* True if a fault has given out this address as a random answer, or may have done so. */
+bool dns_zone_is_random(struct sq_env *env, uint32_t address);
+
+/* ------------------------------------------------------------------------------ for the engine */
+
+/* Allocates in the world's arena, before any node boots. NULL: no node runs a program. */
+struct dns_zone *dns_zone_new(struct world *world);
+/* Records the node's current address, role and state. `zone` may be NULL. */
+void dns_zone_update(struct dns_zone *zone, sq_node node);
+/* Replaces an answer with the one from just before `time_ns`. False: the two are equal. */
+bool dns_zone_rewind(struct dns_zone *zone, const struct dns_question *question, int64_t time_ns,
+                     struct dns_answer *answer);
+/* True if a glob matches the name, or its other form with or without the domain. */
+bool dns_zone_matches(const struct dns_zone *zone, const char *pattern, const char *name);
+
+#endif

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Translates between DNS messages and the engine's zone. */
+#include "sim/process/host/dns_answer.h"
+
+#include "sim/base/dns_name.h"
+#include "sim/base/units.h"
+#include "sim/host/dns_zone.h"
+#include "sim/host/program.h"
+#include "sim/process/host/dns_message.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define SAME_LOOKUP_NS (10 * NS_PER_MS) /* one lookup sends several queries within this time */
+#define SRV_WEIGHT     1
+#define SRV_BYTES      6 /* before the target */
+
+/* The search domains that the program has in addition to those of resolv.conf. */
+static const char *local_domains(const struct sq_env *env)
+{
+    const struct sq_value *variables = &env->options[OPTION_ENVIRONMENT];
+    const char *name = variables->text;
+    for (int64_t i = 0; i < variables->number; i += 2, name = next_text(next_text(name))) {
+        if (strcmp(name, "LOCALDOMAIN") == 0) {
+            return next_text(name);
+        }
+    }
+    return "";
+}
+
+/* Removes the first of the space-separated domains that the name ends with. */
+static void remove_domain(char *name, const char *domains)
+{
+    const size_t length = strlen(name);
+    while (*domains != '\0' && strlen(name) == length) {
+        const size_t size = strcspn(domains, " ");
+        name[dns_name_host_length(name, domains, size)] = '\0';
+        domains += size + (domains[size] == ' ');
+    }
+}
+
+/* The subject is the name that the program asked its resolver for, without a search domain. */
+static void refuse(struct process *process, struct dns_refusal *last, const char *asked)
+{
+    const sq_time now = program_now(process->env);
+    char name[SHM_NAME];
+    char normal[SHM_NAME];
+    (void)snprintf(name, sizeof(name), "%.*s", SHM_NAME - 1, asked);
+    remove_domain(name, process->shm->dns.domain);
+    remove_domain(name, local_domains(process->env));
+    memcpy(normal, name, sizeof(name));
+    dns_name_normalize(normal);
+    const bool is_repeated =
+        strcmp(name, last->name) == 0 && now >= last->time && now - last->time < SAME_LOOKUP_NS;
+    if (!is_repeated && dns_zone_is_outside(process->env, normal)) {
+        memcpy(last->name, name, sizeof(name));
+        last->time = now;
+        note_refused_lookup(process, name);
+    }
+}
+
+static void add_address(struct dns_response *response, const struct dns_answer *answer,
+                        uint32_t ipv4)
+{
+    const bool is_ipv6 = response->query->type == ns_t_aaaa;
+    const struct shm_address address =
+        shm_address_in_family(shm_address_from_ipv4(ipv4), is_ipv6 ? AF_INET6 : AF_INET);
+    dns_response_add(response, answer->ttl_s,
+                     (struct sq_buffer){address.bytes, is_ipv6 ? NS_IN6ADDRSZ : NS_INADDRSZ});
+}
+
+/* Adds a PTR or SRV record. A node whose name is too long for a label has none. */
+static void add_host(struct process *process, struct dns_response *response,
+                     const struct dns_answer *answer, sq_node node)
+{
+    const char *domain = node != SQ_NODE_NONE ? process->shm->dns.domain : "";
+    const size_t offset = response->query->type == ns_t_srv ? SRV_BYTES : 0;
+    char name[NS_MAXDNAME];
+    uint8_t data[SRV_BYTES + NS_MAXCDNAME] = {0};
+    (void)snprintf(name, sizeof(name), "%s.%s",
+                   node != SQ_NODE_NONE ? program_node_name(process->env, node) : "localhost",
+                   domain);
+    ns_put16(SRV_WEIGHT, data + NS_INT16SZ);
+    ns_put16(answer->port, data + NS_INT16SZ + NS_INT16SZ);
+    const int size = ns_name_compress(name, data + offset, NS_MAXCDNAME, NULL, NULL);
+    if (size > 0) {
+        dns_response_add(response, answer->ttl_s, (struct sq_buffer){data, offset + (size_t)size});
+    }
+}
+
+static struct dns_answer ask(struct process *process, const struct dns_query *query)
+{
+    char name[sizeof(query->name)];
+    struct shm_address address;
+    memcpy(name, query->name, sizeof(name));
+    dns_name_normalize(name);
+    struct dns_question question = {.name = name, .type = query->type};
+    question.is_reverse = dns_query_reverse(name, &address);
+    question.address = shm_address_route(address);
+    return dns_zone_ask(process->env, &question);
+}
+
+static void trace_answer(struct sq_env *env, const struct dns_query *query,
+                         const struct dns_answer *answer)
+{
+    char text[NS_MAXDNAME + 128];
+    if (env->trace->detail(env, NULL)) {
+        (void)snprintf(text, sizeof(text),
+                       "DNS query of type %u for %s: rcode %d, %u records, delay %" PRId64 " ns%s",
+                       query->type, query->name, (int)answer->rcode, answer->count,
+                       answer->delay_ns, answer->is_dropped ? ", dropped" : "");
+        env->trace->detail(env, text);
+    }
+}
+
+void dns_answer(struct process *process, struct dns_refusal *refusal, struct sq_buffer message,
+                bool is_tcp, struct dns_reply *reply)
+{
+    struct dns_query query;
+    reply->size = 0;
+    if (!dns_query_parse(message, &query)) {
+        return;
+    }
+    const struct dns_answer answer = query.error != 0
+                                         ? (struct dns_answer){.rcode = (ns_rcode)query.error}
+                                         : ask(process, &query);
+    trace_answer(process->env, &query, &answer);
+    if (answer.is_dropped) {
+        return;
+    }
+    if (answer.is_outside && !answer.is_injected) {
+        refuse(process, refusal, query.name);
+    }
+    struct dns_response response =
+        dns_response_begin(&query, reply->data, is_tcp ? sizeof(reply->data) : query.udp_size);
+    for (uint32_t i = 0; i < answer.count; i++) {
+        if (query.type == ns_t_a || query.type == ns_t_aaaa) {
+            add_address(&response, &answer, answer.records[i].address);
+        } else {
+            add_host(process, &response, &answer, answer.records[i].node);
+        }
+    }
+    dns_response_end(&response, answer.rcode, answer.ttl_s);
+    reply->size = response.size;
+    reply->delay_ns = answer.delay_ns;
+}
