@@ -3,7 +3,7 @@
 # (tests/process/differential/; exclusions.c lists what is not compared). The file family needs Linux 6.6 or later.
 #   DIFFERENTIAL_SEQUENCES  sequences per family (default 250)
 #   DIFFERENTIAL_SEED       the first seed (default 1)
-#   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file udp
+#   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file udp tcp6 udp6
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -16,8 +16,13 @@ if ! printf '6.6\n%s\n' "$(uname -r)" | sort -C -V; then
 fi
 if unshare -rn true 2>/dev/null; then
     families+=' udp'
+    if unshare -rn test -e /proc/net/if_inet6; then
+        families+=' tcp6 udp6'
+    else
+        skip 'the comparison of IPv6' 'the host cannot create IPv6 sockets'
+    fi
 else
-    skip 'the comparison of UDP' 'the host cannot create a network namespace'
+    skip 'the comparison of UDP and IPv6' 'the host cannot create a network namespace'
 fi
 families=${DIFFERENTIAL_FAMILIES:-$families}
 batch=1000
@@ -47,7 +52,7 @@ END
 compare()
 {
     local isolate=()
-    [ "$1" != udp ] || isolate=(unshare -rn) # its sequences use fixed ports
+    [[ $1 != @(udp|tcp6|udp6) ]] || isolate=(unshare -rn) # their sequences use fixed ports
     rm -rf native && mkdir native || return
     (cd native && exec "${isolate[@]}" ../differential "$@" linux) >linux.txt 2>>coverage.txt || { tail -n 20 linux.txt; return 1; }
     replay "$@" digest | grep -qF "$(tail -n 1 linux.txt)" && return
@@ -85,7 +90,7 @@ generates_all()
                exit status || NR == 0 }' coverage.txt
 }
 
-if [ "$families" = 'pipe unix tcp file udp' ] && [ "$sequences" -ge 100 ]; then
+if [ "$families" = 'pipe unix tcp file udp tcp6 udp6' ] && [ "$sequences" -ge 100 ]; then
     holds 'these calls and flags are not generated' generates_all
 fi
 

@@ -89,14 +89,14 @@ static void make_vector(int index)
 }
 
 /* Only pipes are passed, so descriptors in flight never form a cycle. */
-static void make_messages(struct mmsghdr *messages, bool sends)
+static void make_messages(struct mmsghdr *messages, long socket, bool sends)
 {
     for (int i = 0; i < 2; i++) {
         struct msghdr *header = &messages[i].msg_hdr;
         make_vector(i);
         *header = (struct msghdr){.msg_iov = parts[i], .msg_iovlen = 2};
         if (family == UDP) {
-            udp_make_message(header, i, sends);
+            inet_make_message(header, socket, i, sends);
         }
         const int file = (int)draw_file(A_PIPE, false);
         if (family == UNIX && file != END_FILE && below(3) < (sends ? 1 : 2)) {
@@ -112,10 +112,10 @@ static void make_messages(struct mmsghdr *messages, bool sends)
 
 /* A TCP address is port 0, or a port that a socket of this process holds. An abstract name has the
  * process id, because Linux shares these names between all processes. */
-static long make_address(long number, int index, bool is_invalid)
+static long make_address(long number, const long *arg, int index, bool is_invalid)
 {
-    if (family == UDP) {
-        return udp_make_address(&memory[index].inet, number, is_invalid);
+    if (family == UDP || has_ipv6) {
+        return inet_make_address(&memory[index], number, arg[0], is_invalid);
     }
     if (family == UNIX) {
         memory[index].local.sun_family = AF_UNIX;
@@ -237,13 +237,13 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
         break;
     case DATA_MESSAGES:
     case ROOM_MESSAGES:
-        make_messages(memory[index].messages, argument->type == DATA_MESSAGES);
+        make_messages(memory[index].messages, arg[0], argument->type == DATA_MESSAGES);
         break;
     case ADDRESS:
-        arg[index + 1] = make_address(call->number, index, is_invalid);
+        arg[index + 1] = make_address(call->number, arg, index, is_invalid);
         break;
     case MEMBERSHIP:
-        arg[index + 1] = udp_make_membership(&memory[index], arg[2], is_invalid);
+        arg[index + 1] = inet_make_membership(&memory[index], arg, is_invalid);
         break;
     case POLL_SET:
     case SELECT_SET:
@@ -271,7 +271,7 @@ static void show_message(struct msghdr *header, size_t size)
     printf(" %zu:%x flags:%#x", size, hash(header->msg_iov->iov_base, size), header->msg_flags);
     const struct cmsghdr *control = CMSG_FIRSTHDR(header);
     if (family == UDP) {
-        udp_show_message(header);
+        inet_show_message(header);
     } else if (control != NULL && control->cmsg_type == SCM_CREDENTIALS) {
         printf(" credentials:%zu", control->cmsg_len);
     } else if (control != NULL && header->msg_controllen >= CMSG_LEN(sizeof(int))) {
@@ -335,8 +335,8 @@ static void show_structure(enum type type, int index)
                     extended->stx_mtime.tv_sec);
     } else if (type == NAME_ROOM && family == UNIX) {
         printf(" name:%u:%s", name_size, memory[index].local.sun_path);
-    } else if (type == NAME_ROOM && family == UDP) {
-        udp_show_address(&memory[index].inet, name_size);
+    } else if (type == NAME_ROOM && (family == UDP || has_ipv6)) {
+        inet_show_address(&memory[index], name_size);
     } else if (type == NAME_ROOM) {
         printf(" name:%u:%x:%s", name_size, ntohl(memory[index].inet.sin_addr.s_addr),
                memory[index].inet.sin_port != 0 ? "port" : "0");

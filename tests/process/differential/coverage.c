@@ -60,6 +60,8 @@ static const struct place {
     {"TCP_OPTION", SYS_getsockopt, 2, false, SOL_TCP},
     {"IP_OPTION", SYS_getsockopt, 2, false, SOL_IP},
     {"IP_OPTION", SYS_setsockopt, 2, false, SOL_IP},
+    {"IPV6_OPTION", SYS_getsockopt, 2, false, SOL_IPV6},
+    {"IPV6_OPTION", SYS_setsockopt, 2, false, SOL_IPV6},
 };
 
 void cover(long number, const long *arg)

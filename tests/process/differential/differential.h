@@ -3,8 +3,8 @@
  * A generator of random system calls whose output is the same on Linux and under squall.
  * calls.c describes the calls, arguments.c builds their arguments and prints what they return,
  * exclusions.c lists what is not compared, peer.c makes the blocking calls, coverage.c tells what
- * was not generated, udp.c has the addresses and ancillary data of UDP, and main.c runs the
- * sequences. */
+ * was not generated, inet.c has the addresses and ancillary data of UDP and IPv6, and main.c runs
+ * the sequences. */
 #ifndef SQUALL_TESTS_DIFFERENTIAL_H
 #define SQUALL_TESTS_DIFFERENTIAL_H
 
@@ -33,13 +33,15 @@
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define FIRST_FILE   3 /* sequences use the descriptors from here to END_FILE - 1 */
 #define END_FILE     15
-#define REFUSER      40 /* a bound TCP socket that never listens */
-#define TOP          41 /* the directory in which the program started */
-#define WATCHER      42 /* an inotify instance, whose events are printed after each call */
+#define REFUSER      40    /* a bound TCP socket that never listens */
+#define TOP          41    /* the directory in which the program started */
+#define WATCHER      42    /* an inotify instance, whose events are printed after each call */
+#define EPHEMERAL    32768 /* the first ephemeral port */
 #define ARGUMENTS    6
 #define SEND_BUFFER  200000 /* SO_SNDBUF or SO_RCVBUF, once a sequence has set it */
 
-/* BLOCKS marks the calls that the peer makes, in sequences that have one. */
+/* BLOCKS marks the calls that the peer makes, in sequences that have one. IPV6 marks those of
+ * the families tcp6 and udp6, which also make all calls of tcp and udp. */
 enum family {
     PIPE = 1,
     UNIX = 2,
@@ -48,7 +50,8 @@ enum family {
     UDP = 16,
     SOCKETS = UNIX | TCP | UDP,
     ALL = 31,
-    BLOCKS = 32
+    BLOCKS = 32,
+    IPV6 = 64
 };
 
 /* What a descriptor refers to. COPY: what the first argument refers to. */
@@ -111,6 +114,8 @@ extern const size_t call_count;
 extern enum family family;
 extern enum kind kinds[END_FILE];
 extern unsigned picked; /* a bit for each descriptor in the arguments of the current call */
+extern long seed;
+extern bool has_ipv6;
 extern bool is_simulated;
 extern bool is_peer;
 
@@ -131,15 +136,16 @@ void show_argument(const struct call *call, const long *arg, int index, long res
 const char *exclusion_of(const struct call *call, const long *arg);
 
 /* Starts the loopback interface of a new network namespace. */
-void udp_init(void);
-/* Makes a new socket send its multicasts on the loopback interface. */
-void udp_adopt(long file);
-/* These fill and print an argument. The first two return its size. */
-long udp_make_address(struct sockaddr_in *address, long number, bool is_invalid);
-long udp_make_membership(void *request, long option, bool is_invalid);
-void udp_make_message(struct msghdr *header, int index, bool sends);
-void udp_show_address(const struct sockaddr_in *address, socklen_t size);
-void udp_show_message(struct msghdr *header);
+void inet_init(void);
+/* Makes a new UDP socket send multicasts on the loopback interface, and a TCP socket reset its
+ * connection when it is closed. */
+void inet_adopt(long file);
+/* These fill and print an argument of a call. The first two return its size. */
+long inet_make_address(void *address, long number, long file, bool is_invalid);
+long inet_make_membership(void *request, const long *arg, bool is_invalid);
+void inet_make_message(struct msghdr *header, long file, int index, bool sends);
+void inet_show_address(const void *address, socklen_t size);
+void inet_show_message(struct msghdr *header);
 
 void peer_init(void);
 bool peer_exists(void);

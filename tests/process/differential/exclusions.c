@@ -66,10 +66,21 @@ static bool sends_nothing(long number, const long *arg)
     return (number == SYS_write || number == SYS_sendto) && arg[2] == 0;
 }
 
+static bool has_fixed_port(long file)
+{
+    struct sockaddr_in own = {0};
+    getsockname((int)file, (struct sockaddr *)&own, &(socklen_t){sizeof(own)});
+    return own.sin_port != 0 && ntohs(own.sin_port) < EPHEMERAL;
+}
+
 /* The socket remembers its first listen or connect in IP_TTL, so that its copies know it too. */
-static const char *tcp_exclusion_of(long number, long file)
+static const char *tcp_exclusion_of(long number, const long *arg)
 {
     enum { LISTENED = 201, CONNECTED };
+    const long file = arg[0];
+    if (number == SYS_connect && has_ipv6 && has_fixed_port(file)) {
+        return "limit: a socket cannot connect to itself, and may repeat the ports of a connection";
+    }
     if (has_peer(file) || option_of(file, SOL_SOCKET, SO_ACCEPTCONN) != 0) {
         return NULL;
     }
@@ -114,14 +125,31 @@ static bool is_readable(long file)
 /* Connects a socket to its peer again, if it has one. */
 static bool renew_route(long file)
 {
-    struct sockaddr_in peer;
+    struct sockaddr_in6 peer;
     return getpeername((int)file, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer)}) != 0 ||
            connect((int)file, (struct sockaddr *)&peer, sizeof(peer)) == 0;
+}
+
+static bool is_ipv4(const struct sockaddr_in6 *address)
+{
+    return address->sin6_family == AF_INET || IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
+}
+
+/* Whether a socket connects to the other family than that of its peer, or leaves a mapped peer. */
+static bool changes_family(long file, const struct sockaddr_in6 *to)
+{
+    struct sockaddr_in6 peer = {0};
+    return getpeername((int)file, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer)}) == 0 &&
+           (to->sin6_family == AF_UNSPEC ? peer.sin6_family == AF_INET6 && is_ipv4(&peer)
+                                         : is_ipv4(&peer) != is_ipv4(to));
 }
 
 static const char *udp_exclusion_of(long number, const long *arg)
 {
     const bool sets = number == SYS_setsockopt;
+    if (number == SYS_connect && changes_family(arg[0], (const void *)arg[1])) {
+        return "limit: a socket forgets the own address that it had for an earlier peer";
+    }
     if ((number == SYS_connect && option_of(arg[0], SOL_SOCKET, SO_REUSEADDR) == 1) ||
         (sets && arg[1] == SOL_SOCKET && arg[2] == SO_REUSEADDR && *(const int *)arg[3] == 0)) {
         return "host: the choice among connected sockets of one port varies";
@@ -130,10 +158,16 @@ static const char *udp_exclusion_of(long number, const long *arg)
         has_peer(arg[0])) {
         return "limit: a connected socket still needs SO_BROADCAST for each send";
     }
-    if (number == SYS_getsockopt && arg[1] == SOL_IP && arg[2] == IP_MTU && !renew_route(arg[0])) {
+    if (sets && arg[1] == SOL_SOCKET && (arg[2] == SO_BINDTODEVICE || arg[2] == SO_BINDTOIFINDEX) &&
+        option_of(arg[0], SOL_SOCKET, SO_BINDTOIFINDEX) != 0) {
+        return "host: a change of the interface needs CAP_NET_RAW";
+    }
+    if (number == SYS_getsockopt && arg[1] != SOL_SOCKET &&
+        arg[2] == (arg[1] == SOL_IP ? IP_MTU : IPV6_MTU) && !renew_route(arg[0])) {
         return "limit: IP_MTU also has a value while Linux has no cached route";
     }
-    if (sets && arg[1] == SOL_IP && arg[2] == IP_PKTINFO && is_readable(arg[0])) {
+    if (sets && arg[1] != SOL_SOCKET &&
+        arg[2] == (arg[1] == SOL_IP ? IP_PKTINFO : IPV6_RECVPKTINFO) && is_readable(arg[0])) {
         return "limit: IP_PKTINFO also describes datagrams that arrived before it was set";
     }
     return NULL;
@@ -291,7 +325,7 @@ const char *exclusion_of(const struct call *call, const long *arg)
         return reason;
     }
     if (kind_of(arg[0]) == A_SOCKET && family == TCP) {
-        return tcp_exclusion_of(number, arg[0]);
+        return tcp_exclusion_of(number, arg);
     }
     if (kind_of(arg[0]) == A_SOCKET && family == UDP) {
         return udp_exclusion_of(number, arg);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- *   differential pipe|unix|tcp|file|udp FIRST_SEED COUNT linux|squall|digest
+ *   differential pipe|unix|tcp|file|udp|tcp6|udp6 FIRST_SEED COUNT linux|squall|digest
  *
  * Runs one sequence per seed below the current directory. Each call prints one line:
  *
@@ -20,11 +20,12 @@
 
 enum family family;
 enum kind kinds[END_FILE];
+long seed;
+bool has_ipv6;
 bool is_simulated;
 static bool is_quiet;
 static uint64_t digest;
 static uint64_t state;
-static long seed;
 static volatile sig_atomic_t broken_pipes;
 
 unsigned below(size_t bound)
@@ -60,8 +61,9 @@ void adopt(long file, enum kind kind)
     ioctl((int)file, FIONBIO, &(int){1});
     if (family == TCP && kind == A_SOCKET) {
         setsockopt((int)file, SOL_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    } else if (family == UDP && kind == A_SOCKET) {
-        udp_adopt(file);
+    }
+    if ((family == UDP || has_ipv6) && kind == A_SOCKET) {
+        inet_adopt(file);
     }
 }
 
@@ -242,7 +244,7 @@ static void run_call(const struct call *call, bool may_be_invalid, long file)
         printf(" skipped (%s)\n", reason);
         return;
     }
-    if (family == TCP && call->number == SYS_listen) {
+    if (family == TCP && !has_ipv6 && call->number == SYS_listen) {
         bind_to_loopback(arg[0]); /* an unbound socket would listen on all interfaces */
     }
     cover(call->number, arg);
@@ -265,11 +267,15 @@ static void signal_peer(bool restarts)
     observe();
 }
 
+static bool is_generated(const struct call *call)
+{
+    return (call->families & family) != 0 && (has_ipv6 || (call->families & IPV6) == 0);
+}
+
 static void run_named(long number, long file)
 {
     for (size_t i = 0; i < call_count; i++) {
-        if (calls[i].number == number &&
-            ((calls[i].families & family) != 0 || number == SYS_pipe)) {
+        if (calls[i].number == number && (is_generated(&calls[i]) || number == SYS_pipe)) {
             run_call(&calls[i], false, file);
             return;
         }
@@ -280,7 +286,7 @@ static const struct call *pick_call(void)
 {
     for (;;) {
         const struct call *call = &calls[below(call_count)];
-        if ((call->families & family) != 0 && below(100) < call->weight &&
+        if (is_generated(call) && below(100) < call->weight &&
             ((call->families & BLOCKS) == 0 || (seed % PEER_EVERY == 0 && !peer_exists()))) {
             return call;
         }
@@ -335,7 +341,7 @@ static void run_sequence(bool is_first)
         require(!peer_exists(), "interrupt the peer");
     }
     for (size_t i = 0; i < call_count && is_first; i++) { /* slow calls have no weight */
-        if (calls[i].weight == 0 && (calls[i].families & family) != 0) {
+        if (calls[i].weight == 0 && is_generated(&calls[i])) {
             run_call(&calls[i], false, 0);
         }
     }
@@ -373,23 +379,25 @@ int main(int count, char **words)
     stdout = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_output});
     setvbuf(stdout, buffer, _IOFBF, sizeof(buffer));
     for (size_t i = 0; count == 5 && i < COUNT(names); i++) {
-        family = strcmp(words[1], names[i]) == 0 ? (enum family)(1 << i) : family;
+        has_ipv6 = strcmp(words[1], "tcp6") == 0 || strcmp(words[1], "udp6") == 0;
+        family = strncmp(words[1], names[i], has_ipv6 ? 3 : SIZE_MAX) == 0 ? (enum family)(1 << i)
+                                                                           : family;
     }
     if (family == 0) {
-        puts("usage: differential pipe|unix|tcp|file|udp FIRST_SEED COUNT linux|squall|digest");
+        puts("usage: differential FAMILY FIRST_SEED COUNT linux|squall|digest");
         return 2;
     }
     is_simulated = strcmp(words[4], "linux") != 0;
     is_quiet = strcmp(words[4], "digest") == 0;
     peer_init();
     sigaction(SIGPIPE, &(struct sigaction){.sa_handler = count_broken_pipe}, NULL);
-    if (family == TCP) {
+    if ((family == UDP || has_ipv6) && !is_simulated) {
+        inet_init();
+    } else if (family == TCP && !has_ipv6) {
         require(dup2(socket(AF_INET, SOCK_STREAM, 0), REFUSER) >= 0, "create a socket");
         require(bind_to_loopback(REFUSER) == 0, "bind");
     } else if (family == FILES) {
         require(dup2(open(".", O_RDONLY), TOP) >= 0, "open the directory");
-    } else if (family == UDP && !is_simulated) {
-        udp_init();
     }
     for (int file = FIRST_FILE; file < REFUSER; file++) {
         close(file);
