@@ -22,6 +22,7 @@
 struct message {
     uint32_t size;             /* bytes of data that belong to it */
     struct shm_identity owner; /* the process that sent it */
+    bool is_claimed;           /* SCM_CREDENTIALS has named another user or group */
     struct shm_unix_name sender;
     uint32_t right_count;
     uint16_t rights[RIGHTS_MAX]; /* descriptions; the message holds a reference to each */
@@ -395,9 +396,29 @@ static void drop_rights(struct message *message)
     }
 }
 
-/* Fills `message` with the descriptions that the call passes. It takes no references. */
+/* Only root may claim another user or group. Another process id would need CAP_SYS_ADMIN. */
+static long claim_credentials(const uint8_t *data, struct message *message)
+{
+    const struct ucred own = ucred_of(own_identity());
+    struct ucred claimed;
+    memcpy(&claimed, data, sizeof(claimed));
+    if (claimed.uid == (uid_t)-1 || claimed.gid == (gid_t)-1) {
+        return -EINVAL;
+    }
+    if (claimed.pid != own.pid || (own.uid != 0 && memcmp(&claimed, &own, sizeof(own)) != 0)) {
+        return -EPERM;
+    }
+    message->owner.credentials = (struct credentials){claimed.uid, claimed.gid};
+    message->is_claimed = memcmp(&claimed, &own, sizeof(own)) != 0;
+    return 0;
+}
+
+/* Fills `message` with the credentials and descriptions that the call passes. It takes no
+ * references. */
 static long parse_control(const struct socket_call *call, struct message *message)
 {
+    message->owner = own_identity();
+    message->is_claimed = false;
     message->right_count = 0;
     for (size_t at = 0; at + sizeof(struct cmsghdr) <= call->control_size;) {
         struct cmsghdr header;
@@ -411,6 +432,12 @@ static long parse_control(const struct socket_call *call, struct message *messag
             (has_rights ? message->right_count + size / sizeof(int) > RIGHTS_MAX
                         : header.cmsg_type != SCM_CREDENTIALS || size != sizeof(struct ucred))) {
             return -EINVAL;
+        }
+        const long error = header.cmsg_level == SOL_SOCKET && !has_rights
+                               ? claim_credentials(call->control + at + sizeof(header), message)
+                               : 0;
+        if (error != 0) {
+            return error;
         }
         for (size_t i = 0; has_rights && i < size / sizeof(int); i++) {
             int file = -1;
@@ -494,7 +521,8 @@ static long send_stream(struct shm_socket *socket, const struct socket_call *cal
         if (charge_of(peer) < send_buffer_of(socket)) {
             const size_t room = send_buffer_of(socket) - charge_of(peer);
             const size_t size = call->io.size - done < room ? call->io.size - done : room;
-            enqueue(peer, done == 0 && message->right_count > 0 ? message : NULL,
+            enqueue(peer,
+                    done == 0 && (message->right_count > 0 || message->is_claimed) ? message : NULL,
                     (struct queue_span){&call->io, done, size});
             done += size;
         } else if (error != 0) {
@@ -569,7 +597,6 @@ static long send_unix(struct shm_socket *socket, const struct socket_call *call)
                                    : socket->type == SOCK_SEQPACKET && is_usable) {
         bind_for_credentials(socket);
     }
-    message.owner = own_identity();
     message.sender = socket->local.name;
     return socket->type == SOCK_STREAM ? send_stream(socket, call, &message)
                                        : send_datagram(socket, call, &message);
