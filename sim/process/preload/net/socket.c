@@ -573,7 +573,10 @@ static long ioctl_socket(struct shm_description *description, const long *arg)
         value = socket->state == SOCKET_LISTENING
                     ? -EINVAL
                     : methods_of(socket)->queued(socket, request == SIOCOUTQ);
-    } else if (shm_is_udp(socket) && (request == SIOCOUTQNSD || request == SIOCATMARK)) {
+    } else if ((shm_is_udp(socket) && (request == SIOCOUTQNSD || request == SIOCATMARK)) ||
+               (socket->family == AF_INET6 &&
+                (request == SIOCGIFADDR || request == SIOCGIFBRDADDR ||
+                 request == SIOCGIFNETMASK))) {
         value = -ENOTTY;
     } else if (request == SIOCOUTQNSD) {
         value = socket->state == SOCKET_LISTENING ? -EINVAL : 0;

@@ -118,6 +118,7 @@ void socket_options_init(struct shm_socket *socket)
     for (size_t i = 0; i < INTEGER_COUNT; i++) {
         socket->options.value[i] = integers[i].initial;
     }
+    socket->options.value[SOCKET_MULTICAST_ALL] = socket->family != AF_INET6;
 }
 
 /* INTEGER_COUNT: the option is not a stored integer. */

@@ -207,9 +207,7 @@ static long check_size(struct shm_socket *socket, const struct udp_packet *packe
     }
     error.header.destination_port =
         is_ipv6 ? entry->header.destination_port : socket->inet.peer.port;
-    if (is_ipv6 || size <= SHM_IP_MAX) {
-        shm_udp_queue_error(shm, socket, &error, NULL);
-    }
+    shm_udp_queue_error(shm, socket, &error, NULL);
     return -EMSGSIZE;
 }
 
@@ -266,10 +264,11 @@ static long send_udp(struct shm_socket *socket, const struct socket_call *call)
     if (!ensure_port(socket)) {
         return -EAGAIN;
     }
-    if (socket->family == AF_INET && call->io.size > SHM_IP_MAX) {
+    long error = find_destination(socket, call->address, &to);
+    if (call->io.size > SHM_IP_MAX &&
+        (socket->family == AF_INET || (to.address.family == AF_INET && error != -ENETUNREACH))) {
         return -EMSGSIZE;
     }
-    long error = find_destination(socket, call->address, &to);
     error = error != 0 ? error : make_packet(socket, call, to, &packet);
     if (error != 0) {
         return error;
