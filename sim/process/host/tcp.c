@@ -322,7 +322,7 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
         socket->transport = IPPROTO_TCP;
         socket->inet = *ends;
         socket->tcp.phase = CONNECT_DONE;
-        socket->tcp.window = SHM_RING;
+        socket->tcp.window = SHM_WINDOW;
         socket->tcp.is_accepted = true;
         shm_backlog_push(process->shm, listener, index);
     }
@@ -369,7 +369,7 @@ void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_re
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_CLIENT);
     if (stream->is_unread && is_reading) {
-        open_window(process, own, SHM_RING - own->tcp.window);
+        open_window(process, own, SHM_WINDOW - own->tcp.window);
     }
     stream->is_unread = !is_reading;
 }

@@ -8,8 +8,9 @@
 #include "sim/process/shm/shm_address.h"
 #include "sim/process/shm/shm_fd.h"
 
-#define SHM_SOCKETS      8192       /* sockets and pipes of a node; number 0 is the console */
-#define SHM_RING         (1U << 18) /* receive buffer of a TCP socket, in bytes */
+#define SHM_SOCKETS      8192          /* sockets and pipes of a node; number 0 is the console */
+#define SHM_RING         (1U << 18)    /* receive buffer of a TCP socket, in bytes */
+#define SHM_WINDOW       (182 * 1448U) /* the same in whole segments, for the sender */
 #define SHM_PAGE         4096
 #define SHM_PAGES        65536 /* for the unread data of all sockets and pipes of a node */
 #define SHM_PORTS        65536
@@ -133,6 +134,13 @@ struct shm_tcp {
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
 };
 
+/* A socket has one membership for all sources of a group, or one for each source. */
+struct shm_membership {
+    struct shm_address group;
+    struct shm_address source; /* the wildcard: all sources */
+    uint32_t interface;        /* enum shm_interface */
+};
+
 /* A UDP socket stays in SOCKET_IDLE. It is connected if its peer has an address. */
 struct shm_udp {
     struct shm_queue errors;      /* for MSG_ERRQUEUE */
@@ -140,8 +148,7 @@ struct shm_udp {
     uint32_t multicast_source;    /* IP_MULTICAST_IF, in host order */
     uint32_t multicast_interface; /* enum shm_interface */
     uint32_t group_count;
-    struct shm_address group[SHM_MEMBERSHIPS];
-    uint8_t group_interface[SHM_MEMBERSHIPS];
+    struct shm_membership group[SHM_MEMBERSHIPS];
     uint64_t bind_order; /* of sockets that share a port, the last one receives */
 };
 

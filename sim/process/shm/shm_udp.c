@@ -127,23 +127,36 @@ static bool receive(struct shm *shm, struct shm_socket *socket, const struct shm
 
 /* -------------------------------------------------------------------------------------- groups */
 
-uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_address group,
-                            enum shm_interface interface)
+uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_membership wanted)
 {
     const struct shm_udp *udp = &socket->udp;
     uint32_t i = 0;
-    while (i < udp->group_count &&
-           (!shm_address_equals(udp->group[i], group) || udp->group_interface[i] != interface)) {
+    while (i < udp->group_count && !(shm_address_equals(udp->group[i].group, wanted.group) &&
+                                     shm_address_overlaps(udp->group[i].source, wanted.source) &&
+                                     udp->group[i].interface == wanted.interface)) {
         i++;
     }
     return i;
 }
 
-static bool is_member(const struct shm_socket *socket, const struct arrival *arrival)
+/* With the wildcard as `source`, a membership for any source counts. */
+static bool is_member(const struct shm_socket *socket, const struct arrival *arrival,
+                      struct shm_address source)
 {
+    const struct shm_membership wanted = {arrival->destination.address, source, arrival->interface};
     return socket->state != SOCKET_FREE && shm_is_udp(socket) &&
-           shm_udp_find_group(socket, arrival->destination.address, arrival->interface) <
-               socket->udp.group_count;
+           shm_udp_find_group(socket, wanted) < socket->udp.group_count;
+}
+
+/* IP_MULTICAST_ALL applies only to the groups that the socket has not joined. */
+static bool takes_multicast(const struct shm_socket *socket, const struct arrival *arrival)
+{
+    const enum shm_socket_option takes_all = arrival->destination.address.family == AF_INET6
+                                                 ? SOCKET_IPV6_MULTICAST_ALL
+                                                 : SOCKET_MULTICAST_ALL;
+    return is_member(socket, arrival, (struct shm_address){.family = AF_UNSPEC})
+               ? is_member(socket, arrival, arrival->source.address)
+               : socket->options.value[takes_all] != 0;
 }
 
 /* An interface accepts a multicast if any socket has joined the group on it. It is always a member
@@ -154,7 +167,7 @@ static bool has_member(const struct shm *shm, const struct arrival *arrival)
                                                    {AF_INET6, {0xff, 1, [15] = 1}},
                                                    {AF_INET6, {0xff, 2, [15] = 1}}};
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
-        if (is_member(&shm->net.socket[i], arrival)) {
+        if (is_member(&shm->net.socket[i], arrival, arrival->source.address)) {
             return true;
         }
     }
@@ -171,16 +184,13 @@ static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,
 {
     const struct arrival arrival = arrival_of(entry);
     const bool is_multicast = shm_address_is_multicast(arrival.destination.address);
-    const enum shm_socket_option takes_all =
-        entry->header.is_ipv6 != 0 ? SOCKET_IPV6_MULTICAST_ALL : SOCKET_MULTICAST_ALL;
     bool is_queued = false;
     if (is_multicast && !has_member(shm, &arrival)) {
         return false;
     }
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         struct shm_socket *socket = &shm->net.socket[i];
-        if (matches(socket, &arrival) && (!is_multicast || socket->options.value[takes_all] != 0 ||
-                                          is_member(socket, &arrival))) {
+        if (matches(socket, &arrival) && (!is_multicast || takes_multicast(socket, &arrival))) {
             is_queued = receive(shm, socket, entry, payload) || is_queued;
         }
     }

@@ -66,9 +66,9 @@ struct shm_endpoint shm_udp_destination(const struct shm_udp_entry *entry);
 
 /* The bytes of SO_RCVBUF that an entry with this payload uses. */
 uint32_t shm_udp_charge(uint32_t size);
-/* The index of a membership in socket->udp.group, or group_count. */
-uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_address group,
-                            enum shm_interface interface);
+/* The index of the first membership in socket->udp.group that has the same group and interface,
+ * and an overlapping source. It is group_count if there is none. */
+uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_membership wanted);
 
 /* Gives a datagram to its socket, or to all sockets of its group. */
 enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry *entry,

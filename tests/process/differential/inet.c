@@ -90,40 +90,58 @@ long inet_make_address(void *address, long number, long file, bool is_invalid)
                                                    : make_ipv4_address(address, number, is_invalid);
 }
 
-static long make_ipv6_membership(void *request, long option, bool is_invalid)
+/* Returns 0 if the option takes no struct group_req or group_source_req. */
+static long make_general_membership(struct group_source_req *request, long option, unsigned index,
+                                    const struct sockaddr_storage addresses[2])
 {
+    *request = (struct group_source_req){index, addresses[0], addresses[1]};
+    return option == MCAST_JOIN_GROUP || option == MCAST_LEAVE_GROUP ? sizeof(struct group_req)
+           : option == MCAST_JOIN_SOURCE_GROUP || option == MCAST_LEAVE_SOURCE_GROUP
+               ? sizeof(*request)
+               : 0;
+}
+
+static long make_ipv6_membership(void *request, long option, unsigned index)
+{
+    struct sockaddr_storage addresses[2] = {0};
     struct sockaddr_in6 group = {.sin6_family = AF_INET6};
+    const struct sockaddr_in6 source = {.sin6_family = AF_INET6,
+                                        .sin6_addr = IN6ADDR_LOOPBACK_INIT};
     const char *name = below(6) == 0 ? "::1" : below(4) == 0 ? "ff02::7" : "ff05::7";
-    const unsigned index = is_invalid ? 99 : 1;
     inet_pton(AF_INET6, name, &group.sin6_addr);
     printf(" %s:%u", name, index);
-    if (option == MCAST_JOIN_GROUP || option == MCAST_LEAVE_GROUP) {
-        struct group_req *general = request;
-        general->gr_interface = index;
-        memcpy(&general->gr_group, &group, sizeof(group));
-        return sizeof(*general);
+    memcpy(&addresses[0], &group, sizeof(group));
+    memcpy(&addresses[1], &source, sizeof(source));
+    const long size = make_general_membership(request, option, index, addresses);
+    if (size == 0) {
+        *(struct ipv6_mreq *)request = (struct ipv6_mreq){group.sin6_addr, index};
     }
-    *(struct ipv6_mreq *)request = (struct ipv6_mreq){group.sin6_addr, index};
-    return sizeof(struct ipv6_mreq);
+    return size != 0 ? size : (long)sizeof(struct ipv6_mreq);
 }
 
 long inet_make_membership(void *request, const long *arg, bool is_invalid)
 {
-    const long option = arg[2];
-    if (arg[1] == SOL_IPV6) {
-        return make_ipv6_membership(request, option, is_invalid);
-    }
-    const struct sockaddr_in group = {AF_INET, 0, {htonl(GROUP + (below(4) == 0 ? 1 : 0))}, {0}};
     const unsigned index = is_invalid ? 99 : 1;
-    printf(" %x:%u", ntohl(group.sin_addr.s_addr), index);
-    if (option == MCAST_JOIN_GROUP || option == MCAST_LEAVE_GROUP) {
-        struct group_req *general = request;
-        general->gr_interface = index;
-        memcpy(&general->gr_group, &group, sizeof(group));
-        return sizeof(*general);
+    if (arg[1] == SOL_IPV6) {
+        return make_ipv6_membership(request, arg[2], index);
     }
-    *(struct ip_mreqn *)request =
-        (struct ip_mreqn){group.sin_addr, {htonl(INADDR_LOOPBACK)}, (int)index};
+    struct sockaddr_storage addresses[2] = {0};
+    const struct in_addr loopback = {htonl(INADDR_LOOPBACK)};
+    const struct sockaddr_in group = {AF_INET, 0, {htonl(GROUP + (below(4) == 0 ? 1 : 0))}, {0}};
+    const struct sockaddr_in source = {AF_INET, 0, {htonl(INADDR_LOOPBACK + below(2))}, {0}};
+    printf(" %x:%x:%u", ntohl(group.sin_addr.s_addr), ntohl(source.sin_addr.s_addr), index);
+    memcpy(&addresses[0], &group, sizeof(group));
+    memcpy(&addresses[1], &source, sizeof(source));
+    const long size = make_general_membership(request, arg[2], index, addresses);
+    if (size != 0) {
+        return size;
+    }
+    if (arg[2] == IP_ADD_SOURCE_MEMBERSHIP || arg[2] == IP_DROP_SOURCE_MEMBERSHIP) {
+        *(struct ip_mreq_source *)request =
+            (struct ip_mreq_source){group.sin_addr, loopback, source.sin_addr};
+        return sizeof(struct ip_mreq_source);
+    }
+    *(struct ip_mreqn *)request = (struct ip_mreqn){group.sin_addr, loopback, (int)index};
     return below(2) == 0 ? sizeof(struct ip_mreq) : sizeof(struct ip_mreqn);
 }
 

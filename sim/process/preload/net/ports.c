@@ -32,6 +32,15 @@ static bool is_in_time_wait(const struct shm *shm, const struct claim *claim)
            !(claim->reuses_port && old->reuses_port);
 }
 
+/* A dual-stack socket still excludes the IPv4 wildcard after it has connected over IPv6. */
+static bool overlaps(const struct claim *claim, const struct shm_socket *other)
+{
+    const struct shm_address wanted = claim->endpoint.address;
+    return shm_address_overlaps(wanted, other->inet.own.address) ||
+           (wanted.family == AF_INET && shm_address_is_any(wanted) &&
+            other->options.value[SOCKET_IPV6_ONLY] == 0);
+}
+
 static bool is_taken(const struct shm *shm, const struct claim *claim)
 {
     SHM_ASSERT(claim->socket->transport != 0 && claim->endpoint.port != 0);
@@ -41,8 +50,7 @@ static bool is_taken(const struct shm *shm, const struct claim *claim)
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         const struct shm_socket *other = &shm->net.socket[i];
         const int32_t *options = other->options.value;
-        if (other != claim->socket && holds_port(other, claim) &&
-            shm_address_overlaps(claim->endpoint.address, other->inet.own.address) &&
+        if (other != claim->socket && holds_port(other, claim) && overlaps(claim, other) &&
             (options[SOCKET_DEVICE] == INTERFACE_NONE ||
              shm_uses_interface(claim->socket, (enum shm_interface)options[SOCKET_DEVICE])) &&
             !(claim->reuses_port && options[SOCKET_REUSE_PORT] != 0) &&

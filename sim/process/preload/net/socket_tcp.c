@@ -131,7 +131,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     inet->peer = peer;
     tcp->is_local = is_local;
     tcp->phase = CONNECT_STARTED;
-    tcp->window = SHM_RING;
+    tcp->window = SHM_WINDOW;
     socket->state = SOCKET_CONNECTING;
     socket->error = 0;
     socket->is_ended = socket->is_shut = false;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the files of UDP share: socket_udp.c sends and receives, udp_route.c selects interfaces and
- * has the options for that, and udp_control.c handles ancillary data. Functions return a result or
- * -errno. */
+ * What the files of UDP share: socket_udp.c sends and receives, udp_route.c selects interfaces,
+ * udp_options.c has the multicast options, and udp_control.c handles ancillary data. Functions
+ * return a result or -errno. */
 #ifndef SQUALL_PRELOAD_UDP_H
 #define SQUALL_PRELOAD_UDP_H
 
