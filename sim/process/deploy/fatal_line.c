@@ -26,22 +26,26 @@ static const struct {
     uint32_t rank;
     bool is_start; /* the explanation begins with this text */
 } markers[] = {
-    {"panic: ", RANK_PANIC, true},               /* Go */
-    {"fatal error: ", RANK_PANIC, true},         /* Go's runtime */
-    {"panicked at ", RANK_PANIC, true},          /* Rust */
-    {"Assertion `", RANK_PANIC, true},           /* glibc */
-    {"Assertion failed", RANK_PANIC, true},      /* musl */
-    {"AssertionError", RANK_PANIC, true},        /* Python, Java */
-    {"Exception in thread ", RANK_PANIC, true},  /* Java */
-    {"terminate called ", RANK_PANIC, true},     /* C++ */
-    {"PANIC: ", RANK_PANIC, true},               /* PostgreSQL */
-    {"TRAP: ", RANK_PANIC, true},                /* PostgreSQL */
-    {"Guru Meditation: ", RANK_PANIC, true},     /* redis-server */
-    {"' is not true", RANK_PANIC, false},        /* redis-server */
-    {"\"level\":\"panic\"", RANK_PANIC, false},  /* zap, logrus */
-    {"\"level\":\"fatal\"", RANK_SIGNAL, false}, /* zap, logrus */
-    {"crashed by signal", RANK_SIGNAL, true},    /* redis-server */
-    {"[FTL] ", RANK_SIGNAL, true},               /* NATS */
+    {"panic: ", RANK_PANIC, true},                 /* Go */
+    {"fatal error: ", RANK_PANIC, true},           /* Go's runtime */
+    {"panicked at ", RANK_PANIC, true},            /* Rust */
+    {"Assertion `", RANK_PANIC, true},             /* glibc */
+    {"Assertion failed", RANK_PANIC, true},        /* musl */
+    {"AssertionError", RANK_PANIC, true},          /* Python, Java */
+    {"Exception in thread ", RANK_PANIC, true},    /* Java */
+    {"terminate called ", RANK_PANIC, true},       /* C++ */
+    {"Unhandled exception. ", RANK_PANIC, true},   /* .NET */
+    {"Kernel pid terminated (", RANK_PANIC, true}, /* Erlang */
+    {"PANIC: ", RANK_PANIC, true},                 /* PostgreSQL */
+    {"TRAP: ", RANK_PANIC, true},                  /* PostgreSQL */
+    {"Guru Meditation: ", RANK_PANIC, true},       /* redis-server */
+    {"' is not true", RANK_PANIC, false},          /* redis-server */
+    {"\"level\":\"panic\"", RANK_PANIC, false},    /* zap, logrus */
+    {"\"level\":\"fatal\"", RANK_SIGNAL, false},   /* zap, logrus */
+    {"crashed by signal", RANK_SIGNAL, true},      /* redis-server */
+    {"[FTL] ", RANK_SIGNAL, true},                 /* NATS */
+    {"Error creating agent: ", RANK_SIGNAL, true}, /* Consul */
+    {"Error starting agent: ", RANK_SIGNAL, true}, /* Consul */
     {"FATAL", RANK_FATAL, true},
 };
 
