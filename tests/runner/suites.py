@@ -17,6 +17,9 @@ SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'el
 TOO_LONG = {
     'servers/galera', 'servers/galera-crash', 'servers/galera-find-bugs',
     'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
+    'servers/rabbitmq', 'servers/rabbitmq-transient-messages', 'servers/rabbitmq-first-boot-power-loss',
+    'servers/rabbitmq-find-bugs', 'servers/consul-find-bugs', 'servers/consul-corrupt-raft-log',
+    'servers/alertmanager-silences', 'servers/corosync-quorum', 'servers/aspnet-power-loss',
     'servers/patroni-failover', 'servers/zookeeper-2332-empty-log', 'servers/zookeeper-4409-log-gap',
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',

@@ -1,0 +1,75 @@
+# Does RabbitMQ keep my confirmed messages?
+squall: 2
+name: rabbitmq
+summary: A RabbitMQ quorum queue survives the crash of its leader
+description: >
+  Does a quorum queue keep confirmed messages when its leader crashes? Yes, because a majority has
+  synced each of them. This file is the recipe that the other RabbitMQ scenarios extend. It works with
+  RabbitMQ 3.10 and 4. Each start of a node takes about 7 CPU seconds.
+labels: {class: replication, tier: server}
+time: {warmup: 0s, limit: 12s, cpuLimit: 10m}
+
+system:
+  groups:
+    - name: mq
+      model: process
+      nodes: 3
+      options:
+        protocol: none
+        requires: {rabbitmq-server: rabbitmq-server}
+        files:
+          rabbitmq.conf: |
+            loopback_users = none
+            log.console = true
+            log.console.use_colors = off
+            log.file = false
+            cluster_formation.peer_discovery_backend = classic_config
+            ${{nodes "cluster_formation.classic_config.nodes.{index} = rabbit@{name}" "\n"}}
+        setup: [sh, -c, 'umask 077; echo ONESECRETFORALLNODES >.erlang.cookie']
+        command: [rabbitmq-server]
+        environment:
+          RABBITMQ_CONFIG_FILE: /squall-node/rabbitmq.conf
+          RABBITMQ_MNESIA_BASE: /squall-node/data
+          RABBITMQ_LOG_BASE: /squall-node/log
+          RABBITMQ_ENABLED_PLUGINS_FILE: /squall-node/enabled_plugins
+        # RabbitMQ does not sync some files of its first start: see rabbitmq-first-boot-power-loss.
+        ready: {port: 5672, command: sync}
+        readyAfterRestart: {port: 5672}
+        forbiddenLog: {rabbitmq.queue-recovers: Restarting crashed queue}
+        roles:  # in the Raft group of the first queue
+          leader: "queue 'q0'.* -> leader in term"
+          follower: "queue 'q0'.*(detected a new leader|leader -> follower)"
+      faultModel: {timeout: 3s}  # for `faultMix: true`
+
+    - name: app
+      model: process
+      nodes: 1
+      options:
+        protocol: client
+        requires: {/usr/lib/python3/dist-packages/amqp: python3-amqp}
+        setup: [cp, ./rabbitmq_client.py, client.py]
+        command: [/usr/bin/python3, client.py]
+        ready: {command: /usr/bin/python3 client.py declare}  # declares the queue once all nodes have joined
+        copies: 3
+        environment:
+          SERVERS: ${{nodes mq "{name}:5672"}}
+          QUEUE_TYPE: quorum  # or classic
+          PERSISTENT: "true"  # the delivery mode, which a quorum queue ignores
+
+network: {default: {latency: 500us, jitter: 200us}}
+
+client: {timeout: 3s}
+
+load:
+  messages: {rate: 5/s, target: app, workload: {type: queue, recordCount: 1, updateProportion: 75%}}
+
+faults:
+  - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 3s, duration: 1s}
+
+checks:
+  - always: {invariant: queue}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..1
