@@ -12,6 +12,8 @@
 /* Metrics: the prefix, then "CALLER -> GROUP". */
 #define USAGE_REQUESTS "tier.requests "
 #define USAGE_ATTEMPTS "tier.attempts "
+/* Metric: the prefix, then the name of a group of real programs. The value is in bytes. */
+#define USAGE_MEMORY "memory.peak "
 /* Metrics: the prefix, then the name of a load. The values are per second. */
 #define USAGE_CAPACITY "load.capacity "
 #define USAGE_RATE     "load.rate "

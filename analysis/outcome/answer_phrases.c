@@ -154,6 +154,8 @@ const char *answer_action_noun(const char *action)
         {"capacity", "CPU capacity change"},
         {"connections", "connection limit"},
         {"malloc", "allocation failure"},
+        {"memory", "memory shortage"},
+        {"oom-kill", "out-of-memory kill"},
         {"scale", "load change"},
         {"policy", "client policy change"},
         {"error", "DNS error"},

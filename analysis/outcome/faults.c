@@ -144,7 +144,8 @@ static double share_meant(const struct spec_fault *fault)
 static bool has_no_length(const struct spec_fault *fault)
 {
     const bool is_instant = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_APP_CHAOS ||
-                            fault->action == SPEC_ACTION_RESET;
+                            fault->action == SPEC_ACTION_RESET ||
+                            fault->action == SPEC_ACTION_OOM_KILL;
     return !is_instant && !fault->has_no_end && fault->duration.kind == DIST_CONSTANT &&
            fault->duration.a == 0;
 }

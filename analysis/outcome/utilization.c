@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Loads three tables from the metrics of analysis/usage_names.h: the rates chosen for loads that
- * are given as a utilization, the utilization of each group, and the attempts of each tier. Results
- * without these metrics have no rows. */
+ * Loads four tables from the metrics of analysis/usage_names.h: the rates chosen for loads that are
+ * given as a utilization, the utilization and the memory of each group, and the attempts of each
+ * tier. Results without these metrics have no rows. */
 #include "analysis/outcome/judging.h"
 #include "analysis/usage_names.h"
 #include "sim/base/base.h"
@@ -118,6 +118,51 @@ const struct table_schema utilization_table = {
     .columns = utilization_columns,
     .column_count = ARRAY_COUNT(utilization_columns),
     .load = load_utilization,
+};
+
+/* -------------------------------------------------------------------------------------- memory */
+
+static const struct table_column memory_columns[] = {
+    {COLUMN_NAME, NULL, NULL, "group", 0},
+    {COLUMN_TEXT, "group", NULL, NULL, 0},
+    {COLUMN_COUNT, "peak_bytes", NULL, NULL, 0},
+    {COLUMN_RATIO, NULL, "peak of one node (MiB)", "peak of one node (MiB)", 1},
+};
+
+static void take_memory(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *group = judging_text(judging, row->values[0].text);
+    const union table_value values[] = {
+        {.text = group},
+        {.text = group},
+        {.count = (int64_t)row->values[1].real},
+        {.number = row->values[1].real / (1 << 20)},
+    };
+    outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
+}
+
+static void load_memory(struct judging *judging, uint32_t cell)
+{
+    static const char sql[] = "SELECT " SUBJECT(USAGE_MEMORY) ", 1.0*max(m.value)" //
+        FROM_METRICS(USAGE_MEMORY) BY_SUBJECT;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    bool is_asked = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_asked = is_asked || spec->faults[i].action == SPEC_ACTION_MEMORY;
+    }
+    if (is_asked) {
+        judging_ask_cell(judging, sql, cell, take_memory);
+    }
+}
+
+const struct table_schema memory_table = {
+    .name = "memory",
+    .text_title = "COMMITTED MEMORY BY NODE GROUP",
+    .html_title = "Committed memory",
+    .text_rows_max = TEXT_ROWS_MAX,
+    .columns = memory_columns,
+    .column_count = ARRAY_COUNT(memory_columns),
+    .load = load_memory,
 };
 
 /* --------------------------------------------------------------------------------------- tiers */

@@ -98,6 +98,9 @@ void fault_read_meter(const struct fault_process *process, struct fault_count *s
         } else if (action == SPEC_ACTION_MALLOC) {
             sum->passed += world->nodes[i].scarcity.asked;
             sum->changed += world->nodes[i].scarcity.failed;
+        } else if (action == SPEC_ACTION_MEMORY) {
+            sum->passed += operator_memory(&world->nodes[i])->allocations;
+            sum->changed += operator_memory(&world->nodes[i])->exceeded;
         } else if (action == SPEC_ACTION_STALL) {
             const struct operator_stalls *stalls = operator_stalls(&world->nodes[i]);
             sum->passed += stalls->calls;

@@ -24,6 +24,7 @@ struct operator_node {
     const struct sq_value *boot_options;     /* env->options at its latest boot */
     const struct sq_value *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
+    struct program_memory memory;
     struct ready_watch watch;
 };
 
@@ -132,6 +133,44 @@ bool operator_set_upgraded(struct node *node, bool is_upgraded)
 struct operator_stalls *operator_stalls(struct node *node)
 {
     return &state_of(node)->stalls;
+}
+
+/* -------------------------------------------------------------------------------------- memory */
+
+struct program_memory *operator_memory(struct node *node)
+{
+    return &state_of(node)->memory;
+}
+
+struct program_memory *operator_memory_of(struct sq_env *env)
+{
+    return operator_memory(node_of(env));
+}
+
+uint64_t operator_memory_peak(const struct world *world, sq_node node)
+{
+    return world->operator_state != NULL ? world->operator_state->nodes[node].memory.peak_bytes : 0;
+}
+
+static bool runs_server(struct node *node)
+{
+    return node->state != NODE_DOWN && state_of(node)->memory.committed_bytes > 0;
+}
+
+void operator_limit_memory(struct node *node)
+{
+    if (runs_server(node)) {
+        node_post(node, (struct item){.kind = ITEM_POST, .run = state_of(node)->ops->limit_memory});
+    }
+}
+
+bool operator_oom_kill(struct node *node)
+{
+    const bool has_victim = runs_server(node);
+    if (has_victim) {
+        node_post(node, (struct item){.kind = ITEM_POST, .run = state_of(node)->ops->oom_kill});
+    }
+    return has_victim;
 }
 
 /* ------------------------------------------------------------------------------------ commands */

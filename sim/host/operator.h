@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What an operator does to the nodes of the model `process`: commands, orderly stops and upgrades.
- * Also holds the settings of thread stalls, and connects the model to operator_ready.h and
- * operator_check.h. This state outlives the boots of a node.
+ * Also holds the settings of thread stalls and memory faults, and connects the model to
+ * operator_ready.h and operator_check.h. This state outlives the boots of a node.
  *
  * A command counts as failed until its node reports success, so a crash or the end of the run
  * cannot hide it. */
 #ifndef SQUALL_SIM_OPERATOR_H
 #define SQUALL_SIM_OPERATOR_H
 
+#include "sim/host/program_memory.h"
 #include "squall.h"
 
 struct command_check;
@@ -42,7 +43,7 @@ struct operator_readiness {
     bool awaits_command; /* only commands are left, and the next one is due */
 };
 
-/* `stop`, `run` and `test_ready` are called on the node's main fiber. */
+/* The functions with a second argument are called on the node's main fiber. */
 struct operator_ops {
     /* Sends the stop signal. The model calls sq_fiber_ops.exit when the program has ended. */
     void (*stop)(struct sq_env *env, void *unused);
@@ -58,6 +59,10 @@ struct operator_ops {
     void (*report_unready)(struct sq_env *env);
     /* Starts the command of a condition. */
     void (*test_ready)(struct sq_env *env, void *unused);
+    /* A fault has lowered a limit of struct program_memory. */
+    void (*limit_memory)(struct sq_env *env, void *unused);
+    /* Kills the largest process. */
+    void (*oom_kill)(struct sq_env *env, void *unused);
 };
 
 struct operator_stalls {
@@ -76,6 +81,7 @@ struct operator_stalls *operator_attach(struct sq_env *env, const struct operato
                                         uint32_t command_option, uint32_t upgrade_option);
 /* The options with which the node booted before this boot; NULL: this is its first. */
 const struct sq_value *operator_previous_options(struct sq_env *env);
+struct program_memory *operator_memory_of(struct sq_env *env);
 /* True from an upgrade or a downgrade until the node has been ready. */
 bool operator_has_new_version(struct sq_env *env);
 /* The node has restarted, and must become ready again. */
@@ -117,6 +123,13 @@ bool operator_is_stopping(struct node *node);
 /* Selects the command of the node's next boots. False: it was selected already. */
 bool operator_set_upgraded(struct node *node, bool is_upgraded);
 struct operator_stalls *operator_stalls(struct node *node);
+struct program_memory *operator_memory(struct node *node);
+/* The most memory that the node's programs have committed; 0: it runs no server. */
+uint64_t operator_memory_peak(const struct world *world, sq_node node);
+/* Call after lowering a limit. The node may already exceed it. */
+void operator_limit_memory(struct node *node);
+/* Kills the node's largest process. False: the node runs no server. */
+bool operator_oom_kill(struct node *node);
 
 /* Call where the run would end. True: it continues until world->closing_ns at most, to finish
  * commands, await restarted nodes, run checks and compare outputs. */

@@ -82,7 +82,9 @@ static const struct sq_name names[] = {
      "at the end of the run, the command in the option 'compare' prints the same output on all "
      "nodes of its group"},
     {SQ_NAME_PROBE, "process.expected-exit",
-     "a program exited as the option 'expectedExit' allows"},
+     "a program exited as the option 'expectedExit' allows, or for lack of memory"},
+    {SQ_NAME_PROBE, "process.allocation-failed", "a memory fault made an allocation fail"},
+    {SQ_NAME_PROBE, "process.oom-kill", "a memory fault killed a process"},
 #define PROTOCOL_NAME(...) {__VA_ARGS__},
 #include "sim/process/protocol/protocols.def"
     {SQ_NAME_COUNTER, "process.calls", "system calls that squall simulated"},

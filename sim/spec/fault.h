@@ -225,6 +225,8 @@ struct spec_fault {
     enum spec_catch_up catch_up; /* STOP, SUSPEND */
     uint32_t slowdown_milli;     /* CPU: 3000 = three times slower */
     uint32_t limit;              /* CONNECTIONS */
+    bool has_size;               /* MEMORY: memory_size applies instead of headroom_bytes */
+    bool is_size_ratio;          /* MEMORY: memory_size is in millionths of the host's memory */
     uint32_t factor; /* millionths. CAPACITY: at most 1000000, SCALE: at most 100000000 */
 
     const char *command;  /* JOIN, LEAVE: a name from the option `commands`; NULL: none */

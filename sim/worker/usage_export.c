@@ -6,6 +6,7 @@
 
 #include "analysis/usage_names.h"
 #include "sim/base/base.h"
+#include "sim/host/operator.h"
 #include "sim/host/usage.h"
 
 #include <stdio.h>
@@ -74,6 +75,19 @@ static void add_group(const struct usage *usage, const struct usage_group *group
     }
 }
 
+static void add_memory(const struct world *world, const struct usage_group *group,
+                       struct run_result *result)
+{
+    uint64_t peak_bytes = 0;
+    for (sq_node node = group->first; node < group->first + group->count; node++) {
+        const uint64_t bytes = operator_memory_peak(world, node);
+        peak_bytes = bytes > peak_bytes ? bytes : peak_bytes;
+    }
+    if (peak_bytes > 0) {
+        add_metric(result, USAGE_MEMORY, group->name, (double)peak_bytes);
+    }
+}
+
 static void add_tier(const struct usage *usage, const struct usage_tier *tier,
                      struct run_result *result)
 {
@@ -115,6 +129,7 @@ void usage_export(const struct world *world, struct run_result *result)
         for (uint32_t k = 0; k < USAGE_RESOURCE_COUNT; k++) {
             add_group(usage, &usage->groups[i], (enum usage_resource)k, result);
         }
+        add_memory(world, &usage->groups[i], result);
     }
     for (uint32_t i = 0; i < usage->tier_count; i++) {
         add_tier(usage, &usage->tiers[i], result);

@@ -344,11 +344,15 @@ contexts:
     switch: {"faults[].kind": AppChaos, "faults[].action": signal, "faults[].signal": lie, "faults[].value": 1}
   - {keys: "faults[].count", switch: {"faults[].mode": fixed, "faults[].count": 1}, values: [2]}
   - {keys: "faults[].signal", with: {system.model: branch}, switch: {"faults[].signal": squash}, values: [checkout]}
-  - keys: "faults[].{gracePeriod,maxDelay,newAddress}"
+  - keys: "faults[].{gracePeriod,maxDelay,newAddress,size,headroom,outOfMemory}"
     with: {system: {model: process, nodes: 3, options: {command: [./node], protocol: maelstrom}}}
   - {keys: "faults[].{gracePeriod,newAddress}", switch: {"faults[].action": kill}}
   - keys: "faults[].maxDelay"
     switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
+  - keys: "faults[].{size,headroom,outOfMemory}"
+    switch: {"faults[].kind": StressChaos, "faults[].action": memory, "faults[].mode": all}
+  - {keys: "faults[].size", values: [100%]}
+  - {keys: "faults[].{headroom,outOfMemory}", with: {system.options.command: [./node, grow]}}
   - {keys: "faults[].selector.node", values: [n1, n2]}
   - keys: "faults[].{selector.role,when.event,when.probe} checks[].sometimes*"
     with: &raft {system: {model: raft, nodes: 3, options: {electionTimeout: 50ms, heartbeatTimeout: 10ms}}}

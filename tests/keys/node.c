@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -62,6 +63,9 @@ int main(int count, char **arguments)
         }
         if (id[0] == '\0') {
             continue;
+        }
+        if (extra != NULL && strcmp(extra, "grow") == 0) { /* for the keys of memory faults */
+            (void)mmap(NULL, 1, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
         }
         struct timespec now;
         clock_gettime(CLOCK_REALTIME, &now);

@@ -109,7 +109,8 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
         if (action == ROW_IDLE_DROP) {
             continue; /* it needs real programs: tests/cli/network_faults.sh */
         }
-        if (action == ROW_DOWNGRADE || action == ROW_STALL) {
+        if (action == ROW_DOWNGRADE || action == ROW_STALL || action == ROW_MEMORY ||
+            action == ROW_OOM_KILL) {
             continue; /* they need real programs: tests/cli/operate.sh */
         }
         const struct fault_count count = count_of(busy, NS_PER_S, &fault, 1);

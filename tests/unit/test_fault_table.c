@@ -51,10 +51,11 @@ static void add_keys(struct text *text, const char *keys)
 /* The fault of a scenario that asks for the row and writes no more keys than it must. */
 static void check_row(const struct fault_row *row)
 {
-    const bool needs_programs = row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
-                                row->action == SPEC_ACTION_DOWNGRADE ||
-                                row->action == SPEC_ACTION_IDLE_DROP ||
-                                row->action == SPEC_ACTION_STALL;
+    const bool needs_programs =
+        row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
+        row->action == SPEC_ACTION_DOWNGRADE || row->action == SPEC_ACTION_IDLE_DROP ||
+        row->action == SPEC_ACTION_STALL || row->action == SPEC_ACTION_MEMORY ||
+        row->action == SPEC_ACTION_OOM_KILL;
     struct text text;
     text_init(&text);
     text_printf(&text,
@@ -62,7 +63,8 @@ static void check_row(const struct fault_row *row)
                 "faults:\n  - {name: f, at: 9s, kind: %s, action: %s",
                 needs_programs ? "process, options: {upgrade: [new]}" : "raft",
                 kinds[row->kind].name, row->word);
-    const bool is_instant = spec_is_restart(row->action) || row->action == SPEC_ACTION_RESET;
+    const bool is_instant = spec_is_restart(row->action) || row->action == SPEC_ACTION_RESET ||
+                            row->action == SPEC_ACTION_OOM_KILL;
     text_add(&text, is_instant ? "" : ", duration: 1h");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);
     text_add(&text, "}\n");

@@ -95,6 +95,13 @@ void build_scale(struct build *build, struct view view, struct spec_fault *fault
 void build_policy(struct build *build, struct view view, struct spec_fault *fault);
 /* Of a TimeChaos: `clockIds`. Of a slowdown: is there something to slow down? */
 void build_host_fault(struct build *build, struct view view, struct spec_fault *fault);
+/* Reads `size` of the action `memory`. */
+void build_memory_fault(struct build *build, struct view view, struct spec_fault *fault);
+/* Warns if a fault with the action `malloc` selects real programs. */
+void build_memory_check_malloc(struct build *build, struct view view,
+                               const struct spec_fault *fault);
+/* True if a fault takes its `size` from the group's `host.memory`. */
+bool build_memory_is_used(const struct run_spec *spec, const struct spec_group *group);
 /* `view`: system.host.restart, which may be absent. */
 void build_restart(struct build *build, struct view view, struct spec_restart *restart);
 /* Groups, their nodes' names and the policies of their calls. */

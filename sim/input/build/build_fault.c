@@ -335,7 +335,8 @@ static void read_when(struct build *build, struct view view, const struct action
     if (!fault->has_no_end) {
         build_law(build, view, "duration", 0, &fault->duration);
     }
-    const bool is_reset = row != NULL && row->action == SPEC_ACTION_RESET;
+    const bool is_reset =
+        row != NULL && (row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL);
     bool is_instant = is_reset || (row != NULL && spec_is_restart(row->action));
     bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
     if (is_instant && (duration != NULL || is_span(view))) {
@@ -559,9 +560,12 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
 static void read_program_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const bool is_upgrade = spec_is_restart(fault->action) && fault->action != SPEC_ACTION_RESTART;
-    const char *key = is_upgrade || fault->action == SPEC_ACTION_STALL ? "action"
-                      : fault->has_new_address                         ? "newAddress"
-                                                                       : "gracePeriod";
+    const bool needs_program = is_upgrade || fault->action == SPEC_ACTION_STALL ||
+                               fault->action == SPEC_ACTION_MEMORY ||
+                               fault->action == SPEC_ACTION_OOM_KILL;
+    const char *key = needs_program            ? "action"
+                      : fault->has_new_address ? "newAddress"
+                                               : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
         fault->grace_ns = UPGRADE_GRACE_NS;
     }
@@ -594,6 +598,8 @@ static void read_others(struct build *build, struct view view, struct spec_fault
         build_host_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SIGNAL) {
         read_signal(build, view, fault);
+    } else if (fault->action == SPEC_ACTION_MEMORY) {
+        build_memory_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SCALE) {
         build_scale(build, view, fault);
     } else if (fault->action == SPEC_ACTION_POLICY) {
@@ -668,6 +674,7 @@ void build_faults(struct build *build)
         struct view view = view_item(build->root, "faults", index);
         struct diag_thing *outer = diag_begin(build->diag, view.node->place);
         build_fault(build, view, &spec->faults[index]);
+        build_memory_check_malloc(build, view, &spec->faults[index]);
         diag_end(build->diag, outer);
         names[index] = spec->faults[index].name;
     }

@@ -175,7 +175,8 @@ static const struct schema_key host_keys[] = {
      .max = INT64_C(4) << 30,
      .description = "Memory limit per process. A process that allocates more than the memory limit "
                     "is killed, as by the OOM killer. The metric 'process.memory' reports usage "
-                    "with a resolution of 1/64 of this limit",
+                    "with a resolution of 1/64 of this limit. For a real program, this is the "
+                    "memory from which a fault with 'action: memory' takes its 'size'",
      .example = "512MiB"},
     {.name = "outOfMemory",
      .type = SCHEMA_CHOICE,

@@ -235,12 +235,13 @@ static void check_host(struct build *build, struct view host, bool is_needed)
     diag_end(build->diag, outer);
 }
 
-/* Reports a host's memory settings if its memory is not simulated. */
-static void check_memory(struct build *build, struct view host, bool is_counted)
+/* Reports a host's memory settings if they limit no process. `is_used`: a fault takes its `size`
+ * from this memory. */
+static void check_memory(struct build *build, struct view host, bool is_counted, bool is_used)
 {
     /* Every normalised text contains the defaults. */
-    const bool is_limit = is_written(host, "memory") && view_number(host, "memory", 0) != INT64_C(4)
-                                                                                              << 30;
+    const bool is_limit = !is_used && is_written(host, "memory") &&
+                          view_number(host, "memory", 0) != INT64_C(4) << 30;
     const bool is_failure =
         is_written(host, "outOfMemory") && view_number(host, "outOfMemory", 0) != 0;
     if (!is_limit && !is_failure) {
@@ -249,11 +250,13 @@ static void check_memory(struct build *build, struct view host, bool is_counted)
     const char *key = is_limit ? "memory" : "outOfMemory";
     struct diag_thing *outer = diag_begin(build->diag, view_node(host, key)->place);
     if (!is_counted) {
-        build_report(build, host, key, diag_useless, MISTAKE_NO_EFFECT,
-                     "'%s' has no effect: the memory of programs is not simulated, because their "
-                     "resident size depends on the host's kernel. Use the program's own limit, "
-                     "such as Redis's maxmemory",
-                     key);
+        build_report(
+            build, host, key, diag_useless, MISTAKE_NO_EFFECT,
+            "'%s' has no effect, because only a fault limits the memory of a real program: "
+            "%s",
+            key,
+            is_limit ? "add a StressChaos fault with 'action: memory' and a 'size'"
+                     : "write it in a StressChaos fault with 'action: memory'");
     }
     diag_end(build->diag, outer);
 }
@@ -264,22 +267,28 @@ void no_effect_check_hosts(struct build *build)
     struct view system = view_at(build->root, "system");
     bool is_any = false;
     bool is_any_counted = false;
+    bool is_any_used = false;
     for (uint32_t index = 0; index < build->entry_count && build->diag->count == 0; index++) {
         const struct build_entry *entry = &build->entries[index];
         const bool is_needed = is_connected(spec, entry);
         const bool is_counted = build->catalog->is_program == NULL ||
                                 !build->catalog->is_program(spec->groups[entry->first].model);
+        bool is_used = false;
+        for (uint32_t copy = 0; copy < entry->count; copy++) {
+            is_used |= build_memory_is_used(spec, &spec->groups[entry->first + copy]);
+        }
         is_any |= is_needed;
         is_any_counted |= is_counted;
+        is_any_used |= is_used;
         if (view_has(system, "groups")) {
             struct view host = view_at(view_item(system, "groups", index), "host");
             check_host(build, host, is_needed);
-            check_memory(build, host, is_counted);
+            check_memory(build, host, is_counted, is_used);
         }
     }
     if (build->diag->count == 0) {
         check_host(build, view_at(system, "host"), is_any);
-        check_memory(build, view_at(system, "host"), is_any_counted);
+        check_memory(build, view_at(system, "host"), is_any_counted, is_any_used);
     }
 }
 

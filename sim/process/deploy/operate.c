@@ -6,6 +6,7 @@
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
+#include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "models/models.h"
 #include "sim/host/operator.h"
@@ -66,9 +67,11 @@ static bool refuse_expected_exit(const struct sq_value *map, char *reason)
             (void)snprintf(reason, REASON_SIZE,
                            "expectedExit: unknown key '%.64s'; write 'status', 'log' or 'after'",
                            key);
-        } else if (is_after && strcasecmp(value, "disk-error") != 0) {
+        } else if (is_after && strcasecmp(value, "disk-error") != 0 &&
+                   strcasecmp(value, "out-of-memory") != 0) {
             (void)snprintf(reason, REASON_SIZE,
-                           "expectedExit: '%.64s' is not an event; write 'after: disk-error'",
+                           "expectedExit: '%.64s' is not an event; write 'after: disk-error' or "
+                           "'after: out-of-memory'",
                            value);
         } else if (is_log && pattern_error(value) != NULL) {
             (void)snprintf(reason, REASON_SIZE, "expectedExit: the pattern '%.200s' is invalid: %s",
@@ -194,6 +197,18 @@ void operate_read_line(struct process *process, const char *line)
     }
 }
 
+/* True if one of the events in `after` has occurred, or the map lists none. */
+static bool has_cause(const struct process *process, const struct sq_value *map)
+{
+    const char *event = next_value(map, "after", NULL);
+    bool has_occurred = event == NULL;
+    for (; event != NULL; event = next_value(map, "after", event)) {
+        has_occurred |= strcasecmp(event, "disk-error") == 0 ? operator_has_disk_error(process->env)
+                                                             : memory_was_exhausted(process);
+    }
+    return has_occurred;
+}
+
 static bool is_expected(const struct process *process, int status)
 {
     const struct sq_value *map = &process->env->options[OPTION_EXPECTED_EXIT];
@@ -202,8 +217,7 @@ static bool is_expected(const struct process *process, int status)
     for (; listed != NULL; listed = next_value(map, "status", listed)) {
         has_status = has_status || parse_status(listed) == status;
     }
-    return map->number > 0 && has_status &&
-           (next_value(map, "after", NULL) == NULL || operator_has_disk_error(process->env)) &&
+    return map->number > 0 && has_status && has_cause(process, map) &&
            (process->has_announced_exit || next_value(map, "log", NULL) == NULL);
 }
 
@@ -231,14 +245,17 @@ void operate_exit(struct process *process)
     log_flush(process, 0);
     const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
                                             status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
-    const bool is_correct = is_orderly || is_expected(process, status);
-    (void)snprintf(text, sizeof(text), "the program %s%s", process->end,
+    const bool is_correct = is_orderly || is_expected(process, status) ||
+                            (process->has_status && memory_explains_exit(process, status));
+    const char *cause = memory_was_exhausted(process) ? " after a fault exhausted its memory" : "";
+    (void)snprintf(text, sizeof(text), "the program %s%s%s", process->end, cause,
                    is_correct && !is_orderly ? ", as expected" : "");
     print_event(process, "squall", text);
     const char *fatal = log_fatal_line(process);
-    (void)snprintf(text, sizeof(text), "%s %s%s%s%s; its last output: %s", env->name, process->end,
-                   signal != 0 ? PHRASE_STOPPING : "", fatal != NULL ? "; its error: " : "",
-                   fatal != NULL ? fatal : "", log_last_line(process));
+    (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", env->name,
+                   process->end, signal != 0 ? PHRASE_STOPPING : "", cause,
+                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
+                   log_last_line(process));
     if (signal != 0) { /* the fault restarts the node, however the program has ended */
         if (is_correct) {
             env->trace->always(env, true, "process.runs", text);
@@ -277,7 +294,10 @@ void operate_begin(struct process *process)
                                             .refresh = refresh,
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
-                                            .test_ready = ready_run_command};
+                                            .test_ready = ready_run_command,
+                                            .limit_memory = memory_apply_limit,
+                                            .oom_kill = memory_oom_kill};
+    process->memory = operator_memory_of(process->env);
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
 }

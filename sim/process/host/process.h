@@ -79,6 +79,10 @@ struct process {
     struct shell *shells;           /* a list of the running shell commands */
     struct ready *ready;            /* NULL: this start need not become ready */
     struct operator_stalls *stalls;
+    struct program_memory *memory;
+    sq_time exhausted_at;    /* when a memory fault last failed an allocation or killed */
+    bool is_exhausted;       /* that has happened since the start */
+    bool is_oom_killed;      /* the main program was the victim */
     char probe_result[256];  /* the latest log line about `roleCommand` */
     bool has_announced_exit; /* a log line has matched the option `expectedExit` */
     bool has_ended_log;      /* the node goes down or the run ends, so no fault may follow */

@@ -5,6 +5,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
 #include "sim/process/host/dns.h"
+#include "sim/process/host/memory.h"
 #include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
@@ -234,6 +235,9 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_QUERY:
         dns_receive_datagram(process, data, record->size);
         return;
+    case RECORD_MEMORY:
+        memory_record(process, data);
+        return;
     case RECORD_STEP:
         return;
     case RECORD_ENDED:
@@ -328,12 +332,13 @@ static void set_clock(struct process *process)
     }
 }
 
-/* Thread stalls and a clock that was set back need squall at every step. */
+/* Thread stalls, memory limits and a clock that was set back need squall at every step. */
 static void set_horizon(struct process *process)
 {
     struct shm *shm = process->shm;
     const int64_t quiet_ns = program_quiet_ns(process->env, &shm->timer_delay_ns);
     if (quiet_ns > shm->timer_delay_ns && shm->stalls.probability == 0 &&
+        !shm_memory_is_limited(&shm->memory_use) &&
         shm->now_ns == process->timer_at + shm->timer_delay_ns) {
         shm->horizon_ns =
             shm->now_ns + (quiet_ns < AHEAD_MAX_NS ? quiet_ns : AHEAD_MAX_NS) - shm->timer_delay_ns;
@@ -405,6 +410,7 @@ static void run(struct process *process, bool is_timer)
     process->is_running = true;
     set_clock(process);
     load_stalls(process);
+    memory_load(process);
     shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
     if (process->outbox_read != 0) {
         read_outbox(process, is_timer ? &step : NULL);
@@ -415,6 +421,7 @@ static void run(struct process *process, bool is_timer)
         give_turn(process, next);
         check_host(process);
         shm->holder = SHM_THREADS; /* also if the holder has died */
+        memory_save(process);
         reap_ended(process);
         read_outbox(process, &step);
     }

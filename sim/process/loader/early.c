@@ -132,6 +132,8 @@ static long handle(long number, const struct syscall_args *args)
         return map(arg);
     case SYS_munmap:
         return checked(space_unmap(&RESIDENT->space, arg));
+    case SYS_mprotect:
+        return space_protect(&RESIDENT->space, arg);
     case SYS_mremap:
         return checked(space_remap(&RESIDENT->space, arg));
     case SYS_brk:

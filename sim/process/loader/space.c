@@ -35,16 +35,23 @@ static bool overlaps(struct space_range range, uint64_t start, uint64_t end)
     return range.start < end && start < range.end;
 }
 
+/* The ranges must overlap. */
+static struct space_range common_part(struct space_range one, struct space_range other)
+{
+    return (struct space_range){one.start > other.start ? one.start : other.start,
+                                one.end < other.end ? one.end : other.end};
+}
+
 /* ---------------------------------------------------------------------------------- the ranges */
 
 /* The index of the first range that ends after the address. */
-static uint32_t first_after(const struct space *space, uint64_t address)
+static uint32_t first_after(const struct space_set *set, uint64_t address)
 {
     uint32_t low = 0;
-    uint32_t high = space->count;
+    uint32_t high = set->count;
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
-        if (space->range[middle].end > address) {
+        if (set->range[middle].end > address) {
             high = middle;
         } else {
             low = middle + 1;
@@ -53,91 +60,116 @@ static uint32_t first_after(const struct space *space, uint64_t address)
     return low;
 }
 
-/* Turns `removed` entries from `at` on into `added` entries, which the caller fills. */
-static void splice(struct space *space, uint32_t at, uint32_t removed, uint32_t added)
+static uint64_t used_bytes(const struct space_set *set, struct space_range within)
 {
-    SHM_ASSERT(at + removed <= space->count && space->count - removed + added <= SPACE_RANGES);
-    const uint32_t later = space->count - at - removed;
-    for (uint32_t i = 0; i < later && removed != added; i++) {
-        const uint32_t moved = added < removed ? i : later - 1 - i;
-        space->range[at + added + moved] = space->range[at + removed + moved];
+    uint64_t bytes = 0;
+    for (uint32_t i = first_after(set, within.start);
+         i < set->count && set->range[i].start < within.end; i++) {
+        bytes += size_of(common_part(set->range[i], within));
     }
-    space->count = space->count - removed + added;
+    return bytes;
 }
 
-static void mark_used(struct space *space, struct space_range range)
+/* Turns `removed` entries from `at` on into `added` entries, which the caller fills. */
+static void splice(struct space_set *set, uint32_t at, uint32_t removed, uint32_t added)
+{
+    SHM_ASSERT(at + removed <= set->count && set->count - removed + added <= SPACE_RANGES);
+    const uint32_t later = set->count - at - removed;
+    for (uint32_t i = 0; i < later && removed != added; i++) {
+        const uint32_t moved = added < removed ? i : later - 1 - i;
+        set->range[at + added + moved] = set->range[at + removed + moved];
+    }
+    set->count = set->count - removed + added;
+}
+
+static void mark_used(struct space_set *set, struct space_range range)
 {
     SHM_ASSERT(range.start < range.end && (range.start | range.end) % PAGE_BYTES == 0);
-    const uint32_t first = first_after(space, range.start - 1);
+    set->bytes += size_of(range) - used_bytes(set, range);
+    const uint32_t first = first_after(set, range.start - 1);
     uint32_t last = first;
-    for (; last < space->count && space->range[last].start <= range.end; last++) {
-        const struct space_range old = space->range[last];
+    for (; last < set->count && set->range[last].start <= range.end; last++) {
+        const struct space_range old = set->range[last];
         range.start = old.start < range.start ? old.start : range.start;
         range.end = old.end > range.end ? old.end : range.end;
     }
-    splice(space, first, last - first, 1);
-    SHM_ASSERT(first == 0 || space->range[first - 1].end < range.start);
-    space->range[first] = range;
+    splice(set, first, last - first, 1);
+    SHM_ASSERT(first == 0 || set->range[first - 1].end < range.start);
+    set->range[first] = range;
 }
 
-static void mark_free(struct space *space, struct space_range range)
+static void mark_free(struct space_set *set, struct space_range range)
 {
-    const uint32_t first = first_after(space, range.start);
+    const uint32_t first = first_after(set, range.start);
     uint32_t last = first;
-    while (last < space->count && space->range[last].start < range.end) {
+    while (last < set->count && set->range[last].start < range.end) {
         last++;
     }
     if (last == first || size_of(range) == 0) {
         return;
     }
     SHM_ASSERT((range.start | range.end) % PAGE_BYTES == 0);
-    const struct space_range below = {space->range[first].start, range.start};
-    const struct space_range above = {range.end, space->range[last - 1].end};
+    set->bytes -= used_bytes(set, range);
+    const struct space_range below = {set->range[first].start, range.start};
+    const struct space_range above = {range.end, set->range[last - 1].end};
     const uint32_t has_below = below.start < below.end;
     const uint32_t has_above = above.start < above.end;
-    splice(space, first, last - first, has_below + has_above);
+    splice(set, first, last - first, has_below + has_above);
     if (has_below) {
-        space->range[first] = below;
+        set->range[first] = below;
     }
     if (has_above) {
-        space->range[first + has_below] = above;
+        set->range[first + has_below] = above;
     }
 }
 
-/* No call adds more than three entries. */
+/* No call adds more than three entries to a set, but mprotect(2) may commit all reserved ones. */
 static bool has_entries(const struct space *space)
 {
-    return space->count + 3 <= SPACE_RANGES;
+    return space->used.count + 3 <= SPACE_RANGES &&
+           space->committed.count + space->reserved.count + 6 <= SPACE_RANGES;
 }
 
-static uint64_t used_bytes(const struct space *space, struct space_range within)
+static void remove_mapping(struct space *space, struct space_range range)
 {
-    uint64_t bytes = 0;
-    for (uint32_t i = first_after(space, within.start);
-         i < space->count && space->range[i].start < within.end; i++) {
-        const struct space_range used = space->range[i];
-        bytes += (used.end < within.end ? used.end : within.end) -
-                 (used.start > within.start ? used.start : within.start);
+    mark_free(&space->used, range);
+    mark_free(&space->committed, range);
+    mark_free(&space->reserved, range);
+}
+
+/* `set` is the committed or the reserved set; NULL: the mapping does not count. */
+static void add_mapping(struct space *space, struct space_set *set, struct space_range range)
+{
+    mark_free(&space->committed, range);
+    mark_free(&space->reserved, range);
+    mark_used(&space->used, range);
+    if (set != NULL) {
+        mark_used(set, range);
     }
-    return bytes;
+}
+
+static bool may_commit(struct space *space, uint64_t bytes)
+{
+    space->asked_bytes = bytes;
+    return bytes <= space->room_bytes;
 }
 
 /* True if the program's limit allows this many more bytes. */
 static bool allows(const struct space *space, uint64_t bytes)
 {
     return space->limit_bytes >= USER_END ||
-           bytes + used_bytes(space, (struct space_range){0, OWN_START}) +
-                   used_bytes(space, (struct space_range){OWN_END, USER_END}) <=
+           bytes + used_bytes(&space->used, (struct space_range){0, OWN_START}) +
+                   used_bytes(&space->used, (struct space_range){OWN_END, USER_END}) <=
                space->limit_bytes;
 }
 
 /* True if the range is free, and neither squall nor the kernel may need it. */
 static bool is_available(const struct space *space, struct space_range range)
 {
-    const uint32_t next = first_after(space, range.start);
+    const uint32_t next = first_after(&space->used, range.start);
     return range.start >= ADDRESS_MIN && range.start < range.end && range.end <= KERNEL_START &&
            !overlaps(range, MAPPINGS_END, OWN_END) &&
-           (next == space->count || space->range[next].start >= range.end);
+           (next == space->used.count || space->used.range[next].start >= range.end);
 }
 
 /* The highest free addresses within a range; 0: it has no room. */
@@ -145,12 +177,12 @@ static uint64_t find_room(const struct space *space, struct space_range within, 
 {
     SHM_ASSERT(size > 0 && size % PAGE_BYTES == 0);
     uint64_t end = within.end;
-    uint32_t i = first_after(space, end);
-    if (i < space->count && space->range[i].start < end) {
-        end = space->range[i].start;
+    uint32_t i = first_after(&space->used, end);
+    if (i < space->used.count && space->used.range[i].start < end) {
+        end = space->used.range[i].start;
     }
-    for (; i > 0 && end - space->range[i - 1].end < size; i--) {
-        end = space->range[i - 1].start;
+    for (; i > 0 && end - space->used.range[i - 1].end < size; i--) {
+        end = space->used.range[i - 1].start;
     }
     return end >= within.start + size ? end - size : 0;
 }
@@ -173,9 +205,10 @@ static long checked(struct space *space, long result, uint64_t bytes)
 
 void space_init(struct space *space)
 {
-    SHM_ASSERT(space->count == 0);
+    SHM_ASSERT(space->used.count == 0);
     space->heap_end = HEAP_ADDRESS;
     space->limit_bytes = UINT64_MAX;
+    space->room_bytes = UINT64_MAX;
 }
 
 /* ---------------------------------------------------------------------------------------- mmap */
@@ -235,6 +268,16 @@ static long check_fixed(struct space_range range)
                                                             : 0;
 }
 
+/* The set in which a new mapping counts, or NULL. */
+static struct space_set *set_for(struct space *space, struct space_range range, const long *arg)
+{
+    if ((arg[3] & MAP_TYPE) != MAP_PRIVATE || (arg[3] & MAP_GROWSDOWN) != 0 ||
+        overlaps(range, OWN_START, OWN_END)) {
+        return NULL;
+    }
+    return (arg[2] & PROT_WRITE) != 0 ? &space->committed : &space->reserved;
+}
+
 long space_map(struct space *space, enum space_part part, const long *arg)
 {
     const bool is_fixed = (arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0;
@@ -248,8 +291,12 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     if (error != 0) {
         return error;
     }
-    if (!has_entries(space) ||
-        (part == SPACE_PROGRAM && !allows(space, size_of(range) - used_bytes(space, range)))) {
+    if (!has_entries(space) || (part == SPACE_PROGRAM &&
+                                !allows(space, size_of(range) - used_bytes(&space->used, range)))) {
+        return -ENOMEM;
+    }
+    struct space_set *set = set_for(space, range, arg);
+    if (set == &space->committed && !may_commit(space, size_of(range) - used_bytes(set, range))) {
         return -ENOMEM;
     }
     /* MAP_SHARED_VALIDATE rejects MAP_FIXED_NOREPLACE. */
@@ -260,7 +307,7 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
     if (result >= 0) {
         SHM_ASSERT((uint64_t)result == range.start);
-        mark_used(space, range);
+        add_mapping(space, set, range);
     }
     return checked(space, result, size_of(range));
 }
@@ -272,9 +319,30 @@ long space_unmap(struct space *space, const long *arg)
     }
     const long result = REAL(SYS_munmap, arg[0], arg[1]);
     if (result == 0) {
-        mark_free(space, range_of(arg[0], arg[1]));
+        remove_mapping(space, range_of(arg[0], arg[1]));
     }
     return checked(space, result, 0);
+}
+
+long space_protect(struct space *space, const long *arg)
+{
+    const struct space_range range = range_of(arg[0], arg[1]);
+    const bool writes = (arg[2] & PROT_WRITE) != 0 && is_valid_size(arg[1]) &&
+                        is_valid_size(arg[0]) && arg[0] % PAGE_BYTES == 0;
+    const uint64_t bytes = writes ? used_bytes(&space->reserved, range) : 0;
+    if (bytes > 0 && (!has_entries(space) || !may_commit(space, bytes))) {
+        return -ENOMEM;
+    }
+    const long result = REAL(SYS_mprotect, arg[0], arg[1], arg[2]);
+    if (result == 0 && bytes > 0) {
+        const struct space_set *reserved = &space->reserved;
+        for (uint32_t i = first_after(reserved, range.start);
+             i < reserved->count && reserved->range[i].start < range.end; i++) {
+            mark_used(&space->committed, common_part(reserved->range[i], range));
+        }
+        mark_free(&space->reserved, range);
+    }
+    return result;
 }
 
 /* --------------------------------------------------------------------------------- mremap, brk */
@@ -308,7 +376,7 @@ static long check_remap(const struct space *space, const long *arg)
         uint8_t state = 0;
         return REAL(SYS_mincore, arg[0], PAGE_BYTES, ARG(&state)) == 0 ? 0 : -EFAULT;
     }
-    return used_bytes(space, page) == 0 ? -EFAULT : 0;
+    return used_bytes(&space->used, page) == 0 ? -EFAULT : 0;
 }
 
 long space_remap(struct space *space, const long *arg)
@@ -325,15 +393,20 @@ long space_remap(struct space *space, const long *arg)
     if (is_fixed && check_fixed(new) != 0) {
         return -EINVAL;
     }
-    if (new.start == 0 || !has_entries(space) || (growth > 0 && !allows(space, growth))) {
+    const struct space_range page = range_of(arg[0], PAGE_BYTES);
+    struct space_set *set = used_bytes(&space->committed, page) != 0  ? &space->committed
+                            : used_bytes(&space->reserved, page) != 0 ? &space->reserved
+                                                                      : NULL;
+    if (new.start == 0 || !has_entries(space) || (growth > 0 && !allows(space, growth)) ||
+        (set == &space->committed && !may_commit(space, growth))) {
         return -ENOMEM;
     }
     const long flags = is_fixed || new.start != old.start ? arg[3] | MREMAP_FIXED : 0;
     const long result = REAL(SYS_mremap, arg[0], arg[1], arg[2], flags, (long)new.start);
     if (result >= 0) {
         SHM_ASSERT((uint64_t)result == new.start);
-        mark_free(space, old);
-        mark_used(space, new);
+        remove_mapping(space, old);
+        add_mapping(space, set, new);
     }
     return checked(space, result, growth);
 }

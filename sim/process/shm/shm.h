@@ -103,6 +103,7 @@ struct shm {
     uint32_t call;        /* number of the last intercepted system call */
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     struct shm_stalls stalls;
+    struct shm_memory memory_use;
     struct shm_compute compute;
     struct shm_meter meter;
     int32_t memory; /* squall's descriptor of this memory */

@@ -7,6 +7,7 @@
 
 #include "sim/process/shm/shm_base.h"
 #include "sim/process/shm/shm_handoff.h"
+#include "sim/process/shm/shm_memory.h"
 #include "sim/process/shm/shm_meter.h"
 
 #include <signal.h>
@@ -139,6 +140,7 @@ struct shm_process {
     int64_t cpu_ns;
     int64_t cpu_timer_ns; /* earliest expiration of a timer on cpu_ns, or SHM_NEVER */
     int64_t children_cpu_ns;
+    struct shm_process_memory memory;
     struct shm_start start;
     struct shm_limit limit[SHM_LIMITS];
     struct shm_action action[SHM_SIGNAL_MAX + 1]; /* by signal number */

@@ -130,8 +130,15 @@ void compute_pay(void);
 
 /* As mmap(2), with a real descriptor. */
 long memory_map(enum space_part part, const long *arg);
-/* Handles a call that only changes anonymous memory or unmaps. False: it is another call. */
+/* Handles a call that only changes anonymous memory, protects or unmaps. False: it is another call,
+ * or a memory fault is active. */
 bool memory_handle(long number, const long *arg, long *result);
+/* Counts the memory that the loader has committed for a new program. */
+void memory_begin(void);
+/* False: a memory fault leaves no room for a copy of the calling process. */
+bool memory_may_fork(void);
+/* Counts the memory of a new child, which has its thread. */
+void memory_fork(uint32_t child, bool shares_memory);
 
 /* ------------------------------------------------------------------------------------- meter.c */
 

@@ -1,16 +1,104 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The system calls that change the address space. loader/space.h chooses the addresses. These calls
- * take no virtual time, and do not count toward the end of a thread's turn. */
+ * take no virtual time, and do not count toward the end of a thread's turn. Under a memory fault
+ * (shm_memory.h) they are dispatched like other calls, because they can fail or end the caller. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 
 #include <sys/mman.h>
 #include <sys/resource.h>
 
+/* ---------------------------------------------------------------------------- committed memory */
+
+static bool is_limited(void)
+{
+    return shm_memory_is_limited(&shm->memory_use) && own_process()->memory.is_counted;
+}
+
+/* The bytes that the caller may commit before an allocation fails. */
+static uint64_t room_bytes(void)
+{
+    const struct shm_memory *memory = &shm->memory_use;
+    if (memory->fail_bytes == 0 || !own_process()->memory.is_counted) {
+        return UINT64_MAX;
+    }
+    return memory->fail_bytes > memory->committed_bytes
+               ? memory->fail_bytes - memory->committed_bytes
+               : 0;
+}
+
+static void report(const struct shm_memory_event *event)
+{
+    outbox_add(&(struct shm_record){.kind = RECORD_MEMORY, .size = sizeof(*event)}, event);
+}
+
+static void count_failure(uint64_t bytes)
+{
+    struct shm_process *process = own_process();
+    shm->memory_use.allocations++;
+    shm->memory_use.exceeded++;
+    private_self()->is_uncounted = false; /* virtual time must advance in a loop that retries */
+    if (!process->memory.has_failed) {
+        struct shm_memory_event event = {.bytes = bytes, .pid = process->pid};
+        memcpy(event.name, process->name, sizeof(event.name));
+        process->memory.has_failed = true;
+        report(&event);
+    }
+}
+
+/* Call it after the node's committed memory has grown. */
+static void count_allocation(void)
+{
+    struct shm_memory_event event;
+    if (!is_limited()) {
+        return;
+    }
+    shm->memory_use.allocations++;
+    shm->memory_use.exceeded += shm_memory_is_exhausted(&shm->memory_use);
+    while (shm_memory_is_exhausted(&shm->memory_use) && shm_memory_kill(shm, &event)) {
+        report(&event);
+    }
+}
+
+void memory_begin(void)
+{
+    struct shm_process *process = own_process();
+    if (process->pid == SHM_FIRST_PID && process->fatal_signal == 0) {
+        process->memory.is_counted = true;
+    }
+    process->memory.is_borrowing = false;
+    RESIDENT->space.asked_bytes = 0;
+    shm_memory_set(shm, process_self(), RESIDENT->space.committed.bytes);
+    count_allocation();
+}
+
+bool memory_may_fork(void)
+{
+    const uint64_t bytes = RESIDENT->space.committed.bytes;
+    const bool fits = bytes <= room_bytes();
+    if (!fits) {
+        count_failure(bytes);
+    }
+    return fits;
+}
+
+void memory_fork(uint32_t child, bool shares_memory)
+{
+    shm->process[child].memory = (struct shm_process_memory){
+        .is_counted = own_process()->memory.is_counted, .is_borrowing = shares_memory};
+    if (!shares_memory) {
+        shm_memory_set(shm, child, RESIDENT->space.committed.bytes);
+        count_allocation();
+    }
+}
+
+/* -------------------------------------------------------------------------------- system calls */
+
 static struct space *begin_call(void)
 {
     struct space *space = &RESIDENT->space;
+    space->room_bytes = room_bytes();
     space->limit_bytes = own_process()->limit[RLIMIT_AS].soft;
     return space;
 }
@@ -39,7 +127,14 @@ static long end_call(long result)
         !(has_own_data_limit() && has_address_space(space->refused_bytes))) {
         host_checked(-ENOMEM);
     }
-    space->refused_bytes = 0;
+    const uint64_t asked_bytes = space->asked_bytes;
+    space->refused_bytes = space->asked_bytes = 0;
+    shm_memory_set(shm, process_self(), space->committed.bytes);
+    if (asked_bytes > space->room_bytes) {
+        count_failure(asked_bytes);
+    } else if (asked_bytes > 0) {
+        count_allocation();
+    }
     return result;
 }
 
@@ -60,6 +155,11 @@ long memory_map(enum space_part part, const long *arg)
 long sys_munmap(const long *arg)
 {
     return end_call(space_unmap(begin_call(), arg));
+}
+
+long sys_mprotect(const long *arg)
+{
+    return end_call(space_protect(begin_call(), arg));
 }
 
 /* Sets the address to 0 if it is in a private, writable mapping. */
@@ -99,9 +199,13 @@ long sys_brk(const long *arg)
 
 bool memory_handle(long number, const long *arg, long *result)
 {
+    if (is_limited()) {
+        return false;
+    }
     if (number == SYS_mmap && (arg[3] & MAP_ANONYMOUS) != 0) {
         *result = memory_map(SPACE_PROGRAM, arg);
-    } else if (number == SYS_munmap || number == SYS_mremap || number == SYS_brk) {
+    } else if (number == SYS_munmap || number == SYS_mremap || number == SYS_brk ||
+               number == SYS_mprotect) {
         *result = syscall_handlers[number](arg);
     } else {
         return false;

@@ -124,6 +124,7 @@ __attribute__((noinline)) static bool join(char **variables)
     vdso_install(vector);
     auxv_vector = vector;
     task_begin();
+    memory_begin();
     arch_patch_add_program(vector);
     dl_iterate_phdr(report_library, NULL);
     for (size_t at = 0; at < RESIDENT->paths_size; at += strlen(RESIDENT->paths + at) + 1) {

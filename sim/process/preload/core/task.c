@@ -216,6 +216,9 @@ static long create(const struct clone_args *request)
     if (slot == SHM_THREADS || index == SHM_PROCESSES) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "too many threads or processes", EAGAIN);
     }
+    if ((request->flags & CLONE_VM) == 0 && !memory_may_fork()) {
+        return -ENOMEM;
+    }
     const int32_t id = ++shm->last_id;
     if ((request->flags & CLONE_PARENT_SETTID) != 0) {
         *POINTER(int32_t, request->parent_tid) = id;
@@ -241,6 +244,7 @@ static long create(const struct clone_args *request)
     if (!is_thread) {
         shm->process[index].real_pid = (int32_t)real_pid;
         meter_fork(&shm->process[index], before_ns);
+        memory_fork(index, (request->flags & CLONE_VM) != 0);
     }
     if (!is_thread && (request->flags & CLONE_VFORK) != 0) {
         await_release(&shm->process[index], id);
@@ -333,6 +337,7 @@ void task_end(int event, int status)
         }
     }
     futex_exit(thread_self());
+    shm_memory_release(shm, index);
     fd_exit(index);
     file_task_ops.exit(index);
     REAL(SYS_close_range, 0, UINT32_MAX);

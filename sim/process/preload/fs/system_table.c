@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The table of system files, and their contents in the formats of proc(5). They describe the same
- * machine as the system calls do (sysinfo.c). Memory use is not simulated, so it has fixed values.
- */
+ * machine as the system calls do (sysinfo.c). Of the memory figures, only the committed memory
+ * changes. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/sysinfo.h"
@@ -204,6 +204,13 @@ static void write_meminfo(struct system_text *text)
         "Slab:                  0 kB\nSReclaimable:          0 kB\nHugePages_Total:       0\n"
         "HugePages_Free:        0\nHugepagesize:       2048 kB\n",
         total, total / 2, total / 2, total / 2);
+    char digits[24];
+    const size_t start = text->size;
+    const char *end = append_decimal(digits, shm->memory_use.committed_bytes >> 10);
+    put(text, "Committed_AS:");
+    pad(text, start + 28 - (size_t)(end - digits)); /* the file's size is part of the digest */
+    put(text, digits);
+    put(text, " kB\n");
 }
 
 /* The threads of a process, or of all if it is SHM_PROCESSES. */
