@@ -29,7 +29,7 @@ def wait(waiting: Any) -> None:
 
 
 def connect() -> Any:
-    opened = psycopg2.connect(OPTIONS)
+    opened = psycopg2.connect(OPTIONS, keepalives_idle=os.environ.get("KEEPALIVES_IDLE_S"))
     opened.autocommit = True
     return opened
 
