@@ -31,6 +31,7 @@ struct flow {
     uint16_t source_port;
     uint16_t destination_port;
     uint16_t packet_bytes; /* of the largest IP packet of the message */
+    uint16_t mtu; /* TCP: the largest IP packet that the connection uses, after TCP_MAXSEG */
 };
 
 /* The largest IP packet of a message. `size` includes the headers. */
@@ -56,7 +57,8 @@ static inline struct flow flow_reply(const struct flow *flow)
                          .is_from_server = !flow->is_from_server,
                          .source_port = flow->destination_port,
                          .destination_port = flow->source_port,
-                         .packet_bytes = FLOW_TCP_HEADER_BYTES};
+                         .packet_bytes = FLOW_TCP_HEADER_BYTES,
+                         .mtu = flow->mtu};
 }
 
 /* True if two headers on the same link belong to one connection. */

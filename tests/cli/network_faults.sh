@@ -65,7 +65,8 @@ counts 0 'claim("fault").gap == "kept-alive"'
 scenario idle_never "$idle, duration: forever"
 counts 3 'claim("fault").gap == "nothing-changed"'
 
-passes black_hole 'loss, loss: 100%, minSize: 1400B, duration: 1s'
+passes black_hole 'loss, loss: 100%, minSize: 1400B, direction: both, duration: 1s'
+passes black_hole_ipv6 'loss, loss: 100%, minSize: 1400B, ports: 7000, duration: 1s'
 scenario idle_never 'loss, loss: 100%, minSize: 1400B, duration: forever'
 counts 3 'claim("fault").gap == "nothing-exposed"'
 
@@ -101,6 +102,7 @@ done
 refused reversed-range 'partition, duration: 1s, ports: 90-80'
 refused wrong-length 'partition, duration: 1s, ports: []'
 refused ineffective-fault "$idle, duration: 5s"
+refused unsupported-by-model "$idle, duration: 6s, clients: true"
 refused inapplicable-key "$idle, duration: 6s, direction: to"
 refused inapplicable-key 'partition, duration: 1s, minSize: 1400B'
 

@@ -9,13 +9,14 @@ import sys
 import time
 
 HIT, SPARED = 7000, 7001
-N1 = '10.0.0.1'
+N1, N1_IPV6 = '10.0.0.1', 'fd00::a00:1'
 
 
 def serve():
     """The message "count" returns the number of connections that were reset. "later" is echoed after 6 s."""
-    listeners = [socket.create_server(('', port), backlog=200) for port in (HIT, SPARED)]
-    datagrams = [socket.socket(type=socket.SOCK_DGRAM) for _ in listeners]
+    listeners = [socket.create_server(('', port), family=socket.AF_INET6, dualstack_ipv6=True, backlog=200)
+                 for port in (HIT, SPARED)]
+    datagrams = [socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in listeners]
     for own, port in zip(datagrams, (HIT, SPARED)):
         own.bind(('', port))
     streams, resets = [], 0
@@ -43,10 +44,12 @@ def sleep_until(second):
 
 
 def tcp(port, source=0, **options):
-    own = socket.create_connection((N1, port), source_address=('', source))
+    own = socket.socket()
+    own.bind(('', source))
     own.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 'TCP_KEEPIDLE' in options)
     for name, value in options.items():
         own.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
+    own.connect((N1, port))
     return own
 
 
@@ -187,11 +190,21 @@ def black_hole():
     sleep_until(1.1)
     assert not echoes(large, 1348) and not echoes(large, 1) and echoes(small, 1347) and echoes(tcp(HIT))
     assert not echoes(datagrams, 1372) and not echoes(datagrams, 9000) and echoes(datagrams, 1371)
+    assert echoes(tcp(HIT, TCP_MAXSEG=1359), 9000) and not echoes(tcp(HIT, TCP_MAXSEG=1360), 9000)
     parts.sendmsg([b'x' * 700] * 2)
     sleep_until(1.9)
     assert len(b''.join(received(parts))) < 1400 and not received(large)
     sleep_until(4)
     assert len(b''.join(received(large))) == 1349 and not received(datagrams)
+
+
+def black_hole_ipv6():
+    """The headers have 20 bytes more."""
+    stream, datagrams = socket.socket(socket.AF_INET6), socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    for own, size in ((stream, 1327), (datagrams, 1351)):
+        own.connect((N1_IPV6, HIT))
+        sleep_until(1.1)
+        assert echoes(own, size) and not echoes(own, size + 1)
 
 
 if socket.gethostname() == 'n1':

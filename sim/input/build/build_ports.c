@@ -4,6 +4,7 @@
  * `idle-drop`. */
 #include "sim/input/build/build.h"
 
+#include "sim/spec/client_group.h"
 #include "sim/spec/fault_ports.h"
 
 #define PORT_RANGES_MAX 64
@@ -78,6 +79,12 @@ static void check_idle_drop(struct build *build, struct view view, const struct 
         build_report(build, view, "idleTimeout", diag_useless, MISTAKE_INEFFECTIVE_FAULT,
                      "the fault ends before a connection can be idle for 'idleTimeout': write a "
                      "longer 'duration', or 'duration: forever'");
+    }
+    const struct node_set clients = spec_client_nodes(build->spec);
+    if (fault->targets_clients && node_set_is_empty(&clients)) {
+        build_report(build, view, "clients", diag_useless, MISTAKE_UNSUPPORTED_BY_MODEL,
+                     "the action 'idle-drop' does not affect built-in clients: remove 'clients', "
+                     "or run a real client with 'protocol: client'");
     }
 }
 

@@ -18,11 +18,10 @@
 #include <poll.h>
 #include <stdio.h>
 
-#define CLIENT_PORT      40000
-#define PORT_BITS        16
-#define IPV6_EXTRA_BYTES 20 /* of its header, compared with IPv4 */
-#define LOCAL_MAX        4  /* messages to this node that wait at a time */
-#define KEPT_PORTS       32 /* ports in TIME_WAIT that outlive the process */
+#define CLIENT_PORT 40000
+#define PORT_BITS   16
+#define LOCAL_MAX   4  /* messages to this node that wait at a time */
+#define KEPT_PORTS  32 /* ports in TIME_WAIT that outlive the process */
 
 enum message_kind {
     MESSAGE_OPEN, /* word and to: see request_message */
@@ -78,16 +77,6 @@ struct stream *tcp_stream(struct process *process, uint32_t socket)
     return &streams->stream[socket];
 }
 
-static struct flow flow_of(const struct shm_socket *socket)
-{
-    const bool is_ipv6 = socket->inet.peer.address.family == AF_INET6;
-    return (struct flow){.protocol = FLOW_TCP,
-                         .is_from_server = socket->tcp.is_accepted,
-                         .source_port = socket->inet.own.port,
-                         .destination_port = socket->inet.peer.port,
-                         .packet_bytes = FLOW_TCP_HEADER_BYTES + (is_ipv6 ? IPV6_EXTRA_BYTES : 0)};
-}
-
 /* An id holds the socket index, and differs from those of earlier sockets at that index. */
 static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
 {
@@ -96,7 +85,7 @@ static struct stream *start_stream(struct process *process, uint32_t socket, sq_
     SHM_ASSERT(stream->kind == STREAM_NONE);
     *stream = (struct stream){.kind = STREAM_NODE,
                               .peer = peer,
-                              .flow = flow_of(socket_at(process, socket)),
+                              .flow = tcp_flow_of(socket_at(process, socket)),
                               .address =
                                   shm_address_is_loopback(address) ? 0 : shm_address_route(address),
                               .id = (uint64_t)process->env->incarnation << 48 |
@@ -128,7 +117,7 @@ static struct kernel_peer peer_of(const struct stream *route, enum message_kind 
                         : kind == MESSAGE_PROBE || kind == MESSAGE_ALIVE ? FLOW_PROBE
                                                                          : FLOW_DATA;
     if (kind == MESSAGE_DATA) {
-        peer.flow.packet_bytes = flow_packet_bytes(route->flow.packet_bytes + route->write_bytes);
+        peer.flow.packet_bytes = tcp_flow_packet_bytes(&route->flow, route->write_bytes);
     }
     return peer;
 }
@@ -411,6 +400,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
     struct stream *stream = start_stream(process, socket, from);
     stream->peer_id = message->from;
     stream->received = 1;
+    tcp_flow_negotiate(process, stream);
     open_route(process, stream);
     send_kind(process, stream, MESSAGE_OPENED);
     tcp_timer_run(process, socket);
@@ -434,6 +424,7 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
     stream->received++;
     if (message->kind == MESSAGE_OPENED) {
         stream->peer_id = message->from;
+        tcp_flow_negotiate(process, stream);
         own->state = SOCKET_OPEN;
         shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
         tcp_timer_run(process, socket);

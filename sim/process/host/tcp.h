@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c. */
+ * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c and
+ * tcp_flow.c. */
 #ifndef SQUALL_PROCESS_TCP_H
 #define SQUALL_PROCESS_TCP_H
 
@@ -50,6 +51,13 @@ void tcp_reset_client(struct process *process, uint32_t socket);
 /* The simulated client stops or resumes reading. While it does not read, it still receives the data
  * that the window allows. It may resume only while the program is idle. */
 void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
+
+/* The header of the socket's segments without payload (tcp_flow.c). */
+struct flow tcp_flow_of(const struct shm_socket *socket);
+/* Applies the maximum segment size of the handshake message that is being received. */
+void tcp_flow_negotiate(struct process *process, struct stream *stream);
+/* The largest IP packet of a write. */
+uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t write_bytes);
 
 /* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
 bool tcp_timer_run(struct process *process, uint32_t socket);
