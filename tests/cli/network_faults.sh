@@ -46,6 +46,7 @@ done
 # Over datagrams, a connection survives only if the end of the delay reorders nothing.
 link='transport: datagram' passes one_port "delay, delay: 3s, $ports"
 limit=12s passes spared_timers 'partition, ports: 7000, duration: forever'
+passes late_probe "delay, delay: 900ms, $ports"
 passes duplicated "duplicate, duplicate: 100%, $ports"
 passes reordered 'delay, delay: {latency: 100ms, reorder: {reorder: 100%, gap: 2}}, duration: 1s'
 scenario idle_never 'partition, ports: 80, duration: forever'
@@ -71,7 +72,7 @@ scenario idle_never 'loss, loss: 100%, minSize: 1400B, duration: forever'
 counts 3 'claim("fault").gap == "nothing-exposed"'
 
 # The link key `duplicate` applies to UDP, so it is valid with `transport: tcp`.
-link='duplicate: 100%' scenario idle_never 'delay, delay: 1ms, duration: 1s'
+link='duplicate: 100%' passes duplicated_by_link 'delay, delay: 1ms, duration: 1s'
 expect 0 '!@no-effect' -- squall check faults.yaml
 expect 0 '@no-effect' -- squall check faults.yaml --set 'network.clients.duplicate=50%'
 

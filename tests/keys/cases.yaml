@@ -314,6 +314,11 @@ contexts:
   - {keys: "faults[].corrupt*", switch: {"faults[].action": corrupt, "faults[].corrupt": {corrupt: 30%}}}
   - {keys: "faults[].duplicate*", switch: {"faults[].action": duplicate, "faults[].duplicate": {duplicate: 30%}}}
   - {keys: "faults[].bandwidth*", switch: {"faults[].action": bandwidth, "faults[].bandwidth": {rate: 1mbit}}}
+  - keys: "faults[].minSize"
+    switch: {"faults[].kind": NetworkChaos, "faults[].mode": all, "faults[].action": loss, "faults[].loss": 70%}
+    values: [1500B]
+  - keys: "faults[].ports"
+    switch: {"faults[].kind": NetworkChaos, "faults[].action": partition}
   - {keys: "faults[].delay", values: [3ms]}
   - {keys: "faults[].{loss,corrupt,duplicate,delay.reorder}", values: [70%]}
   - {keys: "faults[].bandwidth", values: [100KB/s]}
@@ -791,6 +796,9 @@ exceptions:
   - keys: "faults[].kind client.target *.roundTrip disk.default.fsync.points[].at"
     kinds: anywhere
     reason: They cannot be changed alone at this path. squall refuses every other value.
+  - keys: "faults[].{ports,idleTimeout}"
+    kinds: anywhere
+    reason: They need programs with sockets, which tests/cli/network_faults.sh has.
   - keys: "faults[].{sites,calls}"
     kinds: programs
     reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.

@@ -19,6 +19,7 @@ def serve():
     datagrams = [socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in listeners]
     for own, port in zip(datagrams, (HIT, SPARED)):
         own.bind(('', port))
+    listeners[1].setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1000)
     streams, resets = [], 0
     while True:
         for own in select.select(listeners + datagrams + streams, [], [])[0]:
@@ -111,6 +112,20 @@ def spared_timers():
     assert echoes(spared) and not readable([spared], 5) and echoes(spared)
 
 
+def late_probe():
+    """A connection opens while a delayed keepalive probe of another one is in flight."""
+    hit = tcp(HIT, TCP_KEEPIDLE=1)
+    sleep_until(1.6)
+    spared = tcp(SPARED)
+    assert echoes(spared) and not readable([hit, spared], 1) and echoes(spared)
+
+
+def duplicated_by_link():
+    stream, datagrams = tcp(HIT), udp(HIT)
+    datagrams.send(b'x')
+    assert echoes(stream) and len(received(datagrams)) == 4
+
+
 def duplicated():
     sockets = [udp(HIT), udp(SPARED)]
     sleep_until(1.1)
@@ -191,6 +206,7 @@ def black_hole():
     assert not echoes(large, 1348) and not echoes(large, 1) and echoes(small, 1347) and echoes(tcp(HIT))
     assert not echoes(datagrams, 1372) and not echoes(datagrams, 9000) and echoes(datagrams, 1371)
     assert echoes(tcp(HIT, TCP_MAXSEG=1359), 9000) and not echoes(tcp(HIT, TCP_MAXSEG=1360), 9000)
+    assert echoes(tcp(SPARED), 9000)  # its listener has set TCP_MAXSEG
     parts.sendmsg([b'x' * 700] * 2)
     sleep_until(1.9)
     assert len(b''.join(received(parts))) < 1400 and not received(large)
