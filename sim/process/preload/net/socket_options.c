@@ -149,7 +149,7 @@ static long check_option(const struct shm_socket *socket, int level, int name)
     if (socket->family == AF_INET6 && level == SOL_IPV6) {
         return flag_check(FLAGS_IPV6_OPTION, name);
     }
-    if (level != SOL_IP && (level != SOL_TCP || shm_is_udp(socket))) {
+    if (level != SOL_IP && (level != SOL_TCP || !shm_is_tcp(socket))) {
         return socket->family == AF_INET && shm->call == SYS_getsockopt ? -EOPNOTSUPP
                                                                         : -ENOPROTOOPT;
     }
