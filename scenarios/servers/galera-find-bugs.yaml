@@ -3,11 +3,16 @@ extends: galera.yaml
 name: galera-find-bugs
 summary: MariaDB with Galera under the generic fault mix
 description: >
-  Which bugs does MariaDB with Galera have? Each seed draws faults, operator actions and options from the fault
-  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  Which bugs does MariaDB with Galera have? Each seed draws faults, operator actions and options from
+  the fault model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 20s}
+system:
+  groups:
+    db:
+      options:
+        compare: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'SELECT * FROM app.kv ORDER BY k'
 faultMix: true
 faults: []
 load:
@@ -16,6 +21,8 @@ checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.agrees}
+knownDefects:
+  - {signature: process.runs *, after: galera.damaged-file, library: mariadbd ..10.11, reason: see galera-unsynced-snapshot}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

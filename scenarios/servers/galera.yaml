@@ -72,13 +72,14 @@ system:
               start=$($server --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: /--wsrep-start-position=/p')
             fi
             exec $server $start
-        ready: {log: Synchronized with group}
+        # A node does not sync the data that it has copied. See galera-unsynced-snapshot.
+        ready: {log: Synchronized with group, command: sync}
         probes:
           galera.state-snapshot: "Running: 'wsrep_sst_rsync --role 'joiner'"
           galera.incremental-transfer: Receiving IST
+          galera.damaged-file: Could not find a valid tablespace file
           galera.non-primary: Received NON-PRIMARY
         forbiddenLog: {galera.inconsistent: Inconsistency detected}
-        compare: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'SELECT * FROM app.kv ORDER BY k'
       faultModel:  # what `faultMix: true` may do
         timeout: 1s
         options: {environment.wsrep_slave_threads: [1, 4]}

@@ -8,6 +8,11 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 30s}
+system:
+  groups:
+    db:
+      options:
+        compare: /usr/bin/python3 /tmp/admin.py dump
 faultMix: true
 faults: []
 load:

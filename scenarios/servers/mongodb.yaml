@@ -40,7 +40,6 @@ system:
         commands:
           step-down: /usr/bin/python3 /tmp/admin.py step-down
           checkpoint: /usr/bin/python3 /tmp/admin.py checkpoint
-        compare: /usr/bin/python3 /tmp/admin.py dump
       faultModel:  # what `faultMix: true` may do
         timeout: 2s
         options: {environment.OPTIONS: [--syncdelay=60, --syncdelay=1]}  # seconds between checkpoints
