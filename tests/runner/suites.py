@@ -15,7 +15,7 @@ TIMES = ROOT / 'tests/runner/times.txt'
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
 # Heavy servers, and long scenarios whose features shorter ones have too. The item soak/GROUP/NAME runs each.
 TOO_LONG = {
-    'servers/galera', 'servers/galera-crash', 'servers/galera-find-bugs',
+    'servers/galera', 'servers/galera-crash', 'servers/galera-unsynced-snapshot', 'servers/galera-find-bugs',
     'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
     'servers/rabbitmq', 'servers/rabbitmq-transient-messages', 'servers/rabbitmq-first-boot-power-loss',
     'servers/rabbitmq-find-bugs', 'servers/consul-find-bugs', 'servers/consul-corrupt-raft-log',
