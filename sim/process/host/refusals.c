@@ -36,7 +36,13 @@ static sq_node find_node(const struct sq_env *env, const char *target)
 {
     char host[SHM_NAME];
     struct in_addr address;
-    (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target, ":"), target);
+    struct in6_addr ipv6;
+    const bool is_ipv6 = target[0] == '[';
+    (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target + is_ipv6, is_ipv6 ? "]" : ":"),
+                   target + is_ipv6);
+    if (is_ipv6 && inet_pton(AF_INET6, host, &ipv6) == 1) {
+        shm_address_text(shm_address_ipv4_of(shm_address_from_in6(&ipv6)), host);
+    }
     const bool is_numeric = inet_pton(AF_INET, host, &address) == 1;
     for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
         if (is_numeric ? ntohl(address.s_addr) == shm_address_to_ipv4(shm_node_address(node))

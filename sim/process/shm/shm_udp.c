@@ -127,6 +127,19 @@ static bool receive(struct shm *shm, struct shm_socket *socket, const struct shm
 
 /* -------------------------------------------------------------------------------------- groups */
 
+const struct shm_address shm_udp_all_hosts[SHM_ALL_HOSTS] = {
+    {AF_INET, {224, 0, 0, 1}}, {AF_INET6, {0xff, 2, [15] = 1}}, {AF_INET6, {0xff, 1, [15] = 1}}};
+
+bool shm_udp_is_all_hosts(struct shm_address group)
+{
+    for (size_t i = 0; i < SHM_ALL_HOSTS; i++) {
+        if (shm_address_equals(group, shm_udp_all_hosts[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_membership wanted)
 {
     const struct shm_udp *udp = &socket->udp;
@@ -159,24 +172,15 @@ static bool takes_multicast(const struct shm_socket *socket, const struct arriva
                : socket->options.value[takes_all] != 0;
 }
 
-/* An interface accepts a multicast if any socket has joined the group on it. It is always a member
- * of 224.0.0.1, ff01::1 and ff02::1. */
+/* An interface accepts a multicast if any socket has joined the group on it. */
 static bool has_member(const struct shm *shm, const struct arrival *arrival)
 {
-    static const struct shm_address all_hosts[] = {{AF_INET, {224, 0, 0, 1}},
-                                                   {AF_INET6, {0xff, 1, [15] = 1}},
-                                                   {AF_INET6, {0xff, 2, [15] = 1}}};
     for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
         if (is_member(&shm->net.socket[i], arrival, arrival->source.address)) {
             return true;
         }
     }
-    for (size_t i = 0; i < sizeof(all_hosts) / sizeof(all_hosts[0]); i++) {
-        if (shm_address_equals(arrival->destination.address, all_hosts[i])) {
-            return true;
-        }
-    }
-    return false;
+    return shm_udp_is_all_hosts(arrival->destination.address);
 }
 
 static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,

@@ -66,6 +66,10 @@ struct shm_endpoint shm_udp_destination(const struct shm_udp_entry *entry);
 
 /* The bytes of SO_RCVBUF that an entry with this payload uses. */
 uint32_t shm_udp_charge(uint32_t size);
+/* The groups of which every interface is a member: 224.0.0.1, ff02::1 and ff01::1. */
+#define SHM_ALL_HOSTS 3
+extern const struct shm_address shm_udp_all_hosts[SHM_ALL_HOSTS];
+bool shm_udp_is_all_hosts(struct shm_address group);
 /* The index of the first membership in socket->udp.group that has the same group and interface,
  * and an overlapping source. It is group_count if there is none. */
 uint32_t shm_udp_find_group(const struct shm_socket *socket, struct shm_membership wanted);

@@ -162,7 +162,8 @@ long file_find_socket(const char *text, uint64_t *inode)
                                             : -ECONNREFUSED;
 }
 
-/* A read-only mount gets no file for a socket, but its directory must exist. */
+/* A read-only mount gets no file for a socket, but its directory must exist. A path that ends with
+ * a slash names that directory. */
 static long check_directory(const char *text)
 {
     char directory[SHM_UNIX_NAME + sizeof("/.")];
@@ -175,7 +176,7 @@ static long check_directory(const char *text)
     error = error != 0
                 ? error
                 : path_call(&path, MOUNT_STAT, &(struct fs_call){.op = FS_STAT, .data = &status});
-    return error != 0 ? error : -EXDEV;
+    return error != 0 ? error : slash != NULL && slash[1] == '\0' ? -EEXIST : -EXDEV;
 }
 
 long file_make_socket(const char *text, uint64_t *inode)

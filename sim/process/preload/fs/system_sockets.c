@@ -5,6 +5,7 @@
 #include "sim/process/preload/fs/system_sockets.h"
 
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/shm/shm_udp.h"
 
 #include <linux/net.h>
 #include <netinet/tcp.h>
@@ -154,6 +155,89 @@ void system_write_raw(struct system_text *text)
 void system_write_raw6(struct system_text *text)
 {
     put_inet_header(text, AF_INET6, IPPROTO_RAW);
+}
+
+/* ---------------------------------------------------------------------------- multicast groups */
+
+/* The number of sockets below `end` that have joined a group for any source. */
+static uint32_t count_members(struct shm_membership group, uint32_t end)
+{
+    uint32_t count = 0;
+    group.source = (struct shm_address){.family = AF_UNSPEC};
+    for (uint32_t i = 1; i < end; i++) {
+        const struct shm_socket *socket = &shm->net.socket[i];
+        count += socket->state != SOCKET_FREE && shm_is_udp(socket) &&
+                 shm_udp_find_group(socket, group) < socket->udp.group_count;
+    }
+    return count;
+}
+
+static void put_group(struct system_text *text, struct shm_membership entry)
+{
+    const uint32_t users =
+        count_members(entry, shm->net.socket_end + 1) + shm_udp_is_all_hosts(entry.group);
+    uint32_t word = 0;
+    if (entry.group.family == AF_INET) {
+        memcpy(&word, entry.group.bytes, sizeof(word));
+        put_hex(text, "\t\t\t\t", word, 8);
+        put_decimal(text, users, 6);
+        put(text, " 0:00000000\t\t0\n");
+        return;
+    }
+    put(text,
+        entry.interface == INTERFACE_LOOPBACK ? "1    lo              " : "2    eth0            ");
+    for (size_t i = 0; i < 2 * sizeof(entry.group.bytes); i++) {
+        system_append(
+            text, &"0123456789abcdef"[entry.group.bytes[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15], 1);
+    }
+    put_decimal(text, users, 6);
+    put(text, " 00000004 0\n");
+}
+
+/* Lists each group once, at its first membership. Without `text`, it only counts the groups. */
+static uint32_t put_groups(struct system_text *text, uint32_t family, enum shm_interface interface)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < SHM_ALL_HOSTS; i++) {
+        count += shm_udp_all_hosts[i].family == family;
+        if (shm_udp_all_hosts[i].family == family && text != NULL) {
+            put_group(text, (struct shm_membership){.group = shm_udp_all_hosts[i],
+                                                    .interface = interface});
+        }
+    }
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        const struct shm_socket *socket = &shm->net.socket[i];
+        const bool is_udp = socket->state != SOCKET_FREE && shm_is_udp(socket);
+        for (uint32_t j = 0; is_udp && j < socket->udp.group_count; j++) {
+            const struct shm_membership entry = {.group = socket->udp.group[j].group,
+                                                 .interface = interface};
+            const bool is_listed =
+                entry.group.family == family && !shm_udp_is_all_hosts(entry.group) &&
+                shm_udp_find_group(socket, entry) == j && count_members(entry, i) == 0;
+            count += is_listed;
+            if (is_listed && text != NULL) {
+                put_group(text, entry);
+            }
+        }
+    }
+    return count;
+}
+
+void system_write_igmp(struct system_text *text)
+{
+    put(text, "Idx\tDevice    : Count Querier\tGroup    Users Timer\tReporter\n");
+    for (enum shm_interface i = INTERFACE_LOOPBACK; i <= INTERFACE_ETHERNET; i++) {
+        put(text, i == INTERFACE_LOOPBACK ? "1\tlo        :" : "2\teth0      :");
+        put_decimal(text, put_groups(NULL, AF_INET, i), 6);
+        put(text, "      V3\n");
+        put_groups(text, AF_INET, i);
+    }
+}
+
+void system_write_igmp6(struct system_text *text)
+{
+    put_groups(text, AF_INET6, INTERFACE_LOOPBACK);
+    put_groups(text, AF_INET6, INTERFACE_ETHERNET);
 }
 
 /* -------------------------------------------------------------------------------- Unix sockets */

@@ -11,6 +11,9 @@ void system_write_tcp6(struct system_text *text);
 void system_write_udp(struct system_text *text);
 void system_write_udp6(struct system_text *text);
 void system_write_unix(struct system_text *text);
+/* The multicast groups of each interface. */
+void system_write_igmp(struct system_text *text);
+void system_write_igmp6(struct system_text *text);
 /* These tables are empty, because squall refuses raw sockets. */
 void system_write_raw(struct system_text *text);
 void system_write_raw6(struct system_text *text);

@@ -485,6 +485,7 @@ static void write_maps(struct system_text *text)
     }
 #define NETWORK(path)                                                                              \
     TEXT(path "/dev", interfaces), WRITTEN(path "/if_inet6", write_ipv6_addresses),                \
+        WRITTEN(path "/igmp", system_write_igmp), WRITTEN(path "/igmp6", system_write_igmp6),      \
         TEXT(path "/ipv6_route", ipv6_routes), WRITTEN(path "/raw", system_write_raw),             \
         WRITTEN(path "/raw6", system_write_raw6), WRITTEN(path "/tcp", system_write_tcp),          \
         WRITTEN(path "/tcp6", system_write_tcp6), WRITTEN(path "/udp", system_write_udp),          \
