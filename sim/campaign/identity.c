@@ -34,6 +34,7 @@
 #include "sim/base/map.h"
 #include "sim/base/text.h"
 #include "sim/core/engine.h"
+#include "sim/input/shell_scripts.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/catalog.h"
@@ -234,7 +235,8 @@ static uint64_t code_of_groups(const struct run_spec *spec, struct codes *codes)
         code = hash_mix(code, code_of(codes, group->model));
         code = more == 0 ? code : hash_mix(code, more);
     }
-    return code;
+    const uint32_t scripts = asked_is_estimate(spec) ? 0 : shell_scripts_count(spec);
+    return scripts == 0 ? code : hash_mix(code, scripts);
 }
 
 static void codes_init(struct codes *codes)

@@ -3,6 +3,8 @@
  * It recurses over a parse tree, whose depth YAML_DEPTH_MAX limits. */
 #include "sim/input/base_paths.h"
 
+#include "sim/input/shell_scripts.h"
+
 #include <string.h>
 #include <unistd.h>
 
@@ -11,8 +13,8 @@ static bool exists_in(const char *directory, const char *path, struct arena *are
     return access(path[0] == '/' ? path : arena_printf(arena, "%s/%s", directory, path), F_OK) == 0;
 }
 
-const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,
-                                          const char *directory, struct arena *arena)
+static const struct yaml_node *rebase(const struct yaml_node *tree, const char *own,
+                                      const char *directory, struct arena *arena)
 {
     if (tree->kind == YAML_SCALAR) {
         if ((strncmp(tree->text, "./", 2) != 0 && strncmp(tree->text, "../", 3) != 0) ||
@@ -24,11 +26,17 @@ const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const ch
         return exists_in(own, path, arena) ? yaml_scalar_new(arena, tree->place, path) : tree;
     }
     for (uint32_t i = 0; i < tree->count; i++) {
-        const struct yaml_node *item = base_paths_rebase(tree->items[i], own, directory, arena);
+        const struct yaml_node *item = rebase(tree->items[i], own, directory, arena);
         if (item != tree->items[i]) {
             tree = tree->kind == YAML_MAPPING ? yaml_with(arena, tree, tree->keys[i], item)
                                               : yaml_with_item(arena, tree, i, item);
         }
     }
     return tree;
+}
+
+const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,
+                                          const char *directory, struct arena *arena)
+{
+    return shell_scripts_rebase(rebase(tree, own, directory, arena), own, directory, arena);
 }

@@ -6,6 +6,7 @@
 
 #include "sim/input/language.h"
 #include "sim/input/option.h"
+#include "sim/input/shell_scripts.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
@@ -297,7 +298,7 @@ static void read_command(struct build *build, struct view view, struct spec_chec
 {
     struct spec_command *command = arena_alloc(build->arena, sizeof(*command));
     *command = (struct spec_command){
-        .text = view_text(view, "command"),
+        .text = shell_scripts_resolve(view_text(view, "command"), build->folder, build->arena),
         .nodes = read_command_nodes(build, view),
         .at_ns = view_number(view, "at", INT64_MAX),
         .after = view_text(view, "after"),

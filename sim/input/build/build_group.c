@@ -14,6 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/input/mix.h"
 #include "sim/input/option.h"
+#include "sim/input/shell_scripts.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program_cost.h"
 
@@ -162,9 +163,12 @@ static void read_options(struct build *build, struct view view, struct spec_grou
     const struct yaml_node *program_path =
         is_program(build, model) ? view_node(view_at(build->root, "system"), "programPath") : NULL;
     struct sq_value *values = arena_alloc_array(build->arena, model->option_count, sizeof(*values));
+    const struct yaml_node *options = view_node(view, "options");
+    if (options != NULL && is_program(build, model)) {
+        options = shell_scripts_resolve_options(options, build->folder, build->arena);
+    }
     for (uint32_t index = 0; index < model->option_count; index++) {
-        const struct yaml_node *node =
-            yaml_find(view_node(view, "options"), model->options[index].name);
+        const struct yaml_node *node = yaml_find(options, model->options[index].name);
         if (node == NULL) {
             continue; /* missing: reported when the options were completed */
         }

@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The scanner knows the shell's words, quotes, comments and operators. It leaves alone what it does
+ * not understand, such as a here-document and the commands inside a quoted string. */
+#include "sim/input/shell_scripts.h"
+
+#include "sim/base/base.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/program.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define FALLBACK  " || printf %s '/"
+#define OPERATORS ";&|()<>`\n"
+
+struct rewriting {
+    const char *directory;      /* of the scenario */
+    const char *base_directory; /* leads from there to the base; NULL: scripts are resolved */
+    struct arena *arena;
+};
+
+enum position {
+    AT_PROGRAM,
+    AT_SCRIPT, /* after an interpreter and its flags */
+    AT_ARGUMENT,
+};
+
+/* ------------------------------------------------------------------------------------- paths */
+
+static bool find_file(const char *directory, const char *path, char found[PATH_MAX])
+{
+    char joined[PATH_MAX];
+    struct stat status;
+    return snprintf(joined, sizeof(joined), "%s/%s", path[0] == '/' ? "" : directory, path) <
+               PATH_MAX &&
+           realpath(joined, found) != NULL && stat(found, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+static const char *quoted(const char *text, struct arena *arena)
+{
+    const char *result = "'";
+    for (const char *quote = strchr(text, '\''); quote != NULL; quote = strchr(text, '\'')) {
+        result = arena_printf(arena, "%s%.*s'\\''", result, (int)(quote - text), text);
+        text = quote + 1;
+    }
+    return arena_printf(arena, "%s%s'", result, text);
+}
+
+/* The path as the node sees it, or NULL if it is not relative to a scenario. A path of a base
+ * scenario has the form DIRECTORY/./PATH. */
+static const char *path_on_node(const char *path)
+{
+    const bool is_relative = strncmp(path, "./", 2) == 0 || strncmp(path, "../", 3) == 0;
+    const char *own = is_relative ? path : NULL;
+    for (const char *at = strstr(path, "/./"); at != NULL && (is_relative || path[0] == '/');
+         at = strstr(at + 1, "/./")) {
+        own = at + 1;
+    }
+    return own;
+}
+
+/* Returns the replacement of a word that names an existing file, or NULL. */
+static const char *replace_word(const struct rewriting *how, const char *word)
+{
+    struct arena *arena = how->arena;
+    const size_t length = strlen(word);
+    const bool is_quoted =
+        length > 2 && strchr("'\"", word[0]) != NULL && word[length - 1] == word[0];
+    const char *path = is_quoted ? arena_strndup(arena, word + 1, length - 2) : word;
+    const char *own = path_on_node(path);
+    char found[PATH_MAX];
+    if (own == NULL || strpbrk(path, "'\"\\$`") != NULL) {
+        return NULL;
+    }
+    const bool is_beside = find_file(how->directory, path, found);
+    if (how->base_directory != NULL) {
+        const char *moved = arena_printf(
+            arena, "%s%s/%s", how->base_directory[0] == '/' ? "" : "./", how->base_directory, path);
+        return !is_beside && find_file(how->directory, moved, found) ? quoted(moved, arena) : NULL;
+    }
+    own = quoted(own, arena);
+    return is_beside ? arena_printf(arena, "\"$(test -e %s && printf %%s %s%s%s)\"", own, own,
+                                    FALLBACK, quoted(found + 1, arena) + 1)
+                     : NULL;
+}
+
+/* ------------------------------------------------------------------------------------ syntax */
+
+static size_t word_length(const char *word)
+{
+    size_t at = 0;
+    char quote = '\0';
+    for (; word[at] != '\0' && (quote != '\0' || strchr(" \t" OPERATORS, word[at]) == NULL); at++) {
+        if (word[at] == '\\' && quote != '\'' && word[at + 1] != '\0') {
+            at++;
+        } else if (word[at] == quote) {
+            quote = '\0';
+        } else if (quote == '\0' && (word[at] == '\'' || word[at] == '"')) {
+            quote = word[at];
+        }
+    }
+    return at;
+}
+
+/* Is the program in the list? Its directory and its version, as in python3.11, do not count. */
+static bool is_one_of(const char *word, const char *list, struct arena *arena)
+{
+    const char *name = strrchr(word, '/') != NULL ? strrchr(word, '/') + 1 : word;
+    const int length = 1 + (int)strcspn(name[0] != '\0' ? name + 1 : name, "0123456789");
+    return strstr(list, arena_printf(arena, " %.*s ", length, name)) != NULL;
+}
+
+static enum position position_after(enum position position, const char *word, struct arena *arena)
+{
+    static const char prefixes[] =
+        " ! { if then elif else while until do exec env nohup time timeout ";
+    static const char interpreters[] = " . source sh bash dash python perl ruby node php lua java ";
+    if (position == AT_ARGUMENT || word[0] == '-' || strcmp(word, "\\\n") == 0) {
+        return position;
+    }
+    if (position == AT_SCRIPT) {
+        return AT_ARGUMENT;
+    }
+    const bool is_assignment = word[strcspn(word, "=/")] == '=';
+    const bool is_duration =
+        word[0] >= '0' && word[0] <= '9' && strlen(word + strspn(word, "0123456789.")) <= 1;
+    if (is_assignment || is_duration || is_one_of(word, prefixes, arena)) {
+        return AT_PROGRAM;
+    }
+    return is_one_of(word, interpreters, arena) ? AT_SCRIPT : AT_ARGUMENT;
+}
+
+static const char *rewrite(const struct rewriting *how, const char *command)
+{
+    enum position position = AT_PROGRAM;
+    char redirection = '\0'; /* the operator before the next word */
+    const char *done = "";
+    const char *rest = command; /* the text that is not in `done` */
+    for (const char *at = command; *at != '\0' && strncmp(at, "<<", 2) != 0;) {
+        const size_t length = word_length(at);
+        if (*at == '#') {
+            at += strcspn(at, "\n");
+        } else if (*at == '<' || *at == '>') {
+            redirection = *at;
+            at += 1 + strspn(at + 1, ">&|");
+        } else if (length == 0) {
+            position = *at == ' ' || *at == '\t' ? position : *at == ')' ? AT_ARGUMENT : AT_PROGRAM;
+            at++;
+        } else {
+            const char *word = arena_strndup(how->arena, at, length);
+            const bool must_exist =
+                redirection != '\0' ? redirection == '<' : position != AT_ARGUMENT;
+            const char *replacement = must_exist ? replace_word(how, word) : NULL;
+            if (replacement != NULL) {
+                done =
+                    arena_printf(how->arena, "%s%.*s%s", done, (int)(at - rest), rest, replacement);
+                rest = at + length;
+            }
+            position = redirection != '\0' ? position : position_after(position, word, how->arena);
+            redirection = '\0';
+            at += length;
+        }
+    }
+    return rest == command ? command : arena_printf(how->arena, "%s%s", done, rest);
+}
+
+/* ------------------------------------------------------------------------------------- trees */
+
+/* True if the value of `key`, in the mapping under `parent`, is one or more shell commands. */
+static bool holds_commands(const char *parent, const char *key, struct arena *arena)
+{
+    return strcmp(parent, "commands") == 0 ||
+           strstr(" options.compare options.roleCommand ready.command readyAfterRestart.command "
+                  "always.command ",
+                  arena_printf(arena, " %s.%s ", parent, key)) != NULL;
+}
+
+/* True for the third word of a command line such as [sh, -ec, COMMAND]. */
+static bool is_shell_argument(const struct yaml_node *words, uint32_t index, struct arena *arena)
+{
+    if (index != 2 || words->items[0]->kind != YAML_SCALAR ||
+        words->items[1]->kind != YAML_SCALAR) {
+        return false;
+    }
+    const char *flags = words->items[1]->text;
+    return is_one_of(words->items[0]->text, " sh bash dash ", arena) && flags[0] == '-' &&
+           flags[strlen(flags) - 1] == 'c';
+}
+
+static const struct yaml_node *rewrite_scalar(const struct rewriting *how,
+                                              const struct yaml_node *node, bool is_in_collection)
+{
+    char found[PATH_MAX];
+    /* option_read resolves an item of a list or map that is nothing but a path. */
+    if (node->kind != YAML_SCALAR ||
+        (is_in_collection && find_file(how->directory, node->text, found))) {
+        return node;
+    }
+    struct yaml_node *copy = arena_alloc(how->arena, sizeof(*copy));
+    *copy = *node;
+    copy->text = rewrite(how, node->text);
+    return copy->text == node->text ? node : copy;
+}
+
+/* `node` is the value of `key` in the mapping under `parent`. YAML_DEPTH_MAX limits the recursion.
+ */
+static const struct yaml_node *rewrite_tree(const struct rewriting *how,
+                                            const struct yaml_node *node, const char *parent,
+                                            const char *key)
+{
+    struct arena *arena = how->arena;
+    const bool is_option = strcmp(parent, "options") == 0;
+    if (node->kind == YAML_SCALAR) {
+        const bool is_in_map = !is_option && strcmp(parent, "always") != 0;
+        return holds_commands(parent, key, arena) ? rewrite_scalar(how, node, is_in_map) : node;
+    }
+    for (uint32_t i = 0; i < node->count; i++) {
+        const struct yaml_node *item = node->items[i];
+        if (node->kind == YAML_MAPPING) {
+            item = rewrite_tree(how, item, key, node->keys[i]->text);
+            node = item == node->items[i] ? node : yaml_with(arena, node, node->keys[i], item);
+        } else {
+            item = is_option && is_shell_argument(node, i, arena)
+                       ? rewrite_scalar(how, item, true)
+                       : rewrite_tree(how, item, parent, key);
+            node = item == node->items[i] ? node : yaml_with_item(arena, node, i, item);
+        }
+    }
+    return node;
+}
+
+const char *shell_scripts_resolve(const char *command, const char *directory, struct arena *arena)
+{
+    return rewrite(&(struct rewriting){.directory = directory, .arena = arena}, command);
+}
+
+const struct yaml_node *shell_scripts_resolve_options(const struct yaml_node *options,
+                                                      const char *directory, struct arena *arena)
+{
+    return rewrite_tree(&(struct rewriting){.directory = directory, .arena = arena}, options, "",
+                        "options");
+}
+
+const struct yaml_node *shell_scripts_rebase(const struct yaml_node *tree, const char *own,
+                                             const char *directory, struct arena *arena)
+{
+    return rewrite_tree(&(struct rewriting){own, directory, arena}, tree, "", "");
+}
+
+static uint32_t count_in(const char *text)
+{
+    uint32_t count = 0;
+    for (const char *at = strstr(text, FALLBACK); at != NULL; at = strstr(at + 1, FALLBACK)) {
+        count++;
+    }
+    return count;
+}
+
+uint32_t shell_scripts_count(const struct run_spec *spec)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        count += spec->checks[i].command != NULL ? count_in(spec->checks[i].command->text) : 0;
+    }
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        for (uint32_t k = 0; spec_runs_programs(group) && k < group->model->option_count; k++) {
+            const enum sq_option_type type = group->model->options[k].type;
+            const bool is_joined = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
+            const char *text = group->options[k].text;
+            for (int64_t left = is_joined ? group->options[k].number : 1; text != NULL && left > 0;
+                 left--) {
+                count += count_in(text);
+                text += strlen(text) + 1;
+            }
+        }
+    }
+    return count;
+}
