@@ -1,0 +1,24 @@
+squall: 2
+extends: redis-cluster.yaml
+name: redis-cluster-find-bugs
+summary: Redis Cluster under the generic fault mix
+description: >
+  Which bugs does Redis Cluster have? Each seed draws faults, operator actions and options from the fault
+  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 24s}
+faultMix: true
+faults: []
+load:
+  writes: {rate: 20/s, workload: {recordCount: 100}}
+# The safest settings. With the recipe's, failovers and restarts lose writes: see redis-cluster-partition.
+system:
+  groups:
+    redis: {options: {wait: 1, environment: {APPENDONLY: "yes"}}}
+checks:
+  - always: {invariant: no-lost-acked-write}
+  - always: {invariant: process.replies}
+thresholds:
+  success: ["rate > 5%"]
+seeds: 1..1

@@ -1,0 +1,70 @@
+# Does Redis Cluster keep my writes?
+squall: 2
+name: redis-cluster
+summary: Redis Cluster keeps its writes through a slot migration and the crash of a primary
+description: >
+  Does Redis Cluster keep acknowledged writes when a slot migrates and a primary crashes? Yes, if the
+  replica has received them. This file is the recipe that the other Redis Cluster scenarios extend.
+labels: {class: replication, tier: server}
+time: {warmup: 0s, limit: 7s}
+
+system:
+  groups:
+    - name: redis
+      model: process
+      nodes: 6  # 3 primaries, each with 1 replica
+      options:
+        protocol: redis  # squall's client follows MOVED and ASK
+        wait: 0  # replicas that must acknowledge each write
+        # keyPrefix: "{a}"  # transactions, such as those of the workload bank, need all keys in one slot
+        requires: {redis-server: redis-server, redis-cli: redis-tools}
+        files:
+          redis.conf: |
+            protected-mode no
+            save ""
+            appendfsync always
+            repl-diskless-sync-delay 0
+            cluster-enabled yes
+            cluster-node-timeout 1000
+        environment:
+          APPENDONLY: "no"  # "yes" logs and syncs every write
+        # At its first start, redis-1 creates the cluster. Later, nodes.conf has the members.
+        command:
+          - sh
+          - -c
+          - |
+            [ ${{index}} != 1 ] || [ -e nodes.conf ] ||
+              (sleep 0.1; redis-cli --cluster create ${{nodes "{address}:6379" " "}} --cluster-replicas 1 --cluster-yes) &
+            exec redis-server redis.conf --appendonly $APPENDONLY
+        ready:  # each primary has a replica, and this node knows them all
+          log: ['Cluster state changed: ok']
+          command: redis-cli cluster nodes | grep -c slave | grep -qx $((${{size}} / 2)) && ! redis-cli info replication | grep -q link_status:down
+        readyAfterRestart: {port: 6379}
+        probes:
+          snapshot.installed: 'REPLICA sync: Finished with success'
+          redis.election-won: Failover election won
+        forbiddenLog:
+          no-bug-report: BUG REPORT START  # also catches the crash of a child process
+        commands:
+          failover: redis-cli -e cluster failover
+          migrate: sh ./redis_migrate_slot.sh 0.3
+      faultModel:  # for `faultMix: true`
+        timeout: 1s  # cluster-node-timeout
+        actions: [{signal: failover, role: follower}, {signal: migrate, role: leader}]
+
+load:
+  writes: {rate: 50/s, workload: {recordCount: 20, updateProportion: 80%}}
+
+faults:
+  - {name: migrate, kind: AppChaos, signal: migrate, selector: {role: leader}, at: 1s}
+  - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 2s, duration: 3500ms}
+
+checks:
+  - always: {invariant: no-lost-acked-write}
+  - always: {invariant: process.replies}
+  - sometimes: {probe: redis.election-won}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..5
