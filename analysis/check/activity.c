@@ -8,6 +8,7 @@ void activity_begin(struct activity *activity, const struct check_run *run, stru
     activity->probes = probes;
     activity->run = run;
     activity->leading = (struct node_set){0};
+    activity->first_leading = (struct node_set){0};
     for (uint32_t i = 0; i < run->spec->group_count; i++) {
         activity->leaders[i] = SQ_NODE_NONE;
     }
@@ -20,6 +21,9 @@ void activity_on_role(struct activity *activity, sq_node node, sq_time time, enu
 {
     const struct sq_node_info *info = &activity->run->nodes[node];
     sq_node *leader = &activity->leaders[info->group];
+    if (time <= 0) {
+        (role == SQ_ROLE_LEADER ? node_set_add : node_set_remove)(&activity->first_leading, node);
+    }
     if (role != SQ_ROLE_LEADER || info->group_size < 2) {
         node_set_remove(&activity->leading, node);
         return;
@@ -45,6 +49,22 @@ void activity_on_life(struct activity *activity, const struct sq_life_event *lif
     }
 }
 
+static uint32_t count_in_group(const struct node_set *nodes, const struct spec_group *group)
+{
+    struct node_set members = node_set_range(group->first, group->count);
+    node_set_keep(&members, nodes);
+    return node_set_count(&members);
+}
+
+/* A Redis Cluster has one leader for each shard. */
+static bool has_leader_per_shard(const struct activity *activity, const struct spec_group *group,
+                                 sq_time end)
+{
+    return probes_was_hit(activity->probes, "client.redis-moved", end) &&
+           count_in_group(&activity->leading, group) <=
+               count_in_group(&activity->first_leading, group);
+}
+
 void activity_finish(struct activity *activity, sq_time end, struct run_result *result)
 {
     const struct check_run *run = activity->run;
@@ -53,7 +73,8 @@ void activity_finish(struct activity *activity, sq_time end, struct run_result *
         const sq_node latest = activity->leaders[group];
         if (node_set_has(&activity->leading, node) && node != latest &&
             node_set_has(&activity->leading, latest) &&
-            spec_runs_programs(&run->spec->groups[group])) {
+            spec_runs_programs(&run->spec->groups[group]) &&
+            !has_leader_per_shard(activity, &run->spec->groups[group], end)) {
             probes_hit(activity->probes, "leader.several-at-end", end);
         }
     }

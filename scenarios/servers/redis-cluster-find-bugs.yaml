@@ -8,7 +8,7 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 24s}
-faultMix: true
+faultMix: {skip: [migrate]}  # a failover can break it: see redis-cluster-interrupted-migration
 faults: []
 load:
   writes: {rate: 20/s, workload: {recordCount: 100}}
@@ -19,6 +19,9 @@ system:
 checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.replies}
+  - {signature: "process.runs * in redis cluster config file *", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
+knownDefects:
+  - {signature: "process.runs * corrupted cluster config file*", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

@@ -28,7 +28,7 @@ system:
             cluster-node-timeout 1000
         environment:
           APPENDONLY: "no"  # "yes" logs and syncs every write
-        # At its first start, redis-1 creates the cluster. Later, nodes.conf has the members.
+        # At its first start, the first node creates the cluster. Later, nodes.conf has the members.
         command:
           - sh
           - -c
@@ -44,7 +44,7 @@ system:
           snapshot.installed: 'REPLICA sync: Finished with success'
           redis.election-won: Failover election won
         forbiddenLog:
-          no-bug-report: BUG REPORT START  # also catches the crash of a child process
+          no-child-crash: '^[0-9]+:C .*(crashed by signal|ASSERTION FAILED|Guru Meditation)'
         commands:
           failover: redis-cli -e cluster failover
           migrate: sh ./redis_migrate_slot.sh 0.3

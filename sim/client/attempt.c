@@ -57,6 +57,11 @@ sq_node attempt_choose_node(struct call *call)
     if (call->is_pinned) {
         return call->node;
     }
+    const sq_node owner =
+        slot_map_choose(&stub->slots, call->data, call->size, &stub->balance.chance);
+    if (owner != SQ_NODE_NONE) {
+        return owner;
+    }
     const sq_node node = balance_choose(&stub->balance, stub->policy, call, world_now(stub->world));
     return stub->policy->connection.is_enabled ? connection_instead(stub, node) : node;
 }
@@ -111,6 +116,9 @@ void attempt_ask(struct call *call, uint32_t index, uint32_t channel)
     stub->count->sent += is_measured(stub, attempt->sent_ns);
     if (call->on_attempt != NULL) {
         call->on_attempt(call->context, call->word);
+    }
+    if (call->asking != 0) {
+        slot_map_mark_asking(call->data, call->size, attempt->ordinal == call->asking);
     }
     net_ask(
         stub->world->net,

@@ -14,6 +14,7 @@
 #include "sim/client/connection.h"
 #include "sim/client/pacer.h"
 #include "sim/client/recent.h"
+#include "sim/client/slot_map.h"
 #include "sim/client/stub.h"
 #include "sim/client/throttle.h"
 #include "sim/core/net.h"
@@ -25,6 +26,7 @@ struct stub {
     struct stub_caller caller;
     struct stub_count *count; /* request counters */
     struct balance balance;
+    struct slot_map slots;
     bool applies_repeats; /* the target would apply a repeated update again (stub.c) */
     uint32_t running;     /* operations in progress */
     uint32_t outstanding; /* attempts in flight */

@@ -92,6 +92,7 @@ struct call *call_take(struct call_slab *slab, struct stub *stub, uint32_t incar
     call->attempts = 0;
     call->tries = 0;
     call->redirects = 0;
+    call->asking = 0;
     call->reconnects = 0;
     call->refusals = 0;
     call->deaf_until = 0;

@@ -48,6 +48,7 @@ struct call {
     uint32_t attempts; /* sends so far */
     uint32_t tries;    /* the same without redirects and transparent retries */
     uint32_t redirects;
+    uint32_t asking;     /* the attempt that follows an ASK of Redis Cluster; 0: none */
     uint32_t reconnects; /* sends that found no connection: no attempts to the policy */
     uint32_t deaf_until; /* answers to attempts up to this one are lost: a reset */
     uint32_t refusals;   /* attempts that the circuit breaker did not permit */

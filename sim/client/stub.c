@@ -161,6 +161,25 @@ static bool may_follow(const struct call *call, sq_node node, sq_node leader)
            call->redirects < stub->policy->redirects_max;
 }
 
+/* Follows the reply's hint, if it may. A node of a Redis Cluster leads only its own slots. */
+static bool follow(struct call *call, uint32_t index, const struct packet *packet)
+{
+    struct stub *stub = call->stub;
+    const enum slot_redirection redirection = slot_map_learn(&stub->slots, packet);
+    if (!may_follow(call, call->out[index].node, packet->leader)) {
+        return false;
+    }
+    call->redirects++;
+    if (redirection == SLOT_NOT_REDIRECTED) {
+        balance_believe(&stub->balance, stub->policy, packet->leader);
+    } else {
+        attempt_tell(stub, redirection == SLOT_ASK ? "client.redis-ask" : "client.redis-moved");
+        call->asking = redirection == SLOT_ASK ? call->attempts + 1 : call->asking;
+    }
+    attempt_send(call, packet->leader, attempt_take(call, index));
+    return true;
+}
+
 /* Is there a pushback in the answer (NULL: there was none), for who listens? */
 static bool is_pushback(const struct stub *stub, const struct packet *packet)
 {
@@ -327,11 +346,14 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
     const bool is_unconnected = status == SQ_E_REFUSED || (status == SQ_E_UNAVAILABLE && !has_left);
     call->is_tainted |= has_left && !status_is_definite[status];
     call->status = status;
-    if (status == SQ_E_NOT_LEADER && may_follow(call, call->out[index].node, packet->leader)) {
-        call->redirects++;
-        balance_believe(&stub->balance, policy, packet->leader);
-        attempt_send(call, packet->leader, attempt_take(call, index));
+    if (status == SQ_E_NOT_LEADER && follow(call, index, packet)) {
         return;
+    }
+    if (slot_map_is_cluster(&stub->slots)) {
+        call->redirects = 0; /* only ASK leads to a migrated key, so each retry must follow it */
+        if (status != SQ_E_NOT_LEADER && is_leadership_failure(status)) {
+            slot_map_drop(&stub->slots, call->out[index].node);
+        }
     }
     if (is_unconnected && !call->is_pinned &&
         balance_reconnects(&stub->balance, policy, call->out[index].node)) {
@@ -387,6 +409,7 @@ static void expire(struct call *call)
     while (call->out_count > 0) {
         const struct call_attempt attempt = call->out[0];
         attempt_end(call, 0, SQ_E_TIMEOUT);
+        slot_map_drop(&stub->slots, attempt.node);
         if (world_now(stub->world) - attempt.sent_ns >= policy->timeout_ns) {
             balance_distrust(&stub->balance, policy, attempt.node);
         }
@@ -543,6 +566,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
     balance_init(&stub->balance, group, policy,
                  rng_stream(world->seed, caller->name, caller->incarnation, "route"),
                  world_now(world));
+    slot_map_init(&stub->slots, group);
     if (policy->route == SPEC_ROUTE_NEAREST) {
         stub->balance.near = find_near(world, caller->endpoint, group);
     }
@@ -601,6 +625,7 @@ void stub_free(struct stub *stub)
     throttle_release(&stub->throttle);
     breaker_release(&stub->breaker);
     balance_release(&stub->balance);
+    slot_map_release(&stub->slots);
     free(stub);
 }
 

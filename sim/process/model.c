@@ -214,6 +214,7 @@ static const char *refuse(const struct sq_value *values)
     static struct executable program;
     const char *missing = operate_refuse(values);
     missing = missing != NULL ? missing : setup_refuse(values);
+    missing = missing != NULL ? missing : protocol_refuse(values);
     if (missing != NULL) {
         return missing;
     }

@@ -802,7 +802,7 @@ exceptions:
   - keys: "faults[].{sites,calls}"
     kinds: programs
     reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.
-  - keys: "model.process.{port,connections,wait,waitTimeout,reads,tell,services}"
+  - keys: "model.process.{port,connections,wait,waitTimeout,reads,keyPrefix,tell,services}"
     kinds: anywhere
     reason: They need a Redis server, or a node that calls Maelstrom's services.
   - keys: >-

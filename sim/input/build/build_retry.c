@@ -264,7 +264,8 @@ static const struct schema_key retry_keys[] = {
      .type = SCHEMA_COUNT,
      .max = 100,
      .description = "Maximum number of times per operation that the client immediately follows a "
-                    "'not-leader' response to another node",
+                    "'not-leader' response to another node. For Redis Cluster, the limit applies "
+                    "to the MOVED and ASK redirections of each retry",
      .example = "3"},
     {.name = "budget",
      .form = SCHEMA_OBJECT,

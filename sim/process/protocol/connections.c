@@ -14,6 +14,12 @@ static uint32_t session_connections(const struct process *process)
     return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
 }
 
+uint32_t connection_port(const struct process *process)
+{
+    const uint32_t port = (uint32_t)process->env->options[OPTION_PORT].number;
+    return port != 0 ? port : REDIS_PORT;
+}
+
 static struct connection *connect_at(struct process *process, const struct protocol_ops *protocol,
                                      uint32_t index)
 {
@@ -28,9 +34,8 @@ static struct connection *connect_at(struct process *process, const struct proto
     }
     struct connection *connection = &process->connections[index];
     if (connection->socket == SHM_SOCKETS) {
-        const uint32_t port = (uint32_t)env->options[OPTION_PORT].number;
         connection->protocol = protocol;
-        connection->socket = tcp_open_client(process, port != 0 ? port : REDIS_PORT,
+        connection->socket = tcp_open_client(process, connection_port(process),
                                              shm_client_address(index), connection);
     }
     return connection->socket == SHM_SOCKETS ? NULL : connection;

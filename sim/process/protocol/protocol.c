@@ -8,11 +8,22 @@ static const struct protocol_ops *const protocols[] = {
 #include "sim/process/protocol/protocols.def"
 };
 
-const struct protocol_ops *protocol_of(const struct sq_env *env)
+static const struct protocol_ops *selected_by(const struct sq_value *values)
 {
-    const uint64_t index = (uint64_t)env->options[OPTION_PROTOCOL].number;
+    const uint64_t index = (uint64_t)values[OPTION_PROTOCOL].number;
     SHM_ASSERT(index < sizeof(protocols) / sizeof(protocols[0]));
     return protocols[index];
+}
+
+const struct protocol_ops *protocol_of(const struct sq_env *env)
+{
+    return selected_by(env->options);
+}
+
+const char *protocol_refuse(const struct sq_value *values)
+{
+    const struct protocol_ops *protocol = selected_by(values);
+    return protocol->refuse != NULL ? protocol->refuse(values) : NULL;
 }
 
 void protocol_signal(struct process *process, int64_t value)

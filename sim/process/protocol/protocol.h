@@ -22,6 +22,8 @@ struct protocol_ops {
     const char *name;
     enum protocol_transport transport;
     bool spawns_command; /* the node has no main program; the protocol starts `command` itself */
+    /* The reason why the options are invalid, or NULL. */
+    const char *(*refuse)(const struct sq_value *values);
     /* The program is launched and has not run yet. May set process->protocol_state. */
     void (*start)(struct process *process);
     /* A client request, to be replied to now or later. NULL: every request is unsupported. */
@@ -50,6 +52,8 @@ struct protocol_ops {
 
 /* The protocol that the option `protocol` selects. */
 const struct protocol_ops *protocol_of(const struct sq_env *env);
+/* The reason why a protocol cannot use these options, or NULL. */
+const char *protocol_refuse(const struct sq_value *values);
 void protocol_signal(struct process *process, int64_t value);
 /* The program wrote to standard output. The transport must be TRANSPORT_STDIO. */
 void protocol_console_received(struct process *process, const void *data, size_t size);
@@ -77,6 +81,8 @@ struct connection {
     void *state; /* owned by the protocol; NULL at first, and kept across reconnects */
 };
 
+/* The port on which the program serves clients. */
+uint32_t connection_port(const struct process *process);
 /* Return the connection of a client session, or the one reserved for signals, and connect it if
  * necessary. NULL: nothing listens on the port, or the node has no free socket. */
 struct connection *connection_for_session(struct process *process,

@@ -5,7 +5,6 @@
 
 #include "sim/host/program_load.h"
 #include "sim/process/deploy/roles.h"
-#include "sim/process/protocol/resp.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,6 +88,8 @@ static bool fits(const struct awaited *awaited, const struct resp_value *answer,
         return answer->has_only_numbers;
     case EXPECT_SUM:
     case EXPECT_WORDS:
+    case EXPECT_NOTHING:
+    case EXPECT_SLOTS:
         break;
     }
     return true;
@@ -123,17 +124,19 @@ static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
     env->trace->always(env, false, "process.replies", text);
 }
 
-/* Maps the error code of a response to a status. */
+/* Maps the error code of a response to a status. UNBLOCKED ends a WAIT on a demoted primary.
+ * Redis sends each of the other errors instead of executing the command, so they are definite. */
 static enum sq_status status_of(const struct resp_value *answer)
 {
     static const struct {
         const char *word;
         enum sq_status status;
-    } rows[] = {{"READONLY", SQ_E_NOT_LEADER},      {"LOADING", SQ_E_UNAVAILABLE},
-                {"MASTERDOWN", SQ_E_UNAVAILABLE},   {"NOREPLICAS", SQ_E_UNAVAILABLE},
-                {"BUSY", SQ_E_UNAVAILABLE},         {"CLUSTERDOWN", SQ_E_UNAVAILABLE},
-                {"MISCONF", SQ_E_UNAVAILABLE},      {"OOM", SQ_E_OVERLOADED},
-                {"PRECONDITION", SQ_E_PRECONDITION}};
+    } rows[] = {{"READONLY", SQ_E_NOT_LEADER},       {"LOADING", SQ_E_UNAVAILABLE},
+                {"MASTERDOWN", SQ_E_UNAVAILABLE},    {"NOREPLICAS", SQ_E_UNAVAILABLE},
+                {"BUSY", SQ_E_UNAVAILABLE},          {"CLUSTERDOWN", SQ_E_UNAVAILABLE},
+                {"MISCONF", SQ_E_UNAVAILABLE},       {"OOM", SQ_E_OVERLOADED},
+                {"TRYAGAIN", SQ_E_UNAVAILABLE},      {"CROSSSLOT", SQ_E_NOT_SUPPORTED},
+                {"PRECONDITION", SQ_E_PRECONDITION}, {"UNBLOCKED", SQ_E_TIMEOUT}};
     for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const size_t length = strlen(rows[i].word);
         if (memmem(answer->text, answer->size, rows[i].word, length) != NULL) {
@@ -189,12 +192,14 @@ static void set_role(struct process *process, const struct awaited *awaited, enu
 
 /* Redis starts each log line with its pid and role, such as "1000:M ". M is a primary and S a
  * replica. Sentinel (X) and child processes (C) have no role. A replica also logs M while it
- * switches to another primary, so only some of those lines count. */
+ * switches to another primary, so only some of those lines count. After a failover in a cluster,
+ * the new primary logs only its secondary replication ID. */
 static void redis_read_log(struct process *process, const char *line)
 {
     const char *mark = line + strspn(line, "0123456789");
     if (mark > line && strncmp(mark, ":M ", 3) == 0 &&
-        (strstr(mark, "Ready to accept") != NULL || strstr(mark, "MASTER MODE enabled") != NULL)) {
+        (strstr(mark, "Ready to accept") != NULL || strstr(mark, "MASTER MODE enabled") != NULL ||
+         strstr(mark, "Setting secondary replication ID") != NULL)) {
         roles_suggest(process, SQ_ROLE_LEADER);
     } else if (mark > line && strncmp(mark, ":S ", 3) == 0) {
         roles_suggest(process, SQ_ROLE_FOLLOWER);
@@ -236,6 +241,11 @@ static enum sq_status check_answer(struct process *process, const struct awaited
                                    const struct resp_value *answered, const uint64_t *words)
 {
     struct sq_env *env = process->env;
+    if (resp_is_error(answered, "CROSSSLOT")) {
+        program_interfere(
+            env, INTERFERENCE_CROSS_SLOT,
+            "Redis Cluster rejected transactions over several hash slots (CROSSSLOT) in the group");
+    }
     if (answered->kind == '-') {
         return status_of(answered);
     }
@@ -289,7 +299,7 @@ static void on_answer(struct process *process, struct connection_state *last,
         last->role = status == SQ_E_ABORT ? SQ_OK : status; /* a server without ROLE still reads */
         return;
     }
-    status = last->role != SQ_OK ? last->role : status;
+    status = last->role != SQ_OK && !resp_is_error(answered, "CLUSTERDOWN") ? last->role : status;
     last->role = SQ_OK;
     if (awaited->expected == EXPECT_COPIES) { /* for the preceding write */
         const bool is_copied =
@@ -320,7 +330,8 @@ static void on_answer(struct process *process, struct connection_state *last,
 static bool repeats_read(struct process *process, struct connection *connection,
                          const struct awaited *awaited, const struct resp_value *answered)
 {
-    const struct writing writing = {process, connection, awaited->pending.reply_to};
+    const struct writing writing = {process, connection, awaited->pending.reply_to,
+                                    awaited->is_asking};
     if (awaited->expected != EXPECT_VALUE || awaited->epoch == 0 ||
         awaited->epoch == redis_current_epoch(process) || !fits(awaited, answered, NULL)) {
         return false;
@@ -330,6 +341,37 @@ static bool repeats_read(struct process *process, struct connection *connection,
         answer(process, awaited, SQ_E_OVERLOADED, &(struct sq_buffer){NULL, 0});
     }
     return true;
+}
+
+/* Handles the responses that only Redis Cluster sends. False: this is another response. */
+static bool on_cluster_answer(struct process *process, struct connection *connection,
+                              const struct awaited *awaited, const struct resp_value *answered)
+{
+    if (awaited->expected == EXPECT_SLOTS) {
+        redis_receive_slots(process, awaited, answered);
+        return true;
+    }
+    if (awaited->expected == EXPECT_NOTHING) {
+        return true;
+    }
+    if (!redis_is_redirection(answered) || awaited->expected == EXPECT_WORDS ||
+        awaited->expected == EXPECT_ROLE || awaited->expected == EXPECT_COPIES) {
+        return false;
+    }
+    connection_state_of(process->env, connection)->role = SQ_OK;
+    redis_redirect(process, awaited->pending.reply_to, answered);
+    return true;
+}
+
+/* A rejected write fails at once. Its WAIT may block, or fail too, and tells nothing. */
+static void skip_wait(struct connection *connection, struct awaited *write)
+{
+    struct awaited *wait = (struct awaited *)connection->first;
+    SHM_ASSERT(wait != NULL && wait->expected == EXPECT_COPIES);
+    wait->expected = EXPECT_NOTHING;
+    wait->pending.owes_reply = false;
+    write->is_followed = false;
+    write->pending.owes_reply = true;
 }
 
 static size_t redis_receive(struct process *process, struct connection *connection,
@@ -348,7 +390,12 @@ static size_t redis_receive(struct process *process, struct connection *connecti
         used += answered.raw_size;
         if (connection->first != NULL) {
             struct awaited *awaited = (struct awaited *)connection_pop(connection);
-            if (!repeats_read(process, connection, awaited, &answered)) {
+            if (answered.kind == '-' && awaited->is_followed && awaited->expected != EXPECT_ROLE &&
+                awaited->expected != EXPECT_NOTHING) {
+                skip_wait(connection, awaited);
+            }
+            if (!on_cluster_answer(process, connection, awaited, &answered) &&
+                !repeats_read(process, connection, awaited, &answered)) {
                 on_answer(process, last, awaited, &answered, words);
             }
             env->mem->free(env, awaited);
@@ -368,6 +415,7 @@ static void redis_closed(struct process *process, struct connection *connection)
 const struct protocol_ops protocol_redis = {
     .name = "redis",
     .transport = TRANSPORT_TCP,
+    .refuse = redis_refuse,
     .start = redis_start,
     .request = redis_request,
     .receive = redis_receive,

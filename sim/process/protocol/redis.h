@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The protocol redis. A request becomes one or more commands on a client connection,
- * and responses arrive in order. Key 7 is `k7`, and its list is `l7`. Steps that must be atomic
+ * and responses arrive in order. sim/host/redis_wire.h names the keys. Steps that must be atomic
  * run as one Lua script. With the option `wait`, WAIT follows each write. If too few replicas
  * acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
  *
  * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
  * precedes a read in the same write to the socket, and a replica's response is discarded. A GET
- * omits ROLE while the node is known to be a primary (struct role_cache). */
+ * omits ROLE while the node is known to be a primary (struct role_cache).
+ *
+ * redis_cluster.c handles the redirections of Redis Cluster. */
 #ifndef SQUALL_PROCESS_PROTOCOL_REDIS_H
 #define SQUALL_PROCESS_PROTOCOL_REDIS_H
 
+#include "sim/host/redis_wire.h"
 #include "sim/process/protocol/protocol.h"
+#include "sim/process/protocol/resp.h"
 
 enum expected {
     EXPECT_VALUE, /* a bulk string or nil */
@@ -24,7 +28,9 @@ enum expected {
     EXPECT_SUM,
     EXPECT_ITEMS,
     EXPECT_ITEM,
-    EXPECT_WORDS, /* the response to a `tell`, which is only logged */
+    EXPECT_WORDS,   /* the response to a `tell`, which is only logged */
+    EXPECT_NOTHING, /* the response is ignored: ASKING, READONLY, or WAIT after an error */
+    EXPECT_SLOTS,   /* the response to CLUSTER SLOTS */
 };
 
 /* A command that awaits its response. */
@@ -36,6 +42,8 @@ struct awaited {
     const char *command; /* EXPECT_WORDS: the command from the option `tell` */
     uint64_t epoch;      /* in which a ROLE, or a GET without ROLE, was sent; otherwise 0 */
     uint64_t key;        /* EXPECT_VALUE */
+    bool is_asking;      /* EXPECT_VALUE */
+    sq_node target;      /* EXPECT_SLOTS: the node that MOVED named */
 };
 
 /* Data commands do not change the role of a node. Anything else that happens on the node may, and
@@ -50,19 +58,37 @@ struct role_cache {
     bool is_serving;        /* the program is running because of a request */
 };
 
+/* process->protocol_state */
+struct redis_state {
+    struct role_cache roles;
+    bool is_cluster; /* the server has sent a redirection */
+};
+
 /* The destination of the commands of one request. */
 struct writing {
     struct process *process;
     struct connection *connection;
     struct sq_reply_to reply_to;
+    bool is_asking; /* the request follows an ASK redirection */
 };
 
-static inline struct role_cache *redis_role_cache_of(const struct process *process)
+static inline struct redis_state *redis_state_of(const struct process *process)
 {
     return process->protocol_state;
 }
 
+static inline struct role_cache *redis_role_cache_of(const struct process *process)
+{
+    return &redis_state_of(process)->roles;
+}
+
+static inline bool redis_reads_any(const struct process *process)
+{
+    return process->env->options[OPTION_READS].number == 1;
+}
+
 /* For struct protocol_ops. */
+const char *redis_refuse(const struct sq_value *values);
 void redis_start(struct process *process);
 void redis_request(struct process *process, const struct sq_request *request);
 void redis_tell(struct process *process, int64_t which);
@@ -71,5 +97,17 @@ void redis_tell(struct process *process, int64_t which);
 uint64_t redis_current_epoch(const struct process *process);
 /* False: the connection has no room for the command. */
 bool redis_send_get(const struct writing *writing, uint64_t key);
+/* Sends CLUSTER SLOTS for a request that MOVED redirected to `target`. False: it cannot be sent. */
+bool redis_send_slots_query(struct process *process, struct sq_reply_to reply_to, sq_node target);
+
+/* ----------------------------------------------------------------------------- redis_cluster.c */
+
+bool redis_is_redirection(const struct resp_value *value);
+/* Replies to a request that the server has redirected, now or in redis_receive_slots. */
+void redis_redirect(struct process *process, struct sq_reply_to reply_to,
+                    const struct resp_value *error);
+/* If the response is an error or malformed, the caller gets the valid part of the map. */
+void redis_receive_slots(struct process *process, const struct awaited *awaited,
+                         const struct resp_value *slots);
 
 #endif

@@ -9,44 +9,59 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define TEXT_SIZE 4096
-#define WAIT_SIZE 64
-#define NS_PER_MS 1000000
-#define SET_SIZE  96 /* of a SET command without its padding, at most */
-#define VALUE_MAX (1U << 20)
+#define TEXT_SIZE     4096
+#define WAIT_SIZE     64
+#define PRELUDES_SIZE 32 /* of the commands before a read, at most */
+#define NS_PER_MS     1000000
+#define SET_SIZE      128 /* of ASKING and a SET command without its padding, at most */
+#define STEP_SIZE     192 /* of the arguments of the script for one step, at most */
+#define VALUE_MAX     (1U << 20)
 
-/* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
- * The first pass checks all preconditions, and the second applies the steps. */
+/* Runs the steps of a request (squall.h). KEYS holds the key of each, by which Redis Cluster routes
+ * the script. ARGV holds the kind, value and `other` of each. The first pass checks all
+ * preconditions, and the second applies the steps. */
 static const char script[] =
-    "local n=#ARGV/4 local v={} local out={} "
+    "local v={} local out={} "
     "local function get(k) if v[k]==nil then "
-    "v[k]=string.match(redis.call('GET','k'..k) or '','^%-?%d+') or false end return v[k] end "
-    "for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
+    "v[k]=string.match(redis.call('GET',k) or '','^%-?%d+') or false end return v[k] end "
+    "for i,k in ipairs(KEYS) do local s,a,b=ARGV[3*i-2],ARGV[3*i-1],ARGV[3*i] "
     "if s=='2' then v[k]=a elseif s=='3' then "
     "if (get(k) or '0')~=b then return redis.error_reply('-PRECONDITION') end v[k]=a "
     "elseif s=='4' then local x=tonumber(get(k) or '0')+tonumber(a) "
     "if b=='1' and x<0 then return redis.error_reply('-PRECONDITION') end "
     "v[k]=string.format('%.0f',x) end end "
-    "v={} for i=0,n-1 do local s,k,a,b=ARGV[4*i+1],ARGV[4*i+2],ARGV[4*i+3],ARGV[4*i+4] "
-    "local r={} local l='l'..k "
+    "v={} for i,k in ipairs(KEYS) do local s,a,b=ARGV[3*i-2],ARGV[3*i-1],ARGV[3*i] "
+    "local r={} "
     "if s=='1' then local x=get(k) if x then r={x} end "
-    "elseif s=='2' or s=='3' then redis.call('SET','k'..k,a) v[k]=a "
+    "elseif s=='2' or s=='3' then redis.call('SET',k,a) v[k]=a "
     "elseif s=='4' then v[k]=string.format('%.0f',tonumber(get(k) or '0')+tonumber(a)) "
-    "redis.call('SET','k'..k,v[k]) "
-    "elseif s=='5' then r={tostring(redis.call('RPUSH',l,a)-1)} "
-    "elseif s=='6' then r=redis.call('LRANGE',l,a,b=='0' and -1 or tonumber(a)+tonumber(b)-1) "
-    "elseif s=='7' then local x=redis.call('LPOP',l) if x then r={x} end "
-    "elseif s=='8' then if not redis.call('LPOS',l,a) then redis.call('RPUSH',l,a) end "
-    "elseif s=='10' then r={tostring(redis.call('INCR','id'))} end "
+    "redis.call('SET',k,v[k]) "
+    "elseif s=='5' then r={tostring(redis.call('RPUSH',k,a)-1)} "
+    "elseif s=='6' then r=redis.call('LRANGE',k,a,b=='0' and -1 or tonumber(a)+tonumber(b)-1) "
+    "elseif s=='7' then local x=redis.call('LPOP',k) if x then r={x} end "
+    "elseif s=='8' then if not redis.call('LPOS',k,a) then redis.call('RPUSH',k,a) end "
+    "elseif s=='10' then r={tostring(redis.call('INCR',k))} end "
     "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
+
+/* Inline commands carry keys without quotes. */
+const char *redis_refuse(const struct sq_value *values)
+{
+    const char *prefix = values[OPTION_KEY_PREFIX].text;
+    bool is_valid = strlen(prefix) <= REDIS_PREFIX_MAX;
+    for (const char *at = prefix; *at != '\0'; at++) {
+        is_valid = is_valid && *at > ' ' && *at <= '~' && strchr("\"'$", *at) == NULL;
+    }
+    return is_valid ? NULL
+                    : "keyPrefix: write at most 32 ASCII characters, without spaces, quotes or '$'";
+}
 
 /* -------------------------------------------------------------------------------------- epochs */
 
 void redis_start(struct process *process)
 {
     SHM_ASSERT(process->protocol_state == NULL);
-    process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct role_cache));
-    *redis_role_cache_of(process) = (struct role_cache){.epoch = 1};
+    process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct redis_state));
+    *redis_state_of(process) = (struct redis_state){.roles = {.epoch = 1}};
 }
 
 /* Redis may notice an expired FAILOVER timeout while it serves a request. It then connects to its
@@ -93,6 +108,36 @@ static struct awaited *expect(const struct writing *writing, enum expected expec
     return awaited;
 }
 
+/* Sends a command that prepares the next one. cpuPerRequest does not count it. */
+static struct awaited *put_prelude(const struct writing *writing, const char *command,
+                                   enum expected expected)
+{
+    SHM_ASSERT(strlen(command) <= connection_room(writing->process, writing->connection));
+    shm_put_part(writing->process->shm, writing->connection->socket, command,
+                 (uint32_t)strlen(command));
+    return expect(writing, expected, true);
+}
+
+/* Sends a data command, or nothing if the connection lacks room for it, ASKING and WAIT. */
+static bool put_command(const struct writing *writing, const char *data, size_t size)
+{
+    static const char asking[] = "ASKING\r\n";
+    if (sizeof(asking) + size + WAIT_SIZE >
+        connection_room(writing->process, writing->connection)) {
+        return false;
+    }
+    if (writing->is_asking) {
+        put_prelude(writing, asking, EXPECT_NOTHING);
+    }
+    return put(writing, data, size);
+}
+
+static size_t name_key(const struct writing *writing, const struct sq_step *step,
+                       char name[REDIS_KEY_SIZE])
+{
+    return redis_key_name(writing->process->env->options[OPTION_KEY_PREFIX].text, step, name);
+}
+
 /* Writes the digits without a NUL, and returns their end. snprintf is too slow for SET and GET. */
 static char *append_number(char *at, uint64_t number)
 {
@@ -106,12 +151,10 @@ static char *append_number(char *at, uint64_t number)
     return at + count;
 }
 
-/* Writes a bulk string: the prefix, the number, and `padding` bytes that start with a space. */
-static char *append_bulk(char *at, const char *prefix, uint64_t number, uint32_t padding)
+/* Writes a bulk string: the head, and `padding` bytes that start with a space. */
+static char *append_bulk(char *at, const char *head, size_t length, uint32_t padding)
 {
-    char head[32];
-    const size_t length = (size_t)(append_number(stpcpy(head, prefix), number) - head);
-    SHM_ASSERT(length < sizeof(head) && padding <= VALUE_MAX);
+    SHM_ASSERT(padding <= VALUE_MAX);
     *at++ = '$';
     at = stpcpy(append_number(at, length + padding), "\r\n");
     at = mempcpy(at, head, length);
@@ -128,32 +171,32 @@ static bool is_write(uint32_t kind)
 }
 
 /* Encodes one step as a plain Redis command. Returns 0 if it needs the script. */
-static int write_step(const struct sq_step *step, char *text, enum expected *expected)
+static int write_step(const struct sq_step *step, const char *key, char *text,
+                      enum expected *expected)
 {
-    const uint64_t key = step->key;
     const int64_t last = step->other == 0 ? -1 : (int64_t)(step->value + step->other - 1);
     switch (step->kind) {
     case SQ_STEP_READ:
         *expected = EXPECT_ITEM;
-        return snprintf(text, TEXT_SIZE, "GET k%" PRIu64 "\r\n", key);
+        return snprintf(text, TEXT_SIZE, "GET %s\r\n", key);
     case SQ_STEP_WRITE:
         *expected = EXPECT_STEP_DONE;
-        return snprintf(text, TEXT_SIZE, "SET k%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
+        return snprintf(text, TEXT_SIZE, "SET %s %" PRIu64 "\r\n", key, step->value);
     case SQ_STEP_ADD:
         *expected = EXPECT_SUM;
         return step->other != 0 ? 0
-                                : snprintf(text, TEXT_SIZE, "INCRBY k%" PRIu64 " %" PRId64 "\r\n",
-                                           key, (int64_t)step->value);
+                                : snprintf(text, TEXT_SIZE, "INCRBY %s %" PRId64 "\r\n", key,
+                                           (int64_t)step->value);
     case SQ_STEP_APPEND:
         *expected = EXPECT_PLACE;
-        return snprintf(text, TEXT_SIZE, "RPUSH l%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
+        return snprintf(text, TEXT_SIZE, "RPUSH %s %" PRIu64 "\r\n", key, step->value);
     case SQ_STEP_LIST:
         *expected = EXPECT_ITEMS;
-        return snprintf(text, TEXT_SIZE, "LRANGE l%" PRIu64 " %" PRIu64 " %" PRId64 "\r\n", key,
-                        step->value, last);
+        return snprintf(text, TEXT_SIZE, "LRANGE %s %" PRIu64 " %" PRId64 "\r\n", key, step->value,
+                        last);
     case SQ_STEP_TAKE:
         *expected = EXPECT_ITEM;
-        return snprintf(text, TEXT_SIZE, "LPOP l%" PRIu64 "\r\n", key);
+        return snprintf(text, TEXT_SIZE, "LPOP %s\r\n", key);
     default:
         return 0;
     }
@@ -176,16 +219,23 @@ static bool changes(const void *data, uint32_t kind, uint32_t steps)
     return has_write;
 }
 
-static int write_script(const void *data, uint32_t count, char *text, size_t room)
+static int write_script(const struct writing *writing, const void *data, uint32_t count, char *text,
+                        size_t room)
 {
     /* Without the flag, Redis rejects the script wherever it rejects writes. */
     const char *head = changes(data, SQ_KV_STEPS, count) ? "#!lua\n" : "#!lua flags=no-writes\n";
-    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s%s\r\n$1\r\n0\r\n", 3 + 4 * count,
+    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s%s\r\n", 3 + 4 * count,
                       strlen(head) + sizeof(script) - 1, head, script);
+    at = add_word(text, at, count, false);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sq_step step = sq_steps_at(data, i);
+        char key[REDIS_KEY_SIZE];
+        const size_t length = name_key(writing, &step, key);
+        at = (int)(append_bulk(text + at, key, length, 0) - text);
+    }
     for (uint32_t i = 0; i < count; i++) {
         const struct sq_step step = sq_steps_at(data, i);
         at = add_word(text, at, step.kind, false);
-        at = add_word(text, at, step.key, false);
         at = add_word(text, at, step.value, step.kind == SQ_STEP_ADD);
         at = add_word(text, at, step.other, false);
     }
@@ -193,35 +243,38 @@ static int write_script(const void *data, uint32_t count, char *text, size_t roo
     return at;
 }
 
-/* Sends a read, after ROLE if only a primary may serve it. */
+/* Sends a read, after ROLE if only a primary may serve it. A replica in a cluster serves reads only
+ * after READONLY. */
 static bool put_read(const struct writing *writing, const char *data, size_t size)
 {
-    static const char role[] = "*1\r\n$4\r\nROLE\r\n";
-    const bool reads_any = writing->process->env->options[OPTION_READS].number == 1;
-    if (!reads_any) {
-        if (sizeof(role) + size > connection_room(writing->process, writing->connection)) {
-            return false;
-        }
-        /* A real client sends no ROLE, so cpuPerRequest must not count it. */
-        shm_put_part(writing->process->shm, writing->connection->socket, role, sizeof(role) - 1);
-        expect(writing, EXPECT_ROLE, true)->epoch = redis_current_epoch(writing->process);
+    const struct process *process = writing->process;
+    if (PRELUDES_SIZE + size + WAIT_SIZE > connection_room(process, writing->connection)) {
+        return false;
     }
-    return put(writing, data, size);
+    if (!redis_reads_any(process)) {
+        put_prelude(writing, "*1\r\n$4\r\nROLE\r\n", EXPECT_ROLE)->epoch =
+            redis_current_epoch(process);
+    } else if (redis_state_of(process)->is_cluster) {
+        put_prelude(writing, "READONLY\r\n", EXPECT_NOTHING);
+    }
+    return put_command(writing, data, size);
 }
 
 static bool send_steps(const struct writing *writing, const struct sq_request *request,
                        uint32_t count, bool waits)
 {
     SHM_ASSERT(count > 0 && count <= SQ_STEPS_MAX);
-    static char text[sizeof(script) + SQ_STEPS_MAX * 128UL + 256];
+    static char text[sizeof(script) + SQ_STEPS_MAX * (size_t)STEP_SIZE + 256];
     const struct sq_step first = sq_steps_at(request->data, 0);
     enum expected expected = EXPECT_STEPS;
-    int length = count == 1 ? write_step(&first, text, &expected) : 0;
+    char key[REDIS_KEY_SIZE];
+    name_key(writing, &first, key);
+    int length = count == 1 ? write_step(&first, key, text, &expected) : 0;
     if (length == 0) {
         expected = EXPECT_STEPS;
-        length = write_script(request->data, count, text, sizeof(text));
+        length = write_script(writing, request->data, count, text, sizeof(text));
     }
-    if (changes(request->data, SQ_KV_STEPS, count) ? !put(writing, text, (size_t)length)
+    if (changes(request->data, SQ_KV_STEPS, count) ? !put_command(writing, text, (size_t)length)
                                                    : !put_read(writing, text, (size_t)length)) {
         return false;
     }
@@ -231,34 +284,38 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
 
 bool redis_send_get(const struct writing *writing, uint64_t key)
 {
-    char text[32];
-    const char *end = stpcpy(append_number(stpcpy(text, "GET k"), key), "\r\n");
+    char text[sizeof("GET \r\n") + REDIS_KEY_SIZE];
+    char *name = stpcpy(text, "GET ");
+    const struct sq_step step = {.kind = SQ_STEP_READ, .key = key};
+    const char *end = stpcpy(name + name_key(writing, &step, name), "\r\n");
     const size_t length = (size_t)(end - text);
     const uint64_t epoch = redis_current_epoch(writing->process);
     const bool is_primary = redis_role_cache_of(writing->process)->primary_epoch == epoch;
-    if (is_primary ? !put(writing, text, length) : !put_read(writing, text, length)) {
+    if (is_primary ? !put_command(writing, text, length) : !put_read(writing, text, length)) {
         return false;
     }
     struct awaited *awaited = expect(writing, EXPECT_VALUE, false);
     awaited->epoch = is_primary ? epoch : 0;
     awaited->key = key;
+    awaited->is_asking = writing->is_asking;
     return true;
 }
 
 static bool send_plain(const struct writing *writing, const struct sq_kv_request *asked, bool waits)
 {
-    static char text[VALUE_MAX + 128];
+    static char text[VALUE_MAX + SET_SIZE];
     if (asked->kind == SQ_KV_READ) {
         return redis_send_get(writing, asked->key);
     }
-    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), "k", asked->key, 0);
-    end =
-        append_bulk(end, "", asked->value, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
-    const size_t size = (size_t)(end - text);
-    if (size + WAIT_SIZE > connection_room(writing->process, writing->connection)) {
+    const struct sq_step step = {.kind = SQ_STEP_WRITE, .key = asked->key};
+    char word[REDIS_KEY_SIZE];
+    size_t length = name_key(writing, &step, word);
+    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), word, length, 0);
+    length = (size_t)(append_number(word, asked->value) - word);
+    end = append_bulk(end, word, length, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
+    if (!put_command(writing, text, (size_t)(end - text))) {
         return false;
     }
-    put(writing, text, size);
     expect(writing, EXPECT_DONE, waits);
     return true;
 }
@@ -282,7 +339,9 @@ static void send_request(struct process *process, const struct sq_request *reque
     const uint32_t steps = sq_steps_count(request->data, request->size, &asked);
     const bool is_known = steps > 0 ? sq_steps_at(request->data, 0).kind <= SQ_STEP_ID
                                     : sq_kv_decode(request->data, request->size, &asked);
-    struct writing writing = {.process = process, .reply_to = request->reply_to};
+    struct writing writing = {.process = process,
+                              .reply_to = request->reply_to,
+                              .is_asking = (asked.sequence & REDIS_ASKING) != 0};
     enum sq_status status = is_known ? SQ_E_REFUSED : SQ_E_NOT_SUPPORTED;
     if (is_known) {
         writing.connection = connection_for_session(process, &protocol_redis, asked.session);
@@ -321,6 +380,19 @@ void redis_request(struct process *process, const struct sq_request *request)
     run_until_idle(process);
     cache->turns = process->turns;
     cache->is_serving = was_serving;
+}
+
+bool redis_send_slots_query(struct process *process, struct sq_reply_to reply_to, sq_node target)
+{
+    static const char command[] = "CLUSTER SLOTS\r\n";
+    const struct writing writing = {.process = process,
+                                    .connection = connection_for_signals(process, &protocol_redis),
+                                    .reply_to = reply_to};
+    if (writing.connection == NULL || !put(&writing, command, sizeof(command) - 1)) {
+        return false;
+    }
+    expect(&writing, EXPECT_SLOTS, false)->target = target;
+    return true;
 }
 
 void redis_tell(struct process *process, int64_t which)

@@ -76,7 +76,7 @@ struct resp_value resp_read(const char *data, size_t size, uint64_t *words)
         }
         count += item.kind == '*' && item.number > 0 ? item.number : 0;
         value.has_only_numbers = value.has_only_numbers && resp_is_number(&item);
-        if (i < RESP_ITEMS_MAX) {
+        if (words != NULL && i < RESP_ITEMS_MAX) {
             words[i] = strtoull(item.text, NULL, 10);
         }
     }
@@ -88,9 +88,23 @@ bool resp_is_text(const struct resp_value *value, const char *text)
     return value->size == strlen(text) && memcmp(value->text, text, value->size) == 0;
 }
 
+bool resp_is_error(const struct resp_value *value, const char *code)
+{
+    const size_t length = strlen(code);
+    return value->kind == '-' && value->size > length && memcmp(value->text, code, length) == 0 &&
+           value->text[length] == ' ';
+}
+
 struct resp_value resp_first_of(const struct resp_value *array)
 {
     SHM_ASSERT(array->kind == '*' && array->raw_size >= array->size + 3);
     const size_t line = array->size + 3;
-    return read_value(array->raw + line, array->raw_size - line);
+    return resp_read(array->raw + line, array->raw_size - line, NULL);
+}
+
+struct resp_value resp_next_of(const struct resp_value *array, const struct resp_value *element)
+{
+    SHM_ASSERT(array->kind == '*' && element->raw_size > 0);
+    const char *next = element->raw + element->raw_size;
+    return resp_read(next, (size_t)(array->raw + array->raw_size - next), NULL);
 }

@@ -22,12 +22,16 @@ struct resp_value {
 };
 
 /* Parses the value at `data`, which a NUL must follow. It stores the numbers in the first
- * RESP_ITEMS_MAX elements of an array, nested ones too, in `words`. */
+ * RESP_ITEMS_MAX elements of an array, nested ones too, in `words`, unless that is NULL. */
 struct resp_value resp_read(const char *data, size_t size, uint64_t *words);
 /* True for a bulk string as SET or INCRBY leave it. */
 bool resp_is_number(const struct resp_value *value);
 bool resp_is_text(const struct resp_value *value, const char *text);
-/* The first element of an array. */
+/* True for an error whose first word is `code`, followed by more text. */
+bool resp_is_error(const struct resp_value *value, const char *code);
+/* The first element of an array, and the element after `element`. At the end of the array, the
+ * result has the kind 0. */
 struct resp_value resp_first_of(const struct resp_value *array);
+struct resp_value resp_next_of(const struct resp_value *array, const struct resp_value *element);
 
 #endif

@@ -1,9 +1,12 @@
-"""Answers each Redis command after 100 ms. A script gets a reply with 70,000 elements."""
+"""Answers each Redis command after 100 ms. A script gets a reply with 70,000 elements, or the error in the argument."""
 
 import socket
+import sys
 import time
 
 REPLIES = {b"SET": b"+OK\r\n", b"ROLE": b"*1\r\n$6\r\nmaster\r\n"}
+if sys.argv[1:]:
+    REPLIES[b"EVAL"] = f"-{sys.argv[1]}\r\n".encode()
 
 listener = socket.create_server(("", 6379))
 print("ready", flush=True)

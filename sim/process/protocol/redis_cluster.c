@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Turns the redirections of Redis Cluster into replies (sim/host/redis_wire.h). A server rejects a
+ * command with MOVED or ASK before it executes it, so every such reply is a definite failure.
+ *
+ * After MOVED, cluster clients fetch the whole slot map. The reply therefore waits for CLUSTER
+ * SLOTS on the same server. That command uses the connection for signals, where no WAIT blocks it.
+ */
+#include "sim/process/protocol/redis.h"
+
+#include "sim/host/program.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HOST_SIZE 256
+
+/* The node that has this name or address now, or SQ_NODE_NONE. */
+static sq_node resolve(const struct process *process, const char *name)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    struct in_addr ipv4;
+    struct in6_addr ipv6;
+    const bool is_ipv4 = inet_pton(AF_INET, name, &ipv4) == 1;
+    if (!is_ipv4 && inet_pton(AF_INET6, name, &ipv6) != 1) {
+        const struct shm_host *host = shm_hosts_find(hosts, name);
+        return host != NULL ? host->node : SQ_NODE_NONE;
+    }
+    const uint32_t address =
+        is_ipv4 ? ntohl(ipv4.s_addr) : shm_address_route(shm_address_from_in6(&ipv6));
+    const sq_node node = program_address_owner(process->env, address);
+    return node != SQ_NODE_NONE && program_node_address(process->env, node) == address
+               ? node
+               : SQ_NODE_NONE;
+}
+
+/* The node of this group whose server listens there, or SQ_NODE_NONE. An empty host stands for the
+ * node that replied. */
+static sq_node find_node(const struct process *process, const char *host, size_t size, int64_t port)
+{
+    const struct sq_env *env = process->env;
+    char name[HOST_SIZE];
+    if (size >= sizeof(name) || port != connection_port(process)) {
+        return SQ_NODE_NONE;
+    }
+    snprintf(name, sizeof(name), "%.*s", (int)size, host);
+    const sq_node node = resolve(process, size > 0 ? name : env->name);
+    return node - env->group_first < env->group_size ? node : SQ_NODE_NONE;
+}
+
+/* Parses "MOVED SLOT HOST:PORT". An IPv6 address has no brackets. */
+static sq_node find_target(const struct process *process, const struct resp_value *error)
+{
+    const char *space = memrchr(error->text, ' ', error->size);
+    const char *colon = memrchr(error->text, ':', error->size);
+    SHM_ASSERT(space != NULL);
+    return colon == NULL || colon < space
+               ? SQ_NODE_NONE
+               : find_node(process, space + 1, (size_t)(colon - space - 1),
+                           strtoll(colon + 1, NULL, 10));
+}
+
+static void note_unknown_target(struct sq_env *env, const struct resp_value *error, bool is_ask)
+{
+    char text[256];
+    snprintf(text, sizeof(text),
+             "the server replied `%.*s`, but no node of its group serves clients at that address "
+             "and port",
+             (int)(error->size < 120 ? error->size : 120), error->text);
+    env->trace->note(env, SQ_NOTE_SERVER_ERROR, is_ask ? "ASK" : "MOVED", text);
+}
+
+bool redis_is_redirection(const struct resp_value *value)
+{
+    return resp_is_error(value, "MOVED") || resp_is_error(value, "ASK");
+}
+
+void redis_redirect(struct process *process, struct sq_reply_to reply_to,
+                    const struct resp_value *error)
+{
+    struct sq_env *env = process->env;
+    const struct redis_redirection redirection = {.is_ask = resp_is_error(error, "ASK")};
+    const sq_node target = find_target(process, error);
+    redis_state_of(process)->is_cluster = true;
+    if (target == SQ_NODE_NONE) {
+        note_unknown_target(env, error, redirection.is_ask);
+        env->call->reply(env, reply_to, SQ_E_UNAVAILABLE, SQ_NODE_NONE, NULL, 0);
+    } else if (redirection.is_ask || !redis_send_slots_query(process, reply_to, target)) {
+        env->call->reply(env, reply_to, SQ_E_NOT_LEADER, target, &redirection, sizeof(redirection));
+    }
+}
+
+/* ------------------------------------------------------------------------------- CLUSTER SLOTS */
+
+struct slots_reply {
+    char *data; /* struct redis_redirection, then the ranges */
+    size_t size;
+};
+
+static bool is_slot(const struct resp_value *value)
+{
+    return value->kind == ':' && value->number >= 0 && value->number < REDIS_SLOTS;
+}
+
+/* An entry is [FIRST, LAST, PRIMARY, REPLICA...], and a server is [HOST, PORT, ...]. */
+static void add_ranges(const struct process *process, const struct resp_value *entry,
+                       struct slots_reply *reply)
+{
+    struct sq_env *env = process->env;
+    const struct resp_value first = resp_first_of(entry);
+    const struct resp_value last = resp_next_of(entry, &first);
+    const int64_t servers = redis_reads_any(process) ? entry->number - 2 : 1;
+    struct resp_value server = last;
+    for (int64_t i = 0; i < servers && is_slot(&first) && is_slot(&last); i++) {
+        server = resp_next_of(entry, &server);
+        if (server.kind != '*' || server.number < 2) {
+            return;
+        }
+        const struct resp_value host = resp_first_of(&server);
+        const struct resp_value port = resp_next_of(&server, &host);
+        const struct redis_range range = {
+            .first = (uint16_t)first.number,
+            .last = (uint16_t)last.number,
+            .is_replica = i > 0,
+            .node = find_node(process, host.text, host.number < 0 ? 0 : host.size, port.number)};
+        if (range.node != SQ_NODE_NONE) {
+            reply->data = env->mem->realloc(env, reply->data, reply->size + sizeof(range));
+            memcpy(reply->data + reply->size, &range, sizeof(range));
+            reply->size += sizeof(range);
+        }
+    }
+}
+
+void redis_receive_slots(struct process *process, const struct awaited *awaited,
+                         const struct resp_value *slots)
+{
+    struct sq_env *env = process->env;
+    const struct redis_redirection moved = {.is_ask = false};
+    struct slots_reply reply = {env->mem->alloc(env, sizeof(moved)), sizeof(moved)};
+    struct resp_value entry = {.kind = 0};
+    memcpy(reply.data, &moved, sizeof(moved));
+    for (int64_t i = 0; slots->kind == '*' && i < slots->number; i++) {
+        entry = i == 0 ? resp_first_of(slots) : resp_next_of(slots, &entry);
+        if (entry.kind == '*' && entry.number >= 3) {
+            add_ranges(process, &entry, &reply);
+        }
+    }
+    env->call->reply(env, awaited->pending.reply_to, SQ_E_NOT_LEADER, awaited->target, reply.data,
+                     reply.size);
+    env->mem->free(env, reply.data);
+}
