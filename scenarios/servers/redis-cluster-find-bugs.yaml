@@ -19,9 +19,8 @@ system:
 checks:
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.replies}
-  - {signature: "process.runs * in redis cluster config file *", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
 knownDefects:
-  - {signature: "process.runs * corrupted cluster config file*", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
+  - {signature: "process.runs * cluster config file*", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

@@ -31,7 +31,7 @@ load:
 client: {count: 1}
 faults: []
 checks: [always: linearizable, always: process.replies]
-thresholds: {success: ["rate >= 0%"]}
+thresholds: {success: ["rate > 10%"]}
 seeds: 1
 END
 
@@ -56,7 +56,7 @@ expect_outcome 0 '.cells[0].unanswered | keys == ["temporarily-unavailable"]' 'c
 bank=(--set 'load.writes.workload={type: bank, recordCount: 4}' --set 'checks=[always: bank, sometimes: {probe: client.redis-ask}]')
 one_slot=(--set "system.groups.redis.options.keyPrefix='{a}'")
 migrate=(--set 'faults=[{name: migrate, kind: AppChaos, signal: migrate, selector: {node: n3}, at: 300ms}]')
-expect_outcome 3 'claims("interference").topic == "cross-slot"' -- run "${bank[@]}" --set 'checks=[always: bank]'
+expect_outcome 99 'claims("interference").topic == "cross-slot"' -- run "${bank[@]}" --set 'checks=[always: bank]'
 expect 2 @invalid-option keyPrefix -- run --set "system.groups.redis.options.keyPrefix=a b"
 
 # ---------------------------------------------------------------------------------------------- a slot migrates

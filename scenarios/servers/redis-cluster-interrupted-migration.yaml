@@ -1,0 +1,23 @@
+squall: 2
+extends: redis-cluster.yaml
+name: redis-cluster-interrupted-migration
+summary: A failover during a slot migration takes the importing Redis Cluster primary down
+description: >
+  What happens if the source of a slot migration fails over? The importing primary ignores the new
+  owner's claim to that slot. When the old owner returns as a replica, the slot has no owner there,
+  so that primary answers CLUSTERDOWN for all its keys until an operator repairs the slot. A crash
+  after the migration is harmless.
+labels: {class: replication, tier: server}
+time: {limit: 8s}
+faults:
+  - {name: migrate, kind: AppChaos, signal: migrate, selector: {node: n1}, at: 1s}
+  - {name: crash, kind: NodeChaos, action: kill, selector: {node: n1}, at: 1100ms, duration: 3500ms}
+accept: [failed-command: migrate]
+checks:
+  - always: {name: cluster-is-up, command: redis-cli cluster info | grep state:ok}
+sweep:
+  faults.crash.at: [1100ms, 2s]
+thresholds:
+  success: ["rate > 5%"]
+expect: {violated: [cluster-is-up], cells: [at=1100ms]}
+seeds: 1..10
