@@ -196,6 +196,28 @@ static const char *bandwidth_of(struct import *import, const struct yaml_node *n
     return NULL;
 }
 
+/* Only PhysicalMachineChaos names ports, as in "80,8001:8010". */
+static void put_ports(const struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *node = import_find(fault->spec, "ports");
+    const char *text = import_value(import, node, IMPORT_TEXT);
+    if (text == NULL) {
+        return;
+    }
+    if (text[strspn(text, "0123456789,: ")] != '\0') {
+        import_miss(import, node, "'%s' is not a list of ports such as '80,8001:8010'", text);
+        return;
+    }
+    char *list = arena_strdup(import->arena, text);
+    for (char *colon = strchr(list, ':'); colon != NULL; colon = strchr(colon, ':')) {
+        *colon = '-';
+    }
+    import_put(import, fault->draft, "ports", import_unique(import, list), node)->remark =
+        "squall matches the source port and the destination port";
+    import->needs_programs = true;
+}
+
 static void begin_network(struct fault *fault, const char *action)
 {
     static const char *const directions[] = {"to", "from", "both"};
@@ -206,6 +228,7 @@ static void begin_network(struct fault *fault, const char *action)
         import_choice(import, import_find(fault->spec, "direction"), "to|from|both");
     begin(fault, "NetworkChaos", action);
     put_duration(fault);
+    put_ports(fault);
     outline_put(fault->draft, "direction", direction < 0 ? "to" : directions[direction],
                 direction < 0 ? "Chaos Mesh's default (networkchaos_types.go)" : NULL);
     if (target == NULL) {
@@ -404,15 +427,9 @@ static void read_time(struct fault *fault)
 }
 
 /* Each worker takes `load` percent of a CPU. A process with one thread gets its fair share. */
-static void read_stress(struct fault *fault)
+static void read_cpu(struct fault *fault, const struct yaml_node *cpu)
 {
     struct import *import = fault->import;
-    const struct yaml_node *cpu =
-        import_mapping(import, import_find(fault->spec, "stressors"), "cpu");
-    if (cpu == NULL) {
-        import_miss(import, fault->spec, "of StressChaos, squall imports only stressors.cpu");
-        return;
-    }
     int64_t workers = import_number(import, import_find(cpu, "workers"), IMPORT_COUNT);
     int64_t load = import_number(import, import_find(cpu, "load"), IMPORT_COUNT);
     workers = workers < 0 ? 1 : workers;
@@ -426,6 +443,64 @@ static void read_stress(struct fault *fault)
                 arena_printf(import->arena,
                              "check this: 1 CPU, shared with %" PRId64 " workers at %" PRId64 "%%",
                              workers, load));
+}
+
+/* Without a size, the stressor takes all memory. */
+static void read_memory(struct fault *fault, const struct yaml_node *memory)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *size = import_find(memory, "size");
+    const char *text = import_value(import, size, IMPORT_TEXT);
+    begin(fault, "StressChaos", "memory");
+    put_duration(fault);
+    outline_put(fault->draft, "size", "100%", "Chaos Mesh's default (stresschaos_types.go)");
+    if (text != NULL) {
+        import_put(import, fault->draft, "size", outline_quote(import->arena, text), size)->remark =
+            "set system.host.memory to the pod's memory limit";
+    }
+    if (import_number(import, import_find(memory, "workers"), IMPORT_COUNT) > 1) {
+        outline_at(fault->draft, "action")->remark = "check this: the size is that of all workers";
+    }
+    import->needs_programs = true;
+}
+
+static void read_stress(struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *stressors = import_find(fault->spec, "stressors");
+    const struct yaml_node *cpu = import_mapping(import, stressors, "cpu");
+    const struct yaml_node *memory = import_mapping(import, stressors, "memory");
+    if (cpu != NULL) {
+        read_cpu(fault, cpu);
+    }
+    if (memory != NULL) {
+        read_memory(fault, memory);
+    }
+    if (fault->draft == NULL) {
+        import_miss(import, fault->spec, "of StressChaos, squall imports only 'stressors'");
+    }
+}
+
+static void read_dns(struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *patterns = import_list(import, fault->spec, "patterns");
+    const struct yaml_node *node = import_find(fault->spec, "action");
+    const int32_t action = node == NULL ? 0 : import_choice(import, node, "error|random");
+    if (action < 0) {
+        import_miss(import, fault->spec, "the fault is left out");
+        return;
+    }
+    begin(fault, "DNSChaos", action == 0 ? "error" : "random");
+    put_duration(fault);
+    for (uint32_t i = 0; i < import_length(patterns); i++) {
+        const char *pattern = import_value(import, patterns->items[i], IMPORT_TEXT);
+        if (pattern != NULL) {
+            import_put(import, outline_list(fault->draft, "patterns"), NULL,
+                       outline_quote(import->arena, pattern), patterns->items[i]);
+        }
+    }
+    import->needs_programs = true;
 }
 
 static void read_pod(struct fault *fault)
@@ -455,7 +530,8 @@ void chaos_fault_read(struct import *import, const char *kind, const struct yaml
         void (*read)(struct fault *fault);
     } kinds[] = {{"NetworkChaos", read_network}, {"IOChaos", read_io},
                  {"BlockChaos", read_block},     {"TimeChaos", read_time},
-                 {"StressChaos", read_stress},   {"PodChaos", read_pod}};
+                 {"StressChaos", read_stress},   {"DNSChaos", read_dns},
+                 {"PodChaos", read_pod}};
     struct fault fault = {.import = import, .spec = spec, .time = time};
     if (text_is_same_word(kind, "PhysicalMachineChaos")) {
         fault.spec = chaos_machine_rewrite(import, spec, &kind);

@@ -89,9 +89,12 @@ const struct yaml_node *chaos_machine_rewrite(struct import *import, const struc
     for (uint32_t i = 0; i < ARRAY_COUNT(action->moves) && action->moves[i] != NULL; i++) {
         tree = with_setting(import, tree, section, action->moves[i]);
     }
+    tree = with_setting(import, tree, section, "source-port ports");
+    tree = with_setting(import, tree, section, "egress-port ports");
     (void)import_value(import, import_find(spec, "action"), IMPORT_TEXT);
     import_ignore(import, spec, "address|uid");
     import_ignore(import, section, "device|pid");
+    import_miss(import, import_find(section, "ip-protocol"), "the fault affects TCP and UDP");
     import_miss(import, import_find(spec, "selector"), "the fault can select any node");
     import_miss(import, import_find(section, "ip-address"), "the fault affects all addresses");
     import_miss(import, import_find(section, "hostname"), "the fault affects all hosts");

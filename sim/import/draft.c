@@ -72,6 +72,15 @@ static void add_system(struct import *import, struct outline *draft)
     outline_put(system, "model", import->is_stateless ? "server" : "raft-sqlite",
                 "placeholder: see squall list models");
     outline_put(system, "nodes", arena_printf(import->arena, "%" PRIu32, nodes), NULL);
+    if (import->needs_programs) {
+        struct outline *options = outline_at(system, "options");
+        outline_put(system, "model", "process", "the faults need real programs");
+        outline_put(options, "command",
+                    "[redis-server, --appendonly, \"yes\", --protected-mode, \"no\"]",
+                    "placeholder: see squall new");
+        outline_put(options, "protocol", "redis", "placeholder");
+        outline_put(options, "port", "6379", "placeholder");
+    }
 }
 
 static void add_criteria(const struct import *import, struct outline *draft)
@@ -79,7 +88,7 @@ static void add_criteria(const struct import *import, struct outline *draft)
     if (has_key(draft, "thresholds") || has_key(draft, "availability")) {
         return;
     }
-    if (!import->is_stateless) {
+    if (!import->is_stateless && !import->needs_programs) {
         struct outline *check = outline_item(outline_list(draft, "checks"));
         outline_put(outline_at(check, "always"), "invariant", "no-lost-acked-write", NULL);
     }
