@@ -30,6 +30,7 @@ enum aim {
     AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
     AIM_REPLICA,       /* the same node of a replicated group throughout the run */
     AIM_PROGRAM,
+    AIM_MODEL, /* a built-in model or a plugin */
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
     AIM_LOADS,
@@ -53,6 +54,13 @@ static const struct row rows[] = {
 #define MIX_KIND(word, by_default, description) {.kind = (word), .is_default = (by_default)},
 #define MIX(word, whom, timeouts, percent, text)                                                   \
     {.name = (word), .aim = AIM_##whom, .every = (timeouts), .lasts = (percent), .keys = (text)},
+#define MIX_WITH(word, with, whom, timeouts, percent, text)                                        \
+    {.name = (word),                                                                               \
+     .set = (with),                                                                                \
+     .aim = AIM_##whom,                                                                            \
+     .every = (timeouts),                                                                          \
+     .lasts = (percent),                                                                           \
+     .keys = (text)},
 #define MIX_AIMED(word, with, second, whom, percent, text)                                         \
     {.name = (word),                                                                               \
      .set = (with),                                                                                \
@@ -285,9 +293,10 @@ static bool is_aimed_at(const struct row *row, const struct spec_group *group)
     if (row->aim == AIM_REPLICA) {
         return group->count > 1;
     }
-    const bool is_plugin = strpbrk(group->model_name, "/.") != NULL;
-    return row->aim == AIM_PROGRAM ? spec_runs_programs(group)
-                                   : row->aim != AIM_PLUGIN || is_plugin;
+    if (row->aim == AIM_PROGRAM || row->aim == AIM_MODEL) {
+        return spec_runs_programs(group) == (row->aim == AIM_PROGRAM);
+    }
+    return row->aim != AIM_PLUGIN || strpbrk(group->model_name, "/.") != NULL;
 }
 
 static bool is_meant_for(const struct mixer *mixer, uint32_t entry, const struct row *kind,
@@ -366,6 +375,17 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     add_fault(mixer, &draft, &why);
 }
 
+/* A restart is needed only if the system gets the fault that it repairs. */
+static bool is_needed(const struct mixer *mixer, const struct row *row)
+{
+    bool is_found = !row->is_repair || row->set[0] == '\0';
+    for (uint32_t i = 0; i < mixer->faults.count && !is_found; i++) {
+        const struct spec_fault *fault = vec_at(&mixer->faults, i);
+        is_found = fault->mixed != NULL && strcmp(fault->mixed->set, row->set) == 0;
+    }
+    return is_found;
+}
+
 static void add_rows(struct mixer *mixer)
 {
     const struct row *kind = &rows[0];
@@ -376,7 +396,7 @@ static void add_rows(struct mixer *mixer)
             continue;
         }
         const bool is_kind_skipped = is_skipped(mixer, kind->kind);
-        if (!is_skipped(mixer, row->name) && !is_kind_skipped) {
+        if (!is_skipped(mixer, row->name) && !is_kind_skipped && is_needed(mixer, row)) {
             add_row(mixer, kind, row);
         }
     }
