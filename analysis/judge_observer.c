@@ -272,6 +272,7 @@ static void on_sometimes(void *context, sq_node node, sq_time time, const char *
         &judge->plugins,
         (struct plugin_event){.kind = PLUGIN_SOMETIMES, .time = time, .node = node, .name = name});
     probes_hit(&judge->probes, name, time);
+    measures_on_probe(&judge->measures, node, name);
 }
 
 static void on_declared(void *context, const char *name)

@@ -2,9 +2,12 @@
  *
  * Counts the processes that exited on their own, for example because they could not boot, and were
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
- * are findings (sim/worker/fatal_signal.c). Processes kept down by a fault are not counted. */
+ * are findings (sim/worker/fatal_signal.c). Processes kept down by a fault are not counted, nor are
+ * nodes that have left their cluster. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
+
+#include <string.h>
 
 static bool begin(struct measure *measure)
 {
@@ -23,6 +26,13 @@ static void on_life(struct measure *measure, const struct sq_life_event *life)
     }
 }
 
+static void on_probe(struct measure *measure, sq_node node, const char *name)
+{
+    if (node < NODE_SET_MAX && strcmp(name, "process.left") == 0) {
+        node_set_remove(measure->state, node);
+    }
+}
+
 static void finish(struct measure *measure, sq_time now, struct run_result *result)
 {
     const struct node_set *exited = measure->state;
@@ -32,5 +42,8 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
     }
 }
 
-const struct measure_ops measure_exits = {
-    .state_size = sizeof(struct node_set), .begin = begin, .on_life = on_life, .finish = finish};
+const struct measure_ops measure_exits = {.state_size = sizeof(struct node_set),
+                                          .begin = begin,
+                                          .on_life = on_life,
+                                          .on_probe = on_probe,
+                                          .finish = finish};

@@ -174,6 +174,16 @@ void measures_on_life(struct measures *measures, const struct sq_life_event *lif
     }
 }
 
+void measures_on_probe(struct measures *measures, sq_node node, const char *name)
+{
+    for (uint32_t i = 0; i < measures->active_count; i++) {
+        struct measure *measure = measures->active[i];
+        if (measure->ops->on_probe != NULL) {
+            measure->ops->on_probe(measure, node, name);
+        }
+    }
+}
+
 void measures_finish(struct measures *measures, sq_time now, struct run_result *result)
 {
     ASSERT(result != NULL);

@@ -51,6 +51,7 @@ struct measure_ops {
     void (*on_fault)(struct measure *measure, const struct sq_fault_event *fault);
     void (*on_seen)(struct measure *measure, const struct sq_seen *seen);
     void (*on_life)(struct measure *measure, const struct sq_life_event *life);
+    void (*on_probe)(struct measure *measure, sq_node node, const char *name);
     /* The run ended at `now`; goodput, availability and gauges are in `result` or closed. */
     void (*finish)(struct measure *measure, sq_time now, struct run_result *result);
 };
@@ -100,6 +101,7 @@ void measures_on_attempt(struct measures *measures, const struct sq_operation *o
 void measures_on_complete(struct measures *measures, const struct sq_operation *operation);
 void measures_on_fault(struct measures *measures, const struct sq_fault_event *fault);
 void measures_on_seen(struct measures *measures, const struct sq_seen *seen);
+void measures_on_probe(struct measures *measures, sq_node node, const char *name);
 void measures_on_life(struct measures *measures, const struct sq_life_event *life);
 /* After metrics_finish on run.metrics. */
 void measures_finish(struct measures *measures, sq_time now, struct run_result *result);

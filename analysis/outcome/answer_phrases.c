@@ -131,6 +131,8 @@ const char *answer_action_noun(const char *action)
         {"wipe", "disk wipe"},
         {"upgrade", "upgrade"},
         {"downgrade", "downgrade"},
+        {"join", "node join"},
+        {"leave", "node removal"},
         {"stall", "thread stall"},
         {"partition", "network partition"},
         {"clog", "network stall"},

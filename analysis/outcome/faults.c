@@ -294,7 +294,10 @@ static const char *reason(struct judging *judging, const struct effect *effect)
     case FAULT_REACH_COUNT:
         return "its start time was not reached";
     case FAULT_NO_NODE:
-        return missing(judging, &fault->selector);
+        return fault->action == SPEC_ACTION_JOIN ? "none of its nodes was still a spare"
+               : fault->action == SPEC_ACTION_LEAVE && fault->selector.role == SQ_ROLE_NONE
+                   ? "none of its nodes was a member"
+                   : missing(judging, &fault->selector);
     case FAULT_NO_TARGET:
         return missing(judging, &fault->target);
     case FAULT_NO_LINK:

@@ -37,6 +37,7 @@
 #include "sim/client/balance.h"
 
 #include "sim/base/base.h"
+#include "sim/host/node.h"
 
 #include <stdlib.h>
 
@@ -48,9 +49,29 @@ static uint32_t next_index(const struct balance *balance, uint32_t index)
     return index + 1 == balance->size ? 0 : index + 1;
 }
 
+bool balance_is_absent(const struct balance *balance, sq_node node)
+{
+    return balance->members != NULL &&
+           node_is_absent(balance->members, balance->size, node - balance->first);
+}
+
+static bool is_absent(const struct balance *balance, uint32_t index)
+{
+    return balance_is_absent(balance, balance->first + index);
+}
+
+/* The first node from `index` on that is not absent. */
+static uint32_t next_member(const struct balance *balance, uint32_t index)
+{
+    while (is_absent(balance, index)) {
+        index = next_index(balance, index);
+    }
+    return index;
+}
+
 static bool is_left_out(const struct balance *balance, uint32_t index)
 {
-    return balance->leaves_out && balance->nodes[index].is_ejected;
+    return (balance->leaves_out && balance->nodes[index].is_ejected) || is_absent(balance, index);
 }
 
 /* ------------------------------------------------------------------------------------ ejection */
@@ -116,11 +137,19 @@ static uint32_t count_choices(struct balance *balance, const struct spec_outlier
                               int64_t now_ns)
 {
     end_ejections(balance, now_ns);
-    const uint32_t left = balance->size - balance->ejected;
+    uint32_t size = balance->size;
+    uint32_t ejected = balance->ejected;
+    for (uint32_t index = 0; balance->members != NULL && index < balance->size; index++) {
+        if (is_absent(balance, index)) {
+            size--;
+            ejected -= balance->ejected > 0 && balance->nodes[index].is_ejected ? 1 : 0;
+        }
+    }
+    const uint32_t left = size - ejected;
     const bool is_panic =
-        left == 0 || (uint64_t)left * MILLION < (uint64_t)balance->size * policy->panic_share;
-    balance->leaves_out = balance->ejected > 0 && !is_panic;
-    return balance->leaves_out ? left : balance->size;
+        left == 0 || (uint64_t)left * MILLION < (uint64_t)size * policy->panic_share;
+    balance->leaves_out = ejected > 0 && !is_panic;
+    return balance->leaves_out ? left : size;
 }
 
 /* -------------------------------------------------------------------------------------- routing */
@@ -129,7 +158,7 @@ static uint32_t count_choices(struct balance *balance, const struct spec_outlier
 static uint32_t draw(struct balance *balance, uint32_t choices)
 {
     uint32_t skip = (uint32_t)rng_below(&balance->chance, choices);
-    if (!balance->leaves_out) {
+    if (!balance->leaves_out && balance->members == NULL) {
         return skip;
     }
     uint32_t index = 0;
@@ -186,7 +215,7 @@ static sq_node next_unused_node(const struct balance *balance, const struct spec
         }
         index = next_index(balance, index);
     }
-    return balance->first + index;
+    return balance->first + next_member(balance, index);
 }
 
 sq_node balance_choose(struct balance *balance, const struct spec_client *policy,
@@ -196,10 +225,11 @@ sq_node balance_choose(struct balance *balance, const struct spec_client *policy
     switch (policy->route) {
     case SPEC_ROUTE_LEADER:
     case SPEC_ROUTE_PICK_FIRST:
+        balance->turn = next_member(balance, balance->turn);
         return balance->first + balance->turn;
     case SPEC_ROUTE_FIRST:
         if (call->attempts == 0) {
-            return balance->first;
+            return balance->first + next_member(balance, 0);
         }
         index = next_index(balance, call->node - balance->first);
         break;
@@ -242,6 +272,9 @@ bool balance_reconnects(struct balance *balance, const struct spec_client *polic
         return false;
     }
     if (balance->first + balance->turn == node) {
+        balance->turn = next_index(balance, balance->turn);
+    }
+    while (balance->turn != 0 && is_absent(balance, balance->turn)) {
         balance->turn = next_index(balance, balance->turn);
     }
     return balance->turn != 0; /* otherwise all nodes were tried */

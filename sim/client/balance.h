@@ -3,7 +3,7 @@
  * Client-side load balancer. It chooses the node of a group for each attempt of one caller, by the
  * policy's `route`, and ejects nodes that keep failing (outlier detection). It has no timer: its
  * state advances only when it is called. It consumes random numbers only for routes that need
- * them. */
+ * them. It skips the nodes that are not full members of their cluster. */
 #ifndef SQUALL_SIM_BALANCE_H
 #define SQUALL_SIM_BALANCE_H
 
@@ -11,6 +11,8 @@
 #include "sim/base/rng.h"
 #include "sim/client/call.h"
 #include "sim/spec/client.h"
+
+struct node;
 
 /* The caller's view of one node. */
 struct balance_node {
@@ -28,6 +30,7 @@ struct balance {
     uint32_t turn;
     uint32_t ejected;            /* number of ejected nodes */
     bool leaves_out;             /* ejected nodes are skipped; false: all nodes are used */
+    const struct node *members;  /* the group's nodes; NULL: its membership cannot change */
     const struct node_set *near; /* NEAREST: the nodes at the minimum distance, by index */
     int64_t since_ns;            /* sweeps occur at whole intervals from this time */
     struct balance_node *nodes;  /* NULL: no policy has needed them yet */
@@ -57,6 +60,9 @@ void balance_hang_up(struct balance *balance, const struct spec_client *policy, 
  * while outlier detection is on. */
 bool balance_judge(struct balance *balance, const struct spec_outlier *policy, sq_node node,
                    bool is_failure, int64_t now_ns);
+
+/* True if the node is not a full member of its cluster, and another one is. */
+bool balance_is_absent(const struct balance *balance, sq_node node);
 
 /* Is the node in the caller's target group? */
 static inline bool balance_has(const struct balance *balance, sq_node node)

@@ -187,7 +187,8 @@ static void close(struct connection *connection)
     const enum spec_route route = connection->stub->policy->route;
     connection->state = IDLE;
     attempt_tell(connection->stub, "client.connection-closed");
-    if (route == SPEC_ROUTE_ROUND_ROBIN || route == SPEC_ROUTE_LEAST_REQUESTS) {
+    if ((route == SPEC_ROUTE_ROUND_ROBIN || route == SPEC_ROUTE_LEAST_REQUESTS) &&
+        !balance_is_absent(&connection->stub->balance, connection->node)) {
         start(connection);
     }
 }
@@ -346,7 +347,7 @@ sq_node connection_instead(const struct stub *stub, sq_node node)
     }
     for (uint32_t i = 0; i < balance->size; i++) {
         const sq_node other = balance->first + (node - balance->first + i) % balance->size;
-        if (connection_to(stub, other)->state != FAILED) {
+        if (connection_to(stub, other)->state != FAILED && !balance_is_absent(balance, other)) {
             return other;
         }
     }

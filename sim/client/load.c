@@ -45,6 +45,7 @@
 #include "sim/client/workload.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/host/node.h"
 
 #include <stdlib.h>
 
@@ -102,7 +103,7 @@ struct load {
     struct workload workload;
     struct watchers *watchers;     /* NULL unless the workload is `watch` */
     struct contenders *contenders; /* NULL unless it is `lock` */
-    const char *name; /* of its streams */
+    const char *name;              /* of its streams */
     uint64_t arrival_count;
     uint64_t extra_count;
     struct load_scaling scaled; /* `due` without the operations of the workload */
@@ -707,8 +708,8 @@ struct load *load_new(struct world *world, uint32_t index)
     make_identities(load);
     workload_init(&load->workload, spec, index, &world->zipf);
     if (spec->workload == SPEC_WORKLOAD_WATCH) {
-        load->watchers =
-            watchers_new(&load->workload, world->spec->groups[spec->client.target_group].count);
+        const struct spec_group *group = &world->spec->groups[spec->client.target_group];
+        load->watchers = watchers_new(&load->workload, &world->nodes[group->first], group->count);
     } else if (spec->workload == SPEC_WORKLOAD_LOCK) {
         load->contenders = contenders_new(&load->workload);
     }

@@ -115,6 +115,7 @@
 #include "sim/client/request.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
+#include "sim/host/node.h"
 #include "sim/spec/client_group.h"
 
 #include <stdlib.h>
@@ -576,6 +577,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
     stub->throttle.chance =
         rng_stream(world->seed, caller->name, caller->incarnation, "throttling");
     throttle_adopt(&stub->throttle, &policy->throttling, world_now(world));
+    stub->balance.members = spec_runs_programs(group) ? &world->nodes[group->first] : NULL;
     call_slab_init(&stub->calls, caller->client);
     connection_adopt(stub);
     return stub;

@@ -12,6 +12,7 @@
 #include "sim/base/map.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/host/node.h"
 #include "sim/spec/coordination.h"
 #include "sim/base/order.h"
 
@@ -36,6 +37,7 @@ struct watcher {
 struct watchers {
     struct workload *workload;
     const struct spec_watch *spec;
+    const struct node *nodes; /* of the target group */
     uint32_t node_count;
     uint32_t turn;
     uint64_t latest;    /* the highest revision in a response to a put, delete or get */
@@ -45,7 +47,8 @@ struct watchers {
     struct watcher items[];
 };
 
-struct watchers *watchers_new(struct workload *workload, uint32_t node_count)
+struct watchers *watchers_new(struct workload *workload, const struct node *nodes,
+                              uint32_t node_count)
 {
     const struct spec_watch *spec = &workload->spec->watch;
     ASSERT(spec->watcher_count > 0 && spec->distance_max > 0 && spec->node <= node_count);
@@ -56,6 +59,7 @@ struct watchers *watchers_new(struct workload *workload, uint32_t node_count)
     }
     watchers->workload = workload;
     watchers->spec = spec;
+    watchers->nodes = nodes;
     watchers->node_count = node_count;
     map_init(&watchers->changed);
     return watchers;
@@ -179,6 +183,16 @@ static uint64_t draw_start(const struct watchers *watchers, struct workload_sour
     return 0;
 }
 
+/* A random member of the cluster, by its index in the group. */
+static uint32_t draw_node(const struct watchers *watchers, struct workload_source *source)
+{
+    uint32_t index = 0;
+    do {
+        index = (uint32_t)rng_below(&source->amounts, watchers->node_count);
+    } while (node_is_absent(watchers->nodes, watchers->node_count, index));
+    return index;
+}
+
 /* Polls the watcher's watch, or opens one. */
 static void follow(struct watchers *watchers, struct watcher *watcher,
                    struct workload_source *source, struct workload_call *call)
@@ -190,9 +204,8 @@ static void follow(struct watchers *watchers, struct watcher *watcher,
         watcher->polls = 0;
         watcher->stall_ns = 0;
         watcher->is_broken = false;
-        watcher->node = watchers->spec->node > 0
-                            ? watchers->spec->node - 1
-                            : (uint32_t)rng_below(&source->amounts, watchers->node_count);
+        watcher->node =
+            watchers->spec->node > 0 ? watchers->spec->node - 1 : draw_node(watchers, source);
         workload_add_step(call, SQ_STEP_WATCH, watcher->key)->value = watcher->next;
     }
     if (rng_chance(&source->kinds, watchers->spec->progress_proportion)) {

@@ -8,10 +8,12 @@
 
 #include "sim/client/workload.h"
 
+struct node;
 struct watchers;
 
 /* `workload` supplies keys and unique values, and must outlive the result. */
-struct watchers *watchers_new(struct workload *workload, uint32_t node_count);
+struct watchers *watchers_new(struct workload *workload, const struct node *nodes,
+                              uint32_t node_count);
 void watchers_free(struct watchers *watchers); /* NULL is fine */
 /* Generates the next operation, which the caller must send. */
 void watchers_draw(struct watchers *watchers, struct workload_source *source, int64_t now_ns,

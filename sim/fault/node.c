@@ -9,6 +9,7 @@
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"
+#include "sim/fault/membership.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
 #include "sim/spec/model.h"
@@ -91,7 +92,24 @@ uint32_t fault_injections(const struct fault_set *set)
 
 bool fault_may_start(const struct fault_set *set, const struct node *node)
 {
-    return node->state == NODE_DOWN && !node->host->is_off && !is_held(set, node->index);
+    return node->state == NODE_DOWN && !node->host->is_off && !is_held(set, node->index) &&
+           (node->membership == NODE_MEMBER || node->membership == NODE_JOINING);
+}
+
+bool fault_can_strike_node(const struct fault_process *process, const struct node *node)
+{
+    const struct spec_fault *fault = process->fault;
+    if (spec_changes_members(fault->action)) {
+        return membership_can_change(process->set, node);
+    }
+    if (fault_is_power(fault)) {
+        return !node->host->is_off;
+    }
+    if (spec_is_restart(fault->action)) { /* it also reaches a node that has exited by itself */
+        return node->state == NODE_DOWN ? fault_may_start(process->set, node)
+                                        : node->membership != NODE_LEAVING;
+    }
+    return node->state != NODE_DOWN;
 }
 
 void fault_start_again(const struct fault_set *set, struct node *node)

@@ -19,11 +19,35 @@ struct node_set fault_spared(const struct world *world)
     struct node_set spared = {{0}};
     for (uint32_t i = 0; i < spec->group_count && spec->is_quorum_spared; i++) {
         const struct spec_group *group = &spec->groups[i];
+        const uint32_t members = group->count - group->spare_count;
         const struct node_set majority =
-            fault_choose(&rng, node_set_range(group->first, group->count), group->count / 2 + 1);
+            fault_choose(&rng, node_set_range(group->first, members), members / 2 + 1);
         node_set_join(&spared, &majority);
     }
     return fault_whole_hosts(world, &spared);
+}
+
+/* The latest nodes come first, because a node that joins has no fault yet. */
+void fault_keep_quorum(struct fault_set *set, const struct spec_group *group)
+{
+    const struct world *world = set->world;
+    struct node_set others = {{0}};
+    uint32_t members = 0;
+    uint32_t spared = 0;
+    for (sq_node i = group->first; i < group->first + group->count; i++) {
+        const bool stays =
+            node_is_member(&world->nodes[i]) && world->nodes[i].membership != NODE_LEAVING;
+        members += node_is_member(&world->nodes[i]) ? 1 : 0;
+        spared += stays && node_set_has(&set->spared, i) ? 1 : 0;
+        if (stays && !node_set_has(&set->spared, i)) {
+            node_set_add(&others, i);
+        }
+    }
+    uint32_t left = node_set_count(&others);
+    for (; world->spec->is_quorum_spared && spared <= members / 2 && left > 0; spared++) {
+        const struct node_set host = fault_host(world, node_set_at(&others, --left));
+        node_set_join(&set->spared, &host);
+    }
 }
 
 struct rng fault_stream(const struct world *world, const struct spec_fault *fault, uint32_t number,

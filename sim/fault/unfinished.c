@@ -49,7 +49,8 @@ void unfinished_note_restarts(struct world *world)
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        if (node->state == NODE_DOWN && !node->group->host.restart.is_never && !is_awaited(node)) {
+        if (node->state == NODE_DOWN && node_is_member(node) &&
+            !node->group->host.restart.is_never && !is_awaited(node)) {
             notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_RESTART), i,
                       node->group->name,
                       arena_printf(&world->arena, "the run ended before %s could restart",

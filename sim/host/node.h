@@ -29,7 +29,7 @@ enum node_state {
     NODE_UP,
 };
 
-/* A node's place in its group's cluster (sim/host/membership.h). */
+/* A node's place in its group's cluster (sim/fault/membership.h). */
 enum node_membership {
     NODE_MEMBER,
     NODE_JOINING, /* it has been started, and has not been ready yet */
@@ -188,6 +188,18 @@ static inline struct node *node_of(struct sq_env *env)
 static inline bool node_is_member(const struct node *node)
 {
     return node->membership != NODE_SPARE && node->membership != NODE_LEFT;
+}
+
+/* True if clients do not call nodes[index] of a group. They call the full members, or all nodes if
+ * the group has none. */
+static inline bool node_is_absent(const struct node *nodes, uint32_t count, uint32_t index)
+{
+    for (uint32_t i = 0; nodes[index].membership != NODE_MEMBER && i < count; i++) {
+        if (nodes[i].membership == NODE_MEMBER) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The node's latest IPv4 address, in host order. */

@@ -6,6 +6,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
+#include "sim/fault/membership.h"
 #include "sim/host/node.h"
 #include "sim/host/operator_check.h"
 #include "sim/host/operator_compare.h"
@@ -109,6 +110,16 @@ bool operator_has_new_version(struct sq_env *env)
     return state_of(node_of(env))->watch.is_new_version;
 }
 
+bool operator_is_joining(struct sq_env *env)
+{
+    return node_of(env)->membership == NODE_JOINING;
+}
+
+bool operator_is_leaving(struct sq_env *env)
+{
+    return node_of(env)->membership == NODE_LEAVING;
+}
+
 void operator_await_ready(struct sq_env *env)
 {
     struct node *node = node_of(env);
@@ -120,6 +131,11 @@ void operator_await_ready(struct sq_env *env)
 bool operator_awaits_ready(struct node *node)
 {
     return ready_watch_is_active(&state_of(node)->watch);
+}
+
+bool operator_is_late(struct node *node)
+{
+    return state_of(node)->watch.is_late;
 }
 
 bool operator_set_upgraded(struct node *node, bool is_upgraded)
@@ -252,7 +268,7 @@ bool operator_is_busy(const struct world *world)
             return true;
         }
     }
-    return has_running_job(world->operator_state);
+    return has_running_job(world->operator_state) || membership_is_changing(world->faults);
 }
 
 /* -------------------------------------------------------------------------------------- checks */
@@ -352,7 +368,7 @@ bool operator_has_closed(const struct world *world)
             return false;
         }
     }
-    return !has_running_job(state) &&
+    return !has_running_job(state) && !membership_is_changing(world->faults) &&
            (state->checks == NULL || command_checks_are_over(state->checks));
 }
 
@@ -423,6 +439,7 @@ void operator_finish(struct world *world)
     state->jobs = NULL;
     if (world->end == WORLD_TIME_LIMIT) {
         note_unfinished_stops(world);
+        membership_finish(world->faults);
         for (uint32_t i = 0; i < world->node_count; i++) {
             ready_watch_give_up(&state->nodes[i].watch);
         }

@@ -24,8 +24,9 @@ struct operator_job {
     uint32_t life;       /* the node's incarnation when the job was issued */
     const char *command; /* a name from `commands` or of a check; NULL: the option `compare` */
     const char *fault;   /* the name of the fault that issued it */
-    struct command_check *check; /* that issued it, or NULL */
-    const char *text;            /* the shell command of `check` */
+    struct command_check *check;  /* that issued it, or NULL */
+    const char *text;             /* the shell command of `check` */
+    const char *const *variables; /* further "NAME=VALUE", up to a NULL; NULL: none */
     bool is_done;
     bool has_timed_out;  /* the model sets this and the next before it calls operator_job_done */
     bool is_unstarted;   /* the shell or the command cannot be executed */
@@ -84,6 +85,10 @@ const struct sq_value *operator_previous_options(struct sq_env *env);
 struct program_memory *operator_memory_of(struct sq_env *env);
 /* True from an upgrade or a downgrade until the node has been ready. */
 bool operator_has_new_version(struct sq_env *env);
+/* True from the start of a spare until it has been ready. */
+bool operator_is_joining(struct sq_env *env);
+/* True from the start of a leave. A server may exit when its cluster has removed it. */
+bool operator_is_leaving(struct sq_env *env);
 /* The node has restarted, and must become ready again. */
 void operator_await_ready(struct sq_env *env);
 /* `failure` completes a sentence that starts with the command's name; NULL: it has succeeded. */
@@ -106,12 +111,14 @@ void operator_after_fault(struct world *world, const struct spec_fault *fault);
 struct operator_job *operator_run(struct node *node, const char *command, const char *fault);
 /* The same for a job whose node, command and issuer are set. Returns its copy. */
 struct operator_job *operator_issue(const struct operator_job *wanted);
-/* True if a program is stopping or not yet ready, or the command of a fault is running. */
+/* True if a program is stopping or not yet ready, or a command, a join or a leave is running. */
 bool operator_is_busy(const struct world *world);
 /* True if the latest command of a fault whose name matches the pattern has not succeeded. */
 bool operator_has_failed_command(const struct world *world, const char *pattern);
 /* True from the node's restart until it is ready or has failed to be. */
 bool operator_awaits_ready(struct node *node);
+/* True if the node's latest start has failed to become ready. */
+bool operator_is_late(struct node *node);
 /* True if a check runs a command on the node. */
 bool operator_has_checks(const struct node *node);
 /* True until the job is done or its node has gone down. */

@@ -55,6 +55,7 @@ static void poll_check(void *context, struct sched_event *event)
         check->job = NULL;
         check->is_due = true;
     }
+    check->is_due = check->is_due && node_is_member(check->node);
     /* The check examines what the fault's command produces, and that failure is reported itself. */
     if (check->is_due && check->awaits_others && check->spec->command->after != NULL &&
         can_start(check) && operator_has_failed_command(world, check->spec->command->after)) {

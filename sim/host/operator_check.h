@@ -3,9 +3,10 @@
  * Runs the checks that are shell commands (struct spec_command). Each is an invariant with the
  * check's name, which is also the signature of its violation.
  *
- * A command that is due waits until its node is up and ready. It runs again if its node goes down
- * or is stopped, or if it times out during a fault. A command that cannot be executed, or is still
- * due at the end of the run, is an unmet request. */
+ * A node that is not a member of its cluster runs no command. A command that is due waits until its
+ * node is up and ready. It runs again if its node goes down or is stopped, or if it times out
+ * during a fault. A command that cannot be executed, or is still due at the end of the run, is an
+ * unmet request. */
 #ifndef SQUALL_SIM_OPERATOR_CHECK_H
 #define SQUALL_SIM_OPERATOR_CHECK_H
 

@@ -111,8 +111,13 @@ static bool judge_round(const struct comparison *comparison)
     const struct operator_job *first = NULL;
     const struct operator_job *different = NULL;
     bool has_failure = false;
+    uint32_t members = 0;
     for (uint32_t i = 0; i < comparison->group->count; i++) {
         const struct operator_job *job = comparison->jobs[i];
+        if (!node_is_member(node_at(comparison, i))) {
+            continue;
+        }
+        members++;
         if (failure_of(job) != NULL) {
             has_failure = true;
             if (comparison->is_last_round) {
@@ -128,10 +133,10 @@ static bool judge_round(const struct comparison *comparison)
     if (different != NULL && comparison->is_last_round) {
         report_difference(first, different);
     }
-    if (has_failure || different != NULL || first == NULL) {
+    if (has_failure || different != NULL) {
         return comparison->is_last_round;
     }
-    if (comparison->group->count == 1) {
+    if (first == NULL || members == 1) {
         note_failure(comparison, 0, "needs at least two nodes to compare");
     } else if (strspn(first->output, " \t\r\n") == first->size) {
         note_failure(comparison, 0, "printed nothing on any node");

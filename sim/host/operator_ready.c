@@ -18,7 +18,7 @@ struct disturbance disturbance_of(const struct world *world)
                                       fault_injections(world->faults)};
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
-        if (spec_runs_programs(node->group)) {
+        if (spec_runs_programs(node->group) && node_is_member(node)) {
             disturbance.is_active |=
                 node->state == NODE_DOWN || node->is_paused || operator_is_stopping(node);
             disturbance.count += (uint64_t)node->life + node->pauses;
@@ -105,6 +105,7 @@ static void poll_node(void *context, struct sched_event *event)
     if (is_running_well(readiness)) {
         watch->is_new_version = false;
     } else {
+        watch->is_late = true;
         watch->ops->report_unready(&node->env);
     }
 }

@@ -28,6 +28,7 @@ struct ready_watch {
     const struct operator_ops *ops;
     uint32_t life;
     bool is_new_version; /* it has not been ready since an upgrade or a downgrade */
+    bool is_late;        /* the latest start was reported as not ready */
     uint64_t disturbances;
     int64_t quiet_since_ns;
     int64_t disturbed_ns; /* total since the start */

@@ -5,6 +5,7 @@
 
 #include "sim/base/placeholder.h"
 #include "sim/host/node.h"
+#include "sim/spec/client_group.h"
 
 /* The system as it is at the start of the run. */
 static struct placeholder_scope initial_scope(const struct node *node)
@@ -21,6 +22,7 @@ static struct placeholder_scope initial_scope(const struct node *node)
                                       node->index - node->group->first, NULL};
 }
 
+/* Clients learn of a server when it is ready, and forget it when it begins to leave. */
 static struct placeholder_scope current_scope(const struct node *node)
 {
     struct world *world = node->world;
@@ -28,8 +30,13 @@ static struct placeholder_scope current_scope(const struct node *node)
     struct placeholder_node *nodes =
         arena_alloc_array(&world->arena, world->node_count, sizeof(*nodes));
     for (sq_node i = 0; i < world->node_count; i++) {
-        nodes[i] = (struct placeholder_node){node_latest_address(&world->nodes[i]),
-                                             node_is_member(&world->nodes[i])};
+        const struct node *other = &world->nodes[i];
+        const struct spec_group *group = other->group;
+        const bool is_listed =
+            spec_is_client_group(node->group) && other->group_index != node->group_index
+                ? !node_is_absent(&world->nodes[group->first], group->count, i - group->first)
+                : node_is_member(other);
+        nodes[i] = (struct placeholder_node){node_latest_address(other), is_listed};
     }
     scope.nodes = nodes;
     return scope;

@@ -128,8 +128,9 @@ void shrink_nodes(struct shrink *shrink)
         struct shrink_knob knob = {.make = put_nodes,
                                    .path = arena_printf(&shrink->arena, "%s.nodes", path),
                                    .effort = {.seeds = shrink->seeds}};
-        for (uint32_t count = 1; count < spec->groups[group].count; count++) {
-            add_value(&knob, count, spec->groups[group].count);
+        const uint32_t nodes = spec->groups[group].count - spec->groups[group].spare_count;
+        for (uint32_t count = 1; count < nodes; count++) {
+            add_value(&knob, count, nodes);
         }
         group += lower_copies(shrink, arena_printf(&shrink->arena, "%s.copies", path));
         shrink_lower(shrink, &knob);

@@ -27,6 +27,11 @@ static inline bool spec_is_restart(enum spec_fault_action action)
            action == SPEC_ACTION_DOWNGRADE;
 }
 
+static inline bool spec_changes_members(enum spec_fault_action action)
+{
+    return action == SPEC_ACTION_JOIN || action == SPEC_ACTION_LEAVE;
+}
+
 enum spec_mode {
     SPEC_MODE_ONE,
     SPEC_MODE_ALL,   /* all selected nodes together */
@@ -186,7 +191,8 @@ struct spec_fault {
     sq_node preferred;
     struct spec_selector selector;
     /* NetworkChaos: the other side. Default: all other nodes (partition), or all linked to an
-     * affected node (others). Clients are isolated only with `clients` */
+     * affected node (others). Clients are isolated only with `clients`.
+     * JOIN, LEAVE: the nodes that may run the command */
     struct spec_selector target;
     bool has_target;
     bool targets_clients; /* links between selected nodes and clients are affected too */

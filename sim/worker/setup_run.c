@@ -73,7 +73,7 @@ uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
     for (uint32_t i = 0; i < spec->group_count; i++) { /* names, addresses and placeholders */
         const struct spec_group *other = &spec->groups[i];
         key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);
-        key = hash_mix(key, hash_text(other->model->name));
+        key = hash_mix(hash_mix(key, other->spare_count), hash_text(other->model->name));
     }
     for (uint32_t i = 0; i < model->option_count; i++) {
         const enum sq_option_type type = model->options[i].type;

@@ -349,9 +349,19 @@ contexts:
     switch: {"faults[].kind": AppChaos, "faults[].action": signal, "faults[].signal": lie, "faults[].value": 1}
   - {keys: "faults[].count", switch: {"faults[].mode": fixed, "faults[].count": 1}, values: [2]}
   - {keys: "faults[].signal", with: {system.model: branch}, switch: {"faults[].signal": squash}, values: [checkout]}
-  - keys: "faults[].{gracePeriod,maxDelay,newAddress,size,headroom,outOfMemory}"
+  - keys: "faults[].{gracePeriod,maxDelay,size,headroom,outOfMemory}"
     with: {system: {model: process, nodes: 3, options: {command: [./node], protocol: maelstrom}}}
-  - {keys: "faults[].{gracePeriod,newAddress}", switch: {"faults[].action": kill}}
+  - {keys: "faults[].gracePeriod", switch: {"faults[].action": kill}}
+  - keys: "system.spares faults[].{newAddress,command,runOn*}"
+    with:
+      system:
+        model: process
+        options: &members {protocol: none, command: [sh, -c, "echo ${{address}}; exec sleep 9"], commands: {add-member: "true"}}
+  - {keys: "system.groups[].spares", with: {system: {groups: [{name: db, model: process, nodes: 3, options: *members}]}}}
+  - {keys: "system.spares system.groups[].spares", values: [1]}
+  - {keys: "faults[].newAddress", values: [true]}
+  - {keys: "faults[].{command,runOn*}", switch: {"faults[].action": leave, "faults[].duration": null, "faults[].selector": {node: n1}}}
+  - {keys: "faults[].runOn*", switch: {"faults[].command": add-member}, values: [{node: n3}]}
   - keys: "faults[].maxDelay"
     switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
   - keys: "faults[].{size,headroom,outOfMemory}"

@@ -54,17 +54,19 @@ static void check_row(const struct fault_row *row)
     const bool needs_programs =
         row->kind == SPEC_DNS_CHAOS || row->action == SPEC_ACTION_UPGRADE ||
         row->action == SPEC_ACTION_DOWNGRADE || row->action == SPEC_ACTION_IDLE_DROP ||
-        row->action == SPEC_ACTION_STALL || row->action == SPEC_ACTION_MEMORY ||
-        row->action == SPEC_ACTION_OOM_KILL;
+        spec_changes_members(row->action) || row->action == SPEC_ACTION_STALL ||
+        row->action == SPEC_ACTION_MEMORY || row->action == SPEC_ACTION_OOM_KILL;
     struct text text;
     text_init(&text);
     text_printf(&text,
                 "squall: 1\nname: t\nsystem: {model: %s}\nload: {a: {rate: 1/s}}\n"
                 "faults:\n  - {name: f, at: 9s, kind: %s, action: %s",
-                needs_programs ? "process, options: {upgrade: [new]}" : "raft",
+                row->action == SPEC_ACTION_JOIN ? "process, spares: 1"
+                : needs_programs                ? "process, options: {upgrade: [new]}"
+                                                : "raft",
                 kinds[row->kind].name, row->word);
-    const bool is_instant = spec_is_restart(row->action) || row->action == SPEC_ACTION_RESET ||
-                            row->action == SPEC_ACTION_OOM_KILL;
+    const bool is_instant = spec_is_restart(row->action) || spec_changes_members(row->action) ||
+                            row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL;
     text_add(&text, is_instant ? "" : ", duration: 1h");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);
     text_add(&text, "}\n");

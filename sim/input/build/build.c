@@ -390,6 +390,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_checks(&build);
     no_effect_check_consistency(&build);
     build_judging(&build);
+    build_check_spares(&build);
     build_baseline(&build);
     build_accept(&build);
     unmet_find(&build);

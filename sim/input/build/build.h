@@ -49,6 +49,9 @@ void build_network(struct build *build);
 void build_disk(struct build *build);
 void build_loads(struct build *build);
 void build_faults(struct build *build);
+/* build_membership.c. Call the second one when the faults and the estimates have been read. */
+void build_membership_fault(struct build *build, struct view view, struct spec_fault *fault);
+void build_check_spares(struct build *build);
 void build_checks(struct build *build);
 void build_judging(struct build *build);
 void build_baseline(struct build *build);

@@ -337,12 +337,15 @@ static void read_when(struct build *build, struct view view, const struct action
     }
     const bool is_reset =
         row != NULL && (row->action == SPEC_ACTION_RESET || row->action == SPEC_ACTION_OOM_KILL);
-    bool is_instant = is_reset || (row != NULL && spec_is_restart(row->action));
+    bool is_instant =
+        is_reset ||
+        (row != NULL && (spec_is_restart(row->action) || spec_changes_members(row->action)));
     bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
                        MISTAKE_INAPPLICABLE_KEY, "the action '%s' has no duration: %s", row->name,
-                       is_reset ? "write 'every' to repeat it" : "use 'kill' with a duration");
+                       spec_is_restart(row->action) ? "use 'kill' with a duration"
+                                                    : "write 'every' to repeat it");
     } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
         build_complain(
             build, view, NULL, MISTAKE_MISSING_KEY,
@@ -563,9 +566,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
     const bool needs_program = is_upgrade || fault->action == SPEC_ACTION_STALL ||
                                fault->action == SPEC_ACTION_MEMORY ||
                                fault->action == SPEC_ACTION_OOM_KILL;
-    const char *key = needs_program            ? "action"
-                      : fault->has_new_address ? "newAddress"
-                                               : "gracePeriod";
+    const char *key = needs_program ? "action" : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
         fault->grace_ns = UPGRADE_GRACE_NS;
     }
@@ -594,6 +595,7 @@ static void read_others(struct build *build, struct view view, struct spec_fault
 {
     fault->factor = (uint32_t)view_number(view, "factor", RATIO_ONE);
     read_program_fault(build, view, fault);
+    build_membership_fault(build, view, fault);
     if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_CPU) {
         build_host_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SIGNAL) {

@@ -279,18 +279,20 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
 static void build_group(struct build *build, struct view view, const char *name,
                         struct spec_group *group)
 {
-    uint32_t count = (uint32_t)view_number(view, "nodes", 1);
+    const uint32_t spares = (uint32_t)view_number(view, "spares", 0);
+    const uint32_t count = (uint32_t)view_number(view, "nodes", 1) + spares;
     *group = (struct spec_group){
         .name = name,
         .model_name = view_text(view, "model"),
         .first = build->spec->node_count,
         .count = count,
+        .spare_count = spares,
         .nodes_per_host = (uint32_t)view_number(view, "nodesPerHost", 1),
     };
     if (build->spec->node_count + count > NODE_SET_MAX) {
         build_complain(build, view, "nodes", MISTAKE_TOO_MANY, "more than %d nodes in total",
                        NODE_SET_MAX);
-        group->count = 0;
+        group->count = group->spare_count = 0;
     }
     build->spec->node_count += group->count;
     build_host(build, view_at(view, "host"), &group->host);
@@ -355,7 +357,8 @@ static uint32_t read_entries(struct build *build, struct view system)
     for (uint32_t i = 0; i < build->entry_count; i++) {
         struct view view = view_item(system, "groups", i);
         struct build_entry *entry = &build->entries[i];
-        const uint32_t nodes = (uint32_t)view_number(view, "nodes", 1);
+        const uint32_t nodes =
+            (uint32_t)(view_number(view, "nodes", 1) + view_number(view, "spares", 0));
         *entry = (struct build_entry){
             .name = view_has(view, "name") ? view_text(view, "name")
                                            : arena_printf(build->arena, "#%" PRIu32, i),
@@ -549,8 +552,8 @@ static void build_alone(struct build *build, struct view system)
 static void build_several(struct build *build, struct view system)
 {
     struct run_spec *spec = build->spec;
-    static const char *const alone[] = {"model",   "nodes",  "nodesPerHost",
-                                        "options", "region", "allowCalls"};
+    static const char *const alone[] = {"model",  "nodes",      "nodesPerHost", "options",
+                                        "region", "allowCalls", "spares"};
     for (uint32_t index = 0; index < ARRAY_COUNT(alone); index++) {
         if (view_has(system, alone[index])) {
             build_complain(build, system, alone[index], MISTAKE_MISPLACED_KEY,

@@ -126,7 +126,8 @@ uint32_t build_find_region(struct build *build, struct view view, const char *ke
 
 /* ------------------------------------------------------------------------------- nodes */
 
-/* Distributes a group's nodes over the regions that it names, or else over all regions. */
+/* Distributes a group's nodes over the regions that it names, or else over all regions. Its
+ * spares take turns, so that they move no member. */
 static void place_group(struct build *build, struct view view, const struct spec_group *group)
 {
     struct run_spec *spec = build->spec;
@@ -134,13 +135,17 @@ static void place_group(struct build *build, struct view view, const struct spec
     const uint32_t count = has_names ? view_count(view, "region") : spec->region_count;
     const struct yaml_node *names = view_node(view, "region");
     sq_node node = group->first;
-    uint32_t rest = group->count;
+    uint32_t rest = group->count - group->spare_count;
     for (uint32_t index = 0; index < count; index++) {
         const uint32_t region = has_names ? find_region(build, names->items[index]) : index;
         const uint32_t open = count - index;
         const uint32_t share = (rest + open - 1) / open;
         for (uint32_t i = 0; i < share && region != UINT32_MAX; i++) {
             node_set_add(&spec->regions[region].nodes, node + i);
+        }
+        for (uint32_t i = index; i < group->spare_count && region != UINT32_MAX; i += count) {
+            node_set_add(&spec->regions[region].nodes,
+                         group->first + group->count - group->spare_count + i);
         }
         node += share;
         rest -= share;

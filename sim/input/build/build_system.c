@@ -216,6 +216,15 @@ static const struct schema_object host_object = OBJECT("host", host_keys);
         .example = "[virginia, ireland]"                                                           \
     }
 
+#define SPARES_KEY                                                                                 \
+    {                                                                                              \
+        .name = "spares", .type = SCHEMA_COUNT, .max = NODE_SET_MAX,                               \
+        .description = "Number of spare nodes, in addition to 'nodes' and numbered after them. A " \
+                       "spare is not started and is not a member of the cluster until a fault "    \
+                       "with 'action: join' selects it. Spares need real programs. Default: 0",    \
+        .example = "1"                                                                             \
+    }
+
 static const struct schema_key group_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -249,6 +258,7 @@ static const struct schema_key group_keys[] = {
          "total over all shards. Clients keep separate connections, retry budgets, circuit "
          "breakers and limits for each shard",
      .example = "333"},
+    SPARES_KEY,
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
      .initial = "1",
@@ -324,6 +334,7 @@ static const struct schema_key system_keys[] = {
      .max = NODE_SET_MAX,
      .description = "Number of nodes, named n1, n2, and so on. Default: 3",
      .example = "5"},
+    SPARES_KEY,
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
      .min = 1,

@@ -369,6 +369,18 @@ static const struct schema_key fault_keys[] = {
      .description = "Name of the command to send to the affected nodes (AppChaos). The simulated "
                     "application defines its commands, which are not Unix signals",
      .example = "flush"},
+    {.name = "command",
+     .type = SCHEMA_NAME,
+     .description = "Name of a shell command from the option 'commands' (actions join and leave). "
+                    "A member runs it before the node starts or stops. $SQUALL_MEMBER is that "
+                    "node's name. If the command fails, the membership stays unchanged",
+     .example = "add-member"},
+    {.name = "runOn",
+     .form = SCHEMA_OBJECT,
+     .object = &selector_object,
+     .description = "Nodes that may run 'command' (actions join and leave). The first one that is "
+                    "up and ready runs it. Default: the other members of the node's group",
+     .example = "{role: leader}"},
 #define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
 #include "sim/spec/fault.def"
     {.name = "swarm",

@@ -20,12 +20,13 @@ static void add(struct vec *subjects, const char *subject)
     vec_append(subjects, (const void *)&subject);
 }
 
-/* An orderly stop that does not finish also counts as a failed command. */
+/* An orderly stop, a join or a leave that does not finish also counts as a failed command. */
 static void add_faults(const struct run_spec *spec, bool has_stops, struct vec *subjects)
 {
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        if (fault->action == SPEC_ACTION_SIGNAL || (has_stops && fault->grace_ns > 0)) {
+        if (fault->action == SPEC_ACTION_SIGNAL ||
+            (has_stops && (fault->grace_ns > 0 || spec_changes_members(fault->action)))) {
             add(subjects, fault->name);
         }
     }

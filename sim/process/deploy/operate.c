@@ -164,6 +164,7 @@ static void run_job(struct sq_env *env, void *argument)
     shell_start(process, &(struct shell_options){.command = command,
                                                  .label = label_of(job),
                                                  .collects = job->command == NULL,
+                                                 .variables = job->variables,
                                                  .on_done = on_job_done,
                                                  .context = job});
     run_until_idle(process);
@@ -246,6 +247,7 @@ void operate_exit(struct process *process)
     const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
                                             status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
     const bool is_correct = is_orderly || is_expected(process, status) ||
+                            (status == 0 && operator_is_leaving(env)) ||
                             (process->has_status && memory_explains_exit(process, status));
     const char *cause = memory_was_exhausted(process) ? " after a fault exhausted its memory" : "";
     (void)snprintf(text, sizeof(text), "the program %s%s%s", process->end, cause,

@@ -27,7 +27,7 @@
 
 struct ready {
     const struct sq_value *conditions;
-    bool is_restart;
+    bool is_restart;  /* or a join: the engine awaits it, not the startup phase */
     bool is_lenient;  /* the conditions were written for the first start of this version */
     uint64_t held;    /* a bit for each condition that has held */
     uint32_t command; /* the condition whose command started last */
@@ -158,7 +158,7 @@ static void report_timeout(struct process *process, struct condition condition)
                        ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
     }
     (void)snprintf(phrase, sizeof(phrase), "%s" PHRASE_NOT_READY,
-                   ready->is_restart ? PHRASE_RESTARTED : "",
+                   ready->is_restart && process->env->incarnation > 1 ? PHRASE_RESTARTED : "",
                    process->env->options[OPTION_READY_TIMEOUT].text, reason);
     (void)snprintf(text, sizeof(text), "%.63s %s", process->env->name, phrase);
     ready_fail(process, text, (struct signature_program){.phrase = phrase});
@@ -312,13 +312,16 @@ void ready_begin(struct process *process)
     struct ready ready = {.conditions = &env->options[OPTION_READY],
                           .is_restart = !startup_awaits(env),
                           .pause_ns = PAUSE_NS_MIN};
-    if (ready.is_restart && env->options[OPTION_READY_AFTER_RESTART].number > 0) {
+    const bool is_join = env->incarnation == 1 && operator_is_joining(env);
+    if (is_join) {
+        ready.is_lenient = false;
+    } else if (ready.is_restart && env->options[OPTION_READY_AFTER_RESTART].number > 0) {
         ready.conditions = &env->options[OPTION_READY_AFTER_RESTART];
     } else {
         ready.is_lenient = ready.is_restart && !operator_has_new_version(env);
     }
     /* A client has no program that could hang at its start. */
-    if (ready.is_restart && (env->incarnation == 1 || ready.conditions->number == 0 ||
+    if (ready.is_restart && ((env->incarnation == 1 && !is_join) || ready.conditions->number == 0 ||
                              (ready.is_lenient && process->is_client))) {
         return;
     }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
+#define VARIABLES_MAX   4 /* in struct shell_options */
 #define TEXT_OF(number) #number
 #define MAINPID(pid)    "MAINPID=" TEXT_OF(pid) /* as systemd sets it */
 #define TAIL_SIZE       380                     /* a violation's message has room for it */
@@ -140,7 +141,11 @@ static void on_exit_status(struct process *process, void *context, int status)
 void shell_start(struct process *process, const struct shell_options *options)
 {
     SHM_ASSERT(options->command != NULL && options->on_done != NULL);
-    static const char *const variables[] = {MAINPID(SHM_FIRST_PID), NULL};
+    const char *variables[VARIABLES_MAX + 2] = {MAINPID(SHM_FIRST_PID)};
+    for (uint32_t i = 0; options->variables != NULL && options->variables[i] != NULL; i++) {
+        SHM_ASSERT(i < VARIABLES_MAX);
+        variables[i + 1] = options->variables[i];
+    }
     const char *const words[] = {"/bin/sh", "-c", options->command, NULL};
     struct sq_env *env = process->env;
     struct shell *shell = env->mem->alloc(env, sizeof(*shell));

@@ -23,6 +23,7 @@ struct shell_options {
     const char *label; /* precedes the command's lines in the log; NULL: they are not logged, and
                           no probe or forbidden pattern sees them */
     bool collects;     /* standard output goes to the result instead of the log */
+    const char *const *variables; /* further "NAME=VALUE", up to a NULL; NULL: none */
     /* Called once, unless the node goes down first. The result is valid during the call. */
     void (*on_done)(struct process *process, void *context, const struct shell_result *result);
     void *context;
