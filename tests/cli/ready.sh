@@ -90,13 +90,13 @@ peer = socket.create_connection(("n1", 7000)) if sys.argv[1] == "n2" else server
 peer.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
 file = os.open("log", os.O_WRONLY | os.O_CREAT)
 seen = hashlib.sha256()
-while time.monotonic() < 3:
+while time.monotonic() < 13:  # the clock starts at 10 s
     peer.send(b"x" * 500)
     os.write(file, b"x")
     os.fsync(file)
     data = peer.recv(65536) if select.select([peer], [], [], 0.01)[0] else b""
     seen.update(b"%d %d %d" % (time.monotonic_ns(), time.time_ns(), len(data)))
-    if time.monotonic() > 1.3:
+    if time.monotonic() > 11.3:
         print("warm", flush=True)
 print("history", seen.hexdigest(), flush=True)
 time.sleep(100)

@@ -23,7 +23,7 @@ END
 # Each boot checks the image, changes it without a sync, and is then killed by a power loss or a wipe.
 cat >node.py <<'END'
 import os, sys, time
-assert time.monotonic() < 1 and os.stat("data/big").st_mtime < time.time()
+assert 10 < time.monotonic() < 11 and os.stat("data/big").st_mtime < time.time()
 assert sorted(os.listdir("data")) == ["big", "empty", "hard", "id", "soft", "token"] and not os.path.exists("seed")
 assert open("data/id").read() == sys.argv[1] and os.stat("data/token").st_mode & 0o777 == 0o440
 original = b"a" * 10000 + bytes(9000) + b"z"

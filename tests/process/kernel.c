@@ -22,6 +22,7 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/un.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -294,6 +295,31 @@ static int64_t now_ns(void)
     return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
 }
 
+/* The monotonic clock does not start at 0, and every absolute timeout uses the same origin. */
+static void absolute_timeouts(void)
+{
+    const int file = timerfd_create(CLOCK_MONOTONIC, 0);
+    timer_t timer;
+    MUST(now_ns() > 1000000000 && timer_create(CLOCK_MONOTONIC, NULL, &timer) == 0);
+    set_action(SIGALRM, count, 0);
+    for (int kind = 0; kind < 4; kind++) {
+        const int64_t due_ns = now_ns() + 100000000;
+        const struct itimerspec due = {.it_value = {due_ns / 1000000000, due_ns % 1000000000}};
+        uint64_t word = 0;
+        if (kind == 0) {
+            clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &due.it_value, NULL);
+        } else if (kind == 1) {
+            syscall(SYS_futex, &word, FUTEX_WAIT_BITSET, 0, &due.it_value, NULL, -1);
+        } else if (kind == 2) {
+            MUST(timerfd_settime(file, TFD_TIMER_ABSTIME, &due, NULL) == 0);
+            MUST(read(file, &word, sizeof(word)) == sizeof(word));
+        } else {
+            MUST(timer_settime(timer, TIMER_ABSTIME, &due, NULL) == 0 && sleep(9) > 0);
+        }
+        MUST(now_ns() >= due_ns && now_ns() < due_ns + 5000000000);
+    }
+}
+
 /* .NET does this at startup. */
 static void calibration_loop(void)
 {
@@ -321,6 +347,7 @@ int main(int argc, char **argv)
     clocks();
     in_child(impossible_requests);
     in_child(settings);
+    in_child(absolute_timeouts);
     polling_loop();
     calibration_loop();
     shared_futexes();

@@ -41,7 +41,7 @@ def serve():
 
 
 def sleep_until(second):
-    time.sleep(max(0, second - time.monotonic()))
+    time.sleep(max(0, 10 + second - time.monotonic()))  # the clock starts at 10 s
 
 
 def tcp(port, source=0, **options):

@@ -24,7 +24,7 @@ def udp(port=None):
 
 
 def sleep_until(second):
-    time.sleep(max(0, second - time.monotonic()))
+    time.sleep(max(0, 10 + second - time.monotonic()))  # the clock starts at 10 s
 
 
 def error_of(call, *arguments):

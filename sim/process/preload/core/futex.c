@@ -81,7 +81,7 @@ static int64_t deadline_of(const struct timespec *timeout, long operation)
     if ((operation & FUTEX_CMD_MASK) == FUTEX_WAIT) {
         return time_add(shm->now_ns, timeout);
     }
-    return time_add((operation & FUTEX_CLOCK_REALTIME) != 0 ? -shm->date_ns : 0, timeout);
+    return time_add((operation & FUTEX_CLOCK_REALTIME) != 0 ? -shm->date_ns : -BOOT_NS, timeout);
 }
 
 static long futex_wait(const long *arg, uint32_t bits)

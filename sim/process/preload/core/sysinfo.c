@@ -87,7 +87,7 @@ long sys_personality(const long *arg)
 long sys_sysinfo(const long *arg)
 {
     struct sysinfo *info = memset(POINTER(void, arg[0]), 0, sizeof(*info));
-    info->uptime = shm->now_ns / NS_PER_S;
+    info->uptime = (BOOT_NS + shm->now_ns) / NS_PER_S;
     info->totalram = SYSTEM_MEMORY;
     info->freeram = SYSTEM_MEMORY / 2;
     info->procs = 1;
@@ -115,7 +115,7 @@ long sys_times(const long *arg)
             (struct tms){.tms_utime = own_process()->cpu_ns / SYSTEM_TICK_NS,
                          .tms_cutime = own_process()->children_cpu_ns / SYSTEM_TICK_NS};
     }
-    return shm->now_ns / SYSTEM_TICK_NS;
+    return (BOOT_NS + shm->now_ns) / SYSTEM_TICK_NS;
 }
 
 long sys_getrusage(const long *arg)

@@ -46,7 +46,7 @@ enum clock_kind time_read(long clock, int64_t *ns)
     case CLOCK_MONOTONIC_COARSE:
     case CLOCK_BOOTTIME:
     case CLOCK_BOOTTIME_ALARM:
-        *ns = shm->now_ns;
+        *ns = BOOT_NS + shm->now_ns;
         return CLOCK_IS_MONOTONIC;
     case CLOCK_PROCESS_CPUTIME_ID:
         *ns = own_process()->cpu_ns;

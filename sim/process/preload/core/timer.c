@@ -234,7 +234,7 @@ long sys_timer_settime(const long *arg)
     if (arg[3] != 0) {
         *POINTER(struct itimerspec, arg[3]) = setting_of(timer);
     }
-    const int64_t origin_ns = timer->is_date ? -shm->date_ns : 0;
+    const int64_t origin_ns = timer->is_date ? -shm->date_ns : timer->is_cpu ? 0 : -BOOT_NS;
     arm(timer, &setting, (arg[1] & TIMER_ABSTIME) != 0 ? origin_ns : clock_of(timer));
     return 0;
 }

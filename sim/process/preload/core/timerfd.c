@@ -222,8 +222,8 @@ long sys_timerfd_settime(const long *arg)
     timer->has_expired = 0;
     timer->is_absolute = is_absolute && timer->is_date != 0;
     timer->interval_ns = time_add(0, &wanted.it_interval);
-    timer->next_ns =
-        disarms ? SHM_NEVER : time_add(is_absolute ? 0 : shm->now_ns, &wanted.it_value);
+    const int64_t origin_ns = !is_absolute ? shm->now_ns : timer->is_date != 0 ? 0 : -BOOT_NS;
+    timer->next_ns = disarms ? SHM_NEVER : time_add(origin_ns, &wanted.it_value);
     reschedule(timer);
     return 0;
 }

@@ -227,7 +227,7 @@ static int64_t count_threads(uint32_t process)
 /* Computation takes no virtual time, so the CPUs are always idle. */
 static void write_machine_stat(struct system_text *text)
 {
-    const int64_t ticks = shm->now_ns / SYSTEM_TICK_NS;
+    const int64_t ticks = (BOOT_NS + shm->now_ns) / SYSTEM_TICK_NS;
     PUT(text, "cpu  0 0 0 % 0 0 0 0 0 0\n", ticks * shm->files.cpus);
     for (int64_t cpu = 0; cpu < shm->files.cpus; cpu++) {
         PUT(text, "cpu% 0 0 0 % 0 0 0 0 0 0\n", cpu, ticks);
@@ -235,12 +235,12 @@ static void write_machine_stat(struct system_text *text)
     PUT(text,
         "intr 0\nctxt 0\nbtime %\nprocesses %\nprocs_running 1\nprocs_blocked 0\n"
         "softirq 0 0 0 0 0 0 0 0 0 0 0\n",
-        shm->date_ns / NS_PER_S, shm->last_id);
+        (shm->date_ns - BOOT_NS) / NS_PER_S, shm->last_id);
 }
 
 static void write_uptime(struct system_text *text)
 {
-    const int64_t up = shm->now_ns / SYSTEM_TICK_NS;
+    const int64_t up = (BOOT_NS + shm->now_ns) / SYSTEM_TICK_NS;
     const int64_t idle = up * shm->files.cpus;
     PUT(text, "%.%% %.%%\n", up / 100, up / 10 % 10, up % 10, idle / 100, idle / 10 % 10,
         idle % 10);
@@ -348,7 +348,7 @@ static void write_stat(struct system_text *text)
         parent_of(process), process->group, process->session,
         (thread != NULL ? thread->cpu_ns : process->cpu_ns) / SYSTEM_TICK_NS,
         process->children_cpu_ns / SYSTEM_TICK_NS, 20 + process->nice, process->nice,
-        count_threads(text->process), process->start_ns / SYSTEM_TICK_NS,
+        count_threads(text->process), (BOOT_NS + process->start_ns) / SYSTEM_TICK_NS,
         PROCESS_KIB * INT64_C(1024), RESIDENT_KIB / PAGE_KIB);
     PUT(text, " 0 0 0 0 0 0 0 0 0 0 0 0 % 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n", process->exit_signal);
 }
