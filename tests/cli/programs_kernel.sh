@@ -53,4 +53,24 @@ END
 ${CC:-cc} -I"$root" -o numbers numbers.c || exit 2
 holds 'every system call has exactly one row' ./numbers
 
+# A call that succeeds and does nothing can break a program, so the reference must explain each one.
+cat >ignored.c <<'END'
+#include <stdio.h>
+#include <string.h>
+static int failures;
+static void check(const char *name, const char *class, const char *note)
+{
+    if (strcmp(class, "IGNORED") == 0 && strchr(note, ' ') == NULL) failures += puts(name) >= 0;
+}
+int main(void)
+{
+#define IGNORED(name, note) check(#name, "IGNORED", note);
+#define FLAG(set, constant, class, note) check(#constant, #class, note);
+#include "sim/process/shm/syscalls.def"
+    return failures;
+}
+END
+${CC:-cc} -I"$root" -o ignored ignored.c || exit 2
+holds 'every ignored call and flag has a note with the reason' ./ignored
+
 finish

@@ -170,6 +170,20 @@ static void impossible_requests(void)
     MUST(syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0) == 0);
 }
 
+static void locks_and_signal_settings(void)
+{
+    char *pages = mmap(NULL, 3 * 4096UL, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    int ends[2];
+    MUST(munmap(pages + 4096, 4096) == 0 && syscall(SYS_munlock, pages + 1, 4095) == 0);
+    MUST(syscall(SYS_munlock, pages + 1, 4096) == -1 && errno == ENOMEM);
+    MUST(syscall(SYS_mlockall, MCL_ONFAULT) == -1 && errno == EINVAL);
+    MUST(setrlimit(RLIMIT_MEMLOCK, &(struct rlimit){0, 0}) == 0);
+    MUST(getuid() == 0 || (syscall(SYS_mlock, pages, 1) == -1 && errno == EPERM));
+    MUST(pipe(ends) == 0 && fcntl(ends[0], F_SETSIG, SIGUSR2) == 0);
+    MUST(fcntl(ends[0], F_SETSIG, 65) == -1 && errno == EINVAL);
+    MUST(fcntl(dup(ends[0]), F_GETSIG) == SIGUSR2 && fcntl(ends[1], F_GETSIG) == 0);
+}
+
 static int last_cpu;
 
 static void inherited_settings(void)
@@ -347,6 +361,7 @@ int main(int argc, char **argv)
     clocks();
     in_child(impossible_requests);
     in_child(settings);
+    in_child(locks_and_signal_settings);
     in_child(absolute_timeouts);
     polling_loop();
     calibration_loop();

@@ -34,6 +34,7 @@ struct shm_description {
     uint64_t state[2];
     uint32_t watchers; /* interests in this description, linked by `next_watcher` */
     int32_t owner;     /* F_SETOWN */
+    int32_t signal;    /* F_SETSIG */
 };
 
 struct shm_descriptor {

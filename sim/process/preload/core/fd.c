@@ -332,12 +332,27 @@ long sys_close(const long *arg)
     return fd_close(arg[0]);
 }
 
+static bool has_other_threads(void)
+{
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        if (thread != thread_self() && thread->state != THREAD_FREE &&
+            thread->process == process_self()) {
+            return true;
+        }
+    }
+    return false;
+}
+
 long sys_close_range(const long *arg)
 {
     const uint32_t first = (uint32_t)arg[0];
     const uint32_t last = (uint32_t)arg[1];
     if (first > last || ((uint32_t)arg[2] & ~(CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC)) != 0) {
         return -EINVAL;
+    }
+    if ((arg[2] & CLOSE_RANGE_UNSHARE) != 0 && has_other_threads()) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "CLOSE_RANGE_UNSHARE", EINVAL);
     }
     const bool only_marks = (arg[2] & CLOSE_RANGE_CLOEXEC) != 0;
     for (uint32_t file = first; file <= last && file < shm->net.fd.descriptor_end[process_self()];
@@ -407,6 +422,9 @@ static long control_host_file(const long *arg)
         POINTER(struct flock, arg[2])->l_type = F_UNLCK;
         return 0;
     }
+    if (command == F_GETSIG || command == F_GETOWN) { /* these files never signal */
+        return 0;
+    }
     const bool is_lock = command == F_SETLK || command == F_SETLKW || command == F_OFD_SETLK ||
                          command == F_OFD_SETLKW;
     return is_lock ? 0 : FD_UNHANDLED;
@@ -431,6 +449,14 @@ static long control_description(struct shm_description *description, const long 
         return (description->flags & O_ACCMODE) == O_RDONLY ? -EPERM : -EINVAL;
     case F_GETOWN:
         return description->owner;
+    case F_SETSIG:
+        if ((uint32_t)arg[2] > SHM_SIGNAL_MAX) {
+            return -EINVAL;
+        }
+        description->signal = (int32_t)arg[2];
+        return 0;
+    case F_GETSIG:
+        return description->signal;
     case F_SETOWN_EX: {
         const struct f_owner_ex *owner = POINTER(const struct f_owner_ex, arg[2]);
         description->owner = owner->type == F_OWNER_PGRP ? -owner->pid : owner->pid;

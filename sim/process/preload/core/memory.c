@@ -197,6 +197,33 @@ long sys_brk(const long *arg)
     return end_call(space_break(begin_call(), arg));
 }
 
+static long check_lock_limit(uint64_t bytes)
+{
+    const uint64_t limit = own_process()->limit[RLIMIT_MEMLOCK].soft;
+    return limit == 0 ? -EPERM : bytes > limit ? -ENOMEM : 0;
+}
+
+/* Also mlock2(2) and munlock(2). MS_ASYNC only tests that the whole range is mapped. */
+long sys_mlock(const long *arg)
+{
+    const long start = arg[0] & -PAGE_BYTES;
+    const uint64_t bytes = page_end((uint64_t)arg[1] + (uint64_t)(arg[0] - start));
+    if (shm->call == SYS_mlock2 && ((uint32_t)arg[2] & ~(uint32_t)MLOCK_ONFAULT) != 0) {
+        return -EINVAL;
+    }
+    const long error = shm->call == SYS_munlock ? 0 : check_lock_limit(bytes);
+    return error != 0 ? error : REAL(SYS_msync, start, (long)bytes, MS_ASYNC);
+}
+
+long sys_mlockall(const long *arg)
+{
+    const int flags = (int)arg[0] & ~MCL_ONFAULT;
+    if (flags == 0 || (flags & ~(MCL_CURRENT | MCL_FUTURE)) != 0) {
+        return -EINVAL;
+    }
+    return check_lock_limit((flags & MCL_CURRENT) != 0 ? RESIDENT->space.committed.bytes : 0);
+}
+
 bool memory_handle(long number, const long *arg, long *result)
 {
     if (is_limited()) {
