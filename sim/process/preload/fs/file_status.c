@@ -261,3 +261,12 @@ long sys_getxattr(const long *arg)
     const long error = sys_listxattr(arg);
     return error != 0 ? error : -ENODATA;
 }
+
+/* As on a file system without extended attributes. cp -p, install and sed -i set a file's mode
+ * through its access control list, and use chmod(2) only after this error. */
+long sys_change_xattr(const long *arg)
+{
+    return path_begins(POINTER(const char, arg[1]), "system.posix_acl_")
+               ? -EOPNOTSUPP
+               : outbox_refuse(REFUSAL_UNSUPPORTED, "", EOPNOTSUPP);
+}
