@@ -184,6 +184,17 @@ static void locks_and_signal_settings(void)
     MUST(fcntl(dup(ends[0]), F_GETSIG) == SIGUSR2 && fcntl(ends[1], F_GETSIG) == 0);
 }
 
+static void foreign_objects(void)
+{
+    cpu_set_t cpus;
+    MUST(sched_getscheduler(1) >= 0 && sched_getaffinity(1, sizeof(cpus), &cpus) == 0);
+    MUST(getpgid(1) >= 0 && getsid(1) >= 0 && syscall(SYS_getpriority, PRIO_PROCESS, 1) > 0);
+    MUST(getuid() != 65534 || (setpriority(PRIO_PROCESS, 1, 19) == -1 && errno == EPERM));
+    MUST(open("/etc", O_WRONLY) == -1 && errno == EISDIR);
+    MUST(open("/usr", O_RDWR | O_CREAT, 0600) == -1 && errno == EISDIR);
+    MUST(open("/proc/self", O_RDWR) == -1 && errno == EISDIR);
+}
+
 static int last_cpu;
 
 static void inherited_settings(void)
@@ -361,6 +372,7 @@ int main(int argc, char **argv)
     clocks();
     in_child(impossible_requests);
     in_child(settings);
+    foreign_objects();
     in_child(locks_and_signal_settings);
     in_child(absolute_timeouts);
     polling_loop();

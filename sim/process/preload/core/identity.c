@@ -18,7 +18,7 @@ long sys_getppid(const long *arg)
     const uint32_t parent = own_process()->parent;
     (void)arg;
     SHM_ASSERT(parent == SHM_PROCESSES || shm->process[parent].state == PROCESS_LIVE);
-    return parent == SHM_PROCESSES ? 1 : shm->process[parent].pid;
+    return parent == SHM_PROCESSES ? INIT_PID : shm->process[parent].pid;
 }
 
 long sys_gettid(const long *arg)
@@ -43,7 +43,9 @@ static const struct shm_process *member_of(int32_t group)
 long sys_getpgid(const long *arg)
 {
     const uint32_t index = task_find_process(arg[0]);
-    return index == SHM_PROCESSES ? -ESRCH : shm->process[index].group;
+    return index != SHM_PROCESSES    ? shm->process[index].group
+           : (int)arg[0] == INIT_PID ? INIT_PID
+                                     : -ESRCH;
 }
 
 long sys_getpgrp(const long *arg)
@@ -55,7 +57,9 @@ long sys_getpgrp(const long *arg)
 long sys_getsid(const long *arg)
 {
     const uint32_t index = task_find_process(arg[0]);
-    return index == SHM_PROCESSES ? -ESRCH : shm->process[index].session;
+    return index != SHM_PROCESSES    ? shm->process[index].session
+           : (int)arg[0] == INIT_PID ? INIT_PID
+                                     : -ESRCH;
 }
 
 long sys_setpgid(const long *arg)

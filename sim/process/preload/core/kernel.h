@@ -12,6 +12,10 @@
 #include <elf.h>
 #include <ucontext.h>
 
+/* The parent of the processes that squall starts, and of orphans. It belongs to root, and has no
+ * entry in shm.process. */
+#define INIT_PID 1
+
 #define STACK_BYTES  (1L << 18)
 #define STACK_STRIDE (2 * STACK_BYTES) /* the gap is a guard */
 

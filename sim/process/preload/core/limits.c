@@ -83,7 +83,7 @@ long sys_prlimit(const long *arg)
     const uint32_t index = task_find_process(arg[0]);
     const int resource = (int)arg[1];
     if (index == SHM_PROCESSES || shm->process[index].state != PROCESS_LIVE) {
-        return -ESRCH;
+        return (int)arg[0] == INIT_PID ? -EPERM : -ESRCH;
     }
     if (resource < 0 || resource >= SHM_LIMITS) {
         return -EINVAL;
@@ -122,7 +122,10 @@ long sys_getpriority(const long *arg)
     if ((unsigned)arg[0] > PRIO_USER) {
         return -EINVAL;
     }
-    return index == SHM_PROCESSES ? -ESRCH : NICE_MAX + 1 - shm->process[index].nice;
+    if (index == SHM_PROCESSES) {
+        return (int)arg[1] == INIT_PID ? NICE_MAX + 1 : -ESRCH;
+    }
+    return NICE_MAX + 1 - shm->process[index].nice;
 }
 
 /* Any value is accepted, because it has no effect. */
@@ -130,6 +133,9 @@ long sys_setpriority(const long *arg)
 {
     const long old = sys_getpriority(arg);
     const int nice = (int)arg[2] < NICE_MAX ? (int)arg[2] : NICE_MAX;
+    if (old >= 0 && priority_target(arg) == SHM_PROCESSES) { /* init */
+        return -EPERM;
+    }
     if (old >= 0) {
         shm->process[priority_target(arg)].nice = nice > -NICE_MAX - 1 ? nice : -NICE_MAX - 1;
     }
@@ -141,16 +147,25 @@ static long find_settings(long tid, struct shm_thread_settings **settings)
 {
     const uint32_t slot = task_find_thread(tid);
     if (slot == SHM_THREADS) {
-        return (int)tid < 0 ? -EINVAL : -ESRCH;
+        return (int)tid < 0 ? -EINVAL : (int)tid == INIT_PID ? -EPERM : -ESRCH;
     }
     *settings = &shm->thread[slot].settings;
     return 0;
 }
 
+/* The same for a call that only reads. init has the default settings. */
+static long read_settings(long tid, struct shm_thread_settings *settings)
+{
+    struct shm_thread_settings *found = NULL;
+    const long error = (int)tid == INIT_PID ? 0 : find_settings(tid, &found);
+    *settings = found != NULL ? *found : (struct shm_thread_settings){0};
+    return error;
+}
+
 static long check_thread(long tid)
 {
-    struct shm_thread_settings *settings = NULL;
-    return find_settings(tid, &settings);
+    struct shm_thread_settings settings;
+    return read_settings(tid, &settings);
 }
 
 /* RLIMIT_RTPRIO is 0, so no thread may have a real-time policy. */
@@ -186,9 +201,9 @@ long sys_sched_setscheduler(const long *arg)
 
 long sys_sched_getscheduler(const long *arg)
 {
-    struct shm_thread_settings *settings = NULL;
-    const long error = find_settings(arg[0], &settings);
-    return error != 0 ? error : (long)settings->policy;
+    struct shm_thread_settings settings;
+    const long error = read_settings(arg[0], &settings);
+    return error != 0 ? error : (long)settings.policy;
 }
 
 long sys_sched_getparam(const long *arg)
@@ -202,7 +217,8 @@ long sys_sched_getparam(const long *arg)
 
 long sys_sched_setparam(const long *arg)
 {
-    const long result = check_thread(arg[0]);
+    struct shm_thread_settings *settings = NULL;
+    const long result = find_settings(arg[0], &settings);
     return result == 0 && POINTER(struct sched_param, arg[1])->sched_priority != 0 ? -EINVAL
                                                                                    : result;
 }
@@ -223,15 +239,15 @@ long sys_sched_setattr(const long *arg)
 
 long sys_sched_getattr(const long *arg)
 {
-    struct shm_thread_settings *settings = NULL;
+    struct shm_thread_settings settings;
     const long error =
-        (uint32_t)arg[2] < sizeof(struct scheduling) ? -EINVAL : find_settings(arg[0], &settings);
+        (uint32_t)arg[2] < sizeof(struct scheduling) ? -EINVAL : read_settings(arg[0], &settings);
     if (error == 0) {
         *POINTER(struct scheduling, arg[1]) = (struct scheduling){
             .size = sizeof(struct scheduling),
-            .policy = settings->policy & ~(uint32_t)SCHED_RESET_ON_FORK,
-            .flags = (settings->policy & SCHED_RESET_ON_FORK) != 0 ? FLAG_RESET_ON_FORK : 0,
-            .nice = shm->process[task_find_process(arg[0])].nice};
+            .policy = settings.policy & ~(uint32_t)SCHED_RESET_ON_FORK,
+            .flags = (settings.policy & SCHED_RESET_ON_FORK) != 0 ? FLAG_RESET_ON_FORK : 0,
+            .nice = (int)arg[0] == INIT_PID ? 0 : shm->process[task_find_process(arg[0])].nice};
     }
     return error;
 }
@@ -299,13 +315,13 @@ long sys_sched_setaffinity(const long *arg)
 
 long sys_sched_getaffinity(const long *arg)
 {
-    struct shm_thread_settings *settings = NULL;
+    struct shm_thread_settings settings;
     if ((uint32_t)arg[1] < sizeof(long) || (uint32_t)arg[1] % sizeof(long) != 0) {
         return -EINVAL;
     }
-    if (find_settings(arg[0], &settings) != 0) {
+    if (read_settings(arg[0], &settings) != 0) {
         return -ESRCH;
     }
-    *POINTER(uint64_t, arg[2]) = node_cpus() & ~settings->excluded_cpus;
+    *POINTER(uint64_t, arg[2]) = node_cpus() & ~settings.excluded_cpus;
     return sizeof(long);
 }

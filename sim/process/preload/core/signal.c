@@ -256,7 +256,7 @@ long sys_kill(const long *arg)
     struct shm_signal signal = signal_from_self(SHM_PROCESSES, (int)arg[1], SI_USER);
     if (pid > 0) {
         signal.process = task_find_process(pid);
-        return pid == 1 ? -EPERM : send_signal(&signal);
+        return pid == INIT_PID ? -EPERM : send_signal(&signal);
     }
     long result = -ESRCH;
     for (signal.process = 0; signal.process < SHM_PROCESSES; signal.process++) {

@@ -92,11 +92,20 @@ static long open_readable(const struct path *path, long flags)
     return file;
 }
 
+static bool is_directory(const char *name)
+{
+    struct stat status = {0};
+    return REAL(SYS_newfstatat, AT_FDCWD, ARG(name), ARG(&status), 0) == 0 &&
+           S_ISDIR(status.st_mode);
+}
+
 static long open_host(struct path *path, const struct fs_call *call)
 {
     SHM_ASSERT(path->text != NULL);
     if ((call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
-        return refuse(REFUSAL_WRITE, path, EACCES);
+        const bool creates_inside = (call->flags & O_TMPFILE) == O_TMPFILE;
+        return !creates_inside && is_directory(path->text) ? -EISDIR
+                                                           : refuse(REFUSAL_WRITE, path, EACCES);
     }
     syscall_uncounted();
     return python_is_hidden(path->text) ? -ENOENT : open_readable(path, call->flags);

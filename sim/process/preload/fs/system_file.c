@@ -278,8 +278,9 @@ static long read_system(struct shm_description *description, const struct fd_io 
         }
         description->object = (uint32_t)size + 1;
     }
-    if (strcmp(system_rows[entry.row].path, "/proc/#/maps") == 0) {
-        syscall_uncounted(); /* it holds paths of the host */
+    if (strcmp(system_rows[entry.row].path, "/proc/#/maps") == 0 ||
+        strcmp(system_rows[entry.row].path, "/proc/#/environ") == 0) {
+        syscall_uncounted(); /* they hold paths of the host */
     }
     const long got = REAL(SYS_preadv, io->file, ARG(io->parts), io->count, offset);
     description->offset += got > 0 && io->offset == FD_AT_OFFSET ? got : 0;
@@ -380,7 +381,7 @@ static long open_system(struct path *path, const struct fs_call *call)
         return error != 0 ? error : -ENOTDIR;
     }
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
-        return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
+        return is_directory(&entry) ? -EISDIR : outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
     }
     struct shm_description initial = {.kind = FD_SYSTEM, .flags = flags};
     const long closes = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;

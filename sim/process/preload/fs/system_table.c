@@ -447,6 +447,39 @@ static void write_vector(struct system_text *text)
     system_append(text, (const char *)&(Elf64_auxv_t){.a_type = AT_NULL}, sizeof(*entry));
 }
 
+/* The real file ends with squall's two variables (shm_handoff.h). The first pass finds them. */
+static void write_environment(struct system_text *text)
+{
+    char data[512];
+    long ends[3] = {0, 0, 0}; /* of the last three variables */
+    if (shm->process[text->process].state != PROCESS_LIVE) {
+        return;
+    }
+    task_publish_title();
+    stpcpy(task_real_directory(text->process, data), "environ");
+    const long file = limits_open(data, O_RDONLY);
+    long size = 0;
+    for (long at = 0; (size = REAL(SYS_pread64, file, ARG(data), sizeof(data), at)) > 0;
+         at += size) {
+        for (long i = 0; i < size; i++) {
+            if (data[i] == '\0') {
+                ends[0] = ends[1];
+                ends[1] = ends[2];
+                ends[2] = at + i + 1;
+            }
+        }
+    }
+    for (long at = 0;
+         at < ends[0] && (size = REAL(SYS_pread64, file, ARG(data), sizeof(data), at)) > 0;
+         at += size) {
+        system_append(text, data, (size_t)(size < ends[0] - at ? size : ends[0] - at));
+    }
+    REAL(SYS_close, file);
+    if (file < 0) {
+        shm->host_errno = (int32_t)-file;
+    }
+}
+
 /* Leaves out the mappings of squall and of the kernel, and the host's device and inode numbers. */
 static bool put_mapping(const struct mapping *mapping, void *context)
 {
@@ -513,6 +546,7 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/cmdline", SYSTEM_HOST),
     WRITTEN("/proc/#/comm", write_command),
     OTHER("/proc/#/cwd", SYSTEM_LINK),
+    WRITTEN("/proc/#/environ", write_environment),
     OTHER("/proc/#/exe", SYSTEM_LINK),
     OTHER("/proc/#/fd/&", SYSTEM_LINK),
     WRITTEN("/proc/#/limits", write_limits),
