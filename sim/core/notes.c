@@ -37,6 +37,13 @@ static uint64_t key_of(uint32_t kind, sq_node node, const char *subject)
     return hash_mix(hash_text(subject), (uint64_t)kind << 32 | node);
 }
 
+static bool is_of_setup(const char *text)
+{
+    const size_t length = strlen(text);
+    return length >= strlen(NOTES_IN_SETUP) &&
+           strcmp(text + length - strlen(NOTES_IN_SETUP), NOTES_IN_SETUP) == 0;
+}
+
 void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
                const char *text)
 {
@@ -48,7 +55,11 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
         index = map_find(&notes->known, key_of(kind, node, subject));
     }
     if (index != NULL) {
-        ((struct notes_item *)vec_at(&notes->items, (uint32_t)*index))->count++;
+        struct notes_item *known = vec_at(&notes->items, (uint32_t)*index);
+        known->count++;
+        if (is_of_setup(known->text) && !is_of_setup(text)) {
+            (void)snprintf(known->text, sizeof(known->text), "%s", text);
+        }
         return;
     }
     map_put(&notes->known, key_of(kind, node, subject), notes->items.count);

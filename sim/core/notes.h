@@ -12,6 +12,7 @@
 #define NOTES_PER_KIND     256 /* subjects per run; further ones are counted under NOTES_OTHERS */
 #define NOTES_KINDS_MAX    64
 #define NOTES_OTHERS       "(others)"
+#define NOTES_IN_SETUP     ", in setup" /* ends the text of a note that the run has not repeated */
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384
 

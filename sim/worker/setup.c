@@ -90,7 +90,7 @@ static void add_notes(struct notes *notes, const struct setup_result *result)
         struct notes_item note;
         char text[NOTES_TEXT_SIZE + 16];
         memcpy(&note, result->notes + (i * sizeof(note)), sizeof(note));
-        (void)snprintf(text, sizeof(text), "%s, in setup", note.text);
+        (void)snprintf(text, sizeof(text), "%s" NOTES_IN_SETUP, note.text);
         notes_add(notes, note.kind, note.node, note.subject, text);
     }
 }
