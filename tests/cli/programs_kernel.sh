@@ -34,7 +34,7 @@ program()
 }
 expect 0 'refused-call: syscall_999' -- program 'if (syscall(999) != -1) return 1'
 # Setup makes two calls, and the run repeats one of them. Only the other has a longer message.
-expect_outcome 0 '[claims("unmet").message | length] | length == 2 and .[0] != .[1]' -- \
+expect_outcome 0 '[claims("unmet").observed | length] | length == 2 and .[0] != .[1]' -- \
     program 'syscall(999); if (access("done", F_OK) != 0) return syscall(998) + 1 + symlink(".", "done")' \
     --set 'system.options.setup=[./small]'
 expect 0 -- program 'if (getuid() != 65534 || setuid(0) == 0) return 1'

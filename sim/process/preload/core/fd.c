@@ -6,6 +6,7 @@
 
 #include <fcntl.h>
 #include <linux/close_range.h>
+#include <linux/fs.h>
 #include <sys/ioctl.h>
 
 /* F_GETFL does not report these. */
@@ -527,5 +528,5 @@ long sys_ioctl(const long *arg)
         return result;
     }
     const long error = flag_check(FLAGS_IOCTL, request);
-    return error != 0 ? error : -ENOTTY;
+    return error != 0 ? error : request == FICLONE ? -EOPNOTSUPP : -ENOTTY;
 }
