@@ -64,7 +64,8 @@ def connections():
     refused = errno.ECONNREFUSED
     assert [ask(AF_INET6, N2, PORT + i) for i in range(5)] == [f'{N1} {N2}'] * 2 + [refused] * 3
     for family, host in (AF_INET, '10.0.0.2'), (AF_INET6, '::ffff:10.0.0.2'):
-        assert [ask(family, host, PORT + i) for i in range(5)] == [mapped, refused, refused, '10.0.0.1 10.0.0.2', refused]
+        replies = [ask(family, host, PORT + i) for i in range(5)]
+        assert replies == [mapped, refused, refused, '10.0.0.1 10.0.0.2', refused], replies
     assert socket.socket(AF_INET6).connect_ex(('::1', PORT + 4)) == 0
     sleep_until(1.1)
     assert ask(AF_INET6, N2, PORT) == f'{N1} {N2}' and time.monotonic() > 2  # after the partition
@@ -154,7 +155,8 @@ def options():
     client.send(b'12345')
     assert server.recvmsg(2, 100)[1] == [(socket.SOL_TCP, TCP_INQ, struct.pack('i', 3))]
     one, other = socket.socketpair()
-    claims = [(os.getpid(), os.getuid(), os.getgid()), (os.getpid(), 0, os.getgid()), (1 << 20, os.getuid(), os.getgid())]
+    process, user, group = os.getpid(), os.getuid(), os.getgid()
+    claims = [(process, user, group), (process, 0, group), (process + 1, user, group)]
     assert [error_of(one.sendmsg, [b'x'], [(SOL_SOCKET, socket.SCM_CREDENTIALS, struct.pack('iII', *claim))])
             for claim in claims] == [0, errno.EPERM, errno.EPERM]
     assert error_of(socket.socket(socket.AF_UNIX).bind, '//') == errno.EADDRINUSE

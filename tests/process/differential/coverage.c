@@ -58,6 +58,7 @@ static const struct place {
     {"SOCKET_OPTION", SYS_getsockopt, 2, false, SOL_SOCKET},
     {"SOCKET_OPTION", SYS_setsockopt, 2, false, SOL_SOCKET},
     {"TCP_OPTION", SYS_getsockopt, 2, false, SOL_TCP},
+    {"TCP_OPTION", SYS_setsockopt, 2, false, SOL_TCP},
     {"IP_OPTION", SYS_getsockopt, 2, false, SOL_IP},
     {"IP_OPTION", SYS_setsockopt, 2, false, SOL_IP},
     {"IPV6_OPTION", SYS_getsockopt, 2, false, SOL_IPV6},

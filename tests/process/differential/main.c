@@ -189,6 +189,8 @@ static void use_mapping(unsigned char *data, const long *arg)
     unsigned char *grown = mremap(data, (size_t)arg[1], size, MREMAP_MAYMOVE);
     printf(" mremap = %d", grown != MAP_FAILED);
     cover(SYS_mremap, arg);
+    printf(" mprotect = %d", mprotect(grown, size, PROT_READ));
+    cover(SYS_mprotect, arg);
     printf(" munmap = %d", munmap(grown, size));
     cover(SYS_munmap, arg);
 }
