@@ -319,6 +319,7 @@ contexts:
     values: [1500B]
   - keys: "faults[].ports"
     switch: {"faults[].kind": NetworkChaos, "faults[].action": partition}
+    values: [80]
   - {keys: "faults[].delay", values: [3ms]}
   - {keys: "faults[].{loss,corrupt,duplicate,delay.reorder}", values: [70%]}
   - {keys: "faults[].bandwidth", values: [100KB/s]}
