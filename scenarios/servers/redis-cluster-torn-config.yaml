@@ -7,11 +7,11 @@ description: >
   syncs only some of its versions. A power loss can leave parts of two versions, and the node then exits
   with "corrupted cluster config file" (Redis issue 13353). After a kill at the same moment, it starts.
 labels: {class: durability, tier: server}
-time: {limit: 2s}
+time: {limit: 2500ms}
 faults:
   # The failover makes every node rewrite nodes.conf.
   - {name: failover, kind: AppChaos, signal: failover, selector: {role: follower}, at: 1s}
-  - {name: outage, kind: NodeChaos, action: power-loss, mode: all, when: {fsync: nodes.conf, count: 3}, between: [1s, 1500ms], duration: 1ms}
+  - {name: outage, kind: NodeChaos, action: power-loss, mode: all, when: {fsync: nodes.conf, again: true}, between: [1s, 2s], duration: 100ms}
 checks:
   - always: {invariant: process.runs}
 sweep:
