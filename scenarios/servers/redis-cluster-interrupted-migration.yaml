@@ -1,7 +1,7 @@
 squall: 2
 extends: redis-cluster.yaml
 name: redis-cluster-interrupted-migration
-summary: A failover during a slot migration takes the importing Redis Cluster primary down
+summary: In Redis 7.0, a failover during a slot migration takes the importing primary down
 description: >
   What happens if the source of a slot migration fails over? The importing primary ignores the new
   owner's claim to that slot. When the old owner returns as a replica, the slot has no owner there,
@@ -19,5 +19,5 @@ sweep:
   faults.crash.at: [1100ms, 2s]
 thresholds:
   success: ["rate > 5%"]
-expect: {violated: [cluster-is-up], cells: [at=1100ms]}
+expect: {violated: [cluster-is-up], cells: [at=1100ms], library: redis-server ..7.0}
 seeds: 1..10

@@ -11,7 +11,7 @@ time: {limit: 2500ms}
 faults:
   # The failover makes every node rewrite nodes.conf.
   - {name: failover, kind: AppChaos, signal: failover, selector: {role: follower}, at: 1s}
-  - {name: outage, kind: NodeChaos, action: power-loss, mode: all, when: {fsync: nodes.conf, again: true}, between: [1s, 2s], duration: 100ms}
+  - {name: outage, kind: NodeChaos, action: power-loss, mode: all, when: {fsync: "nodes.conf*", again: true}, between: [1s, 2s], duration: 100ms}
 checks:
   - always: {invariant: process.runs}
 sweep:
