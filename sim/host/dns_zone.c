@@ -51,7 +51,6 @@ static int64_t zone_now(const struct dns_zone *zone)
 /* A member counts as up before its first boot, because all members start at the same time. */
 struct dns_zone *dns_zone_new(struct world *world)
 {
-    static const struct spec_dns defaults = {.domain = "", .options = "", .ttl_s = SPEC_DNS_TTL_S};
     const struct run_spec *spec = world->spec;
     struct arena *arena = &world->arena;
     struct dns_zone *zone = NULL;
@@ -63,7 +62,7 @@ struct dns_zone *dns_zone_new(struct world *world)
         if (zone == NULL) {
             zone = arena_alloc(arena, sizeof(*zone));
             zone->world = world;
-            zone->spec = spec->dns != NULL ? spec->dns : &defaults;
+            zone->spec = spec->dns != NULL ? spec->dns : spec_dns_defaults();
             zone->latest = (const struct state **)arena_alloc_array(arena, spec->node_count,
                                                                     sizeof(*zone->latest));
             zone->records = arena_alloc_array(arena, spec->node_count, sizeof(*zone->records));
@@ -325,15 +324,10 @@ static struct dns_zone *zone_of(struct sq_env *env)
 struct dns_settings dns_zone_settings(struct sq_env *env)
 {
     const struct dns_zone *zone = zone_of(env);
-    const struct run_spec *spec = zone->world->spec;
-    bool can_change = spec->dns != NULL || spec_has_new_addresses(spec);
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        can_change = can_change || spec->faults[i].kind == SPEC_DNS_CHAOS;
-    }
     return (struct dns_settings){.domain = zone->spec->domain,
                                  .options = zone->spec->options,
                                  .has_ipv6 = zone->spec->has_ipv6,
-                                 .lists_nodes = !can_change};
+                                 .lists_nodes = zone->world->spec->dns == NULL};
 }
 
 struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *question)

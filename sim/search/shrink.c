@@ -174,7 +174,7 @@ static void leave_settings_out(struct shrink *shrink)
                                            "workload.valueSize",
                                            NULL};
     static const char *const of_faults[] = {"mode", "selector", "target", NULL};
-    static const char *const others[] = {"regions", "network", "disk", "client", "swarm"};
+    static const char *const others[] = {"regions", "network", "dns", "disk", "client", "swarm"};
     const struct yaml_node *loads = tree_edit_at(shrink->tree, "load");
     struct vec paths; /* const char * */
     vec_init(&paths, sizeof(char *), UINT32_MAX);

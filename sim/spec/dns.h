@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The scenario key `dns`, part of run_spec. All names are in lower case, and have neither a final
- * dot nor the domain. */
+ * The scenario key `dns`, part of run_spec. A scenario without the key has the defaults if a fault
+ * can change an answer. All names are in lower case, and have neither a final dot nor the domain.
+ */
 #ifndef SQUALL_SPEC_DNS_H
 #define SQUALL_SPEC_DNS_H
 
@@ -37,6 +38,12 @@ struct spec_dns {
     const struct spec_dns_name *names;
     uint32_t name_count;
 };
+
+static inline const struct spec_dns *spec_dns_defaults(void)
+{
+    static const struct spec_dns defaults = {.domain = "", .options = "", .ttl_s = SPEC_DNS_TTL_S};
+    return &defaults;
+}
 
 /* The values of the key `rcode` of DNSChaos. */
 enum spec_dns_rcode {

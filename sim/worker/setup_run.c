@@ -13,6 +13,7 @@
 #include "sim/host/disk_image.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
+#include "sim/spec/dns.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program_cost.h"
 #include "sim/worker/code_hash.h"
@@ -63,6 +64,21 @@ static struct sq_value *options_for_setup(const struct spec_group *group, struct
     return values;
 }
 
+/* Covers the resolver files and the answers before time 0. */
+static uint64_t dns_key(const struct spec_dns *dns)
+{
+    uint64_t key = hash_mix(hash_text(dns->domain), hash_text(dns->options));
+    key = hash_mix(hash_mix(key, dns->ttl_s), dns->has_ipv6 + 2U * dns->removes_down_nodes);
+    for (uint32_t i = 0; i < dns->name_count; i++) {
+        const struct spec_dns_name *name = &dns->names[i];
+        const struct spec_selector *selector = &name->targets[0].selector;
+        key = hash_mix(hash_mix(key, hash_text(name->name)), hash_mix(name->port, name->ttl_s));
+        key = hash_mix(key, hash_bytes(&selector->nodes, sizeof(selector->nodes)));
+        key = hash_mix(key, selector->role);
+    }
+    return key;
+}
+
 uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
 {
     const struct sq_model *model = spec->groups[group].model;
@@ -70,6 +86,7 @@ uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
     arena_init(&arena);
     const struct sq_value *values = options_for_setup(&spec->groups[group], &arena);
     uint64_t key = hash_mix(group, spec->group_count);
+    key = spec->dns != NULL ? hash_mix(key, dns_key(spec->dns)) : key;
     for (uint32_t i = 0; i < spec->group_count; i++) { /* names, addresses and placeholders */
         const struct spec_group *other = &spec->groups[i];
         key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);
@@ -120,6 +137,7 @@ static struct run_spec *derive(const struct run_spec *whole, uint32_t group, str
         .node_count = whole->node_count,
         .link_default = link,
         .link_clients = link,
+        .dns = whole->dns,
         .disk = {.capacity_bytes = INT64_MAX, .sector_bytes = DISK_PAGE_BYTES},
     };
     for (uint32_t i = 0; i < spec->group_count; i++) {

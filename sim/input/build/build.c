@@ -379,12 +379,12 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_system(&build);
     build_regions(&build);
     build_network(&build);
-    build_dns(&build);
     build_disk(&build);
     build_loads(&build);
     no_effect_check_groups(&build);
     build_faults(&build);
     build_mix(&build);
+    build_dns(&build);
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);
     build_checks(&build);

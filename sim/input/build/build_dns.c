@@ -250,11 +250,22 @@ static void read_names(struct build *build, struct view view, struct spec_dns *d
     }
 }
 
+/* This is decided here, so that a derived run without some faults has the same /etc/hosts. */
+static bool has_changing_answers(const struct run_spec *spec)
+{
+    bool can_change = spec_has_new_addresses(spec);
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        can_change = can_change || spec->faults[i].kind == SPEC_DNS_CHAOS;
+    }
+    return can_change;
+}
+
 void build_dns(struct build *build)
 {
     const struct view view = view_at(build->root, "dns");
     const struct node_set programs = program_nodes(build->spec);
     if (view.node == NULL) {
+        build->spec->dns = has_changing_answers(build->spec) ? spec_dns_defaults() : NULL;
         return;
     }
     if (node_set_is_empty(&programs)) {

@@ -8,7 +8,7 @@
 
 extern const struct schema_object dns_object;
 
-/* Call it after the system and the regions are built. */
+/* Call it after all faults are built. */
 void build_dns(struct build *build);
 /* Reads `patterns`, and limits the selector to the nodes that run programs. */
 void build_dns_fault(struct build *build, struct view view, struct spec_fault *fault);
