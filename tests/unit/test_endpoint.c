@@ -104,16 +104,14 @@ TEST(endpoint, names_and_routes_come_from_one_table)
     shm_hosts_init(hosts, 2);
     CHECK(shm_hosts_add(hosts, 0, "db-1") && shm_hosts_add(hosts, 2, "db-10"));
     const struct shm_host *own = shm_hosts_own(hosts);
-    const struct shm_host *local = shm_hosts_find(hosts, "localhost");
+    const struct shm_host *local = &hosts->host[0];
     CHECK(strcmp(shm_hosts_name(hosts, own), "db-10") == 0);
     CHECK(shm_address_equals(own->address, parse("10.0.0.3")));
-    CHECK(shm_hosts_find(hosts, "db-10") == own && shm_hosts_route(hosts, own->address) == own);
-    CHECK(shm_hosts_find(hosts, "db-1") == &hosts->host[1]);
+    CHECK(shm_hosts_route(hosts, own->address) == own);
+    CHECK(strcmp(shm_hosts_name(hosts, &hosts->host[1]), "db-1") == 0);
     CHECK(shm_hosts_route(hosts, parse("10.0.0.1")) == &hosts->host[1]);
-    CHECK(shm_hosts_find(hosts, "db") == NULL && shm_hosts_find(hosts, "") == NULL);
     CHECK(shm_hosts_route(hosts, parse("10.0.0.2")) == NULL); /* node 1 runs no program */
-    CHECK(local != NULL && local->node == 2 &&
-          shm_address_equals(local->address, parse("127.0.0.1")));
+    CHECK(local->node == 2 && shm_address_equals(local->address, parse("127.0.0.1")));
     CHECK(shm_hosts_route(hosts, parse("127.1.2.3")) == local);
     free(hosts);
 }

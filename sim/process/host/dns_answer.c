@@ -9,7 +9,6 @@
 #include "sim/host/program.h"
 #include "sim/process/host/dns_message.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 
 #define SAME_LOOKUP_NS (10 * NS_PER_MS) /* one lookup sends several queries within this time */
@@ -101,17 +100,31 @@ static struct dns_answer ask(struct process *process, const struct dns_query *qu
     return dns_zone_ask(process->env, &question);
 }
 
+/* Adds a line such as "DNS A db-1: NOERROR, answers: 1" to the detailed trace. */
 static void trace_answer(struct sq_env *env, const struct dns_query *query,
                          const struct dns_answer *answer)
 {
+    static const char *const types[] = {[ns_t_a] = "A",
+                                        [ns_t_ptr] = "PTR",
+                                        [ns_t_txt] = "TXT",
+                                        [ns_t_aaaa] = "AAAA",
+                                        [ns_t_srv] = "SRV"};
+    static const char *const rcodes[] = {
+        [ns_r_noerror] = "NOERROR",   [ns_r_formerr] = "FORMERR", [ns_r_servfail] = "SERVFAIL",
+        [ns_r_nxdomain] = "NXDOMAIN", [ns_r_notimpl] = "NOTIMP",  [ns_r_refused] = "REFUSED",
+        [ns_r_badvers] = "BADVERS"};
     char text[NS_MAXDNAME + 128];
-    if (env->trace->detail(env, NULL)) {
-        (void)snprintf(text, sizeof(text),
-                       "DNS query of type %u for %s: rcode %d, %u records, delay %" PRId64 " ns%s",
-                       query->type, query->name, (int)answer->rcode, answer->count,
-                       answer->delay_ns, answer->is_dropped ? ", dropped" : "");
-        env->trace->detail(env, text);
+    if (!env->trace->detail(env, NULL)) {
+        return;
     }
+    SHM_ASSERT(answer->rcode <= ns_r_badvers && rcodes[answer->rcode] != NULL);
+    const char *type = query->type <= ns_t_srv ? types[query->type] : NULL;
+    (void)snprintf(text, sizeof(text), "DNS %s %s: %s, answers: %u%s",
+                   type != NULL ? type : "query", query->name, rcodes[answer->rcode], answer->count,
+                   answer->is_dropped     ? " (dropped)"
+                   : answer->delay_ns > 0 ? " (delayed)"
+                                          : "");
+    env->trace->detail(env, text);
 }
 
 void dns_answer(struct process *process, struct dns_refusal *refusal, struct sq_buffer message,

@@ -56,16 +56,6 @@ const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host 
     return hosts->names + host->name;
 }
 
-const struct shm_host *shm_hosts_find(const struct shm_hosts *hosts, const char *name)
-{
-    for (uint32_t i = hosts->count; i-- > 0;) {
-        if (strcmp(shm_hosts_name(hosts, &hosts->host[i]), name) == 0) {
-            return &hosts->host[i];
-        }
-    }
-    return NULL;
-}
-
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address)
 {
     if (shm_address_is_loopback(address)) {

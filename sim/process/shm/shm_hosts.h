@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table of names, addresses and nodes. It serves getaddrinfo(3), /etc/hosts, the host name and
- * routing. It has `localhost`, and then each node that runs a program. */
+ * The table of names, addresses and nodes. It serves /etc/hosts, the host name and routing.
+ * It has `localhost`, and then each node that runs a program. */
 #ifndef SQUALL_PROCESS_SHM_HOSTS_H
 #define SQUALL_PROCESS_SHM_HOSTS_H
 
@@ -67,8 +67,6 @@ void shm_host_set_generation(struct shm_host *host, uint32_t generation);
 
 const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
 const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host *host);
-/* NULL: no host has the name. A later entry hides an earlier one. */
-const struct shm_host *shm_hosts_find(const struct shm_hosts *hosts, const char *name);
 /* The host that receives the packets for an address. Every loopback address leads to `localhost`.
  * An old address of a node still leads to it, and the packets are lost there. NULL: no node has
  * ever had the address. */
