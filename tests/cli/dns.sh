@@ -36,8 +36,8 @@ END
 run() { squall run dns.yaml --allow-processes -j1 "$@"; }
 
 local_domain='other.example corp.example' scenario default \
-    'faults: [{name: cut, kind: NetworkChaos, action: partition, selector: {node: n1}, at: 0s, duration: 7s, swarm: false}]'
-expect 0 '!refused-' -- run --set 'faults=[]'
+    'faults: [{name: cut, kind: NetworkChaos, action: partition, selector: {node: n1}, at: 0s, duration: 7s}]'
+expect 0 '!refused-' -- run
 
 nodes=40 scenario large 'dns: {names: [{name: all, selector: {}, port: 80}]}'
 expect 0 -- run
@@ -63,14 +63,20 @@ scenario faults 'faults:' \
     "$(fault fails 0 'error, patterns: [N2., "*.example"]')" "$(fault vanishes 0 'error, rcode: NXDOMAIN, patterns: ["?3"]')" \
     "$(fault random 1 random)" "$(fault slow 2 'slow, delay: 200ms')" "$(fault drop 3 drop)" \
     "$(fault some 4 'error, rcode: REFUSED, percent: 40%')" "$(fault stale 5 stale)"
-expect 0 '!refused-' "'vanishes'.*: 1 [a-z]+ [a-z]+$" -- run
+expect_outcome 0 'fault("vanishes") | is({passed: 1, changed: 1})' 'fault("random").changed == 2' 'fault("slow").changed == 3' \
+    'fault("drop").changed == 1' 'fault("some") | .passed == 100 and .changed < 60' 'fault("stale") | is({passed: 2, changed: 1})' -- run
+shows '!refused-'
 
-# Faults without effect: another node, another name, and no change that could be stale.
-lookups='system.options.command=[sh, -c, "echo passed; while :; do getent hosts n2; sleep 0.6; done"]'
-nodes=2 scenario none 'time: {warmup: 0s, limit: 2s}' 'faults:' "$(fault name 0 'error, patterns: [n9]')" "$(fault same 1 stale)" \
-    "$(fault works 1 'slow, delay: 1ms')"
-sed -i 3d dns.yaml
-expect_outcome 3 '[.. | strings | select(test("^(name|same|works)$"))] | length > 0' -- run --set "$lookups"
+# Faults without effect: no lookup of the name, and no change that could be stale.
+nodes=2 scenario none 'faults:' "$(fault name 0 'error, patterns: [n9]')" "$(fault same 1 stale)"
+expect_outcome 3 'fault("name") | is({passed: 0})' 'fault("same") | .passed > 0 and .changed == 0' \
+    '[claims("fault") | select(.result == "UNKNOWN").name] == ["name", "same"]' -- run --set time.limit=2s \
+    --set 'system.options.command=[sh, -c, "echo passed; while :; do getent hosts n2; sleep 0.6; done"]'
+
+# `setup` uses the same settings, and runs again when they change.
+nodes=1 scenario none 'dns: {names: [{name: db, selector: {}}]}' 'sweep: {dns.domain: [one, two]}'
+expect_outcome 0 'probe("passed") == 2' -- run --set 'system.options.setup=[sh, -c, "getent hosts db && cat /etc/hosts >hosts"]' \
+    --set 'system.options.command=[sh, -c, "cmp hosts /etc/hosts && echo passed && exec sleep 99"]'
 
 # refuses PATTERN LINE
 refuses()

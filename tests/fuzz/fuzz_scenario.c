@@ -184,6 +184,8 @@ static const char *const words[] = {
     "kind: ClientChaos, client: {retry: {preset: envoy}}",
     "kind: StressChaos, action: capacity, factor: 0%",
     "kind: AppChaos, signal: flush",
+    "kind: DNSChaos, action: error, patterns: [n?]",
+    "dns: {ttl: 1s, names: [{name: db, selector: {}, moves: [{at: 1s, selector: {}}]}]}\n",
     "mode: rolling, interval: 1s, batch: 25%",
     "zip:\n  a: [system.nodes]\n",
     "executor: ramping-vus",

@@ -369,6 +369,24 @@ contexts:
     switch: {"faults[].kind": StressChaos, "faults[].action": memory, "faults[].mode": all}
   - {keys: "faults[].size", values: [100%]}
   - {keys: "faults[].{headroom,outOfMemory}", with: {system.options.command: [./node, grow]}}
+  - keys: "dns.* faults[].{patterns,rcode}"
+    with: {dns: {options: "ndots:1", downNodes: remove, names: [{name: db, selector: {}}]}}
+  - {keys: dns.delay, values: [50ms]}
+  - {keys: "dns.names[].name", values: [other]}
+  - {keys: "dns.names[].selector", values: [{node: n1}]}
+  - {keys: "dns.names[].delay", values: [50ms]}
+  - {keys: "dns.names[].moves[].*", with: {"dns.names[].moves": [{at: 200ms, selector: {node: n1}}]}}
+  - {keys: "dns.names[].moves[].at", values: [400ms]}
+  - {keys: "dns.names[].moves[].selector", values: [{node: n2}]}
+  - keys: "dns.names[].follow"
+    with:
+      system: {model: process, nodes: 3}
+      system.options: {command: [sh, -c, 'echo chief >&2; exec "$0"', ./node], protocol: maelstrom, roles: {leader: chief}}
+      dns.names: [{name: db, follow: {role: follower}}]
+    values: [{role: leader}]
+  - {keys: "faults[].patterns", values: [[other]]}
+  - keys: "faults[].{patterns,rcode}"
+    switch: {"faults[].kind": DNSChaos, "faults[].action": error, "faults[].mode": all}
   - {keys: "faults[].selector.node", values: [n1, n2]}
   - keys: "faults[].{selector.role,when.event,when.probe} checks[].sometimes*"
     with: &raft {system: {model: raft, nodes: 3, options: {electionTimeout: 50ms, heartbeatTimeout: 10ms}}}
@@ -810,6 +828,9 @@ exceptions:
   - keys: "faults[].{ports,idleTimeout}"
     kinds: anywhere
     reason: They need programs with sockets, which tests/cli/network_faults.sh has.
+  - keys: "dns.names[].follow"
+    kinds: programs
+    reason: The test program reports no role in this kind of campaign.
   - keys: "faults[].{sites,calls}"
     kinds: programs
     reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.

@@ -2,7 +2,9 @@
  *
  * A program for the tests of keys: a Maelstrom lin-kv node that uses the disk, the clock and the
  * network for every request, and starts in about a millisecond. It is not a correct store. */
+#include <arpa/inet.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +36,32 @@ static void store(int log, const char *line)
     close(note);
 }
 
+/* Returns a socket to the name server, or -1 unless the scenario sets `dns.options`. */
+static int open_resolver(int log)
+{
+    const struct sockaddr_in server = {
+        .sin_family = AF_INET, .sin_port = htons(53), .sin_addr = {inet_addr("127.0.0.11")}};
+    char text[512] = "";
+    const ssize_t size = read(open("/etc/resolv.conf", O_RDONLY), text, sizeof(text) - 1);
+    if (strstr(text, "options") == NULL || write(log, text, (size_t)size) < 0) {
+        return -1;
+    }
+    const int udp = socket(AF_INET, SOCK_DGRAM, 0);
+    return connect(udp, (const struct sockaddr *)&server, sizeof(server)) == 0 ? udp : -1;
+}
+
+/* Appends the A, AAAA and SRV answers for `db` to the log. */
+static void look_up(int udp, int log)
+{
+    for (const char *type = "\x01\x1c\x21"; udp >= 0 && *type != '\0'; type++) {
+        char message[512] = {[5] = 1, [12] = 2, 'd', 'b', 0, 0, *type, 0, 1};
+        if (write(udp, message, 20) > 0 && poll(&(struct pollfd){udp, POLLIN, 0}, 1, 10) > 0) {
+            const ssize_t size = read(udp, message, sizeof(message));
+            udp = size > 0 && write(log, message, (size_t)size) > 0 ? udp : -1;
+        }
+    }
+}
+
 int main(int count, char **arguments)
 {
     char line[4096];
@@ -46,6 +74,7 @@ int main(int count, char **arguments)
     for (ssize_t got = 0; (got = read(log, line, sizeof(line))) > 0;) {
         stored += (size_t)got;
     }
+    const int resolver = open_resolver(log);
     while (fgets(line, sizeof(line), stdin) != NULL) {
         char type[NAME_BYTES];
         char source[NAME_BYTES];
@@ -67,6 +96,7 @@ int main(int count, char **arguments)
         if (extra != NULL && strcmp(extra, "grow") == 0) { /* for the keys of memory faults */
             (void)mmap(NULL, 1, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
         }
+        look_up(resolver, log);
         struct timespec now;
         clock_gettime(CLOCK_REALTIME, &now);
         if (strcmp(self, peer) != 0) {

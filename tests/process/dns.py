@@ -100,6 +100,8 @@ def at(seconds):
 
 def default():
     """No query here is a refused lookup. The node is cut off from all others."""
+    at(0.1)
+    assert socket.socket(type=socket.SOCK_DGRAM).sendto(b'lost', ('n2', 9)) == 4
     found = ask('N2')
     assert (found.name, found.records, found.ttls) == ('N2', ['10.0.0.2'], {A: 30})
     empty = ask('n2', AAAA)
