@@ -162,7 +162,7 @@ static uint32_t read_ttl_s(struct build *build, struct view view, uint32_t defau
     const int64_t ttl_ns = view_number(view, "ttl", default_s * NS_PER_S);
     if (ttl_ns % NS_PER_S != 0) {
         build_complain(build, view, "ttl", MISTAKE_TOO_PRECISE,
-                       "a TTL is a whole number of seconds: write for example '1s' or '0s'");
+                       "a TTL must be a multiple of 1s: write for example '1s' or '0s'");
     }
     return (uint32_t)(ttl_ns / NS_PER_S);
 }
