@@ -339,6 +339,19 @@ struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *qu
     return answer;
 }
 
+sq_node dns_zone_find_node(struct sq_env *env, const char *name)
+{
+    const struct dns_zone *zone = zone_of(env);
+    char normal[NS_MAXDNAME];
+    char host[DNS_NAME_MAX + 1];
+    (void)snprintf(normal, sizeof(normal), "%s", name);
+    dns_name_normalize(normal);
+    if (!shorten(zone, normal, host)) {
+        return SQ_NODE_NONE;
+    }
+    return strcmp(host, "localhost") == 0 ? env->self : find_node(zone, host);
+}
+
 bool dns_zone_is_outside(struct sq_env *env, const char *name)
 {
     return is_outside(zone_of(env), name);

@@ -59,6 +59,9 @@ struct dns_settings dns_zone_settings(struct sq_env *env);
 /* Answers a node's query, with the effects of active faults. The records are valid until the next
  * call. */
 struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *question);
+/* For a built-in client: the node that has this name in any case, with or without the domain.
+ * `localhost` is the caller's node. SQ_NODE_NONE: no program has the name. */
+sq_node dns_zone_find_node(struct sq_env *env, const char *name);
 /* True if a normalized name is not a part of the simulation. */
 bool dns_zone_is_outside(struct sq_env *env, const char *name);
 /* True if a fault has given out this address as a random answer, or may have done so. */

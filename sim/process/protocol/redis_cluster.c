@@ -8,6 +8,7 @@
  */
 #include "sim/process/protocol/redis.h"
 
+#include "sim/host/dns_zone.h"
 #include "sim/host/program.h"
 
 #include <arpa/inet.h>
@@ -19,13 +20,11 @@
 /* The node that has this name or address now, or SQ_NODE_NONE. */
 static sq_node resolve(const struct process *process, const char *name)
 {
-    const struct shm_hosts *hosts = &process->shm->hosts;
     struct in_addr ipv4;
     struct in6_addr ipv6;
     const bool is_ipv4 = inet_pton(AF_INET, name, &ipv4) == 1;
     if (!is_ipv4 && inet_pton(AF_INET6, name, &ipv6) != 1) {
-        const struct shm_host *host = shm_hosts_find(hosts, name);
-        return host != NULL ? host->node : SQ_NODE_NONE;
+        return dns_zone_find_node(process->env, name);
     }
     const uint32_t address =
         is_ipv4 ? ntohl(ipv4.s_addr) : shm_address_route(shm_address_from_in6(&ipv6));
