@@ -32,12 +32,13 @@ static bool is_in_time_wait(const struct shm *shm, const struct claim *claim)
            !(claim->reuses_port && old->reuses_port);
 }
 
-/* A dual-stack socket still excludes the IPv4 wildcard after it has connected over IPv6. */
+/* A dual-stack socket still excludes the wildcard of an IPv4 socket after it has connected over
+ * IPv6. */
 static bool overlaps(const struct claim *claim, const struct shm_socket *other)
 {
     const struct shm_address wanted = claim->endpoint.address;
     return shm_address_overlaps(wanted, other->inet.own.address) ||
-           (wanted.family == AF_INET && shm_address_is_any(wanted) &&
+           (claim->socket->family == AF_INET && shm_address_is_any(wanted) &&
             other->options.value[SOCKET_IPV6_ONLY] == 0);
 }
 
