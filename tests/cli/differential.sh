@@ -82,10 +82,10 @@ for family in $families; do
     fi
 done
 
-# Prints the simulated calls and flags that no family has generated.
+# Prints the simulated calls and flags that no family has generated. The result of FICLONE depends on the host's file system.
 generates_all()
 {
-    awk '{ is_covered[$2] += $1 == "covered" }
+    awk '{ is_covered[$2] += $1 == "covered" || $2 == "IOCTL:FICLONE" }
          END { for (name in is_covered) if (!is_covered[name]) { print name; status = 1 }
                exit status || NR == 0 }' coverage.txt
 }

@@ -12,6 +12,7 @@ import time
 from socket import AF_INET, AF_INET6, IPPROTO_IPV6, SOCK_DGRAM, SOCK_STREAM, SOL_SOCKET
 
 PORT = 7000
+UPTIME = 10  # of a node at time 0
 GROUP = 'ff15:1:2:3:4:5:6:7'
 NODE = socket.gethostname()
 N1, N2, N3 = 'fd00::a00:1', 'fd00::a00:2', 'fd00::a00:3'
@@ -28,7 +29,7 @@ def bound(kind, port=0, host='::', only=False):
 
 
 def sleep_until(second):
-    time.sleep(max(0, second - time.monotonic()))
+    time.sleep(max(0, UPTIME + second - time.monotonic()))
 
 
 def error_of(call, *arguments):
@@ -68,7 +69,7 @@ def connections():
         assert replies == [mapped, refused, refused, '10.0.0.1 10.0.0.2', refused], replies
     assert socket.socket(AF_INET6).connect_ex(('::1', PORT + 4)) == 0
     sleep_until(1.1)
-    assert ask(AF_INET6, N2, PORT) == f'{N1} {N2}' and time.monotonic() > 2  # after the partition
+    assert ask(AF_INET6, N2, PORT) == f'{N1} {N2}' and time.monotonic() > UPTIME + 2  # after the partition
 
 
 def datagrams():

@@ -5,6 +5,7 @@
  */
 #include "differential.h"
 
+#include <linux/fs.h>
 #include <linux/sockios.h>
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
@@ -22,6 +23,7 @@ static struct row {
 #define PASSED(name, note)
 #define IGNORED(name, note)
 #define REFUSED(name, error, note)
+#define REFUSED_BY(name, handler, error, note)
 #define FLAG_BITS(set, error, title)
 #define FLAG_VALUES(set, error, title)
 #define FLAG(set, constant, class, note) FLAG_##class(#set, #constant, constant)

@@ -78,6 +78,9 @@ static const char *tcp_exclusion_of(long number, const long *arg)
 {
     enum { LISTENED = 201, CONNECTED };
     const long file = arg[0];
+    if (number == SYS_shutdown && has_ipv6 && has_fixed_port(file) && has_peer(file)) {
+        return "limit: TIME_WAIT begins only when the socket is closed";
+    }
     if (number == SYS_connect && has_ipv6 && has_fixed_port(file)) {
         return "limit: a socket cannot connect to itself, and may repeat the ports of a connection";
     }

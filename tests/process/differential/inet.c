@@ -215,6 +215,9 @@ void inet_show_address(const void *address, socklen_t size)
 void inet_show_message(struct msghdr *header)
 {
     inet_show_address(header->msg_name, header->msg_namelen);
+    if ((header->msg_flags & MSG_ERRQUEUE) != 0 && (header->msg_flags & MSG_CTRUNC) != 0) {
+        return; /* the only message may be one that Linux omits */
+    }
     for (struct cmsghdr *control = CMSG_FIRSTHDR(header); control != NULL;
          control = CMSG_NXTHDR(header, control)) {
         const bool is_ipv6 = control->cmsg_level == SOL_IPV6;
