@@ -60,6 +60,13 @@ for status in 0 1; do
     expect_outcome "$status" "fault(\"remove\") | $changed" -- run
 done
 
+# A name for the group lists its members. A node that is still joining can leave.
+given "{$leave, selector: {node: n1}, at: 1s}, {$join, at: 2s}" '' \
+    "always: {command: 'echo \$(getent hosts all | cut -d\" \" -f1 | sort)'}"
+expect 0 ' n4 .*\] 10.0.0.2 10.0.0.3 10.0.0.4$' -- replay --set 'dns={names: [{name: all, selector: {}}]}'
+given "{$join, at: 1s}, {$leave, selector: {node: n4}, at: 1100ms}" 'compare: echo same' 'always: process.agrees'
+expect_outcome 3 'fault("add").changed == 0' "fault(\"remove\") | $changed" 'claim("process.agrees").result == "PASS"' -- run
+
 # A rolling join waits until each node is ready.
 spares=2 given "{$join, mode: rolling, interval: 100ms, at: 1s}"
 expect 0 '^ *1\.0.* n4 .*peers' '^ *1\.4.* n5 .*peers n1,n2,n3,n4,n5 of 5' -- replay

@@ -10,7 +10,7 @@ given()
 {
     local command='[python3, -S, ./new_address.py, "${{name}}", "${{address}}"]'
     scenario moved.yaml <<END
-time: {warmup: 0s, limit: 5s}
+time: {warmup: 0s, limit: 5500ms}
 system:
   model: process
   nodes: 2

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 OLD, NEW, PORT = '10.0.0.2', '10.1.0.2', 7000
+OLD_IPV6, NEW_IPV6 = 'fd00::a00:2', 'fd00::a01:2'
 SIOCGIFADDR = 0x8915
 
 
@@ -29,7 +30,7 @@ def connect(host: str) -> socket.socket:
 
 def ask_by_udp(host: str) -> bytes:
     """Nothing listens, so a host that has the address refuses the datagram."""
-    udp = socket.socket(type=socket.SOCK_DGRAM)
+    udp = socket.socket(socket.AF_INET6 if ':' in host else socket.AF_INET, socket.SOCK_DGRAM)
     udp.settimeout(0.2)
     udp.connect((host, PORT))
     udp.send(b'?')
@@ -40,17 +41,18 @@ def ask_by_udp(host: str) -> bytes:
 
 
 def serve(address: str) -> None:
-    listener = socket.create_server(('', PORT))
-    interface = fcntl.ioctl(listener, SIOCGIFADDR, struct.pack('40s', b'eth0'))[20:24]
+    listener = socket.create_server(('', PORT), family=socket.AF_INET6, dualstack_ipv6=True)
+    interface = fcntl.ioctl(socket.socket(), SIOCGIFADDR, struct.pack('40s', b'eth0'))[20:24]
     addresses = [address, socket.inet_ntoa(interface), socket.gethostbyname('n2'), Path('address').read_text()]
     if address != OLD:
         assert times_out(lambda: connect(OLD)) and times_out(lambda: ask_by_udp(OLD))
     state = Path('state')
     state.write_text(state.read_text() + '+')
+    machine = Path('/etc/machine-id').read_text().strip()
     connections = []
     while True:
         connections.append(listener.accept()[0])
-        connections[-1].send(' '.join([*addresses, Path('/etc/machine-id').read_text().strip(), state.read_text()]).encode())
+        connections[-1].send(' '.join([*addresses, machine, state.read_text()]).encode())
 
 
 def test() -> None:
@@ -63,6 +65,8 @@ def test() -> None:
     assert times_out(lambda: connect(OLD))
     time.sleep(start + 2.5 - time.monotonic())
     assert times_out(lambda: connect(OLD)) and times_out(lambda: ask_by_udp(OLD))
+    assert times_out(lambda: connect(OLD_IPV6)) and times_out(lambda: ask_by_udp(OLD_IPV6))
+    assert connect(NEW_IPV6).recv(200) and ask_by_udp(NEW_IPV6) == b'refused'
     old.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     for option in socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL:
         old.setsockopt(socket.IPPROTO_TCP, option, 1)
