@@ -68,6 +68,24 @@ static bool has_entry(const struct tally *tally, const char *name)
     return map_find(&tally->index, hash_text(name)) != NULL;
 }
 
+/* False for a probe that only one action can hit, if the scenario lacks that action. */
+static bool can_be_hit(const struct run_spec *spec, const char *name)
+{
+    static const struct {
+        const char *name;
+        enum spec_fault_action action;
+    } rows[] = {{"process.joined", SPEC_ACTION_JOIN}, {"process.left", SPEC_ACTION_LEAVE}};
+    uint32_t row = 0;
+    while (row < ARRAY_COUNT(rows) && strcmp(rows[row].name, name) != 0) {
+        row++;
+    }
+    bool has_action = row == ARRAY_COUNT(rows);
+    for (uint32_t i = 0; i < spec->fault_count && !has_action; i++) {
+        has_action = spec->faults[i].action == rows[row].action;
+    }
+    return has_action;
+}
+
 /* Runs with faults declare the probe node.restarted. Results without it are older than some of the
  * probes that models declare, so a missing row says nothing there. */
 static void add_declared(struct judging *judging, const struct run_spec *spec)
@@ -79,6 +97,7 @@ static void add_declared(struct judging *judging, const struct run_spec *spec)
         for (uint32_t i = 0; model != NULL && !is_repeated && i < spec_name_count(model); i++) {
             const struct sq_name *name = &model->names[i];
             if (name->kind != SQ_NAME_PROBE || name->description == NULL ||
+                !can_be_hit(spec, name->name) ||
                 (!is_current && !has_entry(judging->context, name->name))) {
                 continue;
             }

@@ -46,14 +46,16 @@ expect_outcome 0 'claim("process.agrees").result == "PASS"' 'claim("member").res
     "fault(\"add\") | $changed" "fault(\"remove\") | $changed" 'probe("process.left") == 1' \
     '.cells[0].gone == 0' -- run --recheck 100%
 expect 0 '^ *1\.0.* n2 .*n1 1 10.0.0.1 with n1,n2,n3$' '^ *1\.5.* n2 .*n4 4 10.0.0.4 with n2,n3$' \
-    '^ *2\.0.* n4 .*peers n2,n3,n4 of 3$' ' n1 .*peers n1,n2,n3 of 3$' ' n1 .*SIGTERM' '!^ *[1-9].* n1 .*peers' -- replay
+    '^ *2\.0.* n4 .*peers n2,n3,n4 of 3$' ' n1 .*peers n1,n2,n3 of 3$' ' n1 .*SIGTERM' -- replay
+holds 'n1 does not start again' test "$(grep -c ' n1 .*peers' "$log")" = 1
 expect_outcome 1 'signatures == ["process.agrees"]' -- run --set 'system.options.compare=echo ${{index}} | tr 3 2'
 expect 0 '^ *1\.0.* n3 .*n1 1 ' -- replay --set 'faults[0].runOn={node: n3}'
 
 # A dead node can leave, and the end of the run does not restart it. A leaving program may exit with 0.
 given "{name: dead, kind: NodeChaos, action: kill, selector: {node: n3}, at: 1s, duration: forever},
     {$leave, selector: {node: n3}, at: 2s}, {$join, when: {probe: process.left}}" 'compare: echo same' 'always: process.agrees'
-expect 0 '^ *2\.0.* n4 .*peers n1,n2,n4' '!^ *[1-9].* n3 .*peers' -- replay
+expect 0 '^ *2\.0.* n4 .*peers n1,n2,n4' -- replay
+holds 'n3 does not start again' test "$(grep -c ' n3 .*peers' "$log")" = 1
 exits='echo started; [ ${{name}} = n1 ] && sleep 1.2 && exit'
 for status in 0 1; do
     program="$exits $status" given "{$leave, selector: {node: n1}, command: tell-cluster, at: 1s}, {$join, at: 2s}"
@@ -74,7 +76,7 @@ expect 0 '^ *1\.0.* n4 .*peers' '^ *1\.4.* n5 .*peers n1,n2,n3,n4,n5 of 5' -- re
 # ---------------------------------------------------------------------------- changes that do not happen
 unmet='claim("failed-command: add").result == "UNKNOWN"'
 given "{$join, command: refuse, at: 1s}"
-expect_outcome 3 "$unmet" 'probe("process.joined") == 0' -- run
+expect_outcome 3 "$unmet" 'probe("process.joined") == 0' 'none(probe("process.left"))' -- run
 given "{$join, at: 3900ms}"
 expect_outcome 3 "$unmet" -- run
 given "{name: outage, kind: NodeChaos, action: kill, mode: all, at: 1s, duration: forever}, {$join, command: tell-cluster, at: 2s}"

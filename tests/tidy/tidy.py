@@ -126,10 +126,11 @@ def check_names(texts):
     """What models show is what they say that they show (sq_model.names)."""
     literal = r'"([a-z-]+\.[a-z-]+|harvest)"'
     showing = re.compile(r'(?:sometimes\(|always\(|SQ_SEE_GAUGE,|SQ_SEE_COUNTER,|\b(?:[a-z]+_)?(?:show|count)\()[^;{]*;')
+    sources = ('models/', 'sim/process/', 'sim/host/operator_compare.c', 'sim/fault/membership.c')
     said, shown = set(), set()
     said |= set(re.findall(r'SQ_NAME_\w+,\s*' + literal, open(PROTOCOLS, encoding='utf-8').read()))
     for name, text in texts.items():
-        if name.startswith(('models/', 'sim/process/', 'sim/host/operator_compare.c')) and not name.startswith('models/example/'):
+        if name.startswith(sources) and not name.startswith('models/example/'):
             said |= set(re.findall(r'SQ_NAME_\w+,[\s\\]*' + literal, text))
             shown |= {found for call in showing.findall(text) for found in re.findall(literal, call)}
     for found in sorted(shown - said):
