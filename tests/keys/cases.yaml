@@ -368,7 +368,6 @@ contexts:
   - keys: "faults[].{size,headroom,outOfMemory}"
     switch: {"faults[].kind": StressChaos, "faults[].action": memory, "faults[].mode": all}
   - {keys: "faults[].size", values: [100%]}
-  - {keys: "faults[].{headroom,outOfMemory}", with: {system.options.command: [./node, grow]}}
   - keys: "dns.* faults[].{patterns,rcode}"
     with: {dns: {options: "ndots:1", downNodes: remove, names: [{name: db, selector: {}}]}}
   - {keys: dns.delay, values: [50ms]}

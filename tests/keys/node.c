@@ -93,9 +93,8 @@ int main(int count, char **arguments)
         if (id[0] == '\0') {
             continue;
         }
-        if (extra != NULL && strcmp(extra, "grow") == 0) { /* for the keys of memory faults */
-            (void)mmap(NULL, 1, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-        }
+        /* For the keys of memory faults. */
+        (void)mmap(NULL, 1, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
         look_up(resolver, log);
         struct timespec now;
         clock_gettime(CLOCK_REALTIME, &now);
