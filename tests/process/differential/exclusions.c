@@ -252,6 +252,10 @@ static const char *file_exclusion_of(long number, const long *arg)
     if ((number == SYS_renameat || number == SYS_renameat2) && is_removed(arg[0])) {
         return "limit: ENOENT of a removed directory precedes an error in the second path";
     }
+    if (number == SYS_openat && (arg[2] & O_CREAT) != 0 && is_removed(arg[0]) &&
+        strchr((const char *)arg[1], '/') != NULL) {
+        return "limit: ENOENT of a removed directory precedes EISDIR of a trailing slash";
+    }
     if (lacks_second_path(number, arg)) {
         return "limit: this error precedes an error in the first path";
     }
