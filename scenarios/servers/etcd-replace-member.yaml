@@ -6,9 +6,9 @@ description: >
   In which order should an operator replace a dead etcd member? Remove it first, as etcd's FAQ and
   its guide to runtime reconfiguration say. `member add` raises the quorum from 2 of 3 to 3 of 4,
   but only 2 members are alive. The cluster is down until the new machine has started, which takes
-  5 s here. It stays down if that machine is misconfigured, as in etcd issue 2676. etcd refuses such
-  an addition with "unhealthy cluster", and this operator has turned that check off. The control
-  removes the dead member first, and keeps its quorum.
+  5 s here. A new member can easily fail to start (etcd issue 2676), and the outage is then
+  permanent. etcd refuses such an addition with "unhealthy cluster", but this operator has turned
+  that check off. The control removes the dead member first, and keeps its quorum.
 labels: {class: replication, tier: server}
 time: {limit: 12s}
 system:
