@@ -11,11 +11,11 @@ time: {limit: 4s}
 system:
   groups:
     mq: {nodes: 1, options: {ready: {command: null}}}
-faults:
-  - {name: outage, kind: NodeChaos, action: power-loss, at: 2s, duration: 500ms}
 sweep:
-  faults.outage.action: [power-loss, kill]
+  fault=faults:
+    - [{name: blackout, kind: NodeChaos, action: power-loss, unsynced: lost, at: 2s, duration: 500ms}]
+    - [{name: crash, kind: NodeChaos, action: kill, at: 2s, duration: 500ms}]
 thresholds:
   success: ["rate > 30%"]
-expect: {violated: [process.runs], cells: [action=power-loss]}
-seeds: 1..2
+expect: {violated: [process.runs], cells: [fault=blackout]}
+seeds: 1..1

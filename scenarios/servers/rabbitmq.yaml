@@ -26,7 +26,14 @@ system:
             cluster_formation.peer_discovery_backend = classic_config
             ${{nodes "cluster_formation.classic_config.nodes.{index} = rabbit@{name}" "\n"}}
         setup: [sh, -c, 'umask 077; echo ONESECRETFORALLNODES >.erlang.cookie']
-        command: [rabbitmq-server]
+        command:
+          - sh
+          - -ec
+          - |
+            # Debian's wrapper in /usr/sbin works only for the users root and rabbitmq.
+            server=$(command -v rabbitmq-server)
+            [ "$server" != /usr/sbin/rabbitmq-server ] || server=/usr/lib/rabbitmq/bin/rabbitmq-server
+            exec "$server"
         environment:
           RABBITMQ_CONFIG_FILE: /squall-node/rabbitmq.conf
           RABBITMQ_MNESIA_BASE: /squall-node/data
@@ -47,9 +54,8 @@ system:
       options:
         protocol: client
         requires: {/usr/lib/python3/dist-packages/amqp: python3-amqp}
-        setup: [cp, ./rabbitmq_client.py, client.py]
-        command: [/usr/bin/python3, client.py]
-        ready: {command: /usr/bin/python3 client.py declare}  # declares the queue once all nodes have joined
+        command: [/usr/bin/python3, ./rabbitmq_client.py]
+        ready: {command: /usr/bin/python3 ./rabbitmq_client.py declare}  # waits until all nodes have joined
         copies: 3
         environment:
           SERVERS: ${{nodes mq "{name}:5672"}}
