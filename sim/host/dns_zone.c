@@ -64,7 +64,7 @@ struct dns_zone *dns_zone_new(struct world *world)
             zone->world = world;
             zone->spec = spec->dns != NULL ? spec->dns : spec_dns_defaults();
             zone->latest = (const struct state **)arena_alloc_array(arena, spec->node_count,
-                                                                    sizeof(*zone->latest));
+                                                                    sizeof(const struct state *));
             zone->records = arena_alloc_array(arena, spec->node_count, sizeof(*zone->records));
             zone->rewound = arena_alloc_array(arena, spec->node_count, sizeof(*zone->rewound));
         }

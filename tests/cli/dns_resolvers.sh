@@ -24,9 +24,10 @@ END
 resolves()
 {
     expect 0 " 10\.0\.0\.3 db-2\.cluster\.local\.? $1\$" ' app-1 +refused [a-z ]*outside\.example$' \
-        '! app-1 +refused .*(db-2|cluster|arpa)' -- \
-        squall replay resolver.yaml --allow-processes --seed 1 --log node=app-1 \
+        -- squall replay resolver.yaml --allow-processes --seed 1 --log node=app-1 \
         --set "system.groups.app.options.command=[$2]"
+    words=$(sed -n 's/.* app-1 *\(refused .*\)outside\.example$/\1/p' "$log" | head -n 1)
+    holds "$2: no other lookup is refused" test "$(sed -n "s/.* app-1 *$words//p" "$log" | sort -u)" = outside.example
 }
 
 cat >lookup.c <<'END'
