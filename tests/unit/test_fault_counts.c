@@ -106,6 +106,9 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
         if (action == ROW_BIT_ROT) {
             continue; /* below: the page cache has all that was written */
         }
+        if (spec_changes_members(fault.action) || fault.kind == SPEC_DNS_CHAOS) {
+            continue; /* they need real programs: membership.sh and dns*.sh in tests/cli */
+        }
         if (action == ROW_IDLE_DROP) {
             continue; /* it needs real programs: tests/cli/network_faults.sh */
         }
