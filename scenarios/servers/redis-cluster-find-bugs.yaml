@@ -21,6 +21,7 @@ checks:
   - always: {invariant: process.replies}
 knownDefects:
   - {signature: "process.runs * cluster config file*", after: node.lost-power, library: redis-server ..7.0, reason: see redis-cluster-torn-config}
+  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, library: redis-server ..8.8, reason: see redis-torn-log}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lets a shell command of a scenario use a script beside the scenario, as in `sh ./maintain.sh`.
+ * Lets a shell command of a scenario use a script next to the scenario, as in `sh ./maintain.sh`.
  *
  * The shell runs in the node's directory, where "./NAME" may also name a file of the node. Two
  * rules keep that meaning. Only a word that must name an existing file is considered: the program,

@@ -363,7 +363,7 @@ static bool on_cluster_answer(struct process *process, struct connection *connec
     return true;
 }
 
-/* A rejected write fails at once. Its WAIT may block, or fail too, and tells nothing. */
+/* A rejected write fails immediately. Its WAIT may block, or fail too, and tells nothing. */
 static void skip_wait(struct connection *connection, struct awaited *write)
 {
     struct awaited *wait = (struct awaited *)connection->first;
