@@ -24,6 +24,7 @@
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/arch/timestamp.h"
+#include "models/models.h"
 #include "sim/host/program.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
@@ -209,6 +210,12 @@ static void on_signal(struct sq_env *env, const char *name, int64_t value)
     (void)name;
     protocol_signal(process_of(env), value);
     run_until_idle(process_of(env));
+}
+
+const char *models_check_program_options(const struct sq_value *values)
+{
+    const char *wrong = operate_check_options(values);
+    return wrong != NULL ? wrong : protocol_refuse(values);
 }
 
 static const char *refuse(const struct sq_value *values)

@@ -57,7 +57,7 @@ bank=(--set 'load.writes.workload={type: bank, recordCount: 4}' --set 'checks=[a
 one_slot=(--set "system.groups.redis.options.keyPrefix='{a}'")
 migrate=(--set 'faults=[{name: migrate, kind: AppChaos, signal: migrate, selector: {node: n3}, at: 300ms}]')
 expect_outcome 99 'claims("interference").topic == "cross-slot"' -- run "${bank[@]}" --set 'checks=[always: bank]'
-expect 2 @invalid-option keyPrefix -- run --set "system.groups.redis.options.keyPrefix=a b"
+expect 2 @invalid-option keyPrefix -- squall check test.yaml --set "system.groups.redis.options.keyPrefix=a b"
 
 # ---------------------------------------------------------------------------------------------- a slot migrates
 # The slot of {a} starts on n3. An append that is lost or applied twice is not linearizable.

@@ -8,7 +8,6 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
-#include "models/models.h"
 #include "sim/host/operator.h"
 #include "sim/host/program.h"
 
@@ -109,10 +108,10 @@ static bool refuse_commands(const struct sq_value *map, char *reason)
 const char *operate_refuse(const struct sq_value *values)
 {
     const char *wrong = executable_refuse(values, "upgrade", &values[OPTION_UPGRADE]);
-    return wrong != NULL ? wrong : models_check_program_options(values);
+    return wrong != NULL ? wrong : operate_check_options(values);
 }
 
-const char *models_check_program_options(const struct sq_value *values)
+const char *operate_check_options(const struct sq_value *values)
 {
     static char reason[REASON_SIZE];
     if (refuse_expected_exit(&values[OPTION_EXPECTED_EXIT], reason) ||
