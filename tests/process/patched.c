@@ -98,6 +98,6 @@ int main(int count, char **words)
             usleep(120);
         }
         clock_gettime(CLOCK_MONOTONIC, &now);
-        printf("clock %ld.%09ld\n", now.tv_sec, now.tv_nsec);
+        printf("clock %ld.%09ld\n", now.tv_sec - 10, now.tv_nsec); /* it starts at 10 s */
     }
 }
