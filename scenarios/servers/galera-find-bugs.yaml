@@ -21,7 +21,10 @@ checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: process.agrees}
+# A cluster that has lost its primary component can stay unavailable until an operator bootstraps it.
+# Such a run is UNKNOWN.
 knownDefects:
+  - {signature: process.runs exited with status 1*, after: galera.needs-bootstrap, library: mariadbd ..11.8, reason: only an operator can restore the primary component}
   - {signature: process.runs *, after: galera.damaged-file, library: mariadbd ..10.11, reason: see galera-unsynced-snapshot}
 thresholds:
   success: ["rate > 5%"]

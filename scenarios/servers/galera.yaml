@@ -56,7 +56,7 @@ system:
             GRANT ALL ON *.* TO app;
             END
         # db-1 creates the cluster, and the others copy its data with rsync. After a shutdown of all
-        # nodes, the last one creates the cluster again. --wsrep-recover is Debian's galera_recovery.
+        # nodes, the last one creates the cluster again. Other restarts first recover their position.
         command:
           - sh
           - -ec
@@ -79,6 +79,7 @@ system:
           galera.incremental-transfer: Receiving IST
           galera.damaged-file: Could not find a valid tablespace file
           galera.non-primary: Received NON-PRIMARY
+          galera.needs-bootstrap: failed to reach primary view
         forbiddenLog: {galera.inconsistent: Inconsistency detected}
       faultModel:  # what `faultMix: true` may do
         timeout: 1s

@@ -12,7 +12,7 @@ system:
   groups:
     db:
       options:
-        compare: /usr/bin/python3 /tmp/admin.py dump
+        compare: /usr/bin/python3 ./mongodb_admin.py dump
 faultMix: true
 faults: []
 load:

@@ -27,10 +27,8 @@ system:
           - sh
           - -ec
           - |
-            ln -sf "$0" /tmp/admin.py
-            if mkdir data 2>/dev/null && [ ${{index}} = 1 ]; then /usr/bin/python3 "$0" initiate ${{nodes}} & fi
+            if mkdir data 2>/dev/null && [ ${{index}} = 1 ]; then /usr/bin/python3 ./mongodb_admin.py initiate ${{nodes}} & fi
             exec mongod --dbpath data --replSet rs --bind_ip_all --wiredTigerCacheSizeGB 0.25 $OPTIONS
-          - ./mongodb_admin.py
         ready: {log: 'database writes are now permitted|"newState":"SECONDARY"'}
         roles: {leader: '"newState":"PRIMARY"', follower: '"newState":"(SECONDARY|ROLLBACK|RECOVERING)"'}
         probes:
@@ -38,8 +36,8 @@ system:
           mongodb.crash-recovery: Detected unclean shutdown
         forbiddenLog: {mongodb.fatal: '"s":"F"'}
         commands:
-          step-down: /usr/bin/python3 /tmp/admin.py step-down
-          checkpoint: /usr/bin/python3 /tmp/admin.py checkpoint
+          step-down: /usr/bin/python3 ./mongodb_admin.py step-down
+          checkpoint: /usr/bin/python3 ./mongodb_admin.py checkpoint
       faultModel:  # what `faultMix: true` may do
         timeout: 2s
         options: {environment.OPTIONS: [--syncdelay=60, --syncdelay=1]}  # seconds between checkpoints
