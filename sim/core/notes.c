@@ -70,6 +70,11 @@ void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *sub
     (void)snprintf(note->text, sizeof(note->text), "%s", text);
 }
 
+bool notes_has(const struct notes *notes, uint32_t kind, sq_node node, const char *subject)
+{
+    return map_find(&notes->known, key_of(kind, node, subject)) != NULL;
+}
+
 void notes_add_input(struct notes *notes, enum sq_input kind, const char *path)
 {
     ASSERT((unsigned)kind < SQ_INPUT_COUNT);

@@ -38,6 +38,7 @@ void notes_clear(struct notes *notes);
 /* `node` may be SQ_NODE_NONE. Texts are copied, and cut to fit. */
 void notes_add(struct notes *notes, uint32_t kind, sq_node node, const char *subject,
                const char *text);
+bool notes_has(const struct notes *notes, uint32_t kind, sq_node node, const char *subject);
 void notes_add_input(struct notes *notes, enum sq_input kind, const char *path);
 
 #endif

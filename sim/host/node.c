@@ -13,6 +13,7 @@
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/host/program_load.h"
 #include "sim/spec/model.h"
 
 static _Thread_local struct node *current_node;
@@ -461,7 +462,8 @@ static void bury(struct node *node)
     node->is_doomed = false;
     node->death = (struct node_death){0};
     node->last_words = (struct node_last_words){0};
-    if (death.how != NULL && world->observer->on_always != NULL) {
+    if (death.how != NULL && world->observer->on_always != NULL &&
+        !program_excuse_failure(&node->env, death.how)) {
         world->signature = death.signature;
         world->observer->on_always(world->observer->context, node->index, world_now(world),
                                    world_event(world), death.how, death.text);

@@ -7,6 +7,8 @@
 
 #include <stdio.h>
 
+#define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
+
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key)
 {
     const struct world *world = node_of(env)->world;
@@ -56,6 +58,28 @@ void program_interfere(struct sq_env *env, enum interference_kind kind, const ch
     char text[NOTES_TEXT_SIZE];
     (void)snprintf(text, sizeof(text), "%s '%s'", what, node->group->name);
     notes_add(&node->world->notes, interference_note(kind), node->index, node->group->name, text);
+}
+
+void program_reach_thread_limit(struct sq_env *env)
+{
+    notes_add(&node_of(env)->world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT,
+              "a node can have at most 256 threads and 128 processes");
+}
+
+bool program_excuse_failure(struct sq_env *env, const char *name)
+{
+    const struct world *world = node_of(env)->world;
+    if (world->setup_group != NULL || /* a failed setup leaves nothing to run */
+        !notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {
+        return false;
+    }
+    char text[192];
+    (void)snprintf(text, sizeof(text),
+                   "the check '%.64s' failed after a node reached squall's limit on threads and "
+                   "processes, in the group",
+                   name);
+    program_interfere(env, INTERFERENCE_THREAD_LIMIT, text);
+    return true;
 }
 
 void *program_peer_state(struct sq_env *env, uint32_t index)

@@ -11,6 +11,7 @@
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/program.h"
+#include "sim/host/program_load.h"
 #include "sim/host/assertions.h"
 
 #include <errno.h>
@@ -473,6 +474,7 @@ int32_t launch_process(struct process *process, const char *const *words,
     }
     const uint32_t slot = add_process(process, shm->last_id + 1, streams);
     if (slot == SHM_THREADS) {
+        program_reach_thread_limit(process->env);
         return -EAGAIN;
     }
     start_real(process, &program, (const char *const *const[]){words, variables}, slot);

@@ -7,6 +7,7 @@
 #include "sim/process/host/process.h"
 #include "sim/host/dns_zone.h"
 #include "sim/host/program.h"
+#include "sim/host/program_load.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -101,6 +102,12 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
     if (reason == REFUSAL_CONNECT && is_injected(env, argument)) {
+        return;
+    }
+    if (reason == REFUSAL_THREAD_LIMIT) {
+        _Static_assert(SHM_THREADS == 256 && SHM_PROCESSES == 128, "messages state the limits");
+        env->trace->log(env, PROGRAM_REFUSED "the call %s (too many threads or processes)", call);
+        program_reach_thread_limit(env);
         return;
     }
     if (reason == REFUSAL_ENTROPY) {

@@ -58,6 +58,7 @@ enum shm_refusal {
     REFUSAL_UNSUPPORTED,
     REFUSAL_ENTROPY,   /* no call has failed: a hosted program has loaded libstdc++ */
     REFUSAL_NO_EFFECT, /* the call has succeeded, but a part of it is not simulated */
+    REFUSAL_THREAD_LIMIT,
     REFUSAL_COUNT,
 };
 

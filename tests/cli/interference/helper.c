@@ -3,6 +3,7 @@
  * Programs for tests/cli/interference.sh.
  *   client MS [ID]  a client that answers each request after MS milliseconds, and hangs at that ID
  *   spin PERCENT    loops forever in that share of the seeds
+ *   fork COUNT      starts that many processes, and exits if one fails to start
  *   sync            syncs a large mapped file, which is slow for squall and fast for the program */
 #include <fcntl.h>
 #include <stdio.h>
@@ -40,6 +41,17 @@ static int spin(long percent)
     return pause();
 }
 
+static int start_processes(long count)
+{
+    for (pid_t child = 1; count > 0 && child != 0; count--) {
+        child = fork();
+        if (child < 0) {
+            return 2;
+        }
+    }
+    return pause();
+}
+
 static int sync_forever(void)
 {
     const int file = open("data", O_RDWR | O_CREAT, 0644);
@@ -63,6 +75,9 @@ int main(int count, char **words)
     const long first = count > 2 ? strtol(words[2], NULL, 10) : 0;
     if (count > 2 && strcmp(words[1], "client") == 0) {
         return serve(first, count > 3 ? strtol(words[3], NULL, 10) : 0);
+    }
+    if (count > 2 && strcmp(words[1], "fork") == 0) {
+        return start_processes(first);
     }
     return count > 2 ? spin(first) : sync_forever();
 }

@@ -214,7 +214,7 @@ static long create(const struct clone_args *request)
     const uint32_t slot = shm_free_slot(shm, 0);
     const uint32_t index = is_thread ? process_self() : shm_free_process(shm);
     if (slot == SHM_THREADS || index == SHM_PROCESSES) {
-        return outbox_refuse(REFUSAL_UNSUPPORTED, "too many threads or processes", EAGAIN);
+        return outbox_refuse(REFUSAL_THREAD_LIMIT, "", EAGAIN);
     }
     if ((request->flags & CLONE_VM) == 0 && !memory_may_fork()) {
         return -ENOMEM;
