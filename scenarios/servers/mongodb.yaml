@@ -29,7 +29,7 @@ system:
           - |
             if mkdir data 2>/dev/null && [ ${{index}} = 1 ]; then /usr/bin/python3 ./mongodb_admin.py initiate ${{nodes}} & fi
             exec mongod --dbpath data --replSet rs --bind_ip_all --wiredTigerCacheSizeGB 0.25 $OPTIONS
-        ready: {log: 'database writes are now permitted|"newState":"SECONDARY"'}
+        ready: {log: '"newState":"SECONDARY"', command: /usr/bin/python3 ./mongodb_admin.py await-primary}
         roles: {leader: '"newState":"PRIMARY"', follower: '"newState":"(SECONDARY|ROLLBACK|RECOVERING)"'}
         probes:
           mongodb.rollback: '"newState":"ROLLBACK"'

@@ -1,6 +1,7 @@
 """Administers the local member of a MongoDB replica set. conda-forge's MongoDB has no shell.
 
     mongodb_admin.py initiate HOST,HOST,...
+    mongodb_admin.py await-primary
     mongodb_admin.py step-down
     mongodb_admin.py checkpoint
     mongodb_admin.py dump
@@ -32,8 +33,19 @@ def initiate(hosts: list[str]) -> None:
         time.sleep(0.2)
 
 
+def await_primary() -> None:
+    """Returns once this member accepts writes, or follows a primary."""
+    while True:
+        state = admin.command("hello")
+        if state["isWritablePrimary"] or state.get("primary", state["me"]) != state["me"]:
+            return
+        time.sleep(0.1)
+
+
 if sys.argv[1] == "initiate":
     initiate(sys.argv[2].split(","))
+elif sys.argv[1] == "await-primary":
+    await_primary()
 elif sys.argv[1] == "step-down":
     admin.command("replSetStepDown", 2, secondaryCatchUpPeriodSecs=1)
 elif sys.argv[1] == "checkpoint":
