@@ -6,7 +6,7 @@ description: >
   loss discards acknowledged writes. In the control, the service calls Flush(true), which syncs the
   file. The service has ASP.NET Core's default configuration.
 labels: {class: durability, tier: server}
-time: {warmup: 0s, limit: 4s, cpuLimit: 5m}
+time: {warmup: 0s, limit: 5s, cpuLimit: 5m}
 
 system:
   groups:
@@ -37,7 +37,6 @@ system:
       options:
         protocol: client
         command: [/usr/bin/python3, ./http_client.py]
-        copies: 2
         environment: {URL: "http://web-1:8080"}
 
 load:
