@@ -5,10 +5,15 @@ summary: A Galera node cannot start if it loses power soon after an rsync state 
 description: >
   Is a Galera node durable once it has joined? Not at once. wsrep_sst_rsync does not sync the files
   that the node receives, but the node records that its state is complete. If a power loss precedes
-  Linux's writeback, InnoDB finds damaged files, and every later start aborts. In the control, the
+  Linux's writeback, InnoDB finds damaged files, and every later start fails. In the control, the
   node runs `sync` after it has joined.
 labels: {class: durability, tier: server}
 time: {limit: 6s}
+system:
+  groups:
+    db:
+      options:
+        environment: {wsrep_sst_donor: db-1}  # a donor runs `sync`, so db-2 must not become one
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, unsynced: lost, selector: {node: db-2}, at: 200ms, duration: 200ms}
 sweep:

@@ -56,7 +56,7 @@ system:
             GRANT ALL ON *.* TO app;
             END
         # db-1 creates the cluster, and the others copy its data with rsync. After a shutdown of all
-        # nodes, the last one creates the cluster again. Other restarts first recover their position.
+        # nodes, the last one creates the cluster again. Other restarts act like Debian's galera_recovery.
         command:
           - sh
           - -ec
@@ -69,7 +69,8 @@ system:
             elif grep -q 'safe_to_bootstrap: 1' data/grastate.dat; then
               start=--wsrep-new-cluster
             else
-              start=$($server --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: /--wsrep-start-position=/p')
+              $server --wsrep-recover 2>/tmp/recovery.log || { cat /tmp/recovery.log; exit 1; }
+              start=$(sed -n 's/.*Recovered position: /--wsrep-start-position=/p' /tmp/recovery.log)
             fi
             exec $server $start
         # A node does not sync the data that it has copied. See galera-unsynced-snapshot.
@@ -77,7 +78,7 @@ system:
         probes:
           galera.state-snapshot: "Running: 'wsrep_sst_rsync --role 'joiner'"
           galera.incremental-transfer: Receiving IST
-          galera.damaged-file: Could not find a valid tablespace file
+          galera.damaged-file: 'Could not find a valid tablespace file|Failing assertion: tail.trx_no <= last_trx_no'
           galera.non-primary: Received NON-PRIMARY
           galera.needs-bootstrap: failed to reach primary view
         forbiddenLog: {galera.inconsistent: Inconsistency detected}
