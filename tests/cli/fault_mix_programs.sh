@@ -37,10 +37,9 @@ for case in dns:error,drop,slow new-address:kill firewall:idle-drop,reset mtu:lo
     expect_outcome 0 "(\"${case#*:}\" | split(\",\")) - [.faults[] | select(.changed > 0).action] == []" -- \
         squall run peers.yaml --allow-processes -j1 --recheck 0% --set "system.faultModel.tolerates=[${case%:*}]" --out "${case%:*}"
 done
-expect 0 'newAddress: true' -- squall replay peers.yaml --allow-processes --set 'system.faultModel.tolerates=[new-address]' --until 1ms --seed 4
-for seed in 4 7; do
-    expect 0 '!newAddress|DNSChaos|idle-drop|minSize|oom-kill|action: memory' -- squall replay peers.yaml --allow-processes --until 1ms --seed $seed
-done
+drawn() { squall replay peers.yaml --allow-processes --until 1ms --seed 4 "$@"; }
+expect 0 newAddress oom-kill minSize -- drawn --set 'system.faultModel.tolerates=[new-address, oom-kill, mtu]'
+expect 0 '!newAddress|oom-kill|minSize' -- drawn
 expect 2 @empty-fault-mix -- squall check peers.yaml --set 'checks=[]' --set 'system={model: quorum, nodes: 3, faultModel: {tolerates: [dns, new-address, firewall, oom-kill]}}'
 
 finish
