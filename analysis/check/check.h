@@ -124,6 +124,9 @@ void check_lacks_evidence(struct check *check, const char *format, ...)
 void check_conclude(struct check *check, const struct finding *finding);
 /* Judges the run's op_history by the promise of weak_consistency.h that has the check's name. */
 void check_finish_weaker(struct check *check);
+#define CHECK_ALL_GROUPS UINT32_MAX
+/* The end of the last fault, or of the TCP backoff that it caused at a node of the group. */
+sq_time check_calm_since(const struct check_run *run, uint32_t group);
 /* Does a load ask for steps? */
 bool check_has_steps(const struct run_spec *spec);
 /* Asks for on_look when all that happens until then has happened. */

@@ -104,17 +104,6 @@ static int64_t timeout_of(const struct run_spec *spec, uint32_t index)
     return NS_PER_S;
 }
 
-/* The end of the last fault, or of the TCP backoff that it caused at a node of the group. */
-static sq_time calm_since(const struct check_run *run, uint32_t group)
-{
-    const int64_t *stalled = run->faults.stalled_until_ns;
-    sq_time since = run->faults.last_end;
-    for (sq_node node = 0; stalled != NULL && node < run->node_count; node++) {
-        since = run->nodes[node].group == group && stalled[node] > since ? stalled[node] : since;
-    }
-    return since;
-}
-
 static void judge_group(struct check *check, const struct reign *reign, uint32_t group)
 {
     const struct check_run *run = check->run;
@@ -130,7 +119,7 @@ static void judge_group(struct check *check, const struct reign *reign, uint32_t
     if (is_led && run->end - reign->since >= needed_ns) {
         return;
     }
-    if (run->faults.open > 0 || run->end - calm_since(run, group) < 2 * needed_ns) {
+    if (run->faults.open > 0 || run->end - check_calm_since(run, group) < 2 * needed_ns) {
         check_doubt(
             check,
             "the load ended too soon after the last fault, or after the TCP backoff that it "

@@ -45,16 +45,6 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     }
 }
 
-/* The end of the last fault, or of the TCP backoff that it caused. */
-static sq_time calm_since(const struct check_run *run)
-{
-    sq_time since = max_i64(run->faults.last_end, 0);
-    for (sq_node node = 0; run->faults.stalled_until_ns != NULL && node < run->node_count; node++) {
-        since = max_i64(since, run->faults.stalled_until_ns[node]);
-    }
-    return since;
-}
-
 static void finish(struct check *check)
 {
     const struct stays_writable *state = check->state;
@@ -62,7 +52,7 @@ static void finish(struct check *check)
     if (run->end < 0 || (state->acknowledged < 0 && state->failure_count == 0)) {
         return;
     }
-    const sq_time calm = calm_since(run);
+    const sq_time calm = max_i64(check_calm_since(run, CHECK_ALL_GROUPS), 0);
     const sq_time middle = calm + max_i64(state->last - calm, 0) / 2;
     check->comparisons++;
     if (run->faults.open == 0 && state->acknowledged >= middle) {

@@ -21,9 +21,6 @@
 #define LOAD_SHIFT        48
 #define REVISIONED_KEYS   (UINT64_C(1) << 40) /* they are separate from the other keys */
 
-static const uint32_t storing_steps = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE |
-                                      1U << SQ_STEP_ADD | 1U << SQ_STEP_APPEND |
-                                      1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
 /* These neither read nor change data. They need valid responses as each kind of update does. */
 static const uint32_t auxiliary_steps =
     1U << SQ_STEP_COMPACT | 1U << SQ_STEP_WATCH | 1U << SQ_STEP_POLL | 1U << SQ_STEP_PROGRESS |
@@ -149,7 +146,7 @@ static void note_keys(struct evidence *evidence, const struct sq_operation *oper
         const bool has_taken =
             step->kind == SQ_STEP_TAKE && operation->word_count > 0 && operation->words[0] > 0;
         const bool has_read = !has_taken && (auxiliary_steps >> step->kind & 1) == 0;
-        if (is_final ? has_read : (storing_steps >> step->kind & 1) != 0) {
+        if (is_final ? has_read : spec_step_is_storing(step->kind)) {
             note_key(evidence, operation, step->key);
         }
     }
@@ -194,7 +191,7 @@ void evidence_on_life(struct evidence *evidence, const struct sq_life_event *lif
 
 bool evidence_is_storing(uint32_t kind)
 {
-    return (storing_steps >> kind & 1) != 0 || kind == SQ_STEP_ID;
+    return spec_step_is_storing(kind) || kind == SQ_STEP_ID;
 }
 
 static bool is_reading(uint32_t kind)

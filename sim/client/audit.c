@@ -30,14 +30,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define AUDIT_WIDTH  32 /* reads at once, of each load */
-#define AUDIT_NS     (60 * NS_PER_S)
-#define PROGRESS_NS  (10 * NS_PER_S) /* without a successful read, the audit has stalled */
-#define DRAIN_NS     (10 * NS_PER_S)
-#define SETTLE_NS    (10 * NS_PER_S)
-#define WATCH_NS     (30 * NS_PER_S)
-#define POLL_NS      (100 * NS_PER_MS)
-#define TIMEOUT_NS   NS_PER_S
+#define AUDIT_WIDTH 32 /* reads at once, of each load */
+#define AUDIT_NS    (60 * NS_PER_S)
+#define PROGRESS_NS (10 * NS_PER_S) /* without a successful read, the audit has stalled */
+#define DRAIN_NS    (10 * NS_PER_S)
+#define SETTLE_NS   (10 * NS_PER_S)
+#define WATCH_NS    (30 * NS_PER_S)
+#define POLL_NS     (100 * NS_PER_MS)
+#define TIMEOUT_NS  NS_PER_S
 
 struct audit_load {
     struct reader reader; /* first */
@@ -126,7 +126,7 @@ static void collect_keys(struct audit *audit)
         }
         const bool is_bank = world->spec->loads[operation->load].workload == SPEC_WORKLOAD_BANK;
         for (uint32_t k = 0; k < operation->step_count; k++) {
-            if (reader_is_write(&operation->steps[k])) {
+            if (spec_step_is_storing(operation->steps[k].kind)) {
                 add_key(audit, &seen, operation->load, is_bank ? 0 : operation->steps[k].key);
             }
         }

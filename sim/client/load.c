@@ -258,7 +258,7 @@ static void on_success(struct world *world, const struct sq_operation *operation
     }
     bool is_update = operation->kind == SQ_KV_UPDATE;
     for (uint32_t i = 0; world->awaited != 0 && i < operation->step_count; i++) {
-        is_update = is_update || reader_is_write(&operation->steps[i]);
+        is_update = is_update || spec_step_is_storing(operation->steps[i].kind);
     }
     if (is_update && world->awaited != 0) {
         node_happen(&world->nodes[operation->replied_by], SPEC_EVENT_ACKNOWLEDGED, 0, NULL);

@@ -31,12 +31,4 @@ struct sq_operation reader_read_of(const struct reader *reader, uint64_t key,
 void reader_send(struct reader *reader, struct sq_operation operation,
                  struct stub_call_options options);
 
-/* Does the step leave something to be read? */
-static inline bool reader_is_write(const struct sq_step *step)
-{
-    const uint32_t writes = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_ADD |
-                            1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
-    return (writes >> step->kind & 1) != 0;
-}
-
 #endif

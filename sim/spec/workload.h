@@ -74,6 +74,14 @@ static inline bool spec_step_is_coordination(uint32_t kind)
     return kind < 32 && ((SQ_REVISION_STEPS | SQ_LEASE_STEPS) >> kind & 1) != 0;
 }
 
+/* True for the steps that leave something to be read. */
+static inline bool spec_step_is_storing(uint32_t kind)
+{
+    const uint32_t steps = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_ADD |
+                           1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
+    return kind < 32 && (steps >> kind & 1) != 0;
+}
+
 /* Every kind of step, as in SQ_STEP_MAP. */
 #define SPEC_STEP_MAP(X) SQ_STEP_MAP(X) SQ_REVISION_STEP_MAP(X) SQ_LEASE_STEP_MAP(X)
 
