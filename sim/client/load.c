@@ -45,7 +45,6 @@
 #include "sim/client/workload.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
-#include "sim/host/node.h"
 
 #include <stdlib.h>
 

@@ -29,6 +29,7 @@ struct member_change {
     struct operator_job *job;
     enum node_membership before; /* a failed command restores it */
     uint32_t life;               /* of the node when the change began */
+    bool had_exited;             /* it was down then, and no fault was going to restart it */
     bool is_reported;
 };
 
@@ -197,6 +198,7 @@ static void begin(struct member_change *change)
     }
     change->before = change->node->membership;
     change->life = change->node->life;
+    change->had_exited = fault_may_start(change->process->set, change->node);
     if (!is_join(change)) {
         set_membership(change, NODE_LEAVING);
     }
@@ -219,7 +221,8 @@ static void await_command(struct member_change *change)
     }
     change->phase = PHASE_OVER;
     set_membership(change, change->before);
-    if (change->node->life != change->life) { /* a leaving node was not restarted */
+    /* Nothing has restarted the node while it was leaving. */
+    if (!change->had_exited || change->node->life != change->life) {
         fault_start_again(change->process->set, change->node);
     }
 }

@@ -11,6 +11,9 @@
 
 static uint64_t limit_of(const struct spec_fault *fault, struct node *node)
 {
+    if (!fault->has_size && operator_memory(node)->committed_bytes == 0) {
+        return INT64_MAX; /* a spare has no usage to add the headroom to */
+    }
     const uint64_t total = node->group->host.memory_bytes;
     const uint64_t size = (uint64_t)fault->memory_size;
     const uint64_t taken = fault->is_size_ratio ? total * size / RATIO_ONE : size;

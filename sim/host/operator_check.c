@@ -38,10 +38,16 @@ static void schedule(struct command_check *check, int64_t time_ns,
     event->context = check;
 }
 
+/* A member that is being removed may rightly fail a check. */
+static bool is_stopping(struct node *node)
+{
+    return operator_is_stopping(node) || node->membership == NODE_LEAVING;
+}
+
 static bool can_start(const struct command_check *check)
 {
     struct node *node = check->node;
-    return node->state == NODE_UP && !node->is_paused && !operator_is_stopping(node) &&
+    return node->state == NODE_UP && !node->is_paused && !is_stopping(node) &&
            !operator_awaits_ready(node) && world_now(node->world) >= check->not_before_ns &&
            !(check->awaits_others && operator_is_busy(node->world));
 }
@@ -190,7 +196,7 @@ static void note_unmet(const struct command_check *check, const char *reason)
 static bool was_interrupted(const struct command_check *check, const struct operator_job *job)
 {
     const struct disturbance now = disturbance_of(check->node->world);
-    return operator_is_stopping(check->node) ||
+    return is_stopping(check->node) ||
            (job->has_timed_out &&
             (check->before.is_active || now.is_active || now.count != check->before.count));
 }

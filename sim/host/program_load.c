@@ -6,6 +6,7 @@
 #include "sim/spec/judging.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
 
@@ -69,7 +70,8 @@ void program_reach_thread_limit(struct sq_env *env)
 bool program_excuse_failure(struct sq_env *env, const char *name)
 {
     const struct world *world = node_of(env)->world;
-    if (world->setup_group != NULL || /* a failed setup leaves nothing to run */
+    if (world->setup_group != NULL ||          /* a failed setup leaves nothing to run */
+        strcmp(name, "process.agrees") == 0 || /* a refused thread does not justify other data */
         !notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {
         return false;
     }

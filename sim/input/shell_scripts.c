@@ -137,6 +137,7 @@ static const char *rewrite(const struct rewriting *how, const char *command)
 {
     enum position position = AT_PROGRAM;
     char redirection = '\0'; /* the operator before the next word */
+    bool is_in_backquotes = false;
     const char *done = "";
     const char *rest = command; /* the text that is not in `done` */
     for (const char *at = command; *at != '\0' && strncmp(at, "<<", 2) != 0;) {
@@ -147,7 +148,11 @@ static const char *rewrite(const struct rewriting *how, const char *command)
             redirection = *at;
             at += 1 + strspn(at + 1, ">&|");
         } else if (length == 0) {
-            position = *at == ' ' || *at == '\t' ? position : *at == ')' ? AT_ARGUMENT : AT_PROGRAM;
+            const bool ends_substitution = *at == ')' || (*at == '`' && is_in_backquotes);
+            is_in_backquotes ^= *at == '`';
+            position = *at == ' ' || *at == '\t' ? position
+                       : ends_substitution       ? AT_ARGUMENT
+                                                 : AT_PROGRAM;
             at++;
         } else {
             const char *word = arena_strndup(how->arena, at, length);

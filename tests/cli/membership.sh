@@ -62,6 +62,20 @@ for status in 0 1; do
     expect_outcome "$status" "fault(\"remove\") | $changed" -- run
 done
 
+# A node whose crash ends during a leave that fails is restarted.
+given "{name: crash, kind: NodeChaos, action: kill, selector: {node: n1}, at: 500ms, duration: 700ms},
+    {$leave, selector: {node: n1}, command: refuse, at: 1s}"
+sed -i "s/refuse: 'false'/refuse: sleep 0.5; false/" cluster.yaml
+expect 0 '1\.[5-9].* n1 .*started' -- replay --until 3s
+
+# A leaving node is not checked, and a spare that joins during a memory fault has no limit.
+given "{$leave, selector: {node: n1}, command: tell-cluster, runOn: {node: n1}, at: 1s}, {$join, at: 2s}" '' \
+    "always: {name: healthy, command: 'test ! -e removed', every: 100ms}"
+sed -i 's/tell-cluster: /&: >removed; /; s/tell-cluster: \(.*\)/tell-cluster: |\n        \1/' cluster.yaml
+expect_outcome 0 'claim("healthy").status == 0' -- run
+given "{name: full, kind: StressChaos, action: memory, headroom: 64KiB, mode: all, at: 500ms, duration: 3s}, {$join, at: 1s}"
+expect 0 'n4 .*has joined' -- replay --until 3s
+
 # A name for the group lists its members. A node that is still joining can leave.
 given "{$leave, selector: {node: n1}, at: 1s}, {$join, at: 2s}" '' \
     "always: {command: 'echo \$(getent hosts all | cut -d\" \" -f1 | sort)'}"

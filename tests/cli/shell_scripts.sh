@@ -26,6 +26,7 @@ system:
         if . ./both.sh; then read -r line <./input && echo "$line"; fi
         echo echo created >./output.sh; sh ./output.sh
         echo ./say.sh
+        echo `echo after` ./say.sh
         cat <<EOF
         ./say.sh text
         EOF
@@ -37,7 +38,7 @@ printf '#!/bin/sh\necho "$@"\n' >say.sh
 chmod +x say.sh
 echo 'echo host' | tee both.sh >output.sh
 echo 'from input' >input
-lines=('command$' '\] program$' '\] script$' '\] node$' '\] from input$' '\] created$' '\] \./say\.sh$' '\] \./say\.sh text$' '!host$')
+lines=('command$' '\] program$' '\] script$' '\] node$' '\] from input$' '\] created$' '\] \./say\.sh$' '\] after \./say\.sh$' '\] \./say\.sh text$' '!host$')
 
 # A stored run is not reused once its missing script exists.
 expect_outcome 1 'claim("late").status == 1' -- squall run base.yaml --allow-processes --recheck 0% -j1

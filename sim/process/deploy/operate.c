@@ -16,8 +16,7 @@
 #include <strings.h>
 #include <sys/wait.h>
 
-#define STATUS_MAX    255
-#define SIGNAL_STATUS 128 /* a shell or JVM exits with this plus the signal that ends it */
+#define STATUS_MAX 255
 
 /* The first value with this name in a map, after the value `last` unless that is NULL. */
 static const char *next_value(const struct sq_value *map, const char *name, const char *last)
@@ -281,7 +280,7 @@ void operate_end(struct sq_env *env)
 
 static void refresh(struct sq_env *env)
 {
-    if (process_of(env)->shm != NULL) {
+    if (env->state != NULL && process_of(env)->shm != NULL) {
         launch_update_addresses(process_of(env));
     }
 }

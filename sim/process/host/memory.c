@@ -8,8 +8,7 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-#define EXIT_NS       INT64_C(5000000000) /* in which a program gives up after a shortage */
-#define SIGNAL_STATUS 128 /* a shell exits with this plus the signal that has ended its child */
+#define EXIT_NS INT64_C(5000000000) /* in which a program gives up after a shortage */
 
 static void print_bytes(struct process *process, const char *event, uint64_t bytes)
 {

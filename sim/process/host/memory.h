@@ -6,6 +6,8 @@
 
 #include "sim/process/host/process.h"
 
+#define SIGNAL_STATUS 128 /* a shell or JVM exits with this plus the signal that ends it */
+
 /* These copy the limits to the shared memory, and the counts back. */
 void memory_load(struct process *process);
 void memory_save(struct process *process);
