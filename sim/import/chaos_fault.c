@@ -459,7 +459,7 @@ static void read_memory(struct fault *fault, const struct yaml_node *memory)
             "set system.host.memory to the pod's memory limit";
     }
     if (import_number(import, import_find(memory, "workers"), IMPORT_COUNT) > 1) {
-        outline_at(fault->draft, "action")->remark = "check this: the size is that of all workers";
+        import_miss(import, import_find(memory, "workers"), "the fault takes 'size' only once");
     }
     import->needs_programs = true;
 }
