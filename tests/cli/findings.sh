@@ -100,8 +100,6 @@ traced "$logged\n\tat java.base/java.io.In.read(In.java:1)\n\tat kv.Log.open(Log
 traced 'WARN Peer - retrying\njava.net.ConnectException: refused\n\tat kv.Peer.dial(Peer.java:1)\nno quorum' 'no quorum'
 traced 'thread main panicked at src/raft.rs:10:5:\nthe log has a gap\nnote: set RUST_BACKTRACE' 'panicked at src/raft.rs:N: the log has a gap'
 traced 'terminate called after throwing an instance of E\n  what():  no disk' 'terminate called .* of E what\(\): no disk'
-traced 'Unhandled exception. System.IO.IOException: no disk\n   at Program.Main()' 'Unhandled exception. System.IO.IOException: no disk'
-traced 'Kernel pid terminated (logger) (no disk)\n\nCrash dump is being written' 'Kernel pid terminated \(logger\) \(no disk\)'
 traced '[ERROR] agent: Error creating agent: no ID\n[INFO]  agent: Exit code: code=1' 'Error creating agent: no ID'
 traced '  File "a.py", line 9, in main\n  File "a.py", line 3, in vote\n    assert x\nAssertionError' 'AssertionError in vote'
 expect_outcome 0 '.coverage | .weakness == "frequent-known-bug" and (.warning | contains("process.runs"))' -- \

@@ -34,8 +34,6 @@ static const struct {
     {"AssertionError", RANK_PANIC, true},          /* Python, Java */
     {"Exception in thread ", RANK_PANIC, true},    /* Java */
     {"terminate called ", RANK_PANIC, true},       /* C++ */
-    {"Unhandled exception. ", RANK_PANIC, true},   /* .NET */
-    {"Kernel pid terminated (", RANK_PANIC, true}, /* Erlang */
     {"PANIC: ", RANK_PANIC, true},                 /* PostgreSQL */
     {"TRAP: ", RANK_PANIC, true},                  /* PostgreSQL */
     {"Guru Meditation: ", RANK_PANIC, true},       /* redis-server */
