@@ -64,7 +64,7 @@ static long make_ipv6_address(struct sockaddr_in6 *address, long number, bool is
     inet_pton(AF_INET6, host, &address->sin6_addr);
     printf(" %d:[%s%%%u]:%u%s", type, host, address->sin6_scope_id, port,
            is_invalid ? ":short" : "");
-    return is_invalid ? 20 : below(8) == 0 ? 24 : sizeof(*address);
+    return is_invalid ? 20 : below(8) == 0 ? 24 : (long)sizeof(*address);
 }
 
 /* No socket connects to the multicast group, because Linux then caches whether it has members. */
@@ -95,9 +95,10 @@ static long make_general_membership(struct group_source_req *request, long optio
                                     const struct sockaddr_storage addresses[2])
 {
     *request = (struct group_source_req){index, addresses[0], addresses[1]};
-    return option == MCAST_JOIN_GROUP || option == MCAST_LEAVE_GROUP ? sizeof(struct group_req)
+    return option == MCAST_JOIN_GROUP || option == MCAST_LEAVE_GROUP
+               ? (long)sizeof(struct group_req)
            : option == MCAST_JOIN_SOURCE_GROUP || option == MCAST_LEAVE_SOURCE_GROUP
-               ? sizeof(*request)
+               ? (long)sizeof(*request)
                : 0;
 }
 
