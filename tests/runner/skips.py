@@ -8,7 +8,7 @@ EXPECTED = (
     r'it needs another version',  # of a library or a server than the installed one
     r'the host cannot ',  # a kernel feature or a privilege is missing
     r'it cannot run (under an emulator|with sanitizers)',
-    r'(etcd-3\.4\.16|Kubernetes) is not installed',  # Debian has neither
+    r'(etcd-3\.4\.16|consul|Kubernetes) is not installed',  # Debian has none of them
 )
 
 
