@@ -64,6 +64,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_PROGRAM_PATH] = {"programPath", SQ_OPTION_LIST, "[]", NULL,
                              "directories that are searched for programs first, by squall and in "
                              "the node's PATH. The default is 'system.programPath'"},
+#define CONTAINER_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
+#include "sim/process/host/container.def"
 #define PROTOCOL_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
 #include "sim/process/protocol/protocols.def"
 #define OPERATE_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},

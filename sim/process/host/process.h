@@ -28,6 +28,8 @@ enum process_option {
     OPTION_FILES,
     OPTION_REQUIRES,
     OPTION_PROGRAM_PATH,
+#define CONTAINER_OPTION(id, ...) OPTION_##id,
+#include "sim/process/host/container.def"
 #define PROTOCOL_OPTION(id, ...) OPTION_##id,
 #include "sim/process/protocol/protocols.def"
 #define OPERATE_OPTION(id, ...) OPTION_##id,
