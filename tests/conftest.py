@@ -12,6 +12,7 @@ import signal
 import subprocess
 import threading
 
+import psutil
 import pytest
 from xdist.scheduler import LoadScheduling
 
@@ -167,7 +168,6 @@ class Summary:
         self.config = config
         self.results = []
         self.status = None
-        self.worker_pids = []
 
     def write(self, line):
         self.config.pluginmanager.get_plugin('terminalreporter').write_line(line)
@@ -189,14 +189,12 @@ class Summary:
         for failure in result.failures[:LOG_LINES]:
             self.write(f'      {failure[:200]}')
 
-    def pytest_xdist_newgateway(self, gateway):
-        self.worker_pids.append(gateway.remote_exec('import os; channel.send(os.getpid())').receive())
-
     def pytest_keyboard_interrupt(self):
         # xdist would wait for the workers and then kill them, which leaves their items running.
-        for pid in self.worker_pids:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGTERM)
+        # Never ask a worker for its pid: execnet may then run pytest outside the main thread, without signal handlers.
+        for worker in psutil.Process().children():
+            with contextlib.suppress(psutil.NoSuchProcess):
+                worker.terminate()
 
     def pytest_sessionfinish(self, exitstatus):
         self.status = exitstatus
