@@ -56,7 +56,8 @@ void supervisor_ended(struct node *node)
         return;
     }
     const int64_t ran_ns = world_now(node->world) - supervisor->started_ns;
-    const bool is_first = supervisor->delay_ns == 0 || ran_ns >= 2 * policy->delay_max_ns;
+    const int64_t reset_ns = policy->reset_ns != 0 ? policy->reset_ns : 2 * policy->delay_max_ns;
+    const bool is_first = supervisor->delay_ns == 0 || ran_ns >= reset_ns;
     const int64_t delay_ns = is_first ? policy->delay_ns : 2 * supervisor->delay_ns;
     supervisor->delay_ns = delay_ns < policy->delay_max_ns ? delay_ns : policy->delay_max_ns;
     struct sched_event *event = sched_push(

@@ -43,6 +43,9 @@ struct spec_restart {
     int64_t delay_max_ns; /* ... long, up to this */
     uint32_t limit;       /* starts in an interval, then it gives up; 0 = none */
     int64_t interval_ns;
+    bool is_always;       /* it also restarts a one-shot program that has completed */
+    int64_t reset_ns;     /* uptime that resets the delay; 0: twice delay_max_ns */
+    uint32_t retries_max; /* restarts in a row, without a start by a fault between; 0: no limit */
 };
 
 struct spec_host {

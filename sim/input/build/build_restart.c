@@ -5,13 +5,17 @@
 
 #include "sim/input/language.h"
 
+#define POLICY_ALWAYS 2 /* index among the choices of `policy` */
+
 static const struct schema_key restart_keys[] = {
     {.name = "policy",
      .type = SCHEMA_CHOICE,
-     .choices = "never|on-failure",
+     .choices = "never|on-failure|always|unless-stopped",
      .initial = "on-failure",
      .description = "Whether the supervisor restarts a dead process. If 'system.host' turns "
-                    "restarts on for all nodes, a group of nodes can opt out with 'never'",
+                    "restarts on for all nodes, a group of nodes can opt out with 'never'. "
+                    "'always' and 'unless-stopped' also restart a one-shot program that has "
+                    "completed",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,
@@ -26,9 +30,23 @@ static const struct schema_key restart_keys[] = {
      .max = DAY,
      .description =
          "Maximum restart delay. If 'maxDelay' is set, the delay doubles with each restart, up to "
-         "'maxDelay'. The delay resets once a process has run for twice 'maxDelay'. Kubernetes "
+         "'maxDelay'. The delay resets once a process has run for 'resetAfter'. Kubernetes "
          "works this way, with delays from 10s to 5m. Default: a constant delay",
      .example = "5m"},
+    {.name = "resetAfter",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = DAY,
+     .description = "Uptime after which a growing restart delay returns to 'delay'. Docker uses "
+                    "10s. Default: twice 'maxDelay'",
+     .example = "10s"},
+    {.name = "maxRetries",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 1000000,
+     .description = "Maximum number of restarts by the supervisor, as in Docker's 'on-failure:N'. "
+                    "The count resets when a fault restarts the node. Default: no maximum",
+     .example = "3"},
     {.name = "limit",
      .type = SCHEMA_COUNT,
      .word = "unlimited",
@@ -63,6 +81,9 @@ void build_restart(struct build *build, struct view view, struct spec_restart *r
         .delay_max_ns = view_number(view, "maxDelay", delay_ns),
         .limit = limit == SCHEMA_WORD ? 0 : (uint32_t)limit,
         .interval_ns = view_number(view, "interval", 1),
+        .is_always = view.node != NULL && view_number(view, "policy", 0) >= POLICY_ALWAYS,
+        .reset_ns = view_number(view, "resetAfter", 0),
+        .retries_max = (uint32_t)view_number(view, "maxRetries", 0),
     };
     if (restart->delay_max_ns < delay_ns) {
         build_complain(build, view, "maxDelay", MISTAKE_REVERSED_RANGE,
