@@ -5,7 +5,7 @@ import re
 import subprocess
 
 WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
-          'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
+          'sim/image/', 'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
 CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
 # Files (by prefix, the longest wins) and the prefixes of the files that they may include.
 LAYERS = {
@@ -18,10 +18,12 @@ LAYERS = {
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
-             'sim/spec/mix.h', 'sim/spec/interference.',
+             'sim/spec/mix.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
+    'sim/image/': ['sim/base/', 'sim/image/'],
     'sim/process/': [],  # see PARTS
+    'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'sim/include/squall.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
@@ -56,6 +58,7 @@ LIBRARIES = {
     'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
     'sha2.h': ['sim/base/'],
     'http_parser.h': ['sim/process/protocol/http.c'],
+    'archive': ['sim/image/'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
@@ -81,7 +84,7 @@ PARTS = {
     'preload/libc/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/', 'preload/net/'],
 }
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/host/', 'models/models.h',
-          'sim/include/squall.h']
+          'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/fs/host_status.h', 'sim/base/node_address.h']
 # Every part may include the tables of options, which are plain data.
