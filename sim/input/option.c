@@ -97,7 +97,12 @@ bool option_read(const struct sq_option *option, const struct yaml_node *node, c
     text_init(&joined);
     struct joining joining = {.joined = &joined, .folder = folder};
     for (uint32_t i = 0; node->kind == YAML_MAPPING && i < node->count; i++) {
-        join(&joining, node->keys[i], node->items[i]);
+        const struct yaml_node *item = node->items[i];
+        if (item->kind != YAML_SCALAR && item->count == 0 &&
+            strcmp(option->name, "networks") == 0) { /* a network without aliases still counts */
+            item = yaml_scalar_new(arena, item->place, "");
+        }
+        join(&joining, node->keys[i], item);
     }
     if (node->kind != YAML_MAPPING) {
         join(&joining, NULL, node);

@@ -59,6 +59,7 @@ enum units_family schema_family_of(enum schema_type type)
     case SCHEMA_NONE:
     case SCHEMA_TEXT:
     case SCHEMA_NAME:
+    case SCHEMA_HOST:
     case SCHEMA_BOOLEAN:
     case SCHEMA_CHOICE:
     case SCHEMA_SHARE:
@@ -109,6 +110,26 @@ static bool read_name(const char *text, struct err *err)
     return length < SCHEMA_NAME_BYTES ||
            err_input(err, MISTAKE_INVALID_NAME, "the name '%s' is longer than %d bytes", text,
                      SCHEMA_NAME_BYTES - 1);
+}
+
+/* Groups accept the names of Compose services. A node's name adds numbers to its group's. */
+static bool read_host(const char *text, struct err *err)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                  "0123456789_.-";
+    const size_t length = strlen(text);
+    const size_t length_max = 80;
+    if (length == 0 || text[0] == '.' || text[0] == '-' || strspn(text, letters) != length) {
+        char name[SCHEMA_NAME_BYTES];
+        schema_make_name(text, name);
+        return err_input(err, MISTAKE_INVALID_NAME,
+                         "'%s' is not a valid name (letters, digits, '-', '_' and '.'): write "
+                         "%s'%s'",
+                         text, *name != '\0' ? "" : "for example ", *name != '\0' ? name : "a-1");
+    }
+    return length <= length_max ||
+           err_input(err, MISTAKE_INVALID_NAME, "the name '%s' is longer than %zu bytes", text,
+                     length_max);
 }
 
 /* Copies the choices "a|b|c" apart; words point into `buffer`. */
@@ -294,6 +315,8 @@ static bool read_type(const struct schema_key *key, const char *text, int64_t *n
         return true;
     case SCHEMA_NAME:
         return read_name(text, err);
+    case SCHEMA_HOST:
+        return read_host(text, err);
     case SCHEMA_BOOLEAN:
         return read_boolean(text, number, plain, err);
     case SCHEMA_CHOICE:

@@ -20,6 +20,7 @@ enum schema_type {
     SCHEMA_NONE,      /* no scalar: the key holds a mapping */
     SCHEMA_TEXT,      /* any text */
     SCHEMA_NAME,      /* [a-z0-9] [a-z0-9-]*, up to 64 bytes */
+    SCHEMA_HOST,      /* of a group or node: [A-Za-z0-9_] [A-Za-z0-9_.-]*, up to 80 bytes */
     SCHEMA_COUNT,     /* whole number in min .. max */
     SCHEMA_BOOLEAN,   /* true, false: 1, 0 */
     SCHEMA_CHOICE,    /* index in choices */

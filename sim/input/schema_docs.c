@@ -48,6 +48,9 @@ static const struct type_row type_rows[] = {
     [SCHEMA_NAME] = {"name (a-z, 0-9, -)", "name",
                      "{\"type\": [\"string\", \"integer\", \"boolean\"], \"pattern\": "
                      "\"^[a-z0-9][a-z0-9-]*$\"}"},
+    [SCHEMA_HOST] = {"name (letters, digits, -, _, .)", "name",
+                     "{\"type\": [\"string\", \"number\", \"boolean\"], \"pattern\": "
+                     "\"^[A-Za-z0-9_][A-Za-z0-9_.-]*$\"}"},
     [SCHEMA_COUNT] = {"integer", "1", NULL},
     [SCHEMA_BOOLEAN] = {"true or false", "true", "{\"type\": \"boolean\"}"},
     [SCHEMA_CHOICE] = {"one of", "", NULL},

@@ -78,6 +78,8 @@ struct spec_group {
     struct spec_client *clients; /* policies of the calls that this group makes, one for each group
                                     that it calls */
     uint32_t client_count;
+    uint32_t part_count;            /* 0: it is no cluster */
+    const struct spec_group *parts; /* the scenario's groups that form it (sim/spec/cluster.h) */
 };
 
 struct spec_zone {

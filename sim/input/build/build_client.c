@@ -371,7 +371,7 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 
 static const struct schema_key client_keys[] = {
     {.name = "target",
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .description = "Group of nodes that receives the calls. Use this setting when one group calls "
                     "another. For generated client traffic, set 'target' in the load itself, not "
                     "in its client settings",

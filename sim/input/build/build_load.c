@@ -327,7 +327,7 @@ static const struct schema_key load_keys[] = {
                     "'constant-vus' and 'ramping-vus'. Default: no pause",
      .example = "100ms"},
     {.name = "target",
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .description = "Group that receives the load. Default: the first group. If the target group "
                     "is split into data shards ('copies'), each operation goes to the shard that "
                     "owns its data key",

@@ -227,7 +227,7 @@ static const struct schema_object host_object = OBJECT("host", host_keys);
 
 static const struct schema_key group_keys[] = {
     {.name = "name",
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .is_required = true,
      .description = "Unique name of the group",
      .example = "store"},
@@ -258,6 +258,13 @@ static const struct schema_key group_keys[] = {
          "total over all shards. Clients keep separate connections, retry budgets, circuit "
          "breakers and limits for each shard",
      .example = "333"},
+    {.name = "cluster",
+     .type = SCHEMA_HOST,
+     .description =
+         "Name of the cluster that this group belongs to. Groups of real programs with the same "
+         "'cluster' act as one group of that name, for example in selectors, as the target of a "
+         "load and in 'faultMix'. Each of them keeps its own options, hosts and node names",
+     .example = "etcd"},
     SPARES_KEY,
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
@@ -390,7 +397,7 @@ const struct schema_object system_object = OBJECT("system", system_keys);
 static const struct schema_key selector_keys[] = {
     {.name = "node",
      .form = SCHEMA_ONE_OR_MANY,
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .description = "Select the nodes with these names",
      .example = "n1"},
     {.name = "zone",
@@ -407,7 +414,7 @@ static const struct schema_key selector_keys[] = {
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .description = "Select the nodes in these groups",
      .example = "store"},
     {.name = "role",

@@ -351,7 +351,7 @@ static const struct schema_key fault_keys[] = {
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
-     .type = SCHEMA_NAME,
+     .type = SCHEMA_HOST,
      .description =
          "Groups of nodes whose outgoing calls the fault affects (ClientChaos). A node that calls "
          "other nodes acts as a client, with settings such as timeouts and retries. The fault "
