@@ -180,7 +180,7 @@ static void stop(struct sq_env *env, void *unused)
     print_event(process, "squall", event);
     SHM_ASSERT(parse_status(name) >= 0);
     process->stop_signal = WTERMSIG(parse_status(name));
-    if (!launch_signal(process, SHM_FIRST_PID, process->stop_signal)) {
+    if (!launch_signal(process, process->shm->main_pid, process->stop_signal)) {
         env->fiber->exit(env); /* the node has no main program */
     }
     run_until_idle(process);

@@ -9,13 +9,11 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-#define VARIABLES_MAX   4 /* in struct shell_options */
-#define TEXT_OF(number) #number
-#define MAINPID(pid)    "MAINPID=" TEXT_OF(pid) /* as systemd sets it */
-#define TAIL_SIZE       380                     /* a violation's message has room for it */
-#define TAIL_MARK       "\n      | "
-#define CANNOT_EXECUTE  126 /* statuses of a POSIX shell */
-#define NOT_FOUND       127
+#define VARIABLES_MAX  4   /* in struct shell_options */
+#define TAIL_SIZE      380 /* a violation's message has room for it */
+#define TAIL_MARK      "\n      | "
+#define CANNOT_EXECUTE 126 /* statuses of a POSIX shell */
+#define NOT_FOUND      127
 
 struct shell {
     struct shell *next;
@@ -141,7 +139,9 @@ static void on_exit_status(struct process *process, void *context, int status)
 void shell_start(struct process *process, const struct shell_options *options)
 {
     SHM_ASSERT(options->command != NULL && options->on_done != NULL);
-    const char *variables[VARIABLES_MAX + 2] = {MAINPID(SHM_FIRST_PID)};
+    char main_pid[32]; /* as systemd sets it */
+    (void)snprintf(main_pid, sizeof(main_pid), "MAINPID=%d", process->shm->main_pid);
+    const char *variables[VARIABLES_MAX + 2] = {main_pid};
     for (uint32_t i = 0; options->variables != NULL && options->variables[i] != NULL; i++) {
         SHM_ASSERT(i < VARIABLES_MAX);
         variables[i + 1] = options->variables[i];

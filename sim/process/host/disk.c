@@ -70,6 +70,7 @@ static void serve(struct process *process, uint32_t thread)
     call.path = call.path != NULL ? disk->path : NULL;
     call.other_path = call.other_path != NULL ? disk->other_path : NULL;
     call.rest = disk->rest;
+    call.privileges = &process->shm->process[process->shm->thread[thread].process].user.privileges;
     call.data = is_staged ? process->staged[thread] : disk->data;
     disk->result = fs_call(process->env, &call);
     drop_stage(process, thread);

@@ -201,7 +201,8 @@ static void add_handoff(struct process *process, struct start *start, const char
                               .program = PROGRAM_DESCRIPTOR,
                               .tid = process->shm->thread[slot].tid,
                               .slot = slot,
-                              .credentials = own->credentials};
+                              .credentials = {own->user.users.real, own->user.groups.real}};
+    handoff.effective = handoff.credentials;
     handoff.random[0] = shm_random(&process->shm->entropy);
     handoff.random[1] = shm_random(&process->shm->entropy);
     handoff_build(variable, &handoff, name);
@@ -330,7 +331,9 @@ static void fill_shm(struct process *process, struct shm *shm)
 {
     const struct sq_env *env = process->env;
     shm->version = SHM_VERSION;
-    shm->last_id = SHM_FIRST_PID;
+    shm->has_image = env->options[OPTION_IMAGE].text[0] != '\0';
+    shm->main_pid = shm->has_image ? CONTAINER_PID : SHM_FIRST_PID;
+    shm->last_id = shm->main_pid;
     shm->timer_ns = SHM_NEVER;
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
@@ -414,10 +417,25 @@ static void start_real(struct process *process, const struct executable *program
     release_start(env, &start);
 }
 
+/* In an image, a process starts as root and changes its user itself. */
+static struct shm_user initial_user(const struct shm *shm)
+{
+    if (shm->has_image) {
+        return (struct shm_user){.privileges = {.capabilities = CONTAINER_CAPABILITIES},
+                                 .permitted = CONTAINER_CAPABILITIES,
+                                 .bounding = CONTAINER_CAPABILITIES};
+    }
+    const struct credentials ids = SHM_NOBODY;
+    return (struct shm_user){.users = {ids.user, ids.user, ids.user, ids.user},
+                             .groups = {ids.group, ids.group, ids.group, ids.group},
+                             .bounding = ALL_CAPABILITIES,
+                             .has_no_new_privileges = true};
+}
+
 /* Fills a free process and a free slot. Returns the slot; SHM_THREADS: the node is full. */
 static uint32_t add_process(struct process *process, int32_t pid, const struct shm_streams *streams)
 {
-    SHM_ASSERT(pid >= SHM_FIRST_PID);
+    SHM_ASSERT(pid >= process->shm->main_pid);
     struct shm *shm = process->shm;
     const sq_time now = process->env->clock->monotonic(process->env);
     /* A process that has flushed the outbox may be ending, and still read its free slots. */
@@ -435,8 +453,8 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
                                                .parent = SHM_PROCESSES,
                                                .pid = pid,
                                                .group = pid,
-                                               .session = 1,
-                                               .credentials = SHM_NOBODY,
+                                               .session = shm->has_image ? pid : 1,
+                                               .user = initial_user(shm),
                                                .is_launched = 1,
                                                .streams = *streams,
                                                .start_ns = now,
@@ -458,7 +476,7 @@ void launch_main(struct process *process)
     if (wrong != NULL) {
         note_host_error(process, "cannot start the program", wrong);
     }
-    const uint32_t slot = add_process(process, SHM_FIRST_PID, &(struct shm_streams){0});
+    const uint32_t slot = add_process(process, process->shm->main_pid, &(struct shm_streams){0});
     SHM_ASSERT(slot != SHM_THREADS);
     start_real(process, &program, (const char *const *const[]){NULL, NULL}, slot);
 }

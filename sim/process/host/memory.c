@@ -56,7 +56,7 @@ void memory_record(struct process *process, const void *data)
     print_bytes(process, text, event.bytes);
     process->is_exhausted = true;
     process->exhausted_at = program_now(process->env);
-    process->is_oom_killed |= event.is_kill && event.pid == SHM_FIRST_PID;
+    process->is_oom_killed |= event.is_kill && event.pid == process->shm->main_pid;
     process->env->trace->sometimes(process->env, event.is_kill ? "process.oom-kill"
                                                                : "process.allocation-failed");
 }

@@ -122,7 +122,7 @@ static inline const char *next_text(const char *text)
 /* The paths of the preload library and of the loader, or NULL if the file is missing. */
 const char *launch_library(void);
 const char *launch_loader(void);
-/* Create the shared memory, and start the option `command` as SHM_FIRST_PID. A failure is a host
+/* Create the shared memory, and start the option `command` as shm->main_pid. A failure is a host
  * error, which does not return. */
 void launch_begin(struct process *process);
 void launch_main(struct process *process);

@@ -38,7 +38,7 @@ void launch_close_input(struct process *process, int32_t pid);
 /* True if the process or its group has read all input, and is probably waiting for more. */
 bool launch_awaits_input(struct process *process, int32_t pid);
 /* Sends a signal as kill(2) does: to a pid, to the group -pid, or with -1 to every process. The
- * main program has SHM_FIRST_PID. Signal 0 only tests. False: there is no such process. */
+ * main program has shm->main_pid. Signal 0 only tests. False: there is no such process. */
 bool launch_signal(struct process *process, int32_t pid, int signal);
 
 /* Writes "exited with status 3" or "was killed by signal 9 (SIGKILL)". */

@@ -168,7 +168,9 @@ void loader_main(long *stack)
     handoff->is_filtered = true;
     REAL(SYS_prctl, PR_SET_TSC, PR_TSC_ENABLE); /* the dynamic linker times itself */
     REAL(SYS_prctl, PR_SET_NAME, ARG(base_name(handoff_name(initial.variable))));
-    const struct image program = elf_map(handoff->program, SPACE_PROGRAM, PROGRAM_ADDRESS);
+    const struct image program = handoff->program >= 0
+                                     ? elf_map(handoff->program, SPACE_PROGRAM, PROGRAM_ADDRESS)
+                                     : (struct image){0};
     const bool has_glibc =
         program.interpreter != NULL && text_begins(base_name(program.interpreter), ARCH_LINKER);
     handoff->is_hosted = handoff->is_hosted || !has_glibc;

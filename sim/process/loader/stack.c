@@ -53,6 +53,7 @@ static void fill_vector(struct tail *tail, const struct image *program, uint64_t
                         const char *name)
 {
     const struct credentials credentials = RESIDENT->handoff.credentials;
+    const struct credentials effective = RESIDENT->handoff.effective;
     const Elf64_auxv_t vector[VECTOR_ENTRIES] = {
         {AT_SYSINFO_EHDR, {0}},
         {AT_MINSIGSTKSZ, {SIGNAL_STACK_BYTES}},
@@ -66,10 +67,10 @@ static void fill_vector(struct tail *tail, const struct image *program, uint64_t
         {AT_FLAGS, {0}},
         {AT_ENTRY, {program->entry}},
         {AT_UID, {credentials.user}},
-        {AT_EUID, {credentials.user}},
+        {AT_EUID, {effective.user}},
         {AT_GID, {credentials.group}},
-        {AT_EGID, {credentials.group}},
-        {AT_SECURE, {0}},
+        {AT_EGID, {effective.group}},
+        {AT_SECURE, {effective.user != credentials.user || effective.group != credentials.group}},
         {AT_RANDOM, {(uintptr_t)tail->random}},
         {AT_HWCAP2, {kernel_value(AT_HWCAP2)}},
         {AT_EXECFN, {(uintptr_t)name}},

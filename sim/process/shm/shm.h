@@ -9,6 +9,7 @@
 #define SQUALL_PROCESS_SHM_H
 
 #include "sim/process/shm/shm_compute.h"
+#include "sim/process/shm/shm_container.h"
 #include "sim/process/shm/shm_dns.h"
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
@@ -102,6 +103,9 @@ struct shm {
     uint32_t has_console; /* socket 0 is standard input and output */
     uint32_t call;        /* number of the last intercepted system call */
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
+    int32_t main_pid;     /* of the node's program */
+    bool has_image;
+    bool has_init; /* the option `init` */
     struct shm_stalls stalls;
     struct shm_memory memory_use;
     struct shm_compute compute;
@@ -116,6 +120,7 @@ struct shm {
     struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
+    struct shm_container container;
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;

@@ -38,14 +38,15 @@ enum start_failure {
 #define START_MESSAGE_SIZE 512
 
 struct handoff {
-    uint64_t random[2];   /* AT_RANDOM, from which libc takes the stack canary */
-    uint64_t stack_limit; /* the soft RLIMIT_STACK that the program sees */
-    int32_t squall;       /* its real pid */
-    int32_t memory;       /* squall's descriptor of the shared memory */
-    int32_t program;      /* a descriptor of the ELF file, which the library closes */
-    int32_t tid;          /* of the main thread, as the program sees it */
-    uint32_t slot;        /* of the main thread */
-    struct credentials credentials;
+    uint64_t random[2];             /* AT_RANDOM, from which libc takes the stack canary */
+    uint64_t stack_limit;           /* the soft RLIMIT_STACK that the program sees */
+    int32_t squall;                 /* its real pid */
+    int32_t memory;                 /* squall's descriptor of the shared memory */
+    int32_t program;                /* a descriptor of the ELF file, which the library closes */
+    int32_t tid;                    /* of the main thread, as the program sees it */
+    uint32_t slot;                  /* of the main thread */
+    struct credentials credentials; /* the real ids */
+    struct credentials effective;
     bool is_exec;     /* the process has called execve(2); false: squall has started it */
     bool is_filtered; /* the seccomp filter is installed */
     bool is_hosted;

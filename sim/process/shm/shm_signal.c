@@ -8,6 +8,9 @@
     (SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
 #define QUIET_SIGNALS                                                                              \
     (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
+/* The signals whose default action applies to process 1. On Linux, SIGABRT is not among them, and
+ * abort(3) then crashes with SIGSEGV. That would hide the cause of a failure. */
+#define INIT_SIGNALS    (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGABRT))
 #define REAL_TIME_FIRST 32
 
 enum signal_effect shm_signal_effect(const struct shm_process *process, int signal)
@@ -17,7 +20,8 @@ enum signal_effect shm_signal_effect(const struct shm_process *process, int sign
     if (handler != 0) {
         return handler == 1 ? SIGNAL_IS_IGNORED : SIGNAL_IS_HANDLED;
     }
-    if ((SIGNAL_BIT(signal) & QUIET_SIGNALS) != 0) {
+    const uint64_t ignored = process->pid == CONTAINER_PID ? ~INIT_SIGNALS : QUIET_SIGNALS;
+    if ((SIGNAL_BIT(signal) & ignored) != 0) {
         return SIGNAL_IS_IGNORED;
     }
     return (SIGNAL_BIT(signal) & STOP_SIGNALS) != 0 ? SIGNAL_STOPS : SIGNAL_TERMINATES;
@@ -230,7 +234,7 @@ void shm_process_notify(struct shm *shm, const struct shm_process *process)
     signal.info.si_signo = number;
     signal.info.si_code = process->event;
     signal.info.si_pid = process->pid;
-    signal.info.si_uid = process->credentials.user;
+    signal.info.si_uid = process->user.users.real;
     signal.info.si_status = process->event_status;
     post(shm, &signal);
 }

@@ -12,15 +12,15 @@
 
 #include <signal.h>
 
-#define SHM_FIRST_PID     1000
-#define SHM_LIMITS        16 /* resources of getrlimit(2) */
-#define SHM_TASK_NAME     16 /* bytes of PR_SET_NAME, with the NUL */
+#define SHM_FIRST_PID     1000 /* of the main program, without an image */
+#define SHM_LIMITS        16   /* resources of getrlimit(2) */
+#define SHM_TASK_NAME     16   /* bytes of PR_SET_NAME, with the NUL */
 #define SHM_SIGNAL_MAX    64
 #define SHM_SIGNAL_QUEUE  1024 /* queued signals of a node above which real-time signals fail */
 #define SHM_SIGNALS       (SHM_SIGNAL_QUEUE + 32 * (SHM_THREADS + SHM_PROCESSES))
 #define SHM_SIGNAL_TIMERS 256
 
-/* The credentials of each process that squall starts. */
+/* The credentials of each process that squall starts without an image. */
 #define SHM_NOBODY ((struct credentials){.user = 65534, .group = 65534})
 
 /* In a signal set, bit i is signal i + 1. */
@@ -113,6 +113,27 @@ struct shm_streams {
     bool has_stderr;
 };
 
+/* The user ids or the group ids of a process. */
+struct shm_ids {
+    uint32_t real;
+    uint32_t effective;
+    uint32_t saved;
+    uint32_t file; /* for the file system */
+};
+
+/* See credentials(7) and capabilities(7). */
+struct shm_user {
+    struct shm_ids users;
+    struct shm_ids groups;
+    struct privileges privileges;
+    uint64_t permitted;
+    uint64_t inheritable;
+    uint64_t bounding;
+    uint64_t ambient;
+    uint32_t secure_bits;
+    bool has_no_new_privileges;
+};
+
 struct shm_process {
     shm_turn turn;
     uint32_t state;  /* enum shm_process_state */
@@ -121,7 +142,7 @@ struct shm_process {
     int32_t group;
     int32_t session;
     int32_t real_pid;
-    struct credentials credentials; /* fork(2) and execve(2) keep them */
+    struct shm_user user;
     int32_t event;         /* CLD_EXITED or similar, until the parent has waited for it; 0: none */
     int32_t event_status;  /* the exit status or the signal */
     int32_t fatal_signal;  /* the next thread that runs ends the process; 0: none */
@@ -130,6 +151,8 @@ struct shm_process {
     int32_t nice;
     bool is_undumpable;   /* PR_SET_DUMPABLE */
     bool is_thp_disabled; /* PR_SET_THP_DISABLE */
+    bool is_subreaper;    /* PR_SET_CHILD_SUBREAPER */
+    bool is_required;     /* the run cannot continue if its program is not in the image */
     uint32_t is_stopped;
     uint32_t is_launched; /* squall has started it, with `streams` */
     struct shm_streams streams;

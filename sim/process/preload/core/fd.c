@@ -261,7 +261,7 @@ void fd_begin(void)
     SHM_ASSERT(shm->net.fd.descriptor_end[process_self()] == 0);
     const struct shm_process *process = &shm->process[process_self()];
     const uint32_t input = process->streams.input;
-    const bool has_console = shm->has_console != 0 && process->pid == SHM_FIRST_PID;
+    const bool has_console = shm->has_console != 0 && process->pid == shm->main_pid;
     if (has_console || input != 0) {
         fd_adopt(0,
                  &(struct shm_description){.kind = FD_CONSOLE, .flags = O_RDONLY, .object = input});

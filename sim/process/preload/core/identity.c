@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Process ids, groups, sessions and credentials. A process has one user id and one group id, which
- * do not depend on the host's user. It is unprivileged, so it cannot change them. */
+ * Process ids, groups and sessions, and the other attributes of prctl(2). */
 #include "sim/process/preload/core/kernel.h"
 
-#include <linux/capability.h>
 #include <sys/prctl.h>
 
 long sys_getpid(const long *arg)
@@ -13,12 +11,17 @@ long sys_getpid(const long *arg)
     return own_process()->pid;
 }
 
+int32_t task_parent_pid(const struct shm_process *process)
+{
+    const uint32_t parent = process->parent;
+    SHM_ASSERT(parent == SHM_PROCESSES || shm->process[parent].state == PROCESS_LIVE);
+    return parent != SHM_PROCESSES ? shm->process[parent].pid : shm->has_image ? 0 : INIT_PID;
+}
+
 long sys_getppid(const long *arg)
 {
-    const uint32_t parent = own_process()->parent;
     (void)arg;
-    SHM_ASSERT(parent == SHM_PROCESSES || shm->process[parent].state == PROCESS_LIVE);
-    return parent == SHM_PROCESSES ? INIT_PID : shm->process[parent].pid;
+    return task_parent_pid(own_process());
 }
 
 long sys_gettid(const long *arg)
@@ -100,126 +103,6 @@ long sys_setsid(const long *arg)
     return process->pid;
 }
 
-/* --------------------------------------------------------------------------------- credentials */
-
-static long get_three_ids(const long *arg, uint32_t id)
-{
-    for (int i = 0; i < 3; i++) {
-        *POINTER(uint32_t, arg[i]) = id;
-    }
-    return 0;
-}
-
-/* Checks the arguments of setuid(2), setreuid(2), setresuid(2) or their versions for groups. */
-static long set_ids(const long *arg, int count, uint32_t own)
-{
-    SHM_ASSERT(own != UINT32_MAX);
-    for (int i = 0; i < count; i++) {
-        if ((int)arg[i] != -1 && (uint32_t)arg[i] != own) {
-            return -EPERM;
-        }
-    }
-    return count == 1 && (int)arg[0] == -1 ? -EINVAL : 0;
-}
-
-long sys_getuid(const long *arg)
-{
-    (void)arg;
-    return credentials_self().user;
-}
-
-long sys_getresuid(const long *arg)
-{
-    return get_three_ids(arg, credentials_self().user);
-}
-
-long sys_setuid(const long *arg)
-{
-    return set_ids(arg, 1, credentials_self().user);
-}
-
-long sys_setreuid(const long *arg)
-{
-    return set_ids(arg, 2, credentials_self().user);
-}
-
-long sys_setresuid(const long *arg)
-{
-    return set_ids(arg, 3, credentials_self().user);
-}
-
-long sys_getgid(const long *arg)
-{
-    (void)arg;
-    return credentials_self().group;
-}
-
-long sys_getresgid(const long *arg)
-{
-    return get_three_ids(arg, credentials_self().group);
-}
-
-long sys_setgid(const long *arg)
-{
-    return set_ids(arg, 1, credentials_self().group);
-}
-
-long sys_setregid(const long *arg)
-{
-    return set_ids(arg, 2, credentials_self().group);
-}
-
-long sys_setresgid(const long *arg)
-{
-    return set_ids(arg, 3, credentials_self().group);
-}
-
-long sys_getgroups(const long *arg)
-{
-    return (int)arg[0] < 0 ? -EINVAL : 0;
-}
-
-long sys_unprivileged(const long *arg)
-{
-    (void)arg;
-    return -EPERM;
-}
-
-/* The number of data blocks for the version in the header of capget(2), or -errno. */
-static long capability_blocks(struct __user_cap_header_struct *header)
-{
-    if (header->version == _LINUX_CAPABILITY_VERSION_1) {
-        return 1;
-    }
-    if (header->version == _LINUX_CAPABILITY_VERSION_2 ||
-        header->version == _LINUX_CAPABILITY_VERSION_3) {
-        return 2;
-    }
-    header->version = _LINUX_CAPABILITY_VERSION_3;
-    return -EINVAL;
-}
-
-long sys_capget(const long *arg)
-{
-    const long blocks = capability_blocks(POINTER(struct __user_cap_header_struct, arg[0]));
-    if (arg[1] != 0 && blocks > 0) {
-        memset(POINTER(void, arg[1]), 0, (size_t)blocks * sizeof(struct __user_cap_data_struct));
-    }
-    return arg[1] == 0 || blocks > 0 ? 0 : blocks;
-}
-
-long sys_capset(const long *arg)
-{
-    const long blocks = capability_blocks(POINTER(struct __user_cap_header_struct, arg[0]));
-    const struct __user_cap_data_struct *data = POINTER(struct __user_cap_data_struct, arg[1]);
-    for (long i = 0; i < blocks; i++) {
-        if ((data[i].effective | data[i].permitted | data[i].inheritable) != 0) {
-            return -EPERM;
-        }
-    }
-    return blocks > 0 ? 0 : blocks;
-}
-
 /* --------------------------------------------------------------------------------------- prctl */
 
 void task_set_name(struct shm_thread *thread, const char *name)
@@ -231,18 +114,6 @@ void task_set_name(struct shm_thread *thread, const char *name)
     if (thread->tid == process->pid) {
         memcpy(process->name, copy, sizeof(copy));
     }
-}
-
-static long control_ambient_set(const long *arg)
-{
-    if (arg[1] == PR_CAP_AMBIENT_CLEAR_ALL) {
-        return arg[2] == 0 ? 0 : -EINVAL;
-    }
-    if (arg[1] < PR_CAP_AMBIENT_IS_SET || arg[1] > PR_CAP_AMBIENT_LOWER ||
-        (unsigned long)arg[2] > CAP_CHECKPOINT_RESTORE) {
-        return -EINVAL;
-    }
-    return arg[1] == PR_CAP_AMBIENT_RAISE ? -EPERM : 0;
 }
 
 long sys_prctl(const long *arg)
@@ -271,10 +142,12 @@ long sys_prctl(const long *arg)
     case PR_GET_TID_ADDRESS:
         *POINTER(uint64_t, arg[1]) = thread_self()->clear_tid;
         return 0;
-    case PR_CAPBSET_READ:
-        return (unsigned long)arg[1] <= CAP_CHECKPOINT_RESTORE ? 1 : -EINVAL;
-    case PR_CAP_AMBIENT:
-        return control_ambient_set(arg);
+    case PR_SET_CHILD_SUBREAPER:
+        own_process()->is_subreaper = arg[1] != 0;
+        return 0;
+    case PR_GET_CHILD_SUBREAPER:
+        *POINTER(int, arg[1]) = own_process()->is_subreaper;
+        return 0;
     case PR_SET_DUMPABLE:
         if ((unsigned long)arg[1] > 1) {
             return -EINVAL;
@@ -296,6 +169,6 @@ long sys_prctl(const long *arg)
     case PR_SET_SPECULATION_CTRL:
         return -ENXIO;
     default:
-        return -EPERM;
+        return credentials_control(arg);
     }
 }

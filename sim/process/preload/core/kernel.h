@@ -10,10 +10,11 @@
 #include "sim/process/preload/core/preload.h"
 
 #include <elf.h>
+#include <sys/stat.h>
 #include <ucontext.h>
 
 /* The parent of the processes that squall starts, and of orphans. It belongs to root, and has no
- * entry in shm.process. */
+ * entry in shm.process. In an image, the main program has this pid and takes precedence. */
 #define INIT_PID 1
 
 #define STACK_BYTES  (1L << 18)
@@ -178,8 +179,26 @@ struct shm_signal signal_from_self(uint32_t process, int number, int code);
  * applies when the handler returns. False: the stack is invalid or full. */
 bool signal_push_frame(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 
+/* ------------------------------------------------------------------------------- credentials.c */
+
+/* True if the calling process has an effective capability, such as CAP_KILL. */
+bool credentials_can(int capability);
+bool credentials_may_signal(const struct shm_process *target);
+/* True if it may send these ids with SCM_CREDENTIALS. */
+bool credentials_may_claim(struct credentials claimed);
+/* Handles the options of prctl(2) for capabilities. Others fail with EPERM. */
+long credentials_control(const long *arg);
+/* Changes the credentials as execve(2) of this file does, and copies the ids to the handoff. */
+void credentials_exec(const struct stat *program, struct handoff *handoff);
+
 /* -------------------------------------------------------------------------------------- others */
 
+/* Runs instead of a program if squall has started the process in an image (enter.c). */
+_Noreturn void container_enter(char **words, char **variables);
+/* The result of getppid(2). */
+int32_t task_parent_pid(const struct shm_process *process);
+/* True if the process is `ancestor` or one of its descendants. */
+bool task_descends_from(const struct shm_process *process, const struct shm_process *ancestor);
 /* Prepares the main thread of a new program. */
 void task_begin(void);
 /* Gives the process the state that execve(2) leaves. The new program calls it first. */

@@ -157,9 +157,9 @@ static long find_settings(long tid, struct shm_thread_settings **settings)
 static long read_settings(long tid, struct shm_thread_settings *settings)
 {
     struct shm_thread_settings *found = NULL;
-    const long error = (int)tid == INIT_PID ? 0 : find_settings(tid, &found);
+    const long error = find_settings(tid, &found);
     *settings = found != NULL ? *found : (struct shm_thread_settings){0};
-    return error;
+    return (int)tid == INIT_PID ? 0 : error;
 }
 
 static long check_thread(long tid)
@@ -247,7 +247,7 @@ long sys_sched_getattr(const long *arg)
             .size = sizeof(struct scheduling),
             .policy = settings.policy & ~(uint32_t)SCHED_RESET_ON_FORK,
             .flags = (settings.policy & SCHED_RESET_ON_FORK) != 0 ? FLAG_RESET_ON_FORK : 0,
-            .nice = (int)arg[0] == INIT_PID ? 0 : shm->process[task_find_process(arg[0])].nice};
+            .nice = NICE_MAX + 1 - (int32_t)sys_getpriority((const long[]){PRIO_PROCESS, arg[0]})};
     }
     return error;
 }

@@ -64,7 +64,7 @@ static void count_allocation(void)
 void memory_begin(void)
 {
     struct shm_process *process = own_process();
-    if (process->pid == SHM_FIRST_PID && process->fatal_signal == 0) {
+    if (process->pid == shm->main_pid && process->fatal_signal == 0) {
         process->memory.is_counted = true;
     }
     process->memory.is_borrowing = false;

@@ -110,7 +110,7 @@ __attribute__((noinline)) static bool join(char **variables)
     const struct handoff *handoff = &RESIDENT->handoff;
     require(trap_begin(handoff->slot), START_NO_MEMORY);
     require(REAL(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) == 0, START_NO_COUNTER);
-    require(REAL(SYS_close, handoff->program) == 0, START_BUG);
+    require(handoff->program < 0 || REAL(SYS_close, handoff->program) == 0, START_BUG);
     shm = map_shm();
     if (handoff->is_exec) {
         task_finish_exec();
@@ -156,5 +156,8 @@ ARCH_ALIGNS_STACK void begin_hosted(void)
     long *stack = RESIDENT->stack;
     require(join((char **)stack + stack[0] + 2), START_BUG);
     shm->running = (uint32_t)self + 1;
+    if (RESIDENT->handoff.program < 0) {
+        container_enter((char **)stack + 1, (char **)stack + stack[0] + 2);
+    }
     arch_enter_program(stack, RESIDENT->entry);
 }

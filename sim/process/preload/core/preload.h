@@ -161,9 +161,17 @@ static inline int32_t task_pid(uint32_t process)
     return shm->process[process].pid;
 }
 
+/* The ids for the file system. */
 static inline struct credentials credentials_self(void)
 {
-    return shm->process[process_self()].credentials;
+    const struct shm_user *user = &shm->process[process_self()].user;
+    return (struct credentials){user->users.file, user->groups.file};
+}
+
+static inline struct credentials credentials_effective(uint32_t process)
+{
+    const struct shm_user *user = &shm->process[process].user;
+    return (struct credentials){user->users.effective, user->groups.effective};
 }
 
 /* The CPU on which the calling thread appears to run. */

@@ -223,7 +223,7 @@ struct shm_signal signal_from_self(uint32_t process, int number, int code)
     signal.info.si_signo = number;
     signal.info.si_code = code;
     signal.info.si_pid = own_process()->pid;
-    signal.info.si_uid = credentials_self().user;
+    signal.info.si_uid = own_process()->user.users.real;
     return signal;
 }
 
@@ -238,6 +238,16 @@ static long send_signal(const struct shm_signal *signal)
     }
     SHM_ASSERT(signal->thread == SHM_THREADS ||
                shm->thread[signal->thread].process == signal->process);
+    const struct shm_process *target = &shm->process[signal->process];
+    if (!credentials_may_signal(target) &&
+        (number != SIGCONT || target->session != own_process()->session)) {
+        return -EPERM;
+    }
+    /* Only squall and its commands can kill or stop process 1, as `docker kill` can. */
+    if ((number == SIGKILL || number == SIGSTOP) && target->pid == CONTAINER_PID &&
+        task_descends_from(own_process(), target)) {
+        return 0;
+    }
     return number == 0 || shm_signal_send(shm, signal) ? 0 : -EAGAIN;
 }
 
@@ -256,14 +266,16 @@ long sys_kill(const long *arg)
     struct shm_signal signal = signal_from_self(SHM_PROCESSES, (int)arg[1], SI_USER);
     if (pid > 0) {
         signal.process = task_find_process(pid);
-        return pid == INIT_PID ? -EPERM : send_signal(&signal);
+        return pid == INIT_PID && signal.process == SHM_PROCESSES ? -EPERM : send_signal(&signal);
     }
     long result = -ESRCH;
     for (signal.process = 0; signal.process < SHM_PROCESSES; signal.process++) {
         const struct shm_process *process = &shm->process[signal.process];
-        const bool is_meant = pid == -1 ? process != own_process() : process->group == group;
+        const bool is_meant = pid == -1 ? process != own_process() && process->pid != CONTAINER_PID
+                                        : process->group == group;
         if (process->state != PROCESS_FREE && is_meant) {
-            result = send_signal(&signal);
+            const long error = send_signal(&signal);
+            result = result == 0 || (pid == -1 && error == -EPERM) ? 0 : error;
         }
     }
     return result;

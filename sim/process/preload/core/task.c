@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Creation and exit of threads and processes. Programs, including their libc, see only virtual
- * ids, which count up from SHM_FIRST_PID. A process always ends in one of its own threads, while
+ * ids, which count up from shm->main_pid. A process always ends in one of its own threads, while
  * that has the turn, also when a signal kills it. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
@@ -38,6 +38,14 @@ uint32_t task_find_process(long id)
         index++;
     }
     return index;
+}
+
+bool task_descends_from(const struct shm_process *process, const struct shm_process *ancestor)
+{
+    while (process != ancestor && process->parent != SHM_PROCESSES) {
+        process = &shm->process[process->parent];
+    }
+    return process == ancestor;
 }
 
 char *task_real_directory(uint32_t process, char *name)
@@ -88,7 +96,6 @@ void task_finish_exec(void)
     signal_clear_handlers(process);
     process->exit_signal = SIGCHLD;
     process->has_executed = 1;
-    process->is_undumpable = false;
     shm->events++; /* the parent may wait in vfork(2) */
     timer_exec(process_self());
     fd_exec();
@@ -118,7 +125,7 @@ static void start_process(struct shm_process *child, const struct clone_args *re
                                   .pid = shm->last_id,
                                   .group = parent->group,
                                   .session = parent->session,
-                                  .credentials = parent->credentials,
+                                  .user = parent->user,
                                   .exit_signal = (int32_t)request->exit_signal,
                                   .nice = parent->nice,
                                   .is_undumpable = parent->is_undumpable,
@@ -294,24 +301,6 @@ long sys_set_tid_address(const long *arg)
 
 /* ---------------------------------------------------------------------------------------- exit */
 
-/* init adopts the children, and reaps them. */
-static void orphan_children(void)
-{
-    for (uint32_t index = 0; index < SHM_PROCESSES; index++) {
-        struct shm_process *child = &shm->process[index];
-        if (child->state == PROCESS_FREE || child->parent != process_self()) {
-            continue;
-        }
-        child->parent = SHM_PROCESSES;
-        if (child->state == PROCESS_ZOMBIE) {
-            child->state = PROCESS_FREE;
-        } else if (child->orphan_signal != 0) {
-            const struct shm_signal signal = signal_from_self(index, child->orphan_signal, SI_USER);
-            shm_signal_send(shm, &signal);
-        }
-    }
-}
-
 static bool is_awaited(const struct shm_process *process)
 {
     if (process->parent == SHM_PROCESSES) {
@@ -322,12 +311,46 @@ static bool is_awaited(const struct shm_process *process)
            (action->handler != 1 && (action->flags & SA_NOCLDWAIT) == 0);
 }
 
+/* The nearest ancestor that adopts orphans. SHM_PROCESSES: squall adopts and reaps them. The
+ * orphans of squall's commands thus stay invisible to the process 1 of an image. */
+static uint32_t find_reaper(void)
+{
+    uint32_t index = own_process()->parent;
+    while (index != SHM_PROCESSES && !shm->process[index].is_subreaper &&
+           shm->process[index].pid != CONTAINER_PID) {
+        index = shm->process[index].parent;
+    }
+    return index;
+}
+
+static void orphan_children(void)
+{
+    const uint32_t reaper = find_reaper();
+    for (uint32_t index = 0; index < SHM_PROCESSES; index++) {
+        struct shm_process *child = &shm->process[index];
+        if (child->state == PROCESS_FREE || child->parent != process_self()) {
+            continue;
+        }
+        child->parent = reaper;
+        child->exit_signal = SIGCHLD;
+        if (child->state == PROCESS_ZOMBIE) {
+            child->state = is_awaited(child) ? PROCESS_ZOMBIE : PROCESS_FREE;
+            if (reaper != SHM_PROCESSES) {
+                shm_process_notify(shm, child);
+            }
+        } else if (child->orphan_signal != 0) {
+            const struct shm_signal signal = signal_from_self(index, child->orphan_signal, SI_USER);
+            shm_signal_send(shm, &signal);
+        }
+    }
+}
+
 void task_end(int event, int status)
 {
     SHM_ASSERT(event == CLD_EXITED || event == CLD_KILLED);
     const uint32_t index = process_self();
     struct shm_process *process = own_process();
-    const bool is_first = process->pid == SHM_FIRST_PID;
+    const bool is_first = process->pid == shm->main_pid;
     SHM_ASSERT(process->state == PROCESS_LIVE);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         struct shm_thread *thread = &shm->thread[slot];

@@ -78,7 +78,7 @@ static long wait_for(const struct query *query, siginfo_t *info)
     info->si_signo = SIGCHLD;
     info->si_code = child->event;
     info->si_pid = child->pid;
-    info->si_uid = child->credentials.user;
+    info->si_uid = child->user.users.real;
     info->si_status = child->event_status;
     if (query->usage != NULL) {
         *query->usage =

@@ -87,9 +87,10 @@ static const char *const *build_lists(const struct request *request,
                               .program = (int32_t)target->file,
                               .tid = own_process()->pid,
                               .slot = (uint32_t)self,
-                              .credentials = credentials_self(),
                               .is_exec = true,
-                              .is_filtered = true};
+                              .is_filtered = true,
+                              .is_hosted = shm->has_image};
+    credentials_exec(&target->status, &handoff);
     lists.count = 0;
     random_fill(handoff.random, sizeof(handoff.random));
     for (uint32_t i = target->word_count; i > 0; i--) {

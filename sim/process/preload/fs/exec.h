@@ -12,7 +12,8 @@
 
 /* The ELF file that a name leads to. */
 struct exec_target {
-    long file;               /* a real descriptor with FD_CLOEXEC */
+    long file; /* a real descriptor with FD_CLOEXEC */
+    struct stat status;
     char path[FS_PATH_SIZE]; /* absolute, without symbolic links */
     /* For a script, these words replace argv[0]. They are in reverse order. */
     const char *words[2 * EXEC_SCRIPTS + 1];

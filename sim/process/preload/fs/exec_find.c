@@ -71,7 +71,7 @@ static long check_elf(long file, const char *name, const struct stat *status)
         return -ENOEXEC;
     }
     if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE ||
-        (status->st_mode & (S_ISUID | S_ISGID)) != 0) {
+        (!shm->has_image && (status->st_mode & (S_ISUID | S_ISGID)) != 0)) {
         shm->call = SYS_execve;
         return outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
     }
@@ -122,6 +122,7 @@ long exec_find(const char *name, long flags, struct exec_target *target)
         if (result < 0 || !path_begins(line, "#!")) {
             result = result < 0 ? result : check_elf(file, name, &status);
             target->file = result < 0 ? result : hand_over(file, target);
+            target->status = status;
             fd_close(file);
             return target->file < 0 ? target->file : 0;
         }

@@ -315,7 +315,7 @@ static struct credentials owner_of(const struct entry *entry)
         return (struct credentials){.user = 0};
     }
     const uint32_t process = task_find_process(entry->pid);
-    return process != SHM_PROCESSES ? shm->process[process].credentials : credentials_self();
+    return process != SHM_PROCESSES ? credentials_effective(process) : credentials_self();
 }
 
 /* As in Linux, the files of /proc appear empty. */

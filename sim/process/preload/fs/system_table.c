@@ -330,11 +330,6 @@ static const char *state_of(const struct system_text *text)
                                             : "S (sleeping)";
 }
 
-static int64_t parent_of(const struct shm_process *process)
-{
-    return process->parent < SHM_PROCESSES ? shm->process[process->parent].pid : 1;
-}
-
 static void write_stat(struct system_text *text)
 {
     SHM_ASSERT(text->process < SHM_PROCESSES);
@@ -345,7 +340,7 @@ static void write_stat(struct system_text *text)
     put(text, ") ");
     system_append(text, state_of(text), 1);
     PUT(text, " % % % 0 -1 4194304 0 0 0 0 % 0 % 0 % % % 0 % % % 18446744073709551615",
-        parent_of(process), process->group, process->session,
+        task_parent_pid(process), process->group, process->session,
         (thread != NULL ? thread->cpu_ns : process->cpu_ns) / SYSTEM_TICK_NS,
         process->children_cpu_ns / SYSTEM_TICK_NS, 20 + process->nice, process->nice,
         count_threads(text->process), (BOOT_NS + process->start_ns) / SYSTEM_TICK_NS,
@@ -381,6 +376,31 @@ static void put_signals(struct system_text *text)
     put(text, "\n");
 }
 
+static void put_user(struct system_text *text, const struct shm_user *user)
+{
+    const struct shm_ids *ids = &user->users;
+    PUT(text, "Uid:\t%\t%\t%\t%\n", ids->real, ids->effective, ids->saved, ids->file);
+    ids = &user->groups;
+    PUT(text, "Gid:\t%\t%\t%\t%\nGroups:\t", ids->real, ids->effective, ids->saved, ids->file);
+    for (uint32_t i = 0; i < user->privileges.group_count; i++) {
+        PUT(text, "% ", user->privileges.groups[i]);
+    }
+    put(text, "\n");
+}
+
+static void put_capabilities(struct system_text *text, const struct shm_user *user)
+{
+    static const char *const labels[] = {"\nCapInh:\t", "\nCapPrm:\t", "\nCapEff:\t", "\nCapBnd:\t",
+                                         "\nCapAmb:\t"};
+    const uint64_t sets[] = {user->inheritable, user->permitted, user->privileges.capabilities,
+                             user->bounding, user->ambient};
+    for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
+        put(text, labels[i]);
+        put_hex(text, sets[i], 16);
+    }
+    PUT(text, "\nNoNewPrivs:\t%\n", user->has_no_new_privileges);
+}
+
 static void write_status(struct system_text *text)
 {
     SHM_ASSERT(text->process < SHM_PROCESSES);
@@ -392,16 +412,14 @@ static void write_status(struct system_text *text)
     PUT(text, "0%%%\nState:\t", mask >> 6 & 7, mask >> 3 & 7, mask & 7);
     put(text, state_of(text));
     PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
-        text->number != 0 ? text->number : process->pid, parent_of(process));
-    const int64_t user = process->credentials.user;
-    const int64_t group = process->credentials.group;
-    PUT(text, "Uid:\t%\t%\t%\t%\n", user, user, user, user);
-    PUT(text, "Gid:\t%\t%\t%\t%\nGroups:\t\n", group, group, group, group);
+        text->number != 0 ? text->number : process->pid, task_parent_pid(process));
+    put_user(text, &process->user);
     PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
         PROCESS_KIB, PROCESS_KIB, RESIDENT_KIB, RESIDENT_KIB);
     put_signals(text);
-    PUT(text, "Threads:\t%\nCapEff:\t0000000000000000\nCpus_allowed_list:\t",
-        count_threads(text->process));
+    PUT(text, "Threads:\t%", count_threads(text->process));
+    put_capabilities(text, &process->user);
+    put(text, "Cpus_allowed_list:\t");
     write_cpus(text);
     put(text, "Mems_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\n"
               "nonvoluntary_ctxt_switches:\t0\n");

@@ -209,7 +209,7 @@ static long name_unix(const struct shm_socket *socket, bool of_peer, struct sock
 
 static struct shm_identity own_identity(void)
 {
-    return (struct shm_identity){task_pid(process_self()), credentials_self()};
+    return (struct shm_identity){task_pid(process_self()), credentials_effective(process_self())};
 }
 
 static struct ucred ucred_of(struct shm_identity identity)

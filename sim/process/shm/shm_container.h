@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The settings with which processes start in a node's container image. squall writes them at boot
+ * (host/container.c), and each new process applies them (preload/core/enter.c). */
+#ifndef SQUALL_PROCESS_SHM_CONTAINER_H
+#define SQUALL_PROCESS_SHM_CONTAINER_H
+
+#define CONTAINER_PID       1
+#define CONTAINER_INIT      "/sbin/docker-init" /* argv[0] of process 1 with the option `init` */
+#define CONTAINER_SHELL     "/bin/sh"
+#define CONTAINER_NAME_SIZE 256
+
+/* Docker's default set: CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SETPCAP,
+ * NET_BIND_SERVICE, NET_RAW, SYS_CHROOT, MKNOD, AUDIT_WRITE and SETFCAP. */
+#define CONTAINER_CAPABILITIES 0xa80425fbU
+
+struct shm_container {
+    char user[CONTAINER_NAME_SIZE]; /* USER or USER:GROUP; "": root */
+    char groups[4096];              /* `extraGroups`, each with a NUL; "" ends the list */
+    char directory[4096];
+    char failure[384]; /* why a required process cannot start; "": none has failed */
+};
+
+#endif
