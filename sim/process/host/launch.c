@@ -199,6 +199,7 @@ static void add_handoff(struct process *process, struct start *start, const char
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
                               .program = PROGRAM_DESCRIPTOR,
+                              .linker = -1,
                               .tid = process->shm->thread[slot].tid,
                               .slot = slot,
                               .credentials = {own->user.users.real, own->user.groups.real}};

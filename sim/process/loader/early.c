@@ -17,12 +17,8 @@
 
 #define STACK_BYTES 65536
 
-/* Returns only if the program is hosted already. */
 static long restart_hosted(void)
 {
-    if (RESIDENT->handoff.is_hosted) {
-        return -ENOSYS;
-    }
     RESIDENT->handoff.is_hosted = true;
     handoff_write(&RESIDENT->handoff, initial.variable);
     REAL(SYS_execve, ARG(initial.loader), ARG(initial.words), ARG(initial.variables));
@@ -76,11 +72,10 @@ static long checked(long result)
     return result;
 }
 
-/* For a hosted program, this dynamic linker loads only the library and its libc. */
 static long map(const long *arg)
 {
     struct space *space = &RESIDENT->space;
-    const bool is_own = RESIDENT->handoff.is_hosted || space_is_linker_cache(arg);
+    const bool is_own = space_is_linker_cache(arg);
     const long place = arg[0] == LIBRARY_ADDRESS ? MAP_FIXED : 0;
     const long result =
         space_map(space, is_own ? SPACE_OWN : SPACE_PROGRAM,

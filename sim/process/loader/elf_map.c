@@ -18,7 +18,7 @@ static void read_at(long file, void *data, size_t size, uint64_t offset)
     }
 }
 
-static void map_segment(long file, const Elf64_Phdr *segment, uint64_t base)
+static void map_segment(long file, uint64_t start, const Elf64_Phdr *segment, uint64_t base)
 {
     const long protection = ((segment->p_flags & PF_R) != 0 ? PROT_READ : 0) |
                             ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
@@ -29,7 +29,7 @@ static void map_segment(long file, const Elf64_Phdr *segment, uint64_t base)
     if (segment->p_filesz > 0) {
         loader_map(SPACE_PROGRAM, (const long[]){(long)at, (long)(data_end - at), protection,
                                                  MAP_PRIVATE | MAP_FIXED, file,
-                                                 (long)page_start(segment->p_offset)});
+                                                 (long)page_start(start + segment->p_offset)});
         at = page_end(data_end);
         if (segment->p_memsz > segment->p_filesz && (protection & PROT_WRITE) != 0) {
             memset(POINTER(void, data_end), 0, at - data_end);
@@ -42,8 +42,7 @@ static void map_segment(long file, const Elf64_Phdr *segment, uint64_t base)
 }
 
 /* Reserves the addresses of all segments, and returns the base. */
-static uint64_t reserve(const Elf64_Ehdr *header, const Elf64_Phdr *segments, enum space_part part,
-                        uint64_t address)
+static uint64_t reserve(const Elf64_Ehdr *header, const Elf64_Phdr *segments, uint64_t address)
 {
     uint64_t low = UINT64_MAX;
     uint64_t high = 0;
@@ -57,34 +56,36 @@ static uint64_t reserve(const Elf64_Ehdr *header, const Elf64_Phdr *segments, en
     }
     const uint64_t wanted = header->e_type == ET_EXEC ? low : address != 0 ? address + low : 0;
     const long flags = MAP_PRIVATE | MAP_ANONYMOUS | (wanted != 0 ? MAP_FIXED_NOREPLACE : 0);
-    return loader_map(part,
+    return loader_map(SPACE_PROGRAM,
                       (const long[]){(long)wanted, (long)(high - low), PROT_NONE, flags, -1, 0}) -
            low;
 }
 
-struct image elf_map(long file, enum space_part part, uint64_t address)
+struct image elf_map(long file, uint64_t address)
 {
     static Elf64_Phdr segments[PROGRAM_SEGMENTS];
     static char interpreter[PROGRAM_PATH];
     static Elf64_Ehdr header;
-    read_at(file, &header, sizeof(header), 0);
+    const uint64_t start = (uint64_t)REAL(SYS_lseek, file, 0, SEEK_CUR);
+    SHM_ASSERT(start % PAGE_BYTES == 0);
+    read_at(file, &header, sizeof(header), start);
     if (header.e_phnum > PROGRAM_SEGMENTS) {
         loader_fail(START_BAD_FILE);
     }
-    read_at(file, segments, header.e_phnum * sizeof(*segments), header.e_phoff);
-    const uint64_t base = reserve(&header, segments, part, address);
+    read_at(file, segments, header.e_phnum * sizeof(*segments), start + header.e_phoff);
+    const uint64_t base = reserve(&header, segments, address);
     struct image image = {
         .base = base, .entry = base + header.e_entry, .segment_count = header.e_phnum};
     for (const Elf64_Phdr *segment = segments; segment < segments + header.e_phnum; segment++) {
         if (segment->p_type == PT_LOAD) {
-            map_segment(file, segment, base);
+            map_segment(file, start, segment, base);
             image.end =
                 base + segment->p_vaddr + segment->p_memsz; /* segments are in address order */
             if (header.e_phoff - segment->p_offset < segment->p_filesz) {
                 image.segments = base + segment->p_vaddr + header.e_phoff - segment->p_offset;
             }
         } else if (segment->p_type == PT_INTERP && segment->p_filesz < sizeof(interpreter)) {
-            read_at(file, interpreter, segment->p_filesz, segment->p_offset);
+            read_at(file, interpreter, segment->p_filesz, start + segment->p_offset);
             interpreter[segment->p_filesz] = '\0';
             image.interpreter = interpreter;
         } else if (segment->p_type == PT_GNU_STACK) {

@@ -19,13 +19,6 @@ void loader_fail(enum start_failure cause)
     }
 }
 
-void shm_assert_failed(const char *condition, const char *file, uint32_t line)
-{
-    (void)file, (void)line;
-    loader_explain(condition, text_length(condition));
-    loader_fail(START_BUG);
-}
-
 void loader_explain(const char *text, size_t size)
 {
     static size_t used;
@@ -110,50 +103,23 @@ static void begin_space(void)
     space_init(&RESIDENT->space);
 }
 
-static struct image map_linker(const char *path, enum space_part part)
+/* A program that squall starts from the host has no descriptor of its dynamic linker yet. */
+static struct image map_linker(const char *path)
 {
-    const long file = REAL(SYS_openat, AT_FDCWD, ARG(path), O_RDONLY | O_CLOEXEC);
-    if (file < 0) {
+    struct handoff *handoff = &RESIDENT->handoff;
+    if (handoff->linker < 0) {
+        handoff->linker = (int32_t)REAL(SYS_openat, AT_FDCWD, ARG(path), O_RDONLY);
+    }
+    if (handoff->linker < 0) {
         loader_explain(path, text_length(path));
         loader_fail(START_NO_LINKER);
     }
-    const struct image image = elf_map(file, part, 0);
-    REAL(SYS_close, file);
-    return image;
-}
-
-/* Runs "ld.so LIBRARY" with no environment, on the kernel's stack. The library then starts the
- * program, whose addresses do not depend on the host's libc. */
-_Noreturn static void start_hosted(const Elf64_auxv_t *vector)
-{
-    static char linker_path[] = "/lib64/" ARCH_LINKER;
-    static char library[2 * PROGRAM_PATH];
-    static uint64_t random[2];
-    const struct image linker = map_linker(linker_path, SPACE_OWN);
-    _Alignas(16) struct {
-        long count;
-        char *words[3];
-        char *variables[1];
-        Elf64_auxv_t vector[VECTOR_ENTRIES];
-    } stack = {.count = 2, .words = {linker_path, library}};
-    for (size_t i = 0; initial.preloads[i] != ':' && i + 1 < sizeof(library); i++) {
-        library[i] = initial.preloads[i];
-    }
-    for (size_t i = 0; i < VECTOR_ENTRIES; i++) {
-        const uint64_t type = vector[i].a_type;
-        stack.vector[i].a_type = type;
-        stack.vector[i].a_un.a_val = type == AT_PHDR     ? linker.segments
-                                     : type == AT_PHNUM  ? linker.segment_count
-                                     : type == AT_ENTRY  ? linker.entry
-                                     : type == AT_BASE   ? 0
-                                     : type == AT_RANDOM ? (uintptr_t)random
-                                                         : vector[i].a_un.a_val;
-    }
-    arch_enter_program(&stack, linker.entry);
+    return elf_map(handoff->linker, 0);
 }
 
 void loader_main(long *stack)
 {
+    arch_stub = (void (*)(void))STUB_ADDRESS;
     early_begin();
     begin_space();
     read_stack(stack);
@@ -168,20 +134,19 @@ void loader_main(long *stack)
     handoff->is_filtered = true;
     REAL(SYS_prctl, PR_SET_TSC, PR_TSC_ENABLE); /* the dynamic linker times itself */
     REAL(SYS_prctl, PR_SET_NAME, ARG(base_name(handoff_name(initial.variable))));
-    const struct image program = handoff->program >= 0
-                                     ? elf_map(handoff->program, SPACE_PROGRAM, PROGRAM_ADDRESS)
-                                     : (struct image){0};
+    const struct image program =
+        handoff->program >= 0 ? elf_map(handoff->program, PROGRAM_ADDRESS) : (struct image){0};
     const bool has_glibc =
         program.interpreter != NULL && text_begins(base_name(program.interpreter), ARCH_LINKER);
-    handoff->is_hosted = handoff->is_hosted || !has_glibc;
-    const struct image first = program.interpreter != NULL
-                                   ? map_linker(program.interpreter, SPACE_PROGRAM)
-                                   : (struct image){.entry = program.entry};
-    const Elf64_auxv_t *vector = stack_build(&program, first.base);
+    handoff->is_hosted =
+        handoff->is_hosted || !has_glibc || REAL(SYS_lseek, handoff->program, 0, SEEK_CUR) != 0;
+    const struct image first = program.interpreter != NULL ? map_linker(program.interpreter)
+                                                           : (struct image){.entry = program.entry};
+    stack_build(&program, first.base);
     RESIDENT->entry = first.entry;
     RESIDENT->linker = (struct space_range){first.base, has_glibc ? first.end : 0};
     if (handoff->is_hosted) {
-        start_hosted(vector);
+        loader_start_ops.enter();
     }
     arch_enter_program(RESIDENT->stack, first.entry);
 }

@@ -7,10 +7,11 @@
  *
  * A program starts in one of two ways:
  *   preloaded  glibc's dynamic linker loads the program together with the library.
- *   hosted     A dynamic linker loads only the library and its libc. The library then jumps to the
+ *   hosted     The loader contains the library's code too. It joins the node and jumps to the
  *              program, whose start is simulated like everything else. No libc function of the
- *              program is interposed. Static programs and those of other C libraries start this
- *              way, and any program whose dynamic linker needs more than early.c allows. */
+ *              program is interposed. Programs of images, static programs and those of other C
+ *              libraries start this way, and any program whose dynamic linker needs more than
+ *              early.c allows. */
 #ifndef SQUALL_LOADER_LOADER_H
 #define SQUALL_LOADER_LOADER_H
 
@@ -53,8 +54,9 @@ struct image {
     bool has_executable_stack;
 };
 
-/* A position-independent file goes to `address`, or with 0 to the highest free addresses. */
-struct image elf_map(long file, enum space_part part, uint64_t address);
+/* A position-independent file goes to `address`, or with 0 to the highest free addresses. The ELF
+ * file begins at the position of the descriptor. */
+struct image elf_map(long file, uint64_t address);
 
 /* ------------------------------------------------------------------------------------- stack.c */
 

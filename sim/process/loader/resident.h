@@ -43,6 +43,11 @@ struct resident {
 
 #define RESIDENT POINTER(struct resident, RESIDENT_ADDRESS)
 
+/* The kernel that is linked into the loader. */
+extern const struct loader_start_ops {
+    void (*enter)(void); /* joins the node and starts the mapped program; it does not return */
+} loader_start_ops;
+
 /* The dynamic linker recognizes a loaded library by its device and inode. This replaces them by
  * numbers that are the same before and after the library starts, and on every file system. */
 static inline void resident_number_file(struct stat *status)

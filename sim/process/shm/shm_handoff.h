@@ -38,11 +38,14 @@ enum start_failure {
 #define START_MESSAGE_SIZE 512
 
 struct handoff {
-    uint64_t random[2];             /* AT_RANDOM, from which libc takes the stack canary */
-    uint64_t stack_limit;           /* the soft RLIMIT_STACK that the program sees */
-    int32_t squall;                 /* its real pid */
-    int32_t memory;                 /* squall's descriptor of the shared memory */
-    int32_t program;                /* a descriptor of the ELF file, which the library closes */
+    uint64_t random[2];   /* AT_RANDOM, from which libc takes the stack canary */
+    uint64_t stack_limit; /* the soft RLIMIT_STACK that the program sees */
+    int32_t squall;       /* its real pid */
+    int32_t memory;       /* squall's descriptor of the shared memory */
+    /* Descriptors that are positioned at the start of an ELF file, or -1. */
+    int32_t program;
+    int32_t linker;
+    int32_t padding;
     int32_t tid;                    /* of the main thread, as the program sees it */
     uint32_t slot;                  /* of the main thread */
     struct credentials credentials; /* the real ids */

@@ -26,7 +26,7 @@
 /* squall's part. The program's addresses do not depend on the sizes of these mappings. */
 #define OWN_START          0x567000000000L
 #define LOADER_ADDRESS     OWN_START
-#define STUB_ADDRESS       0x567000100000L /* the `syscall` instruction that the filter allows */
+#define STUB_ADDRESS       0x567002000000L /* the `syscall` instruction that the filter allows */
 #define RESIDENT_ADDRESS   0x567100000000L /* loader/resident.h */
 #define LIBRARY_ADDRESS    0x567110000000L
 #define STACKS_ADDRESS     0x567120000000L /* on which the library runs */

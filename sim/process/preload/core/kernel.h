@@ -199,6 +199,8 @@ _Noreturn void container_enter(char **words, char **variables);
 int32_t task_parent_pid(const struct shm_process *process);
 /* True if the process is `ancestor` or one of its descendants. */
 bool task_descends_from(const struct shm_process *process, const struct shm_process *ancestor);
+/* Joins the node, and waits for the turn. False: squall did not start this program. */
+bool preload_join(char **variables, void (*add_libraries)(void));
 /* Prepares the main thread of a new program. */
 void task_begin(void);
 /* Gives the process the state that execve(2) leaves. The new program calls it first. */

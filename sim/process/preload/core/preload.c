@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The start of the library. Its constructor runs before all others (-z initfirst), so the
- * constructors of the program's libraries are simulated too. libc is relocated by then, but not
- * initialized. For a hosted program (loader/loader.h), the library has an entry point instead. */
+ * The start of the kernel in a new program (loader/loader.h). */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
-#include <link.h>
 #include <linux/futex.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
-#define SCRUB_BYTES  65536
 #define START_NS_MAX 100000
 
 const Elf64_auxv_t *auxv_vector;
@@ -41,19 +37,6 @@ void shm_assert_failed(const char *condition, const char *file, uint32_t line)
     }
 }
 
-/* The dynamic linker loaded these before the library had started. */
-static int report_library(struct dl_phdr_info *object, size_t size, void *context)
-{
-    (void)size, (void)context;
-    if (object->dlpi_name[0] == '/' && strstr(object->dlpi_name, "/squall-node.so") == NULL) {
-        outbox_input(object->dlpi_name, false);
-    }
-    if (strstr(object->dlpi_name, "/libc.so.6") != NULL) {
-        arch_patch_add_object(object->dlpi_addr, object->dlpi_phdr, object->dlpi_phnum);
-    }
-    return 0;
-}
-
 /* squall's two variables are the last ones. Their pointers become an AT_IGNORE entry, so that the
  * auxiliary vector still follows the environment directly. Returns the original vector, or NULL if
  * squall did not start this program. */
@@ -69,14 +52,6 @@ static Elf64_auxv_t *hide_variables(char **variables)
     variables[count - 2] = NULL;
     variables[count - 1] = POINTER(char, AT_IGNORE);
     return (Elf64_auxv_t *)&variables[count + 1];
-}
-
-/* The dynamic linker has left real times and addresses of squall on the stack. */
-__attribute__((noinline)) static void scrub_stack(void)
-{
-    char area[SCRUB_BYTES];
-    memset(area, 0, sizeof(area));
-    __asm__ volatile("" : : "r"(area) : "memory");
 }
 
 static void require(bool condition, enum start_failure cause)
@@ -99,8 +74,7 @@ static struct shm *map_shm(void)
     return POINTER(struct shm, address);
 }
 
-/* Joins the node, and waits for the turn. False: squall did not start this program. */
-__attribute__((noinline)) static bool join(char **variables)
+bool preload_join(char **variables, void (*add_libraries)(void))
 {
     siginfo_t info;
     Elf64_auxv_t *vector = hide_variables(variables);
@@ -110,7 +84,8 @@ __attribute__((noinline)) static bool join(char **variables)
     const struct handoff *handoff = &RESIDENT->handoff;
     require(trap_begin(handoff->slot), START_NO_MEMORY);
     require(REAL(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) == 0, START_NO_COUNTER);
-    require(handoff->program < 0 || REAL(SYS_close, handoff->program) == 0, START_BUG);
+    REAL(SYS_close, handoff->program);
+    REAL(SYS_close, handoff->linker);
     shm = map_shm();
     if (handoff->is_exec) {
         task_finish_exec();
@@ -126,7 +101,9 @@ __attribute__((noinline)) static bool join(char **variables)
     task_begin();
     memory_begin();
     arch_patch_add_program(vector);
-    dl_iterate_phdr(report_library, NULL);
+    if (add_libraries != NULL) {
+        add_libraries();
+    }
     for (size_t at = 0; at < RESIDENT->paths_size; at += strlen(RESIDENT->paths + at) + 1) {
         outbox_input(RESIDENT->paths + at, false);
     }
@@ -140,24 +117,15 @@ __attribute__((noinline)) static bool join(char **variables)
     return true;
 }
 
-__attribute__((constructor)) static void begin(int count, char **words, char **variables)
-{
-    (void)count, (void)words;
-    if (join(variables)) {
-        scrub_stack();
-        shm->running = (uint32_t)self + 1;
-    }
-}
-
-/* The Makefile makes this the entry point. */
-_Noreturn void begin_hosted(void);
-ARCH_ALIGNS_STACK void begin_hosted(void)
+static void preload_start(void)
 {
     long *stack = RESIDENT->stack;
-    require(join((char **)stack + stack[0] + 2), START_BUG);
+    require(preload_join((char **)stack + stack[0] + 2, NULL), START_BUG);
     shm->running = (uint32_t)self + 1;
     if (RESIDENT->handoff.program < 0) {
         container_enter((char **)stack + 1, (char **)stack + stack[0] + 2);
     }
     arch_enter_program(stack, RESIDENT->entry);
 }
+
+const struct loader_start_ops loader_start_ops = {preload_start};

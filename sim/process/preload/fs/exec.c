@@ -85,6 +85,7 @@ static const char *const *build_lists(const struct request *request,
                               .squall = (int32_t)REAL(SYS_getppid),
                               .memory = shm->memory,
                               .program = (int32_t)target->file,
+                              .linker = (int32_t)target->linker,
                               .tid = own_process()->pid,
                               .slot = (uint32_t)self,
                               .is_exec = true,
@@ -143,6 +144,7 @@ static long execute(struct request request)
     }
     if (!fits(&request)) { /* another thread has changed the strings in the meantime */
         REAL(SYS_close, target.file);
+        REAL(SYS_close, target.linker);
         return -E2BIG;
     }
     const char *const *variables = build_lists(&request, &target);
@@ -158,6 +160,7 @@ static long execute(struct request request)
     REAL(SYS_rt_sigaction, SHM_SAMPLE_SIGNAL, ARG(&(struct shm_action){.handler = 1}), 0,
          sizeof(uint64_t));
     REAL(SYS_fcntl, target.file, F_SETFD, 0);
+    REAL(SYS_fcntl, target.linker, F_SETFD, 0);
     shm->host_errno =
         (int32_t)-REAL(SYS_execve, ARG(shm->loader), ARG(lists.pointers), ARG(variables));
     for (;;) { /* squall ends the run, and never returns the turn */

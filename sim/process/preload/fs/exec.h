@@ -12,7 +12,8 @@
 
 /* The ELF file that a name leads to. */
 struct exec_target {
-    long file; /* a real descriptor with FD_CLOEXEC */
+    long file;   /* a real descriptor with FD_CLOEXEC */
+    long linker; /* the same for its dynamic linker; -1: it is static */
     struct stat status;
     char path[FS_PATH_SIZE]; /* absolute, without symbolic links */
     /* For a script, these words replace argv[0]. They are in reverse order. */

@@ -50,18 +50,18 @@ static const char *read_script_line(char line[EXEC_LINE], struct exec_target *ta
     return interpreter;
 }
 
-static long check_linker(long file, const Elf64_Phdr *segment)
+static long read_linker(long file, const Elf64_Phdr *segment, char path[PROGRAM_PATH])
 {
-    char path[PROGRAM_PATH];
-    if (segment->p_filesz < 2 || segment->p_filesz >= sizeof(path) ||
-        read_at(file, path, segment->p_filesz, segment->p_offset) != (long)segment->p_filesz ||
-        path[segment->p_filesz - 1] != '\0') {
-        return -ENOEXEC;
-    }
-    return path[0] == '/' ? path_check_linker(path) : -ENOENT;
+    const bool is_valid =
+        segment->p_filesz >= 2 && segment->p_filesz < PROGRAM_PATH &&
+        read_at(file, path, segment->p_filesz, segment->p_offset) == (long)segment->p_filesz &&
+        path[segment->p_filesz - 1] == '\0';
+    return is_valid ? 0 : -ENOEXEC;
 }
 
-static long check_elf(long file, const char *name, const struct stat *status)
+/* `linker` stays unchanged if the file is static. */
+static long check_elf(long file, const char *name, const struct stat *status,
+                      char linker[PROGRAM_PATH])
 {
     SHM_ASSERT(S_ISREG(status->st_mode));
     Elf64_Ehdr header;
@@ -87,7 +87,7 @@ static long check_elf(long file, const char *name, const struct stat *status)
         const Elf64_Phdr *segment = &segments[i];
         const uint64_t file_size = (uint64_t)status->st_size;
         if (segment->p_type == PT_INTERP) {
-            error = check_linker(file, segment);
+            error = read_linker(file, segment, linker);
         } else if (segment->p_type == PT_LOAD && segment->p_filesz > 0) {
             has_contents = true;
             error =
@@ -100,12 +100,43 @@ static long check_elf(long file, const char *name, const struct stat *status)
 }
 
 /* Returns a real descriptor with the contents of the file, or -errno. */
-static long hand_over(long file, struct exec_target *target)
+static long hand_over(long file, char name[FS_PATH_SIZE])
 {
     struct path path;
     const long error = path_of_descriptor(&path, file);
-    const struct fs_call call = {.op = FS_PATH, .data = target->path};
+    const struct fs_call call = {.op = FS_PATH, .data = name};
     return error != 0 ? error : path_call(&path, MOUNT_LOAD, &call);
+}
+
+/* Returns a real descriptor or -errno. `name` is overwritten. */
+static long open_linker(char name[PROGRAM_PATH])
+{
+    _Static_assert(PROGRAM_PATH >= FS_PATH_SIZE, "hand_over writes a path");
+    struct stat status;
+    const long file = open_program(name, 0, &status);
+    if (file < 0) {
+        return file;
+    }
+    const long result =
+        check_elf(file, name, &status, name) == 0 ? hand_over(file, name) : -ELIBBAD;
+    fd_close(file);
+    return result;
+}
+
+static long load(long file, const char *name, const struct stat *status, struct exec_target *target)
+{
+    char linker[PROGRAM_PATH] = "";
+    const long error = check_elf(file, name, status, linker);
+    const bool is_dynamic = error == 0 && linker[0] != '\0';
+    target->linker = is_dynamic ? open_linker(linker) : -1;
+    if (error != 0 || (is_dynamic && target->linker < 0)) {
+        return error != 0 ? error : target->linker;
+    }
+    target->file = hand_over(file, target->path);
+    if (target->file < 0) {
+        REAL(SYS_close, target->linker);
+    }
+    return target->file < 0 ? target->file : 0;
 }
 
 long exec_find(const char *name, long flags, struct exec_target *target)
@@ -120,11 +151,10 @@ long exec_find(const char *name, long flags, struct exec_target *target)
         }
         long result = read_at(file, line, EXEC_LINE - 1, 0);
         if (result < 0 || !path_begins(line, "#!")) {
-            result = result < 0 ? result : check_elf(file, name, &status);
-            target->file = result < 0 ? result : hand_over(file, target);
+            result = result < 0 ? result : load(file, name, &status, target);
             target->status = status;
             fd_close(file);
-            return target->file < 0 ? target->file : 0;
+            return result;
         }
         fd_close(file);
         if (depth == EXEC_SCRIPTS) {

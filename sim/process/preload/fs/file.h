@@ -83,8 +83,6 @@ long path_call(struct path *path, enum mount_op op, const struct fs_call *call);
 long path_call_pair(struct path *path, struct path *other, const struct fs_call *call);
 /* A handler calls this to let the mount below its own serve the call. */
 long path_call_below(struct path *path, enum mount_op op, const struct fs_call *call);
-/* MOUNT_LINKER for an absolute path. */
-long path_check_linker(const char *text);
 
 /* Points a path at the working directory of a process. */
 void path_of_directory(struct path *path, uint32_t process);

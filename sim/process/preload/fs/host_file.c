@@ -226,14 +226,6 @@ static long load_host(struct path *path, const struct fs_call *call)
     return REAL(SYS_fcntl, path->descriptor, F_DUPFD_CLOEXEC, 0);
 }
 
-static long check_linker(struct path *path, const struct fs_call *call)
-{
-    SHM_ASSERT(path->text[0] == '/');
-    (void)call;
-    outbox_input(path->text, false);
-    return REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), X_OK);
-}
-
 static long descend_host(struct path *path, const char *text)
 {
     SHM_ASSERT(path->text == NULL);
@@ -248,8 +240,7 @@ const struct mount_ops host_mount_ops = {.handler = {[MOUNT_OPEN] = open_host,
                                                      [MOUNT_ENTER] = enter_host,
                                                      [MOUNT_CHANGE] = host_refuse_change,
                                                      [MOUNT_SOCKET] = file_refuse_socket,
-                                                     [MOUNT_LOAD] = load_host,
-                                                     [MOUNT_LINKER] = check_linker},
+                                                     [MOUNT_LOAD] = load_host},
                                          .descend = descend_host};
 
 /* ------------------------------------------------------------------------------------- listing */

@@ -23,10 +23,9 @@ enum mount_op {
     MOUNT_ENTER,    /* makes it the working directory */
     MOUNT_CHANGE,   /* any call of fs_call.h that changes one path */
     MOUNT_SOCKET,   /* FS_MAKE or FS_STAT for a Unix socket. -EXDEV: the mount holds no sockets. */
-    /* Returns a real descriptor from which the loader maps an open executable. data: FS_PATH_SIZE
-     * bytes for its absolute path. */
+    /* Returns a real descriptor from which the loader maps an open executable. Its position is
+     * the page-aligned start of the contents. data: FS_PATH_SIZE bytes for its absolute path. */
     MOUNT_LOAD,
-    MOUNT_LINKER, /* returns 0 if the loader can open this dynamic linker */
     MOUNT_OPS,
 };
 

@@ -105,6 +105,7 @@ static long copy_to_host(long file)
          at += (uint64_t)size) {
         size = host_checked(REAL(SYS_write, copy, ARG(data), size));
     }
+    REAL(SYS_lseek, copy, 0, SEEK_SET);
     if (size < 0) {
         REAL(SYS_close, copy);
     }

@@ -313,12 +313,6 @@ long path_call_pair(struct path *path, struct path *other, const struct fs_call 
 }
 
 /* The loader opens the linker before the library runs, so links and look_up do not apply. */
-long path_check_linker(const char *text)
-{
-    struct path path = {.mount = mount_find(text, NULL), .text = text, .given = text};
-    return call_mount(&path, MOUNT_LINKER, &(struct fs_call){.op = FS_ACCESS});
-}
-
 /* ------------------------------------------------------------------------ the working directory */
 
 long sys_chdir(const long *arg)
