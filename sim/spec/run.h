@@ -310,6 +310,7 @@ struct run_spec {
     struct spec_link_rule *link_rules; /* the last one that matches wins */
     uint32_t link_rule_count;
     const struct spec_dns *dns; /* NULL: the scenario lacks the key */
+    const struct spec_templates *templates; /* NULL: no image is searched for test templates */
     struct spec_disk disk;
     struct spec_disk_rule *disk_rules; /* the last one that has the node wins */
     uint32_t disk_rule_count;
