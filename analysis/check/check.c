@@ -17,6 +17,7 @@ const struct check_row check_table[CHECK_COUNT] = {
 #define CHECK(symbol, name, evidence, description)                                                 \
     _Static_assert(((evidence)&EVIDENCE_COMPARISON) != 0, name " must declare its evidence");
 #include "analysis/check/check.def"
+#include "sim/spec/node_names.h"
 #undef CHECK
 
 void check_violate(struct check *check, const struct check_place *place, const char *format, ...)
@@ -140,11 +141,9 @@ void check_describe_nodes(const struct run_spec *spec, struct sq_node_info *node
         ASSERT(from->first + from->count <= spec->node_count);
         for (uint32_t i = 0; i < from->count; i++) {
             char *name = names[from->first + i];
-            if (spec->group_count == 1) {
-                snprintf(name, RESULT_NAME_SIZE, "n%u", i + 1);
-            } else {
-                snprintf(name, RESULT_NAME_SIZE, "%s-%u", from->name, i + 1);
-            }
+            char whole[SPEC_NODE_NAME_SIZE];
+            snprintf(name, RESULT_NAME_SIZE, "%.*s", RESULT_NAME_SIZE - 1,
+                     spec_node_name(spec, from, from->first + i, whole));
             nodes[from->first + i] = (struct sq_node_info){.name = name,
                                                            .group = group,
                                                            .group_first = from->first,

@@ -10,14 +10,15 @@
 
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
 
 bool interference_has_cpu_costs(const struct run_spec *spec)
 {
-    for (uint32_t i = 0; i < spec->group_count; i++) {
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         for (int cost = 0; cost < COST_COUNT; cost++) {
-            if (spec_program_option(&spec->groups[i], program_cost_name(cost)).number > 0) {
+            if (spec_program_option(at.part, program_cost_name(cost)).number > 0) {
                 return true;
             }
         }

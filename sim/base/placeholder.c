@@ -28,7 +28,7 @@ struct span {
 
 struct placeholder {
     enum kind kind;
-    uint32_t group;
+    const struct placeholder_group *group;
     struct span pattern;
     struct span separator;
 };
@@ -98,10 +98,15 @@ static void add_property(const struct expansion *expansion, enum kind kind,
                     address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff);
     } else if (kind == KIND_INDEX) {
         text_printf(expansion->out, "%" PRIu32, member + 1);
-    } else if (expansion->scope->group_count == 1) {
+    } else if (expansion->scope->group_count == 1 && expansion->scope->groups->part_count == 0) {
         text_printf(expansion->out, "n%" PRIu32, member + 1);
     } else {
-        text_printf(expansion->out, "%s-%" PRIu32, group->name, member + 1);
+        const uint32_t node = group->first + member;
+        const struct placeholder_group *part = group;
+        for (uint32_t i = 0; i < group->part_count && group->parts[i].first <= node; i++) {
+            part = &group->parts[i];
+        }
+        text_printf(expansion->out, "%s-%" PRIu32, part->name, node - part->first + 1);
     }
 }
 
@@ -134,8 +139,9 @@ static void add_pattern(const struct expansion *expansion, struct span pattern,
 static void add_placeholder(const struct expansion *expansion, const struct placeholder *parsed)
 {
     const struct placeholder_scope *scope = expansion->scope;
-    const struct placeholder_group *group = &scope->groups[parsed->group];
-    const bool skips_self = parsed->kind == KIND_OTHERS && parsed->group == scope->group;
+    const struct placeholder_group *group = parsed->group;
+    const struct placeholder_group *own = &scope->groups[scope->group];
+    const bool skips_self = parsed->kind == KIND_OTHERS && group->first - own->first < own->count;
     bool is_first = true;
     expansion->report->depends_on_node |= parsed->kind < KIND_SIZE || skips_self;
     if (parsed->kind < KIND_SIZE) {
@@ -147,7 +153,8 @@ static void add_placeholder(const struct expansion *expansion, const struct plac
         return;
     }
     for (uint32_t member = 0; member < group->count; member++) {
-        if ((skips_self && member == scope->member) || !state_of(scope, group, member).is_member) {
+        if ((skips_self && group->first + member == own->first + scope->member) ||
+            !state_of(scope, group, member).is_member) {
             continue;
         }
         if (!is_first) {
@@ -181,13 +188,16 @@ static const char *read_group(const struct expansion *expansion, const char *at,
     }
     struct text names;
     text_init(&names);
-    for (parsed->group = 0; parsed->group < scope->group_count; parsed->group++) {
-        if (strcmp(scope->groups[parsed->group].name, word) == 0) {
-            text_release(&names);
-            return rest;
+    for (uint32_t i = 0; i < scope->group_count; i++) {
+        const struct placeholder_group *group = &scope->groups[i];
+        for (uint32_t part = 0; part <= group->part_count; part++) {
+            parsed->group = part == 0 ? group : &group->parts[part - 1];
+            if (strcmp(parsed->group->name, word) == 0) {
+                text_release(&names);
+                return rest;
+            }
+            text_printf(&names, "%s%s", names.length > 0 ? ", " : "", parsed->group->name);
         }
-        text_printf(&names, "%s%s", parsed->group > 0 ? ", " : "",
-                    scope->groups[parsed->group].name);
     }
     describe(expansion->report->error, "${{%s}} names the unknown group '%s'; the groups are %s",
              kind_names[parsed->kind], word, text_of(&names));
@@ -201,7 +211,8 @@ static const char *expand_one(const struct expansion *expansion, const char *at)
 {
     char word[WORD_SIZE];
     at = read_word(at + strspn(at, SPACES), word);
-    struct placeholder parsed = {kind_of(word), expansion->scope->group, {"{name}", 6}, {",", 1}};
+    struct placeholder parsed = {
+        kind_of(word), &expansion->scope->groups[expansion->scope->group], {"{name}", 6}, {",", 1}};
     if (parsed.kind == KIND_COUNT) {
         const char *nearest = text_nearest(word, kind_names, KIND_COUNT);
         describe(expansion->report->warning,

@@ -12,7 +12,9 @@ struct placeholder_group {
     const char *name;
     uint32_t first; /* the index of its first node in the system */
     uint32_t count;
-    uint32_t spare_count; /* its last nodes, which are not members at first */
+    uint32_t spare_count;                  /* its last nodes, which are not members at first */
+    uint32_t part_count;                   /* 0: it is no cluster */
+    const struct placeholder_group *parts; /* the groups that form it and name its nodes */
 };
 
 /* The state of a node that can change during a run. */

@@ -7,6 +7,7 @@
 #include "analysis/results/input_rows.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/software.h"
+#include "sim/spec/cluster.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/cpu_features.h"
 #include "sim/worker/inputs.h"
@@ -149,8 +150,8 @@ static const char *find_directory(struct search *search, const struct spec_group
 static bool locate_scenario(void *context, const struct results_row *row)
 {
     struct search *search = context;
-    for (uint32_t i = 0; i < search->spec->group_count; i++) {
-        const char *found = find_directory(search, &search->spec->groups[i], row->values[0].text);
+    for (struct spec_parts at = {.spec = search->spec}; spec_next_part(&at);) {
+        const char *found = find_directory(search, at.part, row->values[0].text);
         if (found != NULL &&
             (search->stored_directory == NULL || strcmp(found, search->directory) == 0)) {
             search->stored_directory = found;

@@ -35,6 +35,7 @@
 #include "sim/base/text.h"
 #include "sim/core/engine.h"
 #include "sim/input/shell_scripts.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/catalog.h"
@@ -229,8 +230,8 @@ static uint64_t code_of(struct codes *codes, const struct sq_model *model)
 static uint64_t code_of_groups(const struct run_spec *spec, struct codes *codes)
 {
     uint64_t code = 0;
-    for (uint32_t i = 0; i < spec->group_count && !asked_is_estimate(spec); i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at) && !asked_is_estimate(spec);) {
+        const struct spec_group *group = at.part;
         const uint64_t more = spec_code(group->model, group->options);
         code = hash_mix(code, code_of(codes, group->model));
         code = more == 0 ? code : hash_mix(code, more);

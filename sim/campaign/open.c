@@ -14,6 +14,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
@@ -184,9 +185,9 @@ static void prepare_models(const struct plan *plan)
 {
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         const struct run_spec *spec = &plan->cells[i].spec;
-        for (uint32_t j = 0; j < spec->group_count; j++) {
-            prepare(spec->groups[j].model);
-            protect_named_files(&spec->groups[j]);
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+            prepare(at.part->model);
+            protect_named_files(at.part);
         }
     }
 }

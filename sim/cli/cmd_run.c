@@ -16,6 +16,7 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/search/corpus.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/programs.h"
 #include "sim/worker/failure_trace.h"
@@ -505,10 +506,10 @@ static const char *tested_versions(struct plan *plan)
     const char *all = "";
     for (uint32_t cell = 0; cell < plan->cell_count; cell++) {
         const struct run_spec *spec = &plan->cells[cell].spec;
-        for (uint32_t i = 0; i < spec->group_count; i++) {
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
             struct text versions;
             text_init(&versions);
-            versions_of(&spec->groups[i], &versions);
+            versions_of(at.part, &versions);
             if (strstr(all, text_of(&versions)) == NULL) {
                 all = arena_printf(&plan->arena, "%s%s%s", all, all[0] != '\0' ? ", " : "",
                                    text_of(&versions));

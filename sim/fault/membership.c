@@ -183,7 +183,7 @@ static bool has_earlier_change(const struct member_change *change)
 {
     const struct member_change *other = change->process->set->changes;
     while (other != change &&
-           !(other->node->group == change->node->group && blocks_others(other))) {
+           !(other->node->group_index == change->node->group_index && blocks_others(other))) {
         other = other->next;
     }
     return other != change;

@@ -12,6 +12,7 @@
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 #include "sim/host/usage.h"
+#include "sim/spec/node_names.h"
 
 #define TASKS_MAX 65536
 
@@ -74,9 +75,9 @@ void node_reset(struct node *node, const struct spec_group *group, uint32_t grou
     *node = fresh;
     statics_set_use(&node->statics, plugin_statics(group->model));
     node->acceptor.limit = acceptor_limit(node);
-    const char *prefix =
-        world->spec->group_count == 1 ? "n" : arena_printf(&world->arena, "%s-", group->name);
-    node->env.name = arena_printf(&world->arena, "%s%u", prefix, node->index - group->first + 1);
+    char name[SPEC_NODE_NAME_SIZE];
+    node->env.name =
+        arena_strdup(&world->arena, spec_node_name(world->spec, group, node->index, name));
     uint64_t entity = hash_text(node->env.name);
     struct rng chance = rng_keyed(world->seed, entity, 0, hash_text("clock"));
     int64_t offset = 0;

@@ -12,6 +12,7 @@
 #include "sim/host/operator_compare.h"
 #include "sim/host/operator_ready.h"
 #include "sim/host/program_options.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
 struct operator_node {
@@ -383,8 +384,10 @@ bool operator_begin_closing(struct world *world)
     int64_t longest_ns = 0;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        const int64_t timeout_ns = spec_program_option(group, "commandTimeout").number;
-        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
+        for (uint32_t part = 0; part < spec_part_count(group); part++) {
+            longest_ns = max_i64(
+                longest_ns, spec_program_option(spec_part(group, part), "commandTimeout").number);
+        }
         if (spec_program_option(group, "compare").text[0] != '\0') {
             state->comparisons[i] = comparison_new(world, group, start_ns);
         }

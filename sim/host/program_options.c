@@ -6,18 +6,13 @@
 #include "sim/base/placeholder.h"
 #include "sim/host/node.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/node_names.h"
 
 /* The system as it is at the start of the run. */
 static struct placeholder_scope initial_scope(const struct node *node)
 {
     const struct run_spec *spec = node->world->spec;
-    struct placeholder_group *groups =
-        arena_alloc_array(&node->world->arena, spec->group_count, sizeof(*groups));
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
-        groups[i] =
-            (struct placeholder_group){group->name, group->first, group->count, group->spare_count};
-    }
+    const struct placeholder_group *groups = spec_placeholder_groups(spec, &node->world->arena);
     return (struct placeholder_scope){groups, spec->group_count, node->group_index,
                                       node->index - node->group->first, NULL};
 }

@@ -11,6 +11,7 @@
 #include "sim/base/placeholder.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/spec/node_names.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -451,15 +452,12 @@ void option_check_placeholders(struct build *build, const struct spec_group *gro
         !build->catalog->is_program(group->model)) {
         return;
     }
-    struct placeholder_group *groups =
-        arena_alloc_array(build->arena, spec->group_count, sizeof(*groups));
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *other = &spec->groups[i];
-        groups[i] = (struct placeholder_group){other->name != NULL ? other->name : "", other->first,
-                                               other->count, other->spare_count};
+    struct placeholder_scope scope = {.groups = spec_placeholder_groups(spec, build->arena),
+                                      .group_count = spec->group_count};
+    while (scope.group + 1 < spec->group_count &&
+           spec->groups[scope.group + 1].first <= group->first) {
+        scope.group++;
     }
-    const struct placeholder_scope scope = {groups, spec->group_count,
-                                            (uint32_t)(group - spec->groups), 0, NULL};
     check_placeholders_in(build->diag, key, &scope, node);
 }
 

@@ -5,6 +5,7 @@
 #include "sim/input/shell_scripts.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 
@@ -270,8 +271,8 @@ uint32_t shell_scripts_count(const struct run_spec *spec)
     for (uint32_t i = 0; i < spec->check_count; i++) {
         count += spec->checks[i].command != NULL ? count_in(spec->checks[i].command->text) : 0;
     }
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         for (uint32_t k = 0; spec_runs_programs(group) && k < group->model->option_count; k++) {
             const enum sq_option_type type = group->model->options[k].type;
             const bool is_joined = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;

@@ -7,6 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
+#include "sim/spec/cluster.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/setup.h"
@@ -221,6 +222,18 @@ static bool measure(struct trial *trial, struct err *err)
            check_results(trial, trial->now_ns - start_ns, err);
 }
 
+static void remove_host_costs(struct spec_group *group, struct arena *arena)
+{
+    struct spec_group *parts = group;
+    if (group->part_count > 0) {
+        parts = arena_memdup(arena, group->parts, group->part_count * sizeof(*parts));
+        group->parts = parts;
+    }
+    for (uint32_t i = 0; i < spec_part_count(group); i++) {
+        parts[i].host.per_message_ns = parts[i].host.per_byte_ps = parts[i].host.per_timer_ns = 0;
+    }
+}
+
 bool calibration_run(struct calibration *calibration, const struct run_spec *spec,
                      struct arena *arena, struct err *err)
 {
@@ -240,8 +253,7 @@ bool calibration_run(struct calibration *calibration, const struct run_spec *spe
             arena, (size_t)calibration->rounds * CALIBRATION_SIZES, sizeof(struct meter_totals));
     }
     for (uint32_t i = 0; i < derived.group_count; i++) {
-        struct spec_host *host = &derived.groups[i].host;
-        host->per_message_ns = host->per_byte_ps = host->per_timer_ns = 0;
+        remove_host_costs(&derived.groups[i], arena);
     }
     trial.world->cpu_clock_ns = real_cpu_ns;
     trial.world->find_image = setup_find_image;

@@ -11,6 +11,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/program_cost.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_run.h"
@@ -174,8 +175,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
 
 static bool has_program_costs(const struct run_spec *spec)
 {
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         for (uint32_t k = 0; k < group->model->option_count; k++) {
             if (program_is_cost(group->model->options[k].name) && group->options[k].number > 0) {
                 return true;

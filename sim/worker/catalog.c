@@ -10,6 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/host/plugin/checker.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/checker_guard.h"
@@ -173,8 +174,8 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
     if (!runs_nothing) {
         programs_match_known(spec, diag);
     }
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         const char *refusal = !runs_nothing ? spec_refusal(group->model, group->options)
                               : is_program(group->model)
                                   ? models_check_program_options(group->options)

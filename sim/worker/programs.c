@@ -5,6 +5,7 @@
 
 #include "models/models.h"
 #include "sim/base/hash.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/catalog.h"
@@ -49,9 +50,9 @@ void programs_list(const struct run_spec *spec, struct vec *programs, struct are
 {
     for (uint32_t pass = 0; pass < 2; pass++) {
         struct listing listing = {programs, arena, pass == 0};
-        for (uint32_t i = 0; i < spec->group_count; i++) {
-            if (runs_programs(&spec->groups[i])) {
-                models_list_programs(spec->groups[i].options, add_program, &listing);
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+            if (runs_programs(at.part)) {
+                models_list_programs(at.part->options, add_program, &listing);
             }
         }
     }
@@ -143,10 +144,10 @@ bool programs_check(const struct run_spec *spec, struct diag *diag)
     arena_init(&arena);
     vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
     programs_list(spec, &programs, &arena);
-    for (uint32_t i = 0; i < spec->group_count && is_fine; i++) {
-        is_fine = !runs_programs(&spec->groups[i]) ||
-                  check_program_path(spec, &spec->groups[i],
-                                     &(struct listing){&programs, &arena, false}, diag);
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at) && is_fine;) {
+        is_fine =
+            !runs_programs(at.part) ||
+            check_program_path(spec, at.part, &(struct listing){&programs, &arena, false}, diag);
     }
     for (uint32_t i = 0; i < programs.count; i++) {
         const struct named_program *program = vec_at(&programs, i);
@@ -220,8 +221,8 @@ static const char *versions_of_all(const struct run_spec *spec)
     if (hash != kept_hash) {
         (kept_hash == 0 ? text_init : text_clear)(&versions);
         kept_hash = hash;
-        for (uint32_t i = 0; i < spec->group_count; i++) {
-            programs_add_versions(&spec->groups[i], &versions);
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+            programs_add_versions(at.part, &versions);
         }
     }
     return text_of(&versions);

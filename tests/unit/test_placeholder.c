@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-static const struct placeholder_group groups[] = {{"db", 0, 3, 0}, {"app", 3, 1, 0}};
+static const struct placeholder_group groups[] = {{.name = "db", .count = 3},
+                                                  {.name = "app", .first = 3, .count = 1}};
 static const struct placeholder_scope second_db = {groups, 2, 0, 1, NULL};
 static struct placeholder_report report;
 

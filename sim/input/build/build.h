@@ -12,13 +12,16 @@
 #include "sim/base/globe.h"
 #include "sim/input/view.h"
 
-/* What an entry of system.groups stands for, or the system where it has none: groups of the spec.
- */
+/* The groups of the spec that an item of system.groups, a cluster of several items, or a system
+ * without groups stands for. */
 struct build_entry {
     const char *name;
     uint32_t first;
     uint32_t count;
     bool has_copies; /* they are called name-1, name-2, ... */
+    bool is_cluster;
+    const uint32_t *items; /* indices in system.groups; NULL: the system has no groups */
+    uint32_t item_count;   /* one for each part of the group (sim/spec/cluster.h) */
 };
 
 struct build {
@@ -109,8 +112,9 @@ bool build_memory_is_used(const struct run_spec *spec, const struct spec_group *
 void build_restart(struct build *build, struct view view, struct spec_restart *restart);
 /* Groups, their nodes' names and the policies of their calls. */
 void build_groups(struct build *build, struct view system);
-/* Where the index-th of build->entries is written. */
+/* Where the index-th of build->entries is written: its first part, or any part. */
 struct view build_entry_view(const struct build *build, uint32_t index);
+struct view build_part_view(const struct build *build, uint32_t index, uint32_t part);
 /* The groups of that name: all copies or one of them, "store-7". None: count is 0, ... */
 struct build_entry build_named_groups(const struct build *build, const char *name);
 /* ... and this is what to say then. */

@@ -11,6 +11,7 @@
 #include "sim/input/build/build_dns.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 
@@ -551,8 +552,8 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
         build_complain(build, view, "endValue", MISTAKE_MISSING_PREREQUISITE,
                        "'endValue' needs a 'duration': it is sent when the fault ends");
     }
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         if (build_is_selected(&fault->selector, group) && group->model != NULL) {
             check_listener(build, view, group, fault->signal);
         }
@@ -570,8 +571,9 @@ static void read_program_fault(struct build *build, struct view view, struct spe
     if (is_upgrade && !view_has(view, "gracePeriod")) {
         fault->grace_ns = UPGRADE_GRACE_NS;
     }
-    for (uint32_t i = 0; i < build->spec->group_count && view_has(view, key); i++) {
-        const struct spec_group *group = &build->spec->groups[i];
+    for (struct spec_parts at = {.spec = build->spec};
+         spec_next_part(&at) && view_has(view, key);) {
+        const struct spec_group *group = at.part;
         if (!build_is_selected(&fault->selector, group) || group->model == NULL) {
             continue;
         }

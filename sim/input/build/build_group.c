@@ -6,16 +6,18 @@
  * with several, store-1, store-2, ...
  *
  * An entry with 'copies' is built once and copied. The engine and the reports see the copies as
- * ordinary groups. */
+ * ordinary groups. The groups of a cluster are numbered together, where its first group stands. */
 #include "sim/input/build/build.h"
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/input/build/cluster.h"
 #include "sim/input/mix.h"
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 #include "sim/spec/model.h"
+#include "sim/spec/node_names.h"
 #include "sim/spec/program_cost.h"
 
 #include <inttypes.h>
@@ -318,6 +320,12 @@ static void build_group(struct build *build, struct view view, const char *name,
 
 /* ------------------------------------------------------------------------------- copies */
 
+static const char *item_name(struct build *build, struct view system, uint32_t item)
+{
+    const char *name = view_text(view_item(system, "groups", item), "name");
+    return name != NULL ? name : arena_printf(build->arena, "#%" PRIu32, item);
+}
+
 /* Returns the copy number in a name such as "store-7", or 0 if there is none. */
 static uint32_t copy_number(const struct build_entry *entry, const char *name)
 {
@@ -329,12 +337,13 @@ static uint32_t copy_number(const struct build_entry *entry, const char *name)
     return is_one && number <= UINT32_MAX ? (uint32_t)number : 0;
 }
 
-/* Rejects an entry that has the name of another entry or of one of its copies. */
+/* Rejects a group that has the name of another group or of one of its copies. */
 static void check_names(struct build *build, struct view system)
 {
-    const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
-    for (uint32_t i = 0; i < build->entry_count; i++) {
-        names[i] = build->entries[i].name;
+    const uint32_t count = view_count(system, "groups");
+    const char **names = arena_alloc_array(build->arena, count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < count; i++) {
+        names[i] = item_name(build, system, i);
         for (uint32_t other = 0; other < build->entry_count; other++) {
             const struct build_entry *entry = &build->entries[other];
             const uint32_t number = copy_number(entry, names[i]);
@@ -346,25 +355,25 @@ static void check_names(struct build *build, struct view system)
             }
         }
     }
-    build_check_unique(build, system, "groups", names, build->entry_count);
+    build_check_unique(build, system, "groups", names, count);
 }
 
-/* Reads each entry's number of groups, and returns the total. */
+/* Reads the entries and each one's number of groups, and returns the total. */
 static uint32_t read_entries(struct build *build, struct view system)
 {
     uint32_t group_count = 0;
     uint64_t node_count = 0;
-    for (uint32_t i = 0; i < build->entry_count; i++) {
+    for (uint32_t i = 0; i < view_count(system, "groups"); i++) {
         struct view view = view_item(system, "groups", i);
-        struct build_entry *entry = &build->entries[i];
+        struct build_entry *entry = &build->entries[build->entry_count];
         const uint32_t nodes =
             (uint32_t)(view_number(view, "nodes", 1) + view_number(view, "spares", 0));
+        const bool has_copies = view_has(view, "copies") && !view_has(view, "cluster");
         *entry = (struct build_entry){
-            .name = view_has(view, "name") ? view_text(view, "name")
-                                           : arena_printf(build->arena, "#%" PRIu32, i),
+            .name = item_name(build, system, i),
             .first = group_count,
-            .count = (uint32_t)view_number(view, "copies", 1),
-            .has_copies = view_has(view, "copies"),
+            .count = has_copies ? (uint32_t)view_number(view, "copies", 1) : 1,
+            .has_copies = has_copies,
         };
         if (node_count + (uint64_t)entry->count * nodes > NODE_SET_MAX && entry->count > 1) {
             build_complain(build, view, "copies", MISTAKE_TOO_MANY,
@@ -374,10 +383,24 @@ static uint32_t read_entries(struct build *build, struct view system)
                                ? (uint32_t)(NODE_SET_MAX - node_count) / nodes
                                : 1;
         }
-        group_count += entry->count;
         node_count += (uint64_t)entry->count * nodes;
+        if (cluster_find_items(build, i, entry)) {
+            group_count += entry->count;
+            build->entry_count++;
+        }
     }
     return group_count;
+}
+
+static void build_cluster(struct build *build, struct view system, uint32_t index)
+{
+    const struct build_entry *entry = &build->entries[index];
+    struct spec_group *parts = arena_alloc_array(build->arena, entry->item_count, sizeof(*parts));
+    for (uint32_t i = 0; i < entry->item_count; i++) {
+        build_group(build, build_part_view(build, index, i),
+                    item_name(build, system, entry->items[i]), &parts[i]);
+    }
+    cluster_join(build, index, parts);
 }
 
 /* Builds an entry's first group, and copies it. */
@@ -394,10 +417,16 @@ static void build_entry(struct build *build, struct view view, const struct buil
     build->spec->node_count = first->first + entry->count * first->count;
 }
 
+struct view build_part_view(const struct build *build, uint32_t index, uint32_t part)
+{
+    const struct view system = view_at(build->root, "system");
+    const struct build_entry *entry = &build->entries[index];
+    return entry->items != NULL ? view_item(system, "groups", entry->items[part]) : system;
+}
+
 struct view build_entry_view(const struct build *build, uint32_t index)
 {
-    struct view system = view_at(build->root, "system");
-    return view_has(system, "groups") ? view_item(system, "groups", index) : system;
+    return build_part_view(build, index, 0);
 }
 
 struct build_entry build_named_groups(const struct build *build, const char *name)
@@ -411,7 +440,8 @@ struct build_entry build_named_groups(const struct build *build, const char *nam
         }
         if (number > 0 && number <= entry->count) {
             const uint32_t group = entry->first + number - 1;
-            return (struct build_entry){spec->groups[group].name, group, 1, false};
+            return (struct build_entry){
+                .name = spec->groups[group].name, .first = group, .count = 1};
         }
     }
     return (struct build_entry){0};
@@ -422,7 +452,15 @@ const char *build_unknown_group(const struct build *build, const char *name)
     const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct build_entry *entry = &build->entries[i];
+        const struct spec_group *group = &build->spec->groups[entry->first];
         names[i] = entry->name;
+        for (uint32_t part = 0; part < group->part_count; part++) {
+            if (strcmp(group->parts[part].name, name) == 0) {
+                return arena_printf(build->arena,
+                                    "the group '%s' is a part of a cluster: write '%s'", name,
+                                    entry->name);
+            }
+        }
         if (copy_number(entry, name) > 0) {
             return arena_printf(build->arena, "unknown group '%s': '%s' has %" PRIu32 " cop%s",
                                 name, entry->name, entry->count, entry->count == 1 ? "y" : "ies");
@@ -530,10 +568,9 @@ static void name_nodes(struct build *build)
     for (uint32_t index = 0; index < spec->group_count; index++) {
         const struct spec_group *group = &spec->groups[index];
         for (uint32_t node = 0; node < group->count; node++) {
+            char name[SPEC_NODE_NAME_SIZE];
             build->node_names[group->first + node] =
-                spec->group_count == 1
-                    ? arena_printf(build->arena, "n%" PRIu32, node + 1)
-                    : arena_printf(build->arena, "%s-%" PRIu32, group->name, node + 1);
+                arena_strdup(build->arena, spec_node_name(spec, group, group->first + node, name));
         }
     }
 }
@@ -543,7 +580,7 @@ static void build_alone(struct build *build, struct view system)
     struct run_spec *spec = build->spec;
     build->entries = arena_alloc_array(build->arena, 1, sizeof(*build->entries));
     build->entry_count = 1;
-    build->entries[0] = (struct build_entry){"main", 0, 1, false};
+    build->entries[0] = (struct build_entry){.name = "main", .count = 1, .item_count = 1};
     spec->groups = arena_alloc_array(build->arena, 1, sizeof(*spec->groups));
     spec->group_count = 1;
     build_group(build, system, "main", &spec->groups[0]);
@@ -561,10 +598,9 @@ static void build_several(struct build *build, struct view system)
                            alone[index]);
         }
     }
-    build->entry_count = view_count(system, "groups");
     build->entries =
-        arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*build->entries));
-    if (build->entry_count == 0) {
+        arena_alloc_array(build->arena, view_count(system, "groups") + 1, sizeof(*build->entries));
+    if (view_count(system, "groups") == 0) {
         build_complain(build, system, "groups", MISTAKE_WRONG_LENGTH,
                        "a system needs at least one group");
     }
@@ -572,7 +608,11 @@ static void build_several(struct build *build, struct view system)
     spec->groups = arena_alloc_array(build->arena, spec->group_count + 1, sizeof(*spec->groups));
     check_names(build, system);
     for (uint32_t i = 0; i < build->entry_count; i++) {
-        build_entry(build, build_entry_view(build, i), &build->entries[i]);
+        if (build->entries[i].is_cluster) {
+            build_cluster(build, system, i);
+        } else {
+            build_entry(build, build_entry_view(build, i), &build->entries[i]);
+        }
     }
     for (uint32_t i = 0; i < build->entry_count; i++) {
         build_group_clients(build, build_entry_view(build, i), &build->entries[i]);
@@ -603,7 +643,11 @@ void build_groups(struct build *build, struct view system)
     name_nodes(build);
     check_program_path(build, system);
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
-        option_check(build, build_entry_view(build, i),
-                     &build->spec->groups[build->entries[i].first]);
+        const struct spec_group *group = &build->spec->groups[build->entries[i].first];
+        for (uint32_t part = 0; part < spec_part_count(group); part++) {
+            struct spec_group own = *spec_part(group, part);
+            own.count = group->count; /* a range up to `nodes` counts the whole cluster */
+            option_check(build, build_part_view(build, i, part), &own);
+        }
     }
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/units.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
 #include <string.h>
@@ -49,9 +50,10 @@ static void check_command(struct build *build, struct view view, const struct sp
                           const struct spec_group *own)
 {
     const bool is_in_own = build_is_selected(&fault->target, own);
-    for (uint32_t i = 0; i < build->spec->group_count; i++) {
-        const struct spec_group *group = &build->spec->groups[i];
-        const bool runs = is_in_own ? group == own : build_is_selected(&fault->target, group);
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
+        const bool runs = (!is_in_own || &build->spec->groups[at.group] == own) &&
+                          build_is_selected(&fault->target, group);
         if (runs && group->model != NULL && group->model->abi_version != 0 &&
             !spec_has_command(group, fault->command)) {
             build_complain(build, view, "command", MISTAKE_UNKNOWN_VALUE,
@@ -127,7 +129,7 @@ void build_check_spares(struct build *build)
     const struct run_spec *spec = build->spec;
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct build_entry *entry = &build->entries[i];
-        const struct view view = build_entry_view(build, i);
+        const struct view view = build_part_view(build, i, entry->item_count - 1);
         if (spec->groups[entry->first].spare_count == 0 ||
             !check_group(build, view, "spares", &spec->groups[entry->first])) {
             continue;

@@ -9,6 +9,7 @@
 #include "sim/base/vec.h"
 #include "sim/input/language.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/model.h"
 
@@ -259,6 +260,7 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
         return true;
     }
     return !spec_is_client_group(group_of(mixer, entry)) &&
+           spec_program_option(group_of(mixer, entry), "oneShot").number == 0 &&
            (lists(mixer->view, "add", kind->kind) ||
             (kind->is_default && !view_has(model, "tolerates")));
 }
@@ -266,9 +268,12 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
 static bool has_leader(const struct spec_group *group)
 {
     if (spec_runs_programs(group)) {
-        return spec_has_protocol(group, "etcd") || spec_has_protocol(group, "redis") ||
-               spec_program_option(group, "roles").number > 0 ||
-               spec_program_option(group, "roleCommand").text[0] != '\0';
+        bool has_roles = spec_has_protocol(group, "etcd") || spec_has_protocol(group, "redis");
+        for (uint32_t i = 0; i < spec_part_count(group); i++) {
+            has_roles |= spec_program_option(spec_part(group, i), "roles").number > 0 ||
+                         spec_program_option(spec_part(group, i), "roleCommand").text[0] != '\0';
+        }
+        return has_roles;
     }
     const uint32_t roles = spec_roles(group->model);
     return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
@@ -443,7 +448,12 @@ static void add_action(struct mixer *mixer, uint32_t entry, struct view action, 
     const char *signal = view_text(action, "signal");
     const char *role = view_text(action, "role");
     const char *group = build->entries[entry].name;
-    const char *prefix = build->entry_count > 1 ? arena_printf(arena, "%s-", group) : "";
+    char plain[SCHEMA_NAME_BYTES];
+    schema_make_name(group, plain); /* a fault's name allows fewer characters than a group's */
+    const bool is_plain =
+        schema_read(schema_key_of(&fault_object, "name"), group, &(int64_t){0}, NULL);
+    const char *prefix =
+        build->entry_count > 1 ? arena_printf(arena, "%s-", is_plain ? group : plain) : "";
     const int64_t value = view_number(action, "value", -1);
     const uint32_t nodes = group_of(mixer, entry)->count;
     const int64_t last = nodes < ACTION_NODES_MAX ? nodes : ACTION_NODES_MAX;

@@ -4,6 +4,7 @@
 #include "sim/input/mix.h"
 
 #include "sim/base/units.h"
+#include "sim/input/build/cluster.h"
 #include "sim/input/option.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/model.h"
@@ -71,7 +72,7 @@ const struct yaml_node *mix_declare_options(const struct yaml_node *tree,
 
 struct view mix_fault_model(struct build *build, uint32_t entry)
 {
-    const struct view group = build_entry_view(build, entry);
+    const struct view group = cluster_view_with(build, entry, "faultModel");
     const struct sq_model *model = build->spec->groups[build->entries[entry].first].model;
     const struct yaml_node *own = view_node(group, "faultModel");
     struct diag diag;
@@ -234,7 +235,7 @@ static bool read_varied(struct reader *reader, const char *name, const struct ya
         .name = name,
         .label = has_groups ? arena_printf(build->arena, "%s.%s", entry->name, name) : name,
         .path = has_groups ? arena_printf(build->arena, "system.groups[%u].options.%s",
-                                          reader->entry, name)
+                                          entry->items[0], name)
                            : arena_printf(build->arena, "system.options.%s", name),
         .entry = strchr(name, '.') == NULL ? NULL : strchr(name, '.') + 1,
         .first_group = entry->first,

@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
@@ -74,8 +75,10 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
         for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
             add(names, kind, &model->names[i]);
         }
-        if (spec_runs_programs(&build->spec->groups[group])) {
-            add_log_names(names, kind, &build->spec->groups[group]);
+    }
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        if (spec_runs_programs(at.part)) {
+            add_log_names(names, kind, at.part);
         }
     }
     return is_declared;
@@ -142,8 +145,8 @@ static void check_reachable(struct build *build, const struct yaml_node *node, c
         return;
     }
     bool is_reachable = false;
-    for (uint32_t i = 0; i < build->spec->group_count; i++) {
-        const struct spec_group *group = &build->spec->groups[i];
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         is_reachable |= spec_runs_programs(group)
                             ? rows[row].needs_program || is_named_in_log(group, name)
                             : !rows[row].needs_program;

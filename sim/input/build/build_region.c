@@ -9,7 +9,9 @@
 
 #include "sim/base/lookalike.h"
 #include "sim/base/text.h"
+#include "sim/input/build/cluster.h"
 #include "sim/input/language.h"
+#include "sim/spec/cluster.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -170,8 +172,13 @@ void build_regions(struct build *build)
     }
     for (uint32_t index = 0; index < build->entry_count; index++) {
         const struct build_entry *entry = &build->entries[index];
+        const bool is_placed = view_has(cluster_view_with(build, index, "region"), "region");
         for (uint32_t i = 0; i < entry->count; i++) {
-            place_group(build, build_entry_view(build, index), &spec->groups[entry->first + i]);
+            const struct spec_group *group = &spec->groups[entry->first + i];
+            for (uint32_t part = 0; part < (is_placed ? spec_part_count(group) : 1); part++) {
+                place_group(build, build_part_view(build, index, part),
+                            is_placed ? spec_part(group, part) : group);
+            }
         }
     }
 }

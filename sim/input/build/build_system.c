@@ -6,6 +6,8 @@
 
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -398,7 +400,8 @@ static const struct schema_key selector_keys[] = {
     {.name = "node",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_HOST,
-     .description = "Select the nodes with these names",
+     .description = "Select the nodes with these names. The name of a group with one real program "
+                    "also selects its node",
      .example = "n1"},
     {.name = "zone",
      .form = SCHEMA_ONE_OR_MANY,
@@ -415,7 +418,7 @@ static const struct schema_key selector_keys[] = {
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_HOST,
-     .description = "Select the nodes in these groups",
+     .description = "Select the nodes in these groups or clusters",
      .example = "store"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
@@ -556,7 +559,8 @@ static const char *find_elsewhere(const struct build *build, const char *wanted)
     const char *name = NULL;
     struct node_set nodes;
     for (uint32_t domain = 0; domain < ARRAY_COUNT(domains); domain++) {
-        bool is_one = domain == DOMAIN_GROUP && build_named_groups(build, wanted).count > 0;
+        bool is_one = domain == DOMAIN_GROUP && (build_named_groups(build, wanted).count > 0 ||
+                                                 spec_find_part(build->spec, wanted) != NULL);
         for (uint32_t i = 0; !is_one && candidate_at(build, domain, i, &name, &nodes); i++) {
             is_one = strcmp(name, wanted) == 0;
         }
@@ -586,6 +590,11 @@ static struct node_set find_nodes(struct build *build, struct view view,
         if (count < NODE_SET_MAX) {
             names[count++] = name;
         }
+    }
+    const struct spec_group *part = spec_find_part(build->spec, wanted);
+    if (part != NULL && (domain == DOMAIN_GROUP ||
+                         (domain == DOMAIN_NODE && part->count == 1 && spec_runs_programs(part)))) {
+        return node_set_range(part->first, part->count);
     }
     if ((view.node != NULL && view.node->is_bad) || view_at(build->root, "system").node == NULL ||
         view_at(build->root, "system").node->is_bad) {

@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
@@ -40,8 +41,8 @@ static void add_commands(const struct run_spec *spec, struct vec *subjects)
             add(subjects, spec->checks[i].name);
         }
     }
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        const struct spec_group *group = &spec->groups[i];
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
         if (spec_program_option(group, "compare").text[0] != '\0') {
             add(subjects, "compare");
         }

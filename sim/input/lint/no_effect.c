@@ -280,8 +280,8 @@ void no_effect_check_hosts(struct build *build)
         is_any |= is_needed;
         is_any_counted |= is_counted;
         is_any_used |= is_used;
-        if (view_has(system, "groups")) {
-            struct view host = view_at(view_item(system, "groups", index), "host");
+        for (uint32_t part = 0; entry->items != NULL && part < entry->item_count; part++) {
+            struct view host = view_at(build_part_view(build, index, part), "host");
             check_host(build, host, is_needed);
             check_memory(build, host, is_counted, is_used);
         }
@@ -301,7 +301,7 @@ void no_effect_check_groups(struct build *build)
     }
     for (uint32_t index = 0; index < build->entry_count; index++) {
         const struct build_entry *entry = &build->entries[index];
-        struct view group = view_item(system, "groups", index);
+        struct view group = build_entry_view(build, index);
         struct diag_thing *outer = diag_begin(build->diag, group.node->place);
         /* Programs call each other over sockets, which the scenario does not show. */
         const bool is_program = build->catalog->is_program != NULL &&

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
+#include "sim/spec/cluster.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -193,10 +194,9 @@ static void check_schedule(struct search *search)
 
 /* `name` is a key of an option that maps node names to values. */
 static void check_node(struct search *search, const struct build_entry *entry,
-                       const struct yaml_node *name)
+                       const struct spec_group *first, const struct yaml_node *name)
 {
     const struct build *build = search->build;
-    const struct spec_group *first = &build->spec->groups[entry->first];
     const char *const *names = &build->node_names[first->first];
     const uint32_t count = first->count * entry->count;
     uint32_t index = 0;
@@ -216,13 +216,14 @@ static void check_nodes(struct search *search)
     const struct build *build = search->build;
     for (uint32_t i = 0; i < build->entry_count && build->catalog->is_program != NULL; i++) {
         const struct build_entry *entry = &build->entries[i];
-        const struct yaml_node *map =
-            yaml_find(view_node(build_entry_view(build, i), "options"), "arguments");
-        if (map == NULL || !build->catalog->is_program(build->spec->groups[entry->first].model)) {
-            continue;
-        }
-        for (uint32_t at = 0; at < map->count; at++) {
-            check_node(search, entry, map->keys[at]);
+        const struct spec_group *group = &build->spec->groups[entry->first];
+        for (uint32_t part = 0; part < entry->item_count; part++) {
+            const struct yaml_node *map =
+                yaml_find(view_node(build_part_view(build, i, part), "options"), "arguments");
+            const bool has_nodes = map != NULL && build->catalog->is_program(group->model);
+            for (uint32_t at = 0; has_nodes && at < map->count; at++) {
+                check_node(search, entry, spec_part(group, part), map->keys[at]);
+            }
         }
     }
 }
