@@ -18,7 +18,7 @@ LAYERS = {
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
-             'sim/spec/mix.h', 'sim/spec/interference.', 'sim/image/pack.h',
+             'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
     'sim/image/': ['sim/base/', 'sim/image/'],
@@ -77,20 +77,21 @@ PARTS = {
     'protocol/': ['shm/', 'host/', 'deploy/'],
     'model.c': ['shm/', 'arch/', 'host/', 'deploy/', 'protocol/'],
     'omitted.c': [],
+    'voidstar/': ['arch/'],
     'loader/': ['shm/', 'arch/'],
     'preload/core/': ['shm/', 'arch/', 'loader/'],
     'preload/fs/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
     'preload/libc/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/', 'preload/net/'],
 }
-ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/host/', 'models/models.h',
+ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h', 'sim/host/', 'models/models.h',
           'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
-          'sim/host/fs/host_status.h', 'sim/base/node_address.h']
+          'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h']
 # Every part may include the tables of options, which are plain data.
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():
-    is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/'))
+    is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/', 'voidstar/'))
     outside = SHARED if is_in_program else ENGINE + OPTIONS
     LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + outside
 # A part may reach a higher one only through these: a table of handlers or operations, or a function that each
