@@ -3,6 +3,7 @@
  * It recurses over a parse tree, whose depth YAML_DEPTH_MAX limits. */
 #include "sim/input/base_paths.h"
 
+#include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 
 #include <string.h>
@@ -26,6 +27,9 @@ static const struct yaml_node *rebase(const struct yaml_node *tree, const char *
         return exists_in(own, path, arena) ? yaml_scalar_new(arena, tree->place, path) : tree;
     }
     for (uint32_t i = 0; i < tree->count; i++) {
+        if (tree->kind == YAML_MAPPING && option_is_in_container(tree, tree->keys[i]->text)) {
+            continue;
+        }
         const struct yaml_node *item = rebase(tree->items[i], own, directory, arena);
         if (item != tree->items[i]) {
             tree = tree->kind == YAML_MAPPING ? yaml_with(arena, tree, tree->keys[i], item)

@@ -53,7 +53,7 @@ struct schema_object option_object(const struct sq_model *model, struct arena *a
 /* The state for concatenating the values of a list or map. */
 struct joining {
     struct text *joined;
-    const char *folder; /* the scenario's directory */
+    const char *folder; /* the scenario's directory, or NULL */
     int64_t count;
 };
 
@@ -62,7 +62,8 @@ static const char *resolve_file(const char *folder, const char *text, char path[
 {
     char joined[PATH_MAX];
     const bool is_beside = strncmp(text, "./", 2) == 0 || strncmp(text, "../", 3) == 0;
-    return is_beside && snprintf(joined, PATH_MAX, "%s/%s", folder, text) < PATH_MAX &&
+    return is_beside && folder != NULL &&
+                   snprintf(joined, PATH_MAX, "%s/%s", folder, text) < PATH_MAX &&
                    realpath(joined, path) != NULL
                ? path
                : text;
@@ -84,6 +85,26 @@ static void join(struct joining *joining, const struct yaml_node *name,
         text_add_bytes(joined, text, strlen(text) + 1);
         joining->count += name != NULL ? 2 : 1;
     }
+}
+
+bool option_has_image(const struct yaml_node *options)
+{
+    const struct yaml_node *image =
+        options != NULL && options->kind == YAML_MAPPING ? yaml_find(options, "image") : NULL;
+    return image != NULL && image->kind == YAML_SCALAR && image->text[0] != '\0';
+}
+
+bool option_is_in_container(const struct yaml_node *options, const char *name)
+{
+    static const char *const names[] = {
+        "command", "arguments", "entrypoint", "environment",       "files",      "setup",
+        "upgrade", "commands",  "ready",      "readyAfterRestart", "healthcheck"};
+    for (size_t i = 0; i < ARRAY_COUNT(names) && option_has_image(options); i++) {
+        if (strcmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool option_read(const struct sq_option *option, const struct yaml_node *node, const char *folder,

@@ -24,4 +24,9 @@ void option_check_placeholders(struct build *build, const struct spec_group *gro
 void option_check_range(struct build *build, struct view view, const struct spec_group *group,
                         uint32_t option);
 
+/* True if a group's `options` set an image. */
+bool option_has_image(const struct yaml_node *options);
+/* True if "./file" in this option names a file of the group's container, and not of the host. */
+bool option_is_in_container(const struct yaml_node *options, const char *name);
+
 #endif

@@ -6,6 +6,8 @@
 
 #include "sim/base/base.h"
 #include "sim/spec/cluster.h"
+#include "sim/base/script_mark.h"
+#include "sim/input/option.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 
@@ -14,13 +16,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define FALLBACK  " || printf %s '/"
+#define FALLBACK  SCRIPT_MARK "'/"
 #define OPERATORS ";&|()<>`\n"
 
 struct rewriting {
     const char *directory;      /* of the scenario */
     const char *base_directory; /* leads from there to the base; NULL: scripts are resolved */
     struct arena *arena;
+    bool has_image; /* the group runs a container */
 };
 
 enum position {
@@ -200,9 +203,9 @@ static const struct yaml_node *rewrite_scalar(const struct rewriting *how,
                                               const struct yaml_node *node, bool is_in_collection)
 {
     char found[PATH_MAX];
-    /* option_read resolves an item of a list or map that is nothing but a path. */
+    /* Without an image, option_read resolves an item of a list or map that is only a path. */
     if (node->kind != YAML_SCALAR ||
-        (is_in_collection && find_file(how->directory, node->text, found))) {
+        (is_in_collection && !how->has_image && find_file(how->directory, node->text, found))) {
         return node;
     }
     struct yaml_node *copy = arena_alloc(how->arena, sizeof(*copy));
@@ -223,13 +226,15 @@ static const struct yaml_node *rewrite_tree(const struct rewriting *how,
         const bool is_in_map = !is_option && strcmp(parent, "always") != 0;
         return holds_commands(parent, key, arena) ? rewrite_scalar(how, node, is_in_map) : node;
     }
+    struct rewriting inner = *how;
+    inner.has_image |= option_has_image(node);
     for (uint32_t i = 0; i < node->count; i++) {
         const struct yaml_node *item = node->items[i];
         if (node->kind == YAML_MAPPING) {
-            item = rewrite_tree(how, item, key, node->keys[i]->text);
+            item = rewrite_tree(&inner, item, key, node->keys[i]->text);
             node = item == node->items[i] ? node : yaml_with(arena, node, node->keys[i], item);
         } else {
-            item = is_option && is_shell_argument(node, i, arena)
+            item = is_option && !how->has_image && is_shell_argument(node, i, arena)
                        ? rewrite_scalar(how, item, true)
                        : rewrite_tree(how, item, parent, key);
             node = item == node->items[i] ? node : yaml_with_item(arena, node, i, item);
@@ -253,7 +258,7 @@ const struct yaml_node *shell_scripts_resolve_options(const struct yaml_node *op
 const struct yaml_node *shell_scripts_rebase(const struct yaml_node *tree, const char *own,
                                              const char *directory, struct arena *arena)
 {
-    return rewrite_tree(&(struct rewriting){own, directory, arena}, tree, "", "");
+    return rewrite_tree(&(struct rewriting){own, directory, arena, false}, tree, "", "");
 }
 
 static uint32_t count_in(const char *text)

@@ -179,8 +179,8 @@ static void read_options(struct build *build, struct view view, struct spec_grou
             node = program_path;
         }
         struct schema_key key = option_key(&model->options[index]);
-        if (!option_read(&model->options[index], node, build->folder, build->arena,
-                         &values[index])) {
+        const char *folder = option_is_in_container(options, key.name) ? NULL : build->folder;
+        if (!option_read(&model->options[index], node, folder, build->arena, &values[index])) {
             build_complain(build, view, "options", MISTAKE_INVALID_PLUGIN,
                            "the model '%s' has an invalid default for its option '%s'", model->name,
                            key.name);

@@ -2,6 +2,7 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
+#include "sim/process/deploy/scripts.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program.h"
 
@@ -146,7 +147,8 @@ void shell_start(struct process *process, const struct shell_options *options)
         SHM_ASSERT(i < VARIABLES_MAX);
         variables[i + 1] = options->variables[i];
     }
-    const char *const words[] = {"/bin/sh", "-c", options->command, NULL};
+    char *command = scripts_install(process, options->command);
+    const char *const words[] = {CONTAINER_SHELL, "-c", command, NULL};
     struct sq_env *env = process->env;
     struct shell *shell = env->mem->alloc(env, sizeof(*shell));
     *shell = (struct shell){
@@ -160,6 +162,7 @@ void shell_start(struct process *process, const struct shell_options *options)
                                                                .on_stderr = on_stderr,
                                                                .on_exit = on_exit_status,
                                                                .context = shell});
+    env->mem->free(env, command);
     if (shell->pid < 0) {
         const struct shell_result result = {.failure = shell->pid == -EAGAIN ? PHRASE_NO_PROCESS
                                                                              : PHRASE_NO_SHELL,
