@@ -16,11 +16,14 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/input/yaml_graph.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
+
+#define DOCUMENTS_MAX 64
 
 struct loader {
     yaml_document_t document;
@@ -30,6 +33,7 @@ struct loader {
     uint32_t node_count;
     bool has_failed;
     bool has_no_places;
+    bool is_compose;
 };
 
 static struct spec_place place_of(const struct loader *loader, yaml_mark_t mark)
@@ -133,7 +137,7 @@ static const struct yaml_node *copy_sequence(struct loader *loader, const yaml_n
         if (items[index] == NULL) {
             return NULL;
         }
-        if (index > 0 && !loader->has_no_places) {
+        if (index > 0 && !loader->has_no_places && !loader->is_compose) {
             doubt_comma(loader, items[index - 1], items[index]);
         }
     }
@@ -291,6 +295,18 @@ static bool has_tag(const yaml_node_t *node)
     return tag != NULL && strcmp(tag, own) != 0;
 }
 
+/* Returns false for a tag that Compose does not define. */
+static bool read_compose_tag(const yaml_node_t *from, enum yaml_merge_tag *tag)
+{
+    const char *text = (const char *)from->tag;
+    *tag = strcmp(text, "!reset") == 0      ? YAML_TAG_RESET
+           : strcmp(text, "!override") == 0 ? YAML_TAG_OVERRIDE
+                                            : YAML_TAG_NONE;
+    return *tag != YAML_TAG_NONE || strcmp(text, YAML_INT_TAG) == 0 ||
+           strcmp(text, YAML_FLOAT_TAG) == 0 || strcmp(text, YAML_BOOL_TAG) == 0 ||
+           strcmp(text, YAML_NULL_TAG) == 0 || strcmp(text, "tag:yaml.org,2002:merge") == 0;
+}
+
 static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t mark)
 {
     return fail(loader, mark, MISTAKE_FILE_TOO_LARGE,
@@ -308,11 +324,12 @@ static const struct yaml_node *copy_node(struct loader *loader, int id, uint32_t
     if (++loader->node_count > YAML_NODES_MAX) {
         return refuse_count(loader, from->start_mark);
     }
-    if (has_tag(from)) {
-        return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
-                    "tags ('!') are not supported");
-    }
     struct yaml_node *node = arena_alloc(loader->arena, sizeof(*node));
+    if (has_tag(from) && !(loader->is_compose && read_compose_tag(from, &node->tag))) {
+        return fail(loader, from->start_mark, MISTAKE_UNSUPPORTED_YAML,
+                    loader->is_compose ? "unknown tag: Compose has '!reset' and '!override'"
+                                       : "tags ('!') are not supported");
+    }
     node->place = place_of(loader, from->start_mark);
     node->width = 1;
     node->end_line = (uint32_t)from->end_mark.line + 1;
@@ -400,7 +417,8 @@ static bool check_shape(struct loader *loader, const char *text, size_t size)
  * true. */
 static bool load_document(yaml_parser_t *parser, struct loader *loader)
 {
-    if (!yaml_parser_load(parser, &loader->document)) {
+    if (loader->is_compose ? !yaml_graph_load(parser, &loader->document)
+                           : !yaml_parser_load(parser, &loader->document)) {
         report_parser(parser, loader);
         return false;
     }
@@ -484,6 +502,49 @@ const struct yaml_node *yaml_load(const char *path, struct arena *arena, struct 
             : NULL;
     text_release(&content);
     return root;
+}
+
+static const struct yaml_node *read_documents(yaml_parser_t *parser, struct loader *loader)
+{
+    const struct yaml_node **roots =
+        arena_alloc_array(loader->arena, DOCUMENTS_MAX, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    while (!loader->has_failed && load_document(parser, loader)) {
+        const yaml_node_t *root = yaml_document_get_root_node(&loader->document);
+        const bool is_end = root == NULL;
+        if (!is_end && count == DOCUMENTS_MAX) {
+            fail(loader, root->start_mark, MISTAKE_TOO_MANY, "too many YAML documents");
+        } else if (!is_end) {
+            roots[count++] = copy_node(loader, 1, 1);
+        }
+        yaml_document_delete(&loader->document);
+        if (is_end) {
+            return yaml_sequence_new(loader->arena, (struct spec_place){loader->file, 0, 0}, roots,
+                                     count);
+        }
+    }
+    return NULL;
+}
+
+const struct yaml_node *yaml_load_compose(const char *path, size_t limit, struct arena *arena,
+                                          struct diag *diag)
+{
+    struct loader loader = {
+        .file = arena_strdup(arena, path), .arena = arena, .diag = diag, .is_compose = true};
+    const struct yaml_node *documents = NULL;
+    struct text content;
+    text_init(&content);
+    const bool is_loaded = source_load(path, limit, &content, diag);
+    struct source source = {text_of(&content), content.length};
+    if (is_loaded && source_read(path, &source, arena, diag) &&
+        check_shape(&loader, source.text, source.size)) {
+        yaml_parser_t parser;
+        start_parser(&parser, source.text, source.size);
+        documents = read_documents(&parser, &loader);
+        yaml_parser_delete(&parser);
+    }
+    text_release(&content);
+    return documents;
 }
 
 /* ------------------------------------------------------------------------------- trees */

@@ -24,8 +24,16 @@ enum yaml_kind {
     YAML_MAPPING,
 };
 
+/* Tags that control how Compose files merge. Only yaml_load_compose accepts them. */
+enum yaml_merge_tag {
+    YAML_TAG_NONE,
+    YAML_TAG_RESET,
+    YAML_TAG_OVERRIDE,
+};
+
 struct yaml_node {
     enum yaml_kind kind;
+    enum yaml_merge_tag tag;
     struct spec_place place;
     uint32_t width; /* code points to underline: length of a scalar as written, else 1 */
     uint32_t end_line, end_column; /* behind a scalar or a collection in flow style, as parsed */
@@ -40,6 +48,10 @@ struct yaml_node {
 /* Reads a file; the tree is good as long as `arena`. NULL: `diag` says why. Adds the text to the
  * diag's sources. */
 const struct yaml_node *yaml_load(const char *path, struct arena *arena, struct diag *diag);
+/* Reads a Compose file of at most `limit` bytes, and returns the sequence of its documents. The
+ * file may use `!reset`, `!override` and YAML's standard tags, and may redefine an anchor. */
+const struct yaml_node *yaml_load_compose(const char *path, size_t limit, struct arena *arena,
+                                          struct diag *diag);
 /* The text of a file, as yaml_load reads it: UTF-8. `content` must be empty. */
 bool yaml_read(const char *path, struct text *content, struct diag *diag);
 const struct yaml_node *yaml_parse(const char *file, const char *text, size_t size,
