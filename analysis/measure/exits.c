@@ -3,7 +3,7 @@
  * Counts the processes that exited on their own, for example because they could not boot, and were
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
  * are findings (sim/worker/fatal_signal.c). Processes kept down by a fault are not counted, nor are
- * nodes that have left their cluster. */
+ * nodes that have left their cluster and one-shot programs that have completed. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
 
@@ -28,7 +28,8 @@ static void on_life(struct measure *measure, const struct sq_life_event *life)
 
 static void on_probe(struct measure *measure, sq_node node, const char *name)
 {
-    if (node < NODE_SET_MAX && strcmp(name, "process.left") == 0) {
+    if (node < NODE_SET_MAX &&
+        (strcmp(name, "process.left") == 0 || strcmp(name, "process.completed") == 0)) {
         node_set_remove(measure->state, node);
     }
 }

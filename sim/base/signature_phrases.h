@@ -28,6 +28,11 @@
 #define PHRASE_TOO_MUCH      "printed more than %u MiB"
 #define PHRASE_NO_PROCESS    "did not start, because the node has too many processes"
 #define PHRASE_NO_SHELL      "did not start, because /bin/sh cannot run"
+#define PHRASE_NO_PROGRAM     "did not start, because its program cannot run"
+#define PHRASE_HEALTH_TIMEOUT "exceeded its timeout"
+#define PHRASE_HEALTH_CHECK   "its health check %s"
+#define PHRASE_UNHEALTHY      "became unhealthy: its health check %s"
+#define PHRASE_INCOMPLETE     "its one-shot program has not completed"
 #define PHRASE_SETUP_LATE    "did not exit within %d minutes of virtual time"
 #define PHRASE_SETUP_TOO_BIG "files of setup do not fit on the disk; raise disk.default.capacity"
 

@@ -10,6 +10,7 @@
 
 #include "sim/base/base.h"
 #include "sim/fault/membership.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
 #include "sim/spec/model.h"
@@ -93,7 +94,8 @@ uint32_t fault_injections(const struct fault_set *set)
 bool fault_may_start(const struct fault_set *set, const struct node *node)
 {
     return node->state == NODE_DOWN && !node->host->is_off && !is_held(set, node->index) &&
-           (node->membership == NODE_MEMBER || node->membership == NODE_JOINING);
+           (node->membership == NODE_MEMBER || node->membership == NODE_JOINING) &&
+           !lifecycle_has_completed(node);
 }
 
 bool fault_can_strike_node(const struct fault_process *process, const struct node *node)
@@ -209,6 +211,10 @@ void revert_kill(struct fault_process *process, struct node *node)
 
 void strike_restart(struct fault_process *process, struct node *node)
 {
+    if (lifecycle_has_completed(node)) { /* it has completed during a rolling fault */
+        fault_pass(process, false);
+        return;
+    }
     plan_address(process, node);
     fault_pass(process, true);
     if (process->fault->grace_ns > 0) {

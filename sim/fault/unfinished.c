@@ -3,6 +3,7 @@
 
 #include "sim/core/world.h"
 #include "sim/fault/fault.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
@@ -32,7 +33,9 @@ static bool is_awaited(const struct node *node)
     for (uint32_t i = 0; i < spec->check_count; i++) {
         has_command = has_command || spec->checks[i].command != NULL;
     }
-    return has_command || spec_program_option(node->group, "ready").number > 0 ||
+    return has_command || spec_program_option(node->group, "healthcheck").number > 0 ||
+           spec_one_shot_of(node->group) == SPEC_ONE_SHOT_TRUE ||
+           spec_program_option(node->group, "ready").number > 0 ||
            spec_program_option(node->group, "readyAfterRestart").number > 0;
 }
 
@@ -49,7 +52,7 @@ void unfinished_note_restarts(struct world *world)
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        if (node->state == NODE_DOWN && node_is_member(node) &&
+        if (node->state == NODE_DOWN && node_is_member(node) && !lifecycle_has_completed(node) &&
             !node->group->host.restart.is_never && !is_awaited(node)) {
             notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_RESTART), i,
                       node->group->name,

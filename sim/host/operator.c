@@ -7,6 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/membership.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator_check.h"
 #include "sim/host/operator_compare.h"
@@ -269,7 +270,8 @@ bool operator_is_busy(const struct world *world)
             return true;
         }
     }
-    return has_running_job(world->operator_state) || membership_is_changing(world->faults);
+    return has_running_job(world->operator_state) || membership_is_changing(world->faults) ||
+           (world->is_auditing && lifecycle_awaits_workload(world));
 }
 
 /* -------------------------------------------------------------------------------------- checks */
@@ -370,6 +372,7 @@ bool operator_has_closed(const struct world *world)
         }
     }
     return !has_running_job(state) && !membership_is_changing(world->faults) &&
+           !lifecycle_awaits_workload(world) &&
            (state->checks == NULL || command_checks_are_over(state->checks));
 }
 
@@ -380,7 +383,7 @@ bool operator_begin_closing(struct world *world)
     if (state == NULL || world->closing_ns != 0) {
         return false;
     }
-    const int64_t start_ns = world_now(world) > spec->limit_ns ? world_now(world) : spec->limit_ns;
+    const int64_t start_ns = max_i64(world_now(world), world->limit_ns);
     int64_t longest_ns = 0;
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];

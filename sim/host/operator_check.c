@@ -6,6 +6,7 @@
 #include "sim/base/signature.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator_ready.h"
 #include "sim/host/program_options.h"
@@ -61,7 +62,8 @@ static void poll_check(void *context, struct sched_event *event)
         check->job = NULL;
         check->is_due = true;
     }
-    check->is_due = check->is_due && node_is_member(check->node);
+    check->is_due =
+        check->is_due && node_is_member(check->node) && !lifecycle_has_completed(check->node);
     /* The check examines what the fault's command produces, and that failure is reported itself. */
     if (check->is_due && check->awaits_others && check->spec->command->after != NULL &&
         can_start(check) && operator_has_failed_command(world, check->spec->command->after)) {
@@ -114,9 +116,12 @@ static void schedule_every(struct command_check *check)
 
 static void fire_every(void *context, struct sched_event *event)
 {
+    const struct world *world = ((const struct command_check *)context)->node->world;
     (void)event;
-    make_due(context, false);
-    schedule_every(context);
+    if (!world->is_auditing) { /* the run may have ended early */
+        make_due(context, false);
+        schedule_every(context);
+    }
 }
 
 static struct command_check *new_check(const struct spec_check *spec, struct node *node)

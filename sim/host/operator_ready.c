@@ -6,6 +6,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
 
@@ -18,7 +19,8 @@ struct disturbance disturbance_of(const struct world *world)
                                       fault_injections(world->faults)};
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
-        if (spec_runs_programs(node->group) && node_is_member(node)) {
+        if (spec_runs_programs(node->group) && node_is_member(node) &&
+            !lifecycle_has_completed(node)) {
             disturbance.is_active |=
                 node->state == NODE_DOWN || node->is_paused || operator_is_stopping(node);
             disturbance.count += (uint64_t)node->life + node->pauses;
@@ -29,7 +31,7 @@ struct disturbance disturbance_of(const struct world *world)
 
 static int64_t timeout_ns_of(const struct ready_watch *watch)
 {
-    return spec_program_option(watch->node->group, "readyTimeout").number;
+    return lifecycle_ready_timeout_ns(&watch->node->env);
 }
 
 bool ready_watch_is_active(const struct ready_watch *watch)

@@ -63,7 +63,7 @@ int64_t program_quiet_ns(struct sq_env *env, int64_t *delay_ns)
         clock->slew_until_ns > now_ns) {
         return 0;
     }
-    const int64_t next_ns = next_event_ns(world->sched.queue, world->spec->limit_ns);
+    const int64_t next_ns = next_event_ns(world->sched.queue, world->limit_ns);
     return next_ns > now_ns ? next_ns - now_ns : 0;
 }
 

@@ -3,11 +3,12 @@
  * Restart limit and restart backoff. The limit follows systemd (StartLimitBurst=,
  * StartLimitIntervalSec=): the first start after an interval begins the next interval, and every
  * start counts, including those by faults. The delay doubles as in Kubernetes, and resets once a
- * process has run for twice the maximum delay. */
+ * process has run for `resetAfter`. The maximum number of retries follows Docker. */
 #include "sim/host/supervisor.h"
 
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 
 void supervisor_started(struct node *node)
@@ -21,15 +22,19 @@ void supervisor_started(struct node *node)
         supervisor->starts = 0;
     }
     supervisor->starts++;
+    supervisor->retries = supervisor->is_restarting ? supervisor->retries + 1 : 0;
+    supervisor->is_restarting = false;
+    supervisor->is_pending = false;
 }
 
-/* Does the restart limit allow another start now? */
-static bool is_below_limit(const struct node *node)
+/* Do the limits allow another start at this instant? */
+static bool is_below_limit(const struct node *node, int64_t at_ns)
 {
     const struct spec_restart *policy = &node->group->host.restart;
     const struct supervisor *supervisor = &node->supervisor;
-    return policy->limit == 0 || supervisor->starts < policy->limit ||
-           world_now(node->world) - supervisor->window_ns > policy->interval_ns;
+    return (policy->retries_max == 0 || supervisor->retries < policy->retries_max) &&
+           (policy->limit == 0 || supervisor->starts < policy->limit ||
+            at_ns - supervisor->window_ns > policy->interval_ns);
 }
 
 static void restart(void *context, struct sched_event *event)
@@ -38,28 +43,45 @@ static void restart(void *context, struct sched_event *event)
     if (node->life != event->words[0]) {
         return; /* the node has already been restarted */
     }
-    if (!is_below_limit(node)) {
+    node->supervisor.is_pending = false;
+    if (!is_below_limit(node, world_now(node->world))) {
         world_probe(node->world, node->index, "process.given-up");
         return;
     }
+    node->supervisor.is_restarting = true;
     fault_start_again(node->world->faults, node);
+    node->supervisor.is_restarting = false; /* a fault may hold the node down */
     if (node->life != event->words[0]) {
         world_probe(node->world, node->index, "process.restarted");
     }
 }
 
-void supervisor_ended(struct node *node)
+static int64_t next_delay_ns(const struct node *node)
 {
     const struct spec_restart *policy = &node->group->host.restart;
-    struct supervisor *supervisor = &node->supervisor;
-    if (!policy->is_on) {
-        return;
-    }
+    const struct supervisor *supervisor = &node->supervisor;
     const int64_t ran_ns = world_now(node->world) - supervisor->started_ns;
     const int64_t reset_ns = policy->reset_ns != 0 ? policy->reset_ns : 2 * policy->delay_max_ns;
     const bool is_first = supervisor->delay_ns == 0 || ran_ns >= reset_ns;
     const int64_t delay_ns = is_first ? policy->delay_ns : 2 * supervisor->delay_ns;
-    supervisor->delay_ns = delay_ns < policy->delay_max_ns ? delay_ns : policy->delay_max_ns;
+    return delay_ns < policy->delay_max_ns ? delay_ns : policy->delay_max_ns;
+}
+
+bool supervisor_will_restart(const struct node *node)
+{
+    return node->group->host.restart.is_on &&
+           is_below_limit(node, time_add(world_now(node->world), next_delay_ns(node)));
+}
+
+void supervisor_ended(struct node *node)
+{
+    struct supervisor *supervisor = &node->supervisor;
+    lifecycle_on_exit(node);
+    if (!node->group->host.restart.is_on || lifecycle_has_completed(node)) {
+        return;
+    }
+    supervisor->delay_ns = next_delay_ns(node);
+    supervisor->is_pending = true;
     struct sched_event *event = sched_push(
         &node->world->sched, time_add(world_now(node->world), supervisor->delay_ns), NULL);
     event->fire = restart;

@@ -6,6 +6,7 @@
 #ifndef SQUALL_SIM_SUPERVISOR_H
 #define SQUALL_SIM_SUPERVISOR_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct node;
@@ -16,10 +17,15 @@ struct supervisor {
     uint32_t starts;   /* starts in that interval, from any cause; 0: none yet */
     int64_t started_ns;
     int64_t delay_ns; /* delay before the last restart; 0: the next restart begins a new series */
+    uint32_t retries; /* restarts by the supervisor since any other start */
+    bool is_pending;  /* a restart is scheduled */
+    bool is_restarting; /* the supervisor is starting the process now */
 };
 
 /* Records a start of the node's process. */
 void supervisor_started(struct node *node);
+/* True if the policy would restart the process, should it exit now. */
+bool supervisor_will_restart(const struct node *node);
 /* Applies the restart policy to a process that exited by itself and is down. */
 void supervisor_ended(struct node *node);
 

@@ -11,6 +11,7 @@
 #include "sim/base/placeholder.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/input/build/build_lifecycle.h"
 #include "sim/spec/node_names.h"
 
 #include <limits.h>
@@ -514,4 +515,5 @@ void option_check(struct build *build, struct view view, const struct spec_group
             check_target(&subject);
         }
     }
+    build_check_lifecycle(build, subject.view, group);
 }

@@ -16,6 +16,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
 #include "sim/process/host/dns.h"
+#include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
 #include "sim/process/protocol/protocol.h"
@@ -134,6 +135,7 @@ static enum sq_status boot(struct sq_env *env)
         if (!process->is_client) {
             launch_main(process);
         }
+        health_begin(process);
         ready_begin(process);
         roles_begin(process);
     }
@@ -199,6 +201,9 @@ static void timer(struct sq_env *env, uint64_t tag)
     } else if (tag == TIMER_DNS) {
         dns_expire(process);
         run_until_idle(process);
+    } else if (tag == TIMER_HEALTH) {
+        health_probe(process);
+        run_until_idle(process);
     } else if (tag == TIMER_ROLE) {
         roles_probe(process);
         run_until_idle(process);
@@ -224,6 +229,7 @@ static const char *refuse(const struct sq_value *values)
 {
     static struct executable program;
     const char *missing = operate_refuse(values);
+    missing = missing != NULL ? missing : health_refuse_image(values);
     missing = missing != NULL ? missing : setup_refuse(values);
     missing = missing != NULL ? missing : protocol_refuse(values);
     if (missing != NULL) {

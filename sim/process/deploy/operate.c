@@ -8,6 +8,7 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/operator.h"
 #include "sim/host/program.h"
 
@@ -244,18 +245,23 @@ void operate_exit(struct process *process)
     log_flush(process, 0);
     const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
                                             status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
+    const bool is_completed = signal == 0 && process->has_status && status == 0 &&
+                              lifecycle_can_complete(env) && !operator_is_leaving(env);
     const bool is_correct = is_orderly || is_expected(process, status) ||
                             (status == 0 && operator_is_leaving(env)) ||
                             (process->has_status && memory_explains_exit(process, status));
     const char *cause = memory_was_exhausted(process) ? " after a fault exhausted its memory" : "";
     (void)snprintf(text, sizeof(text), "the program %s%s%s", process->end, cause,
-                   is_correct && !is_orderly ? ", as expected" : "");
+                   is_completed                ? ", and has completed"
+                   : is_correct && !is_orderly ? ", as expected"
+                                               : "");
     print_event(process, "squall", text);
     const char *fatal = log_fatal_line(process);
-    (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", env->name,
-                   process->end, signal != 0 ? PHRASE_STOPPING : "", cause,
-                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
-                   log_last_line(process));
+    char name[READY_NAME_SIZE];
+    ready_name_waiter(env, name, sizeof(name));
+    (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", name, process->end,
+                   signal != 0 ? PHRASE_STOPPING : "", cause, fatal != NULL ? "; its error: " : "",
+                   fatal != NULL ? fatal : "", log_last_line(process));
     if (signal != 0) { /* the fault restarts the node, however the program has ended */
         if (is_correct) {
             env->trace->always(env, true, "process.runs", text);
@@ -263,9 +269,13 @@ void operate_exit(struct process *process)
             program_violate(env, text, sign_exit(process));
         }
         env->fiber->exit(env);
+    } else if (is_completed) {
+        lifecycle_complete(env);
     } else if (is_correct) {
         env->trace->sometimes(env, "process.expected-exit");
         operator_expected_exit(env);
+    } else if (lifecycle_can_retry(env)) {
+        lifecycle_retry(env, &(struct lifecycle_failure){text, sign_exit(process)});
     } else {
         program_fail(env, text, sign_exit(process));
     }

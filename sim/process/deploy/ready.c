@@ -5,8 +5,11 @@
  * real CPU time and are visible to the program. */
 #include "sim/process/deploy/ready.h"
 
+#include "sim/base/units.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/program.h"
 #include "sim/host/startup.h"
+#include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
@@ -15,7 +18,6 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#define NS_PER_MS       INT64_C(1000000)
 #define POLL_NS         (10 * NS_PER_MS)
 #define PAUSE_NS_MIN    (50 * NS_PER_MS) /* between two runs of a command; it grows with each */
 #define PAUSE_NS_MAX    (1000 * NS_PER_MS)
@@ -29,6 +31,8 @@ struct ready {
     const struct sq_value *conditions;
     bool is_restart;  /* or a join: the engine awaits it, not the startup phase */
     bool is_lenient;  /* the conditions were written for the first start of this version */
+    bool needs_health;  /* the node's health check is a further condition */
+    sq_time settled_ns; /* before this instant, a node without conditions is not ready */
     uint64_t held;    /* a bit for each condition that has held */
     uint32_t command; /* the condition whose command started last */
     bool is_running;  /* that command */
@@ -110,8 +114,17 @@ static const char *refuse_option(const char *option, const struct sq_value *cond
 const char *ready_refuse(const struct sq_value *values)
 {
     const char *reason = refuse_option("ready", &values[OPTION_READY]);
+    reason = reason != NULL ? reason : health_refuse(values);
     return reason != NULL ? reason
                           : refuse_option("readyAfterRestart", &values[OPTION_READY_AFTER_RESTART]);
+}
+
+void ready_name_waiter(struct sq_env *env, char *text, size_t size)
+{
+    const char *waiter = lifecycle_waiter(env, SPEC_AFTER_READY);
+    waiter = waiter != NULL ? waiter : lifecycle_waiter(env, SPEC_AFTER_COMPLETED);
+    (void)snprintf(text, size, "%.63s%s%.63s%s", env->name, waiter != NULL ? ", which " : "",
+                   waiter != NULL ? waiter : "", waiter != NULL ? " waits for," : "");
 }
 
 void ready_fail(struct process *process, const char *what, struct signature_program cause)
@@ -143,25 +156,55 @@ void ready_fail(struct process *process, const char *what, struct signature_prog
     }
 }
 
-static void report_timeout(struct process *process, struct condition condition)
+static void report(struct process *process, const char *phrase)
+{
+    char name[READY_NAME_SIZE];
+    char text[READY_NAME_SIZE + VIOLATION_BYTES];
+    ready_name_waiter(process->env, name, sizeof(name));
+    (void)snprintf(text, sizeof(text), "%s %.420s", name, phrase);
+    ready_fail(process, text, (struct signature_program){.phrase = phrase});
+}
+
+static void report_late(struct process *process, const char *reason)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *timeout = &env->options[OPTION_READY_TIMEOUT];
+    const int64_t allowed_ns = lifecycle_ready_timeout_ns(env);
+    char allowed[32];
+    char phrase[420];
+    units_format_duration(allowed_ns, allowed, sizeof(allowed));
+    (void)snprintf(phrase, sizeof(phrase), "%s" PHRASE_NOT_READY,
+                   ready_of(process)->is_restart && env->incarnation > 1 ? PHRASE_RESTARTED : "",
+                   allowed_ns == timeout->number ? timeout->text : allowed, reason);
+    report(process, phrase);
+}
+
+/* `index` is that of find_unmet. If all conditions have held, the health check is unmet. */
+static void report_timeout(struct process *process, uint32_t index)
 {
     const struct ready *ready = ready_of(process);
+    const struct condition condition = index < count_of(ready->conditions)
+                                           ? condition_at(ready->conditions, index)
+                                           : (struct condition){"health", ""};
+    const char *failure = health_failure(process);
     char reason[320];
-    char phrase[420];
-    char text[VIOLATION_BYTES];
     if (is_kind(condition, "port")) {
         (void)snprintf(reason, sizeof(reason), PHRASE_NO_LISTENER, condition.value);
     } else if (is_kind(condition, "log")) {
         (void)snprintf(reason, sizeof(reason), PHRASE_NO_LOG_LINE, condition.value);
-    } else {
+    } else if (is_kind(condition, "command")) {
         (void)snprintf(reason, sizeof(reason), PHRASE_COMMAND,
                        ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
+    } else {
+        (void)snprintf(reason, sizeof(reason), PHRASE_HEALTH_CHECK,
+                       failure != NULL ? failure : PHRASE_UNFINISHED);
     }
-    (void)snprintf(phrase, sizeof(phrase), "%s" PHRASE_NOT_READY,
-                   ready->is_restart && process->env->incarnation > 1 ? PHRASE_RESTARTED : "",
-                   process->env->options[OPTION_READY_TIMEOUT].text, reason);
-    (void)snprintf(text, sizeof(text), "%.63s %s", process->env->name, phrase);
-    ready_fail(process, text, (struct signature_program){.phrase = phrase});
+    report_late(process, reason);
+}
+
+static bool lacks_health(struct process *process)
+{
+    return ready_of(process)->needs_health && health_status(process) != HEALTH_HEALTHY;
 }
 
 static void end_command(struct process *process, void *context, const struct shell_result *result)
@@ -231,6 +274,21 @@ static uint32_t find_unmet(struct process *process)
     return command;
 }
 
+/* As in Compose, a dependency fails when it becomes unhealthy. Other nodes may still recover. */
+static void test_health(struct process *process)
+{
+    struct sq_env *env = process->env;
+    char phrase[320];
+    if (health_status(process) == HEALTH_UNHEALTHY &&
+        lifecycle_waiter(env, SPEC_AFTER_READY) != NULL) {
+        (void)snprintf(phrase, sizeof(phrase), PHRASE_UNHEALTHY, health_failure(process));
+        report(process, phrase);
+    } else if (startup_is_late(env) && (health_failure(process) != NULL || env->incarnation == 1)) {
+        /* Otherwise the engine reports the node's last exit, which says more. */
+        report_timeout(process, count_of(ready_of(process)->conditions));
+    }
+}
+
 static void test_conditions(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
@@ -240,13 +298,21 @@ static void test_conditions(struct sq_env *env, void *unused)
         return;
     }
     const uint32_t index = find_unmet(process);
-    if (index == count_of(conditions)) {
+    if (index < count_of(conditions)) {
+        if (startup_is_late(env)) {
+            report_timeout(process, index);
+        } else if (is_kind(condition_at(conditions, index), "command")) {
+            start_command(process, index, condition_at(conditions, index).value);
+        }
+    } else if (lifecycle_must_complete(env) && lifecycle_waiter(env, SPEC_AFTER_READY) == NULL) {
+        if (startup_is_late(env)) {
+            report_late(process, PHRASE_INCOMPLETE);
+        }
+    } else if (lacks_health(process)) {
+        test_health(process);
+    } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns) {
         env->trace->log(env, "is ready");
         startup_ready(env);
-    } else if (startup_is_late(env)) {
-        report_timeout(process, condition_at(conditions, index));
-    } else if (is_kind(condition_at(conditions, index), "command")) {
-        start_command(process, index, condition_at(conditions, index).value);
     }
 }
 
@@ -279,19 +345,20 @@ struct operator_readiness ready_observe(struct sq_env *env)
     struct process *process = process_of(env);
     const struct ready *ready = ready_of(process);
     const uint32_t index = find_unmet(process);
-    const bool is_ready = index == count_of(ready->conditions);
+    const bool have_held = index == count_of(ready->conditions);
     return (struct operator_readiness){
-        .is_ready = is_ready,
-        .is_lenient = ready->is_lenient && !has_closed_port(process),
+        .is_ready = have_held && !lacks_health(process),
+        .is_lenient = ready->is_lenient && !has_closed_port(process) && !lacks_health(process),
         .has_sent = process->has_sent,
-        .awaits_command = !is_ready && is_kind(condition_at(ready->conditions, index), "command") &&
+        .awaits_command = !have_held &&
+                          is_kind(condition_at(ready->conditions, index), "command") &&
                           is_command_due(process)};
 }
 
 void ready_report_timeout(struct sq_env *env)
 {
     struct process *process = process_of(env);
-    report_timeout(process, condition_at(ready_of(process)->conditions, find_unmet(process)));
+    report_timeout(process, find_unmet(process));
 }
 
 void ready_run_command(struct sq_env *env, void *unused)
@@ -311,17 +378,23 @@ void ready_begin(struct process *process)
     struct sq_env *env = process->env;
     struct ready ready = {.conditions = &env->options[OPTION_READY],
                           .is_restart = !startup_awaits(env),
+                          .needs_health = health_status(process) != HEALTH_NONE,
                           .pause_ns = PAUSE_NS_MIN};
     const bool is_join = env->incarnation == 1 && operator_is_joining(env);
     if (is_join) {
         ready.is_lenient = false;
     } else if (ready.is_restart && env->options[OPTION_READY_AFTER_RESTART].number > 0) {
         ready.conditions = &env->options[OPTION_READY_AFTER_RESTART];
+        ready.needs_health = false;
     } else {
         ready.is_lenient = ready.is_restart && !operator_has_new_version(env);
     }
+    const bool has_conditions = ready.conditions->number > 0 || ready.needs_health;
+    if (!has_conditions && !process->is_client) {
+        ready.settled_ns = env->clock->monotonic(env) + lifecycle_settle_ns(env);
+    }
     /* A client has no program that could hang at its start. */
-    if (ready.is_restart && ((env->incarnation == 1 && !is_join) || ready.conditions->number == 0 ||
+    if (ready.is_restart && ((env->incarnation == 1 && !is_join) || !has_conditions ||
                              (ready.is_lenient && process->is_client))) {
         return;
     }
@@ -330,6 +403,7 @@ void ready_begin(struct process *process)
     if (ready.is_restart) {
         operator_await_ready(env);
     } else {
+        startup_await(env);
         env->fiber->spawn(env, poll_conditions, NULL);
     }
 }

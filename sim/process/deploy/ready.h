@@ -15,6 +15,9 @@ const char *ready_refuse(const struct sq_value *values);
 void ready_begin(struct process *process);
 /* The program has logged a line. */
 void ready_see_line(struct process *process, const char *line);
+#define READY_NAME_SIZE 160
+/* Writes the node's name as the subject of a sentence, with a group that waits for it, if any. */
+void ready_name_waiter(struct sq_env *env, char *text, size_t size);
 /* Reports a violation that consists of `what` and the node's last lines of output. In the startup
  * phase, it also ends the run. */
 void ready_fail(struct process *process, const char *what, struct signature_program cause);

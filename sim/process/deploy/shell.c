@@ -110,7 +110,9 @@ static void on_exit_status(struct process *process, void *context, int status)
         link = &(*link)->next;
     }
     *link = shell->next;
-    env->clock->cancel(env, shell->timer);
+    if (shell->timer != 0) {
+        env->clock->cancel(env, shell->timer);
+    }
     log_split_end(process, &shell->out);
     log_split_end(process, &shell->errors);
     if (shell->has_timed_out) {
@@ -127,6 +129,7 @@ static void on_exit_status(struct process *process, void *context, int status)
     const struct shell_result result = {.failure = has_failed ? failure : NULL,
                                         .output = shell->output,
                                         .size = shell->size,
+                                        .status = status,
                                         .has_timed_out = shell->has_timed_out,
                                         .is_unstarted = status == W_EXITCODE(CANNOT_EXECUTE, 0) ||
                                                         status == W_EXITCODE(NOT_FOUND, 0),
@@ -137,9 +140,9 @@ static void on_exit_status(struct process *process, void *context, int status)
     env->mem->free(env, shell);
 }
 
-void shell_start(struct process *process, const struct shell_options *options)
+int32_t shell_start(struct process *process, const struct shell_options *options)
 {
-    SHM_ASSERT(options->command != NULL && options->on_done != NULL);
+    SHM_ASSERT((options->command != NULL) != (options->words != NULL) && options->on_done != NULL);
     char main_pid[32]; /* as systemd sets it */
     (void)snprintf(main_pid, sizeof(main_pid), "MAINPID=%d", process->shm->main_pid);
     const char *variables[VARIABLES_MAX + 2] = {main_pid};
@@ -147,7 +150,7 @@ void shell_start(struct process *process, const struct shell_options *options)
         SHM_ASSERT(i < VARIABLES_MAX);
         variables[i + 1] = options->variables[i];
     }
-    char *command = scripts_install(process, options->command);
+    char *command = options->words == NULL ? scripts_install(process, options->command) : NULL;
     const char *const words[] = {CONTAINER_SHELL, "-c", command, NULL};
     struct sq_env *env = process->env;
     struct shell *shell = env->mem->alloc(env, sizeof(*shell));
@@ -156,25 +159,33 @@ void shell_start(struct process *process, const struct shell_options *options)
         .options = *options,
         .out = {.on_line = on_line, .context = shell, .is_checked = options->label != NULL}};
     shell->errors = shell->out;
-    shell->pid = launch_spawn(process, &(struct spawn_options){.words = words,
-                                                               .variables = variables,
-                                                               .on_stdout = on_stdout,
-                                                               .on_stderr = on_stderr,
-                                                               .on_exit = on_exit_status,
-                                                               .context = shell});
+    shell->pid = launch_spawn(
+        process, &(struct spawn_options){.words = options->words != NULL ? options->words : words,
+                                         .variables = variables,
+                                         .on_stdout = on_stdout,
+                                         .on_stderr = on_stderr,
+                                         .on_exit = on_exit_status,
+                                         .context = shell});
     env->mem->free(env, command);
-    if (shell->pid < 0) {
-        const struct shell_result result = {.failure = shell->pid == -EAGAIN ? PHRASE_NO_PROCESS
-                                                                             : PHRASE_NO_SHELL,
+    const int32_t pid = shell->pid;
+    if (pid < 0) {
+        const struct shell_result result = {.failure = pid == -EAGAIN           ? PHRASE_NO_PROCESS
+                                                       : options->words != NULL ? PHRASE_NO_PROGRAM
+                                                                                : PHRASE_NO_SHELL,
                                             .is_unstarted = true};
         env->mem->free(env, shell);
         options->on_done(process, options->context, &result);
-        return;
+        return pid;
     }
-    const sq_time timeout = env->options[OPTION_COMMAND_TIMEOUT].number;
-    shell->deadline = env->clock->monotonic(env) + timeout;
-    shell->timer = env->clock->start(env, timeout, TIMER_SHELL);
+    if (options->timeout_ns != SHELL_NO_TIMEOUT) {
+        const sq_time timeout = options->timeout_ns != 0
+                                    ? options->timeout_ns
+                                    : env->options[OPTION_COMMAND_TIMEOUT].number;
+        shell->deadline = env->clock->monotonic(env) + timeout;
+        shell->timer = env->clock->start(env, timeout, TIMER_SHELL);
+    }
     process->shells = shell;
+    return pid;
 }
 
 void shell_end(struct process *process)
@@ -194,7 +205,7 @@ void shell_expire(struct process *process)
         SHM_ASSERT(shell->pid > 0);
         const sq_time left = shell->deadline > now ? shell->deadline - now : 0;
         /* Only a timer that has fired cannot be moved. */
-        if (!shell->has_timed_out &&
+        if (shell->timer != 0 && !shell->has_timed_out &&
             !process->env->clock->rearm(process->env, shell->timer, left)) {
             shell->has_timed_out = true;
             launch_signal(process, shell->pid, SIGKILL); /* it may have left its group */

@@ -7,11 +7,13 @@
 #include "sim/process/host/process.h"
 
 #define SHELL_OUTPUT_MAX (16U << 20) /* bytes of collected output, above which a command fails */
+#define SHELL_NO_TIMEOUT (-1)
 
 struct shell_result {
     const char *failure; /* "exited with status 1: LAST LINE" or similar; NULL: it has succeeded */
     const char *output;  /* standard output, if collected */
     size_t size;
+    int status; /* as from wait(2), if the process has started */
     bool has_timed_out;
     bool is_unstarted;  /* the shell or the command cannot be executed */
     const char *ending; /* unless is_unstarted: `failure` without the last line */
@@ -20,6 +22,8 @@ struct shell_result {
 
 struct shell_options {
     const char *command;
+    const char *const *words; /* an argv up to a NULL, which runs without a shell in its place */
+    int64_t timeout_ns;       /* 0: the option `commandTimeout` */
     const char *label; /* precedes the command's lines in the log; NULL: they are not logged, and
                           no probe or forbidden pattern sees them */
     bool collects;     /* standard output goes to the result instead of the log */
@@ -29,8 +33,9 @@ struct shell_options {
     void *context;
 };
 
-/* The caller runs the program afterwards. */
-void shell_start(struct process *process, const struct shell_options *options);
+/* Returns the pid, or a negative errno value after on_done. The caller runs the program
+ * afterwards. */
+int32_t shell_start(struct process *process, const struct shell_options *options);
 /* Handles TIMER_SHELL: kills the commands that have timed out. */
 void shell_expire(struct process *process);
 /* Handles the incomplete lines of the running commands, as log_end does. */

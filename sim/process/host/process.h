@@ -18,6 +18,7 @@
 #define TIMER_SHELL   UINT64_MAX       /* a shell command may have timed out */
 #define TIMER_ROLE    (UINT64_MAX - 1) /* the option `roleCommand` is due */
 #define TIMER_DNS     (UINT64_MAX - 2) /* a delayed DNS response is due */
+#define TIMER_HEALTH  (UINT64_MAX - 3) /* the health check is due */
 #define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
 
 enum process_option {
@@ -79,6 +80,7 @@ struct process {
     struct connection *connections; /* of the clients; NULL until the first one is needed */
     struct log *log;                /* NULL until the first output */
     struct shell *shells;           /* a list of the running shell commands */
+    struct health *health;          /* NULL: the node has no health check */
     struct ready *ready;            /* NULL: this start need not become ready */
     struct operator_stalls *stalls;
     struct program_memory *memory;

@@ -12,6 +12,7 @@
  * The request of a simulated client has already crossed the network, so its data arrives without
  * further delay. */
 #include "sim/process/host/tcp.h"
+#include "sim/host/lifecycle.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -585,6 +586,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
         on_connect(process, socket);
         break;
     case RECORD_LISTEN:
+        lifecycle_on_listen(process->env);
         break;
     case RECORD_SEND:
         on_send(process, socket, record->send.is_continued, (struct sq_buffer){data, record->size});

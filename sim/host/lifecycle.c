@@ -1,0 +1,333 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/lifecycle.h"
+
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/host/node.h"
+#include "sim/host/operator.h"
+#include "sim/host/startup.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/judging.h"
+
+#define READY_TIMEOUT_NS_DEFAULT (60 * NS_PER_S)
+#define SETTLE_NS                NS_PER_S
+
+/* The state of one node. */
+struct lifecycle {
+    bool is_service;
+    enum spec_one_shot one_shot;
+    uint32_t awaited; /* bits 1 << enum spec_after: the conditions that other groups wait for */
+    int64_t allowed_ns;
+    bool has_listened;
+    bool is_completing; /* its process is ending */
+    bool has_succeeded; /* it has completed at least once */
+    const struct lifecycle_failure *failure;
+};
+
+static struct lifecycle *state_of(const struct node *node)
+{
+    ASSERT(node->world->lifecycle != NULL);
+    return &node->world->lifecycle[node->index];
+}
+
+/* The same for reading, also in a run without services. */
+static struct lifecycle service_of(const struct node *node)
+{
+    return node->world->lifecycle != NULL ? *state_of(node) : (struct lifecycle){0};
+}
+
+static bool is_workload(const struct node *node)
+{
+    const struct lifecycle service = service_of(node);
+    return service.one_shot == SPEC_ONE_SHOT_TRUE && node_is_member(node) &&
+           (service.awaited & 1U << SPEC_AFTER_COMPLETED) == 0;
+}
+
+/* ---------------------------------------------------------------------------------- start order */
+
+/* process.runs does not count, because a system that does nothing passes it. */
+static bool asks_for_check(const struct run_spec *spec)
+{
+    bool asks = spec->load_count > 0 || spec->threshold_count > 0;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        const char *name = spec->checks[i].name;
+        asks = asks || (strcmp(name, "process.runs") != 0 && strcmp(name, "model.always") != 0);
+    }
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        asks = asks || spec_program_option(at.part, "forbiddenLog").number > 0;
+    }
+    return asks;
+}
+
+static bool declares_service(const struct spec_group *group)
+{
+    return spec_runs_programs(group) &&
+           (spec_has_image(group) || spec_dependency_count(group) > 0 ||
+            spec_one_shot_of(group) != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
+            spec_program_option(group, "healthcheck").number > 0);
+}
+
+static void mark_awaited(struct world *world, struct spec_dependency dependency)
+{
+    ASSERT(dependency.target != NULL);
+    for (uint32_t i = 0; i < dependency.target->count; i++) {
+        struct lifecycle *other = &world->lifecycle[dependency.target->first + i];
+        other->is_service = true;
+        other->awaited |= 1U << dependency.condition;
+    }
+}
+
+void lifecycle_begin(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    bool has_service = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        has_service = has_service || declares_service(at.part);
+    }
+    world->lifecycle = NULL;
+    world->is_unchecked = false;
+    if (!has_service || world->setup_group != NULL) {
+        return;
+    }
+    world->lifecycle = arena_alloc_array(&world->arena, spec->node_count, sizeof(struct lifecycle));
+    world->is_unchecked = !asks_for_check(spec);
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct spec_group *group = world->nodes[i].group;
+        world->lifecycle[i].is_service |= declares_service(group);
+        world->lifecycle[i].one_shot = spec_one_shot_of(group);
+        for (uint32_t k = 0; k < spec_dependency_count(group); k++) {
+            mark_awaited(world, spec_dependency_at(spec, group, k));
+        }
+    }
+}
+
+bool lifecycle_is_service(const struct node *node)
+{
+    return service_of(node).is_service;
+}
+
+bool lifecycle_starts_late(const struct node *node)
+{
+    return is_workload(node) && service_of(node).awaited == 0 &&
+           spec_program_option(node->group, "ready").number == 0;
+}
+
+static bool meets(const struct node *node, enum spec_after condition,
+                  const struct node_set *unready)
+{
+    switch (condition) {
+    case SPEC_AFTER_STARTED:
+        return node->env.incarnation > 0;
+    case SPEC_AFTER_READY:
+        return !node_set_has(unready, node->index);
+    case SPEC_AFTER_COMPLETED:
+        return state_of(node)->has_succeeded;
+    case SPEC_AFTER_INVALID:
+        break;
+    }
+    UNREACHABLE();
+}
+
+bool lifecycle_may_start(const struct node *node, const struct node_set *unready)
+{
+    const struct world *world = node->world;
+    const uint32_t count = world->lifecycle != NULL ? spec_dependency_count(node->group) : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
+        for (uint32_t k = 0; k < dependency.target->count; k++) {
+            const struct node *other = &world->nodes[dependency.target->first + k];
+            if (node_is_member(other) && !meets(other, dependency.condition, unready)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition)
+{
+    const struct node *node = node_of(env);
+    const struct world *world = node->world;
+    const bool is_awaited =
+        world->startup != NULL && (service_of(node).awaited & 1U << condition) != 0;
+    for (struct spec_parts at = {.spec = world->spec}; is_awaited && spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
+        const bool has_started = world->nodes[group->first].env.incarnation > 0;
+        for (uint32_t k = 0; !has_started && k < spec_dependency_count(group); k++) {
+            const struct spec_dependency dependency = spec_dependency_at(world->spec, group, k);
+            if (spec_depends_on(dependency, node->index) && dependency.condition == condition) {
+                return group->name;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* ------------------------------------------------------------------------------------ readiness */
+
+int64_t lifecycle_ready_timeout_ns(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const int64_t timeout_ns = spec_program_option(node->group, "readyTimeout").number;
+    return node->world->lifecycle != NULL && timeout_ns == READY_TIMEOUT_NS_DEFAULT
+               ? max_i64(timeout_ns, state_of(node)->allowed_ns)
+               : timeout_ns;
+}
+
+void lifecycle_allow(struct sq_env *env, int64_t ns)
+{
+    if (node_of(env)->world->lifecycle != NULL) {
+        state_of(node_of(env))->allowed_ns = ns;
+    }
+}
+
+/* A program that exits until its dependency is up must not end the startup phase between tries. */
+int64_t lifecycle_settle_ns(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return lifecycle_is_service(node) && node->group->host.restart.is_on ? SETTLE_NS : 0;
+}
+
+/* ---------------------------------------------------------------------------------------- exits */
+
+void lifecycle_on_listen(struct sq_env *env)
+{
+    if (node_of(env)->world->lifecycle != NULL) {
+        state_of(node_of(env))->has_listened = true;
+    }
+}
+
+bool lifecycle_must_complete(struct sq_env *env)
+{
+    return (service_of(node_of(env)).awaited & 1U << SPEC_AFTER_COMPLETED) != 0;
+}
+
+bool lifecycle_can_complete(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const struct lifecycle service = service_of(node);
+    return service.one_shot == SPEC_ONE_SHOT_TRUE ||
+           (service.one_shot == SPEC_ONE_SHOT_AUTO &&
+            (!service.has_listened || lifecycle_must_complete(env)));
+}
+
+void lifecycle_complete(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    state_of(node)->is_completing = true;
+    state_of(node)->has_succeeded = true;
+    node->world->is_unchecked &= !is_workload(node);
+    startup_release(node);
+    operator_expected_exit(env);
+}
+
+bool lifecycle_has_completed(const struct node *node)
+{
+    return node->world->lifecycle != NULL && state_of(node)->has_succeeded &&
+           !node->group->host.restart.is_always;
+}
+
+bool lifecycle_can_retry(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const struct lifecycle service = service_of(node);
+    return service.is_service && supervisor_will_restart(node) &&
+           (service.one_shot == SPEC_ONE_SHOT_TRUE || startup_is_tracking(node));
+}
+
+void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure)
+{
+    struct node *node = node_of(env);
+    struct arena *arena = &node->world->arena;
+    struct lifecycle_failure *copy = arena_memdup(arena, failure, sizeof(*failure));
+    copy->text = arena_strdup(arena, failure->text);
+    state_of(node)->failure = copy;
+    operator_expected_exit(env);
+}
+
+const struct lifecycle_failure *lifecycle_last_failure(const struct node *node)
+{
+    return node->world->lifecycle != NULL ? state_of(node)->failure : NULL;
+}
+
+/* ---------------------------------------------------------------------------- the end of a run */
+
+/* A workload that `always` restarts never lets the run end early. */
+static void end_after_workloads(struct world *world)
+{
+    uint32_t workloads = 0;
+    uint32_t completed = 0;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        workloads += is_workload(&world->nodes[i]) ? 1 : 0;
+        completed +=
+            is_workload(&world->nodes[i]) && lifecycle_has_completed(&world->nodes[i]) ? 1 : 0;
+    }
+    if (world->startup == NULL && world->load_count == 0 && workloads > 0 &&
+        completed == workloads) {
+        world_end_early(world);
+    }
+}
+
+void lifecycle_on_exit(struct node *node)
+{
+    if (node->world->lifecycle != NULL && state_of(node)->is_completing) {
+        state_of(node)->is_completing = false;
+        node->env.trace->sometimes(&node->env, "process.completed");
+        end_after_workloads(node->world);
+    }
+}
+
+static void reach_limit(void *context, struct sched_event *event)
+{
+    (void)context, (void)event;
+}
+
+/* Virtual time stops at the last event, and idle programs cause none. */
+void lifecycle_start(struct world *world)
+{
+    if (world->lifecycle != NULL && world->load_count == 0) {
+        sched_push(&world->sched, world->limit_ns, NULL)->fire = reach_limit;
+        end_after_workloads(world);
+    }
+}
+
+static bool is_unfinished(const struct node *node)
+{
+    return is_workload(node) && !state_of(node)->has_succeeded;
+}
+
+bool lifecycle_awaits_workload(const struct world *world)
+{
+    for (uint32_t i = 0; world->lifecycle != NULL && i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (is_unfinished(node) && (node->state != NODE_DOWN || node->supervisor.is_pending)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void lifecycle_finish(struct world *world)
+{
+    bool has_workload = false;
+    if (world->lifecycle == NULL || world->end != WORLD_TIME_LIMIT) {
+        return;
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        const struct lifecycle_failure *failure = state_of(node)->failure;
+        has_workload = has_workload || is_workload(node);
+        if (is_unfinished(node)) {
+            notes_add(&world->notes, interference_note(INTERFERENCE_UNFINISHED_WORKLOAD), i,
+                      spec_part_of(&world->spec->groups[node->group_index], i)->name,
+                      arena_printf(&world->arena, "the run ended before %s completed%s%s",
+                                   node->env.name, failure != NULL ? ". Earlier, " : "",
+                                   failure != NULL ? failure->text : ""));
+        }
+    }
+    if (world->is_unchecked && !has_workload) {
+        notes_add(&world->notes, interference_note(INTERFERENCE_NOTHING_CHECKED), SQ_NODE_NONE, "",
+                  "the system ran, but nothing checked its behavior");
+    }
+}

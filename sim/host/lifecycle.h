@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The life cycle of services, as in Docker Compose: start order, one-shot programs, and exits that
+ * a restart policy repairs.
+ *
+ * A group is a service if it has `image`, `after`, `healthcheck`, `oneShot` or the restart policy
+ * `always`, or if another group names it in `after`. The startup phase (startup.h) awaits all
+ * services. Other groups behave as if this module did not exist.
+ *
+ * A workload is a group with `oneShot: true` whose completion no other group awaits. Its exit
+ * status is a check. A run without load ends when all its workloads have completed. */
+#ifndef SQUALL_SIM_LIFECYCLE_H
+#define SQUALL_SIM_LIFECYCLE_H
+
+#include "sim/base/signature.h"
+#include "sim/spec/lifecycle.h"
+#include "squall.h"
+
+struct node;
+struct world;
+
+/* An exit that would have failed process.runs without a restart policy. */
+struct lifecycle_failure {
+    const char *text;
+    struct signature signature;
+};
+
+/* ------------------------------------------------------------------------------- for the model */
+
+/* The time in which the node must become ready. */
+int64_t lifecycle_ready_timeout_ns(struct sq_env *env);
+/* The node's health check may need this long. Raises the default of `readyTimeout` to it. */
+void lifecycle_allow(struct sq_env *env, int64_t ns);
+/* How long a node without readiness conditions must run before it counts as started. */
+int64_t lifecycle_settle_ns(struct sq_env *env);
+/* The name of a group that has not started, and awaits this condition of the node; NULL: none. */
+const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition);
+/* True if the startup phase waits for the node to complete. */
+bool lifecycle_must_complete(struct sq_env *env);
+/* The node listens on a port. */
+void lifecycle_on_listen(struct sq_env *env);
+/* True if an exit with status 0 is a completion. */
+bool lifecycle_can_complete(struct sq_env *env);
+_Noreturn void lifecycle_complete(struct sq_env *env);
+/* True if the restart policy gives the node another try, so that a failed exit is no violation. */
+bool lifecycle_can_retry(struct sq_env *env);
+/* Ends the node's process, and keeps a copy of the failure in case the node never recovers. */
+_Noreturn void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure);
+
+/* ------------------------------------------------------------------------------ for the engine */
+
+/* Call before any node boots. Sets world->lifecycle and world->is_unchecked. */
+void lifecycle_begin(struct world *world);
+bool lifecycle_is_service(const struct node *node);
+/* True for a workload that boots at time 0, because nothing in the startup phase needs it. */
+bool lifecycle_starts_late(const struct node *node);
+/* True if the node is down for good, because its one-shot program has completed. */
+bool lifecycle_has_completed(const struct node *node);
+/* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */
+bool lifecycle_may_start(const struct node *node, const struct node_set *unready);
+/* The node's latest exit that was retried; NULL: there was none. */
+const struct lifecycle_failure *lifecycle_last_failure(const struct node *node);
+/* Call when the node has gone down by itself. */
+void lifecycle_on_exit(struct node *node);
+/* Call at time 0. */
+void lifecycle_start(struct world *world);
+/* True if a workload has not completed yet. */
+bool lifecycle_awaits_workload(const struct world *world);
+/* Reports unfinished workloads, and a run that has checked nothing. */
+void lifecycle_finish(struct world *world);
+
+#endif

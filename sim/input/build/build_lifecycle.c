@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Checks the options `after`, `healthcheck` and `oneShot` against the other groups. */
+#include "sim/input/build/build_lifecycle.h"
+
+#include "sim/spec/lifecycle.h"
+
+/* An image's HEALTHCHECK is unknown here, because `squall check` loads no images. */
+static bool can_become_ready(const struct spec_group *group)
+{
+    const struct sq_value check = spec_program_option(group, "healthcheck");
+    bool has_check = check.number > 0 || spec_has_image(group);
+    const char *key = check.text;
+    for (int64_t i = 0; i < check.number; i += 2) {
+        const char *value = key + strlen(key) + 1;
+        if (strcmp(key, "test") == 0) {
+            has_check = strcmp(value, "NONE") != 0;
+            break;
+        }
+        key = value + strlen(value) + 1;
+    }
+    return has_check || spec_program_option(group, "ready").number > 0;
+}
+
+/* Returns a chain of dependencies from `group` back to itself, such as "a -> b -> a", or NULL. */
+static const char *find_cycle(struct build *build, const struct spec_group *group)
+{
+    const struct run_spec *spec = build->spec;
+    const char *paths[NODE_SET_MAX] = {NULL}; /* by the first node of a group */
+    const struct spec_group *queue[NODE_SET_MAX + 1] = {group};
+    uint32_t count = 1;
+    for (uint32_t i = 0; i < count && paths[group->first] == NULL; i++) {
+        const char *path = i == 0 ? group->name : paths[queue[i]->first];
+        for (uint32_t k = 0; k < spec_dependency_count(queue[i]); k++) {
+            const struct spec_dependency dependency = spec_dependency_at(spec, queue[i], k);
+            for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+                if (spec_depends_on(dependency, at.part->first) && paths[at.part->first] == NULL) {
+                    paths[at.part->first] =
+                        arena_printf(build->arena, "%s -> %s", path, at.part->name);
+                    queue[count++] = at.part;
+                }
+            }
+        }
+    }
+    return paths[group->first];
+}
+
+/* Why no group can wait for this condition of `target`, or NULL. */
+static const char *refuse_target(const struct spec_group *target, enum spec_after condition)
+{
+    if (!spec_runs_programs(target) || target->client_count > 0) {
+        return "that group boots at time 0; remove the entry";
+    }
+    if (condition == SPEC_AFTER_READY && !can_become_ready(target)) {
+        return "that group has no readiness condition; give it 'healthcheck' or 'ready', or write "
+               "'started'";
+    }
+    if (condition == SPEC_AFTER_COMPLETED && spec_one_shot_of(target) == SPEC_ONE_SHOT_FALSE) {
+        return "that group is no one-shot program; give it 'oneShot: true'";
+    }
+    return condition == SPEC_AFTER_INVALID ? "write 'started', 'ready' or 'completed'" : NULL;
+}
+
+/* An option `healthcheck` without `test` makes the model refuse an image that has no check. */
+static void demand_image_check(const struct spec_group *group)
+{
+    struct sq_value *options = (struct sq_value *)(uintptr_t)group->options;
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        if (strcmp(group->model->options[i].name, "healthcheck") == 0 && options[i].number == 0 &&
+            spec_program_option(group, "ready").number == 0) {
+            options[i] = (struct sq_value){2, "interval\0"
+                                              "0s"};
+        }
+    }
+}
+
+static void check_dependency(struct build *build, struct view options,
+                             struct spec_dependency dependency)
+{
+    if (dependency.target == NULL) {
+        const bool has_copies = build_named_groups(build, dependency.name).count > 0;
+        build_complain(build, options, "after", build_unknown_group_kind(build, dependency.name),
+                       "after: %s",
+                       has_copies ? "name each copy of the group, such as 'NAME-1'"
+                                  : build_unknown_group(build, dependency.name));
+    }
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        if (!spec_depends_on(dependency, at.part->first)) {
+            continue;
+        }
+        const char *wrong = refuse_target(at.part, dependency.condition);
+        if (wrong != NULL) {
+            build_complain(build, options, "after", MISTAKE_INVALID_OPTION,
+                           "after: '%s: %s' is invalid: %s", dependency.name, dependency.word,
+                           wrong);
+            return;
+        }
+        if (dependency.condition == SPEC_AFTER_READY) {
+            demand_image_check(at.part);
+        }
+    }
+}
+
+void build_check_lifecycle(struct build *build, struct view options, const struct spec_group *group)
+{
+    if (spec_dependency_count(group) == 0 || build->diag->count > 0) {
+        return;
+    }
+    const char *cycle = find_cycle(build, group);
+    if (cycle != NULL) {
+        build_complain(build, options, "after", MISTAKE_INVALID_OPTION,
+                       "after: the start order has the cycle %s; remove one of its entries", cycle);
+    }
+    if (group->client_count > 0) {
+        build_complain(build, options, "after", MISTAKE_CONFLICTING_KEYS,
+                       "a group with a 'client' policy boots at time 0, after all services have "
+                       "started; remove 'after'");
+    }
+    for (uint32_t i = 0; i < spec_dependency_count(group); i++) {
+        check_dependency(build, options, spec_dependency_at(build->spec, group, i));
+    }
+}
