@@ -46,6 +46,20 @@ void models_list_programs(const struct sq_value *values,
                           void (*on_program)(void *context, const struct models_program *program),
                           void *context);
 
+/* An image or a bind mount that the options of model `process` name. */
+struct models_image {
+    const char *name; /* the option `image`, or the mount's path in the container */
+    const char *digest;
+    bool is_mount;
+};
+struct err;
+/* Imports them. This may run `docker` and `podman`. */
+bool models_load_images(const struct sq_value *values, struct err *err);
+/* Call models_load_images first. */
+void models_list_images(const struct sq_value *values,
+                        void (*on_image)(void *context, const struct models_image *image),
+                        void *context);
+
 struct meter_totals;
 /* Starts measuring a running node of model `process`, and turns its CPU costs off. From now on,
  * only models_meter_release notifies the program of requests. False: the node runs a client, which

@@ -78,6 +78,18 @@ const char *json_next(const char *item)
     return *at == ',' ? skip_space(at + 1) : NULL;
 }
 
+const char *json_first_key(const char *object)
+{
+    const char *at = object == NULL ? "" : skip_space(object);
+    at = *at == '{' ? skip_space(at + 1) : "";
+    return *at == '"' ? at : NULL;
+}
+
+const char *json_value_of(const char *key)
+{
+    return skip_space(skip_value(key) + 1);
+}
+
 bool json_integer(const char *value, uint64_t *integer)
 {
     const char *at = value == NULL ? "" : value + (*value == '-' ? 1 : 0);
@@ -371,6 +383,34 @@ void json_display(const char *value, char *text, size_t room)
     }
     text[size] = '\0';
     free(canonical);
+}
+
+char *json_string(const char *value)
+{
+    static const char letters[] = "bfnrt";
+    if (value == NULL || *value != '"') {
+        return NULL;
+    }
+    char *text = json_canonical(value);
+    char *out = text;
+    for (const char *at = text + 1; *at != '"' && *at != '\0'; at++) {
+        const long unit = code_unit(at); /* a control character or half a surrogate pair */
+        if (unit == 0) {
+            free(text);
+            return NULL;
+        }
+        if (unit > 0) {
+            out = unit < 0x20 ? memset(out, (int)unit, 1) : put_character(out, 0xfffd) - 1;
+            at += 5;
+        } else if (*at == '\\' && at[1] != '\0' && strchr(letters, *++at) != NULL) {
+            *out = "\b\f\n\r\t"[strchr(letters, *at) - letters];
+        } else {
+            *out = *at;
+        }
+        out++;
+    }
+    *out = '\0';
+    return text;
 }
 
 uint64_t json_hash(const char *value)

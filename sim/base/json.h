@@ -17,6 +17,13 @@ const char *json_find(const char *object, const char *key);
 /* The first and the next element of an array, or NULL. */
 const char *json_first(const char *list);
 const char *json_next(const char *item);
+/* The first key of an object, or NULL. json_next of a key's value gives the next key. The text must
+ * be valid. */
+const char *json_first_key(const char *object);
+const char *json_value_of(const char *key);
+/* Returns the decoded text of a valid string, which the caller frees. NULL: the value is no string,
+ * or it contains U+0000. */
+char *json_string(const char *value);
 /* True if the value is an integer of 64 bits, signed or unsigned. 7.0 and 7e0 count as 7. */
 bool json_integer(const char *value, uint64_t *integer);
 /* The value of such an integer, 0 for null, and json_hash of any other value. */

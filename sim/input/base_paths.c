@@ -3,6 +3,7 @@
  * It recurses over a parse tree, whose depth YAML_DEPTH_MAX limits. */
 #include "sim/input/base_paths.h"
 
+#include "sim/input/image_paths.h"
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 
@@ -36,7 +37,7 @@ static const struct yaml_node *rebase(const struct yaml_node *tree, const char *
                                               : yaml_with_item(arena, tree, i, item);
         }
     }
-    return tree;
+    return image_paths_rebase(tree, own, directory, arena);
 }
 
 const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,

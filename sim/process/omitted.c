@@ -35,6 +35,19 @@ void models_list_programs(const struct sq_value *values,
     (void)values, (void)on_program, (void)context;
 }
 
+bool models_load_images(const struct sq_value *values, struct err *err)
+{
+    (void)values, (void)err;
+    return true;
+}
+
+void models_list_images(const struct sq_value *values,
+                        void (*on_image)(void *context, const struct models_image *image),
+                        void *context)
+{
+    (void)values, (void)on_image, (void)context;
+}
+
 void models_print_system_calls(FILE *out)
 {
     (void)out;

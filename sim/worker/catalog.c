@@ -159,6 +159,18 @@ bool catalog_runs_nothing(void)
     return runs_nothing;
 }
 
+static bool load_images(const struct run_spec *spec, struct diag *diag)
+{
+    struct err err = {0};
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (is_program(at.part->model) && !models_load_images(at.part->options, &err)) {
+            return diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1,
+                              err_kind_or(&err, MISTAKE_INVALID_IMAGE), "%s", err.text);
+        }
+    }
+    return true;
+}
+
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
 {
     const struct spec_place place = {spec->file, 0, 0};
@@ -168,7 +180,7 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
                    "directories and without network access. Pass --allow-processes to permit this");
         return false;
     }
-    if (!runs_nothing && !programs_check(spec, diag)) {
+    if (!runs_nothing && !(load_images(spec, diag) && programs_check(spec, diag))) {
         return false;
     }
     if (!runs_nothing) {

@@ -5,7 +5,7 @@ import re
 import subprocess
 
 WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
-          'sim/image/', 'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
+          'sim/cache/', 'sim/image/', 'sim/worker/', 'analysis/', 'models/models.h', 'sim/include/']
 CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
 # Files (by prefix, the longest wins) and the prefixes of the files that they may include.
 LAYERS = {
@@ -21,9 +21,11 @@ LAYERS = {
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
-    'sim/image/': ['sim/base/', 'sim/image/'],
+    'sim/cache/': ['sim/base/', 'sim/cache/'],
+    'sim/image/': ['sim/base/', 'sim/cache/', 'sim/image/'],
     'sim/process/': [],  # see PARTS
-    'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'sim/include/squall.h'],
+    'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'models/models.h',
+                                  'sim/include/squall.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
@@ -60,7 +62,7 @@ LIBRARIES = {
     'http_parser.h': ['sim/process/protocol/http.c'],
     'archive': ['sim/image/'],
     'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['models/raft/heap.c',
+    'dlfcn.h': ['models/raft/heap.c', 'sim/image/libarchive.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
                 'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'sim/process/preload/'],
     'math.h': ['analysis/', 'reports/'],

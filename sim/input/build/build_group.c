@@ -14,6 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/input/build/cluster.h"
 #include "sim/input/mix.h"
+#include "sim/input/image_paths.h"
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 #include "sim/spec/model.h"
@@ -168,6 +169,7 @@ static void read_options(struct build *build, struct view view, struct spec_grou
     const struct yaml_node *options = view_node(view, "options");
     if (options != NULL && is_program(build, model)) {
         options = shell_scripts_resolve_options(options, build->folder, build->arena);
+        options = image_paths_resolve(options, build->folder, build->arena);
     }
     for (uint32_t index = 0; index < model->option_count; index++) {
         const struct yaml_node *node = yaml_find(options, model->options[index].name);

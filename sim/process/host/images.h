@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The packs that a group's options name: its image, and the host files in `mounts`. images_refuse
- * imports them before the first run, and workers inherit them. A pack stays open, at one address,
- * until squall exits. */
+ * The packs that a group's options name: its image, and the host files in `mounts`.
+ * models_load_images imports them before the first run, and workers inherit them. A pack stays
+ * open, at one address, until squall exits. */
 #ifndef SQUALL_PROCESS_IMAGES_H
 #define SQUALL_PROCESS_IMAGES_H
 
 #include "sim/image/pack.h"
 #include "squall.h"
 
-/* Imports the image and the bind mounts. Returns NULL, or why one of them is not available. */
-const char *images_refuse(const struct sq_value *options);
 /* The pack of the option `image`. NULL: the group has no image. */
 const struct pack *images_root(const struct sq_value *options);
 /* The pack for a value in `mounts`, such as "/host/path" or "shared:/host/path". NULL: the value

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A project's directory is often mounted as a whole. The results below it change with every
+ * command, so with them no run could be reused or replayed.
+ *
+ * The walk recurses, at most HOST_FILES_DEPTH_MAX deep. */
+#include "sim/image/host_files.h"
+
+#include "sim/base/hash.h"
+#include "sim/base/mistakes.h"
+#include "sim/image/meter.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define CHUNK_BYTES 65536
+#define MODIFIED_S  1000000000 /* some programs take the time 0 for an error */
+/* In the header of a results file (analysis/results/schema.sql). */
+#define APPLICATION_ID        "SQUL"
+#define APPLICATION_ID_OFFSET 68
+
+struct walk {
+    struct tree *tree;
+    struct sha256_stream *hash;
+    struct import_meter meter;
+    struct text path;
+    struct err *err;
+    char chunk[CHUNK_BYTES];
+};
+
+static bool fail(const struct walk *walk)
+{
+    return err_input(walk->err, MISTAKE_UNREADABLE_FILE, "cannot read '%.700s': %s",
+                     text_of(&walk->path), strerror(errno));
+}
+
+static uint32_t create(struct walk *walk, uint32_t mode, const char *target)
+{
+    return tree_create(walk->tree, &(struct pack_inode){.mode = mode, .modified_s = MODIFIED_S},
+                       target);
+}
+
+/* An entry is hashed after its content, with the content's size. */
+static void hash_entry(struct walk *walk, uint32_t depth, const char *name, uint32_t inode)
+{
+    const struct pack_inode *attributes = tree_inode(walk->tree, inode);
+    const uint64_t numbers[] = {depth, attributes->mode, attributes->size, strlen(name)};
+    sha256_add(walk->hash, name, strlen(name));
+    sha256_add(walk->hash, numbers, sizeof(numbers));
+}
+
+static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *inode)
+{
+    if (!tree_check_limits(walk->tree, (uint64_t)status->st_size, walk->err)) {
+        return false;
+    }
+    const int file = open(text_of(&walk->path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    bool is_fine = file >= 0 || fail(walk);
+    *inode = create(walk, S_IFREG | ((status->st_mode & S_IXUSR) != 0 ? 0755 : 0644), NULL);
+    for (ssize_t size = 1; is_fine && size > 0;) {
+        size = read(file, walk->chunk, CHUNK_BYTES);
+        is_fine =
+            size >= 0 ? tree_append(walk->tree, walk->chunk, (size_t)size, walk->err) : fail(walk);
+        if (is_fine) {
+            sha256_add(walk->hash, walk->chunk, (size_t)size);
+            import_meter_add(&walk->meter, (uint64_t)size);
+        }
+    }
+    close(file);
+    return is_fine;
+}
+
+static bool copy_link(struct walk *walk, uint32_t *inode)
+{
+    const ssize_t length = readlink(text_of(&walk->path), walk->chunk, PACK_PATH_MAX);
+    if (length <= 0) {
+        return fail(walk);
+    }
+    walk->chunk[length] = '\0';
+    sha256_add(walk->hash, walk->chunk, (size_t)length);
+    *inode = create(walk, S_IFLNK | 0777, walk->chunk);
+    return true;
+}
+
+/* True for a directory with a results file, and for a link to one, such as out/latest. */
+static bool has_results(struct walk *walk)
+{
+    char id[4];
+    (void)snprintf(walk->chunk, CHUNK_BYTES, "%s/results.sqlite", text_of(&walk->path));
+    const int file = open(walk->chunk, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (file < 0) {
+        return false;
+    }
+    const bool is_ours = pread(file, id, sizeof(id), APPLICATION_ID_OFFSET) == sizeof(id) &&
+                         memcmp(id, APPLICATION_ID, sizeof(id)) == 0;
+    close(file);
+    return is_ours;
+}
+
+static int is_child(const struct dirent *entry)
+{
+    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+}
+
+static int compare_names(const struct dirent **left, const struct dirent **right)
+{
+    return strcmp((*left)->d_name, (*right)->d_name);
+}
+
+static bool copy(struct walk *walk, uint32_t depth, uint32_t *inode, bool *is_results);
+
+/* Sets `is_results` if the directory has nothing but results, as out/ does. */
+static bool copy_directory(struct walk *walk, uint32_t depth, uint32_t directory, bool *is_results)
+{
+    struct dirent **entries = NULL;
+    const size_t length = walk->path.length;
+    const int count = scandir(text_of(&walk->path), &entries, is_child, compare_names);
+    bool is_fine = count >= 0 || fail(walk);
+    *is_results = count > 0;
+    for (int i = 0; i < count; i++) {
+        uint32_t inode = PACK_NONE;
+        bool is_skipped = false;
+        text_printf(&walk->path, "/%s", entries[i]->d_name);
+        is_fine = is_fine && copy(walk, depth + 1, &inode, &is_skipped);
+        if (is_fine && !is_skipped && inode != PACK_NONE) {
+            tree_link(walk->tree, directory, entries[i]->d_name, inode);
+            hash_entry(walk, depth + 1, entries[i]->d_name, inode);
+        }
+        *is_results = *is_results && is_skipped;
+        walk->path.length = length;
+        walk->path.data[length] = '\0';
+        free(entries[i]);
+    }
+    free((void *)entries);
+    return is_fine;
+}
+
+/* Leaves `inode` unchanged for a socket or device. Only the mount's own path may be a link. */
+static bool copy(struct walk *walk, uint32_t depth, uint32_t *inode, bool *is_results)
+{
+    struct stat status;
+    if ((depth == 0 ? stat : lstat)(text_of(&walk->path), &status) != 0) {
+        return fail(walk);
+    }
+    if (depth > HOST_FILES_DEPTH_MAX) {
+        return err_input(walk->err, MISTAKE_IMAGE_TOO_LARGE,
+                         "the directories are nested more than %d deep", HOST_FILES_DEPTH_MAX);
+    }
+    if (S_ISREG(status.st_mode)) {
+        return copy_file(walk, &status, inode);
+    }
+    if (!tree_check_limits(walk->tree, 0, walk->err)) {
+        return false;
+    }
+    *is_results = depth > 0 && has_results(walk);
+    if (*is_results) {
+        return true;
+    }
+    if (S_ISDIR(status.st_mode)) {
+        *inode = create(walk, S_IFDIR | 0755, NULL);
+        return copy_directory(walk, depth, *inode, is_results);
+    }
+    if (S_ISFIFO(status.st_mode) && depth > 0) {
+        *inode = create(walk, S_IFIFO | 0644, NULL);
+    }
+    return !S_ISLNK(status.st_mode) || copy_link(walk, inode);
+}
+
+bool host_files_pack(const char *path, struct tree *tree, struct err *err)
+{
+    struct walk *walk = calloc(1, sizeof(*walk));
+    uint32_t root = PACK_NONE;
+    bool is_results = false;
+    ASSERT(walk != NULL);
+    walk->tree = tree;
+    walk->hash = sha256_begin();
+    walk->meter = (struct import_meter){.action = "copying", .name = path};
+    walk->err = err;
+    text_init(&walk->path);
+    text_add(&walk->path, path);
+    bool is_fine = copy(walk, 0, &root, &is_results);
+    if (is_fine && root == PACK_NONE) {
+        is_fine = err_input(err, MISTAKE_INVALID_OPTION,
+                            "'%.700s' is a socket, pipe or device. Only files and directories "
+                            "can be mounted",
+                            path);
+    }
+    if (is_fine) {
+        hash_entry(walk, 0, "", root);
+    }
+    (void)snprintf(tree->header.digest, PACK_DIGEST_SIZE, "sha256:%s",
+                   sha256_finish(walk->hash).hex);
+    text_release(&walk->path);
+    free(walk);
+    return is_fine && tree_finish(tree, root, err);
+}

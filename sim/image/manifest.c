@@ -1,0 +1,442 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * An OCI layout begins at index.json. `docker save` writes manifest.json, and since Docker 25 both.
+ * An image is looked for in index.json first. */
+#include "sim/image/manifest.h"
+
+#include "sim/base/hash.h"
+#include "sim/base/json.h"
+#include "sim/base/mistakes.h"
+#include "sim/base/order.h"
+#include "sim/image/name.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define OCI_INDEX       "index.json"
+#define DOCKER_MANIFEST "manifest.json"
+#define ARCHITECTURE    "amd64"
+#define INDEX_DEPTH_MAX 8
+#define NAMES_BYTES_MAX 300
+
+struct search {
+    struct bundle *bundle;
+    const char *name;
+    struct manifest *manifest;
+    struct err *err;
+};
+
+/* "" if the value is no string. */
+static const char *string_of(struct bundle *bundle, const char *value)
+{
+    char *decoded = json_string(value);
+    const char *copy = decoded != NULL ? arena_strdup(&bundle->arena, decoded) : "";
+    free(decoded);
+    return copy;
+}
+
+static const char *annotation(struct bundle *bundle, const char *descriptor, const char *key)
+{
+    return string_of(bundle, json_find(json_find(descriptor, "annotations"), key));
+}
+
+/* A full name if there is one, else a tag. */
+static const char *name_of(struct bundle *bundle, const char *descriptor, bool is_full)
+{
+    const char *full = annotation(bundle, descriptor, "io.containerd.image.name");
+    return is_full && full[0] != '\0'
+               ? full
+               : annotation(bundle, descriptor, "org.opencontainers.image.ref.name");
+}
+
+/* ----------------------------------------------------------------------------------- documents */
+
+static const char *read_digest(const struct search *search, const char *value)
+{
+    const char *digest = string_of(search->bundle, value);
+    if (!image_name_is_digest(digest)) {
+        err_input(search->err, MISTAKE_INVALID_IMAGE, "%.100s is not a SHA-256 digest",
+                  digest[0] != '\0'
+                      ? arena_strndup(&search->bundle->arena, value, json_length(value))
+                      : "a missing value");
+        return NULL;
+    }
+    return digest;
+}
+
+static const char *blob_name(struct bundle *bundle, const char *digest)
+{
+    return arena_printf(&bundle->arena, "blobs/sha256/%s", digest + strlen("sha256:"));
+}
+
+static const char *digest_of(struct bundle *bundle, const char *text)
+{
+    return arena_printf(&bundle->arena, "sha256:%s", sha256_of(text, strlen(text)).hex);
+}
+
+/* `digest` may be NULL. */
+static const char *read_verified(const struct search *search, const char *member,
+                                 const char *digest)
+{
+    const char *text = bundle_read_json(search->bundle, member, search->err);
+    if (text != NULL && digest != NULL && strcmp(digest_of(search->bundle, text), digest) != 0) {
+        err_input(search->err, MISTAKE_DAMAGED_IMAGE, "'%.200s' has the digest %s", member,
+                  digest_of(search->bundle, text));
+        return NULL;
+    }
+    return text;
+}
+
+static const char *read_blob(const struct search *search, const char *descriptor)
+{
+    const char *digest = read_digest(search, json_find(descriptor, "digest"));
+    return digest != NULL ? read_verified(search, blob_name(search->bundle, digest), digest) : NULL;
+}
+
+/* An absent value is no obstacle. */
+static bool is_our_platform(const char *platform)
+{
+    const char *system = json_find(platform, "os");
+    const char *architecture = json_find(platform, "architecture");
+    return (system == NULL || json_is(system, "linux") || json_is(system, "")) &&
+           (architecture == NULL || json_is(architecture, ARCHITECTURE) ||
+            json_is(architecture, ""));
+}
+
+static const char *platform_name(struct bundle *bundle, const char *platform)
+{
+    struct text name;
+    text_init(&name);
+    text_printf(&name, "%.20s/%.20s", string_of(bundle, json_find(platform, "os")),
+                string_of(bundle, json_find(platform, "architecture")));
+    const char *copy = arena_one_line(&bundle->arena, text_of(&name));
+    text_release(&name);
+    return copy;
+}
+
+/* `layers` lists descriptors, or the names of members. */
+static bool read_image(const struct search *search, const char *config, const char *layers)
+{
+    struct manifest *manifest = search->manifest;
+    const char *rootfs = json_find(config, "rootfs");
+    const char *diff_id = json_first(json_find(rootfs, "diff_ids"));
+    const char *item = json_first(layers);
+    if (rootfs == NULL) {
+        return err_input(search->err, MISTAKE_INVALID_IMAGE,
+                         "it is not a container image: its configuration has no 'rootfs'");
+    }
+    if (!is_our_platform(config)) {
+        return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
+                         "it is built for %s, but squall runs only linux/" ARCHITECTURE
+                         ". Pull or build it with --platform linux/" ARCHITECTURE,
+                         platform_name(search->bundle, config));
+    }
+    for (; item != NULL && diff_id != NULL; item = json_next(item), diff_id = json_next(diff_id)) {
+        if (manifest->layer_count == MANIFEST_LAYERS_MAX) {
+            return err_input(search->err, MISTAKE_IMAGE_TOO_LARGE, "it has more than %d layers",
+                             MANIFEST_LAYERS_MAX);
+        }
+        struct layer *layer = &manifest->layers[manifest->layer_count++];
+        const bool is_name = *item == '"';
+        layer->digest = is_name ? NULL : read_digest(search, json_find(item, "digest"));
+        layer->diff_id = read_digest(search, diff_id);
+        if (layer->diff_id == NULL || (!is_name && layer->digest == NULL)) {
+            return false;
+        }
+        layer->member =
+            is_name ? string_of(search->bundle, item) : blob_name(search->bundle, layer->digest);
+    }
+    manifest->config = config;
+    manifest->id = digest_of(search->bundle, config);
+    return (item == NULL && diff_id == NULL) ||
+           err_input(search->err, MISTAKE_INVALID_IMAGE,
+                     "its manifest and its configuration list different numbers of layers");
+}
+
+/* --------------------------------------------------------------------------------- OCI layouts */
+
+/* False for attestations, signatures and other artifacts. */
+static bool is_image(const char *descriptor)
+{
+    const char *annotations = json_find(descriptor, "annotations");
+    const char *artifact = json_find(descriptor, "artifactType");
+    return json_find(annotations, "vnd.docker.reference.type") == NULL &&
+           json_find(annotations, "io.containerd.manifest.subject") == NULL &&
+           (artifact == NULL || json_is(artifact, "application/vnd.oci.image.config.v1+json") ||
+            json_is(artifact, "application/vnd.docker.container.image.v1+json")) &&
+           !json_is(json_find(json_find(descriptor, "platform"), "os"), "unknown");
+}
+
+/* 0: not for this platform. The baseline variant runs on every CPU, so it ranks highest. */
+static uint32_t rank_of(const char *descriptor)
+{
+    const char *platform = json_find(descriptor, "platform");
+    const char *variant = json_find(platform, "variant");
+    return !is_our_platform(platform)                                          ? 0
+           : variant == NULL || json_is(variant, "v1") || json_is(variant, "") ? 2
+                                                                               : 1;
+}
+
+static bool has_name(const struct search *search, const char *descriptor, const char *name)
+{
+    return name[0] == '\0' || strcmp(name, name_of(search->bundle, descriptor, false)) == 0 ||
+           image_name_matches(name, name_of(search->bundle, descriptor, true));
+}
+
+static bool refuse_ambiguous(const struct search *search)
+{
+    const char *names = manifest_list_names(search->bundle);
+    return search->name[0] == '\0'
+               ? err_input(search->err, MISTAKE_AMBIGUOUS_IMAGE,
+                           "it holds several images (%s). Select one with PATH:NAME", names)
+               : err_input(search->err, MISTAKE_AMBIGUOUS_IMAGE,
+                           "several images have this name (the names are %s)", names);
+}
+
+/* Sets `chosen` to the best descriptor of an index, or to NULL. `name` is NULL in a multi-platform
+ * index, where the first of equal descriptors counts. */
+static bool choose(const struct search *search, const char *index, const char *name,
+                   const char **chosen)
+{
+    bool is_ambiguous = false;
+    *chosen = NULL;
+    for (const char *item = json_first(json_find(index, "manifests")); item != NULL;
+         item = json_next(item)) {
+        if (!is_image(item) || (name != NULL && !has_name(search, item, name))) {
+            continue;
+        }
+        if (*chosen == NULL || rank_of(item) > rank_of(*chosen)) {
+            *chosen = item;
+            is_ambiguous = false;
+        } else if (name != NULL && rank_of(item) == rank_of(*chosen)) {
+            is_ambiguous |= strcmp(string_of(search->bundle, json_find(item, "digest")),
+                                   string_of(search->bundle, json_find(*chosen, "digest"))) != 0;
+        }
+    }
+    if (*chosen != NULL && rank_of(*chosen) == 0) {
+        return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
+                         "it is built for %s, and has no variant for linux/" ARCHITECTURE,
+                         platform_name(search->bundle, json_find(*chosen, "platform")));
+    }
+    return !is_ambiguous || refuse_ambiguous(search);
+}
+
+/* `document` is an index or a manifest. NULL: reading it has failed. */
+static bool descend(const struct search *search, const char *document)
+{
+    for (uint32_t depth = 0; json_find(document, "manifests") != NULL; depth++) {
+        const char *chosen = NULL;
+        if (!choose(search, document, NULL, &chosen)) {
+            return false;
+        }
+        if (chosen == NULL || depth == INDEX_DEPTH_MAX) {
+            return err_input(search->err, MISTAKE_INVALID_IMAGE, "its index leads to no image");
+        }
+        document = read_blob(search, chosen);
+    }
+    const char *config = document != NULL ? read_blob(search, json_find(document, "config")) : NULL;
+    return config != NULL && read_image(search, config, json_find(document, "layers"));
+}
+
+static bool find_in_layout(const struct search *search)
+{
+    const char *pinned = image_name_digest(search->name);
+    const char *chosen = NULL;
+    if (pinned != NULL) {
+        const char *member = blob_name(search->bundle, pinned);
+        return !bundle_has(search->bundle, member) ||
+               descend(search, read_verified(search, member, pinned));
+    }
+    const char *index = bundle_read_json(search->bundle, OCI_INDEX, search->err);
+    return index != NULL && choose(search, index, search->name, &chosen) &&
+           (chosen == NULL || descend(search, read_blob(search, chosen)));
+}
+
+/* ------------------------------------------------------------------------------ Docker archives */
+
+static bool has_repo_tag(const struct search *search, const char *item)
+{
+    const char *tag = json_first(json_find(item, "RepoTags"));
+    while (tag != NULL && !image_name_matches(search->name, string_of(search->bundle, tag))) {
+        tag = json_next(tag);
+    }
+    return tag != NULL || search->name[0] == '\0';
+}
+
+/* A configuration is named after its digest, as in HEX.json, sha256:HEX or blobs/sha256/HEX. */
+static const char *digest_in_name(struct bundle *bundle, const char *member)
+{
+    const size_t length = strlen(member) - (text_glob("*.json", member) ? strlen(".json") : 0);
+    const char *digest =
+        length >= 64 ? arena_printf(&bundle->arena, "sha256:%.64s", member + length - 64) : "";
+    return image_name_is_digest(digest) ? digest : NULL;
+}
+
+static bool find_in_archive(const struct search *search)
+{
+    const char *list = bundle_read_json(search->bundle, DOCKER_MANIFEST, search->err);
+    const char *chosen = NULL;
+    const char *member = NULL;
+    for (const char *item = json_first(list); item != NULL; item = json_next(item)) {
+        if (has_repo_tag(search, item)) {
+            const char *own = string_of(search->bundle, json_find(item, "Config"));
+            if (member != NULL && strcmp(member, own) != 0) {
+                return refuse_ambiguous(search);
+            }
+            chosen = item;
+            member = own;
+        }
+    }
+    if (chosen == NULL) {
+        return list != NULL;
+    }
+    const char *config = read_verified(search, member, digest_in_name(search->bundle, member));
+    return config != NULL && read_image(search, config, json_find(chosen, "Layers"));
+}
+
+bool manifest_find(struct bundle *bundle, const char *name, struct manifest *manifest,
+                   struct err *err)
+{
+    const struct search search = {bundle, name, manifest, err};
+    const bool is_layout = bundle_has(bundle, OCI_INDEX);
+    const bool is_archive = bundle_has(bundle, DOCKER_MANIFEST);
+    manifest->id = NULL;
+    manifest->layer_count = 0;
+    if (!is_layout && !is_archive) {
+        return err_input(err, MISTAKE_INVALID_IMAGE,
+                         "it has neither " OCI_INDEX " nor " DOCKER_MANIFEST ". Use an OCI "
+                         "layout or the output of `docker save`, not of `docker export`");
+    }
+    return (!is_layout || find_in_layout(&search)) &&
+           (manifest->id != NULL || !is_archive || find_in_archive(&search));
+}
+
+static void add_name(struct text *names, const char *name)
+{
+    if (name[0] != '\0' && names->length < NAMES_BYTES_MAX) {
+        text_add(names, names->length > 0 ? ", " : "");
+        text_add_escaped(names, name, (const struct text_escape[]){{'\n', " "}, {0, NULL}});
+        text_add(names, names->length >= NAMES_BYTES_MAX ? ", ..." : "");
+    }
+}
+
+const char *manifest_list_names(struct bundle *bundle)
+{
+    const char *index = bundle_read_json(bundle, OCI_INDEX, NULL);
+    struct text names;
+    text_init(&names);
+    for (const char *item = json_first(json_find(index, "manifests")); item != NULL;
+         item = json_next(item)) {
+        add_name(&names, name_of(bundle, item, true));
+    }
+    const char *list = names.length == 0 ? bundle_read_json(bundle, DOCKER_MANIFEST, NULL) : NULL;
+    for (const char *item = json_first(list); item != NULL; item = json_next(item)) {
+        for (const char *tag = json_first(json_find(item, "RepoTags")); tag != NULL;
+             tag = json_next(tag)) {
+            add_name(&names, string_of(bundle, tag));
+        }
+    }
+    const char *copy =
+        names.length > 0 ? arena_strdup(&bundle->arena, text_of(&names)) : "none has a name";
+    text_release(&names);
+    return copy;
+}
+
+/* ------------------------------------------------------------------------------- configuration */
+
+/* Takes a string, the items of a list, or the sorted keys of an object. False: one of them is no
+ * string, or contains a NUL. */
+static bool add_field(struct tree *tree, enum pack_field field, const char *value)
+{
+    struct vec strings; /* char * */
+    bool is_valid = true;
+    if (value == NULL || *value == 'n') {
+        return true;
+    }
+    const bool is_object = *value == '{';
+    const bool is_list = *value == '[';
+    vec_init(&strings, sizeof(char *), UINT32_MAX);
+    for (const char *item = is_object ? json_first_key(value)
+                            : is_list ? json_first(value)
+                                      : value;
+         item != NULL && is_valid; item = is_object ? json_next(json_value_of(item))
+                                          : is_list ? json_next(item)
+                                                    : NULL) {
+        char *string = json_string(item);
+        vec_append(&strings, (const void *)&string);
+        is_valid = string != NULL;
+    }
+    if (is_object && is_valid) {
+        vec_sort(&strings, compare_strings);
+    }
+    for (uint32_t i = 0; i < strings.count; i++) {
+        char *string = *(char **)vec_at(&strings, i);
+        tree_add_to_field(tree, field, is_valid ? string : "");
+        free(string);
+    }
+    vec_release(&strings);
+    return is_valid;
+}
+
+static bool add_config(struct tree *tree, const char *config, struct err *err)
+{
+    static const char *const fields[PACK_FIELD_COUNT] = {[PACK_ENTRYPOINT] = "Entrypoint",
+                                                         [PACK_COMMAND] = "Cmd",
+                                                         [PACK_ENVIRONMENT] = "Env",
+                                                         [PACK_VOLUMES] = "Volumes",
+                                                         [PACK_PORTS] = "ExposedPorts",
+                                                         [PACK_USER] = "User",
+                                                         [PACK_WORKING_DIRECTORY] = "WorkingDir",
+                                                         [PACK_STOP_SIGNAL] = "StopSignal",
+                                                         [PACK_HEALTH_TEST] = "Test"};
+    static const char *const numbers[PACK_NUMBER_COUNT] = {
+        [PACK_HEALTH_INTERVAL] = "Interval",
+        [PACK_HEALTH_TIMEOUT] = "Timeout",
+        [PACK_HEALTH_START_PERIOD] = "StartPeriod",
+        [PACK_HEALTH_START_INTERVAL] = "StartInterval",
+        [PACK_HEALTH_RETRIES] = "Retries"};
+    const char *health = json_find(config, "Healthcheck");
+    for (uint32_t i = 0; i < PACK_FIELD_COUNT; i++) {
+        if (!add_field(tree, (enum pack_field)i,
+                       json_find(i == PACK_HEALTH_TEST ? health : config, fields[i]))) {
+            return err_input(err, MISTAKE_INVALID_IMAGE, "its configuration has an invalid '%s'",
+                             fields[i]);
+        }
+    }
+    for (uint32_t i = 0; i < PACK_NUMBER_COUNT; i++) {
+        const char *value = json_find(health, numbers[i]);
+        uint64_t number = 0;
+        if (value != NULL && *value != 'n' &&
+            (!json_integer(value, &number) || number > INT64_MAX)) {
+            return err_input(err, MISTAKE_INVALID_IMAGE, "its health check has an invalid '%s'",
+                             numbers[i]);
+        }
+        tree->header.numbers[i] = (int64_t)number;
+    }
+    return true;
+}
+
+bool manifest_unpack(const struct manifest *manifest, struct bundle *bundle, const char *name,
+                     struct tree *tree, struct err *err)
+{
+    struct import_meter meter = {.action = "importing", .name = name};
+    (void)snprintf(tree->header.digest, PACK_DIGEST_SIZE, "%s", manifest->id);
+    if (!add_config(tree, json_find(manifest->config, "config"), err)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < manifest->layer_count; i++) {
+        struct bundle_member member;
+        if (!bundle_open_member(bundle, manifest->layers[i].member, &member, err)) {
+            return err_wrap(err, "layer %u", i + 1);
+        }
+        meter.total_bytes += member.size;
+        close(member.file);
+    }
+    for (uint32_t i = 0; i < manifest->layer_count; i++) {
+        if (!layer_apply(&manifest->layers[i], bundle, tree, &meter, err)) {
+            return err_wrap(err, "layer %u", i + 1);
+        }
+    }
+    return true;
+}

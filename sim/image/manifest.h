@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Selects an image in a bundle, and reads its manifest and configuration. The digest of each
+ * document is verified. */
+#ifndef SQUALL_IMAGE_MANIFEST_H
+#define SQUALL_IMAGE_MANIFEST_H
+
+#include "sim/image/layer.h"
+
+#define MANIFEST_LAYERS_MAX 500
+
+/* The texts are in the bundle's arena. */
+struct manifest {
+    const char *id;     /* the digest of the configuration; NULL: no image has the name */
+    const char *config; /* JSON */
+    struct layer layers[MANIFEST_LAYERS_MAX];
+    uint32_t layer_count;
+};
+
+/* `name` is a tag, an image name, NAME@DIGEST, or "" for the bundle's only image. */
+bool manifest_find(struct bundle *bundle, const char *name, struct manifest *manifest,
+                   struct err *err);
+/* The names of the bundle's images for a message, separated by commas. */
+const char *manifest_list_names(struct bundle *bundle);
+/* Applies all layers to a new tree, and sets its configuration and digest. */
+bool manifest_unpack(const struct manifest *manifest, struct bundle *bundle, const char *name,
+                     struct tree *tree, struct err *err);
+
+#endif

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds images and turns them into packs. An image's pack is cached in squall/images under its
+ * image ID. Each request is resolved once per process, so all runs of a command see the same
+ * files. The packs stay open until the process exits. */
+#ifndef SQUALL_IMAGE_STORE_H
+#define SQUALL_IMAGE_STORE_H
+
+#include "sim/image/pack.h"
+
+struct store_request {
+    const char *image;      /* PATH, PATH:NAME or a name. A path begins with "/", "./" or "../" */
+    struct pack_list paths; /* layouts and archives that are searched for a name first */
+    const char *hint;       /* the command that provides a missing image; "": a pull */
+};
+
+bool store_is_path(const char *text);
+/* May run `docker` and `podman`. NULL: it has failed. */
+const struct pack *store_image(const struct store_request *request, struct err *err);
+/* The pack of a host file or directory (host_files.h). It is not cached. NULL: it has failed. */
+const struct pack *store_host_files(const char *path, struct err *err);
+
+#endif

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The options have not been validated when a base scenario is read. */
+#include "sim/input/image_paths.h"
+
+#include "sim/base/base.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define SHARED "shared:"
+
+struct moving {
+    const char *directory; /* is put before each path */
+    const char *own;       /* if set, only paths that are missing here and found there move */
+    struct arena *arena;
+};
+
+/* Also tries the path without each suffix that begins with a colon. */
+static bool exists(const char *directory, const char *path, struct arena *arena)
+{
+    char *joined = arena_printf(arena, "%s/%s", path[0] == '/' ? "" : directory, path);
+    while (access(joined, F_OK) != 0) {
+        char *name = strrchr(joined, ':');
+        if (name == NULL || name < joined + (path[0] == '/' ? 0 : strlen(directory))) {
+            return false;
+        }
+        *name = '\0';
+    }
+    return true;
+}
+
+static const struct yaml_node *move_path(const struct yaml_node *node, const struct moving *how)
+{
+    if (node->kind != YAML_SCALAR) {
+        return node;
+    }
+    const bool is_shared = strncmp(node->text, SHARED, strlen(SHARED)) == 0;
+    const char *path = node->text + (is_shared ? strlen(SHARED) : 0);
+    const size_t dots = strspn(path, ".");
+    if (dots < 1 || dots > 2 || (path[dots] != '/' && path[dots] != '\0')) {
+        return node;
+    }
+    const char *moved = arena_printf(how->arena, "%s%s/%s", how->directory[0] == '/' ? "" : "./",
+                                     how->directory, path + (dots == 1 && path[1] == '/' ? 2 : 0));
+    if (how->own != NULL &&
+        (exists(how->own, path, how->arena) || !exists(how->own, moved, how->arena))) {
+        return node;
+    }
+    return yaml_scalar_new(how->arena, node->place,
+                           arena_printf(how->arena, "%s%s", is_shared ? SHARED : "", moved));
+}
+
+static const struct yaml_node *move_paths(const struct yaml_node *options, const struct moving *how)
+{
+    static const char *const names[] = {"image", "imagePath", "mounts"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(names) && options->kind == YAML_MAPPING; i++) {
+        const struct yaml_node *old = yaml_find(options, names[i]);
+        const struct yaml_node *value = old != NULL ? move_path(old, how) : NULL;
+        for (uint32_t k = 0; value != NULL && value->kind != YAML_SCALAR && k < value->count; k++) {
+            const struct yaml_node *item = move_path(value->items[k], how);
+            if (item != value->items[k]) {
+                value = value->kind == YAML_MAPPING
+                            ? yaml_with(how->arena, value, value->keys[k], item)
+                            : yaml_with_item(how->arena, value, k, item);
+            }
+        }
+        if (value != old) {
+            options = yaml_with(how->arena, options, yaml_find_key(options, names[i]), value);
+        }
+    }
+    return options;
+}
+
+const struct yaml_node *image_paths_resolve(const struct yaml_node *options, const char *directory,
+                                            struct arena *arena)
+{
+    char absolute[PATH_MAX];
+    const bool is_found = realpath(directory[0] != '\0' ? directory : ".", absolute) != NULL;
+    return move_paths(options, &(struct moving){is_found ? absolute : directory, NULL, arena});
+}
+
+const struct yaml_node *image_paths_rebase(const struct yaml_node *options, const char *own,
+                                           const char *directory, struct arena *arena)
+{
+    return move_paths(options, &(struct moving){directory, own, arena});
+}

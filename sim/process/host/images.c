@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The store remembers each request, so a run only looks its packs up. */
+#include "sim/process/host/images.h"
+
+#include "models/models.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/image/store.h"
+#include "sim/process/host/process.h"
+
+#include <string.h>
+
+#define SHARED "shared:"
+
+static const char *next_string(const char *text)
+{
+    return text + strlen(text) + 1;
+}
+
+static bool has_image(const struct sq_value *options)
+{
+    return options[OPTION_IMAGE].text[0] != '\0';
+}
+
+static const struct pack *find_image(const struct sq_value *options, struct err *err)
+{
+    const struct sq_value *paths = &options[OPTION_IMAGE_PATH];
+    return store_image(&(struct store_request){options[OPTION_IMAGE].text,
+                                               {(uint32_t)paths->number, paths->text},
+                                               options[OPTION_IMAGE_HINT].text},
+                       err);
+}
+
+/* NULL: the value in `mounts` names no host path. */
+static const char *host_path(const char *source)
+{
+    source += strncmp(source, SHARED, strlen(SHARED)) == 0 ? strlen(SHARED) : 0;
+    return store_is_path(source) ? source : NULL;
+}
+
+bool models_load_images(const struct sq_value *values, struct err *err)
+{
+    const char *target = values[OPTION_MOUNTS].text;
+    if (has_image(values) && find_image(values, err) == NULL) {
+        return false;
+    }
+    for (int64_t i = 0; i < values[OPTION_MOUNTS].number && has_image(values); i += 2) {
+        const char *path = host_path(next_string(target));
+        if (path != NULL && store_host_files(path, err) == NULL) {
+            return err_wrap(err, "mounts: '%.200s'", target);
+        }
+        target = next_string(next_string(target));
+    }
+    return true;
+}
+
+const struct pack *images_root(const struct sq_value *options)
+{
+    struct err err;
+    const struct pack *pack = has_image(options) ? find_image(options, &err) : NULL;
+    if (pack == NULL && has_image(options)) {
+        machine_refused("%s", err.text);
+    }
+    return pack;
+}
+
+const struct pack *images_mount(const char *source)
+{
+    struct err err;
+    const char *path = host_path(source);
+    const struct pack *pack = path != NULL ? store_host_files(path, &err) : NULL;
+    if (pack == NULL && path != NULL) {
+        machine_refused("mounts: %s", err.text);
+    }
+    return pack;
+}
+
+void models_list_images(const struct sq_value *values,
+                        void (*on_image)(void *context, const struct models_image *image),
+                        void *context)
+{
+    const char *target = values[OPTION_MOUNTS].text;
+    if (!has_image(values)) {
+        return;
+    }
+    on_image(context,
+             &(struct models_image){values[OPTION_IMAGE].text, images_root(values)->digest, false});
+    for (int64_t i = 0; i < values[OPTION_MOUNTS].number; i += 2) {
+        const struct pack *pack = images_mount(next_string(target));
+        if (pack != NULL) {
+            on_image(context, &(struct models_image){target, pack->digest, true});
+        }
+        target = next_string(next_string(target));
+    }
+}
+
+static void add_to_hash(void *context, const struct models_image *image)
+{
+    uint64_t *hash = context;
+    *hash = hash_mix(*hash, hash_text(image->digest));
+}
+
+uint64_t images_hash(const struct sq_value *options, uint64_t hash)
+{
+    models_list_images(options, add_to_hash, &hash);
+    return hash;
+}
