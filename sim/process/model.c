@@ -15,6 +15,7 @@
  * time and its accesses to shared memory. */
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
+#include "sim/process/host/container.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
@@ -41,15 +42,18 @@ static const char protocol_names[] =
 #define PROTOCOL_CHOICES (&protocol_names[1])
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_COMMAND] = {"command", SQ_OPTION_LIST, NULL, NULL,
-                        "the program and its arguments. A program name without a path is looked up "
-                        "in 'programPath', in the system directories, and then in PATH. A command "
-                        "or argument that begins with './' is relative to the scenario file"},
+    [OPTION_COMMAND] =
+        {"command", SQ_OPTION_LIST, "[]", NULL,
+         "the program and its arguments. A program name without a path is looked up "
+         "in 'programPath', in the system directories, and then in PATH. A command "
+         "or argument that begins with './' is relative to the scenario file. With an 'image', the "
+         "option is not required, and all paths are those of the container"},
     [OPTION_ARGUMENTS] = {"arguments", SQ_OPTION_MAP, "{}", NULL,
                           "additional arguments for individual nodes, by node name"},
-    [OPTION_ENVIRONMENT] = {"environment", SQ_OPTION_MAP, "{}", NULL,
-                            "environment variables. By default, only PATH, HOME, LANG and TZ are "
-                            "set"},
+    [OPTION_ENVIRONMENT] =
+        {"environment", SQ_OPTION_MAP, "{}", NULL,
+         "environment variables. By default, only PATH, HOME, LANG and TZ are "
+         "set. With an 'image', the defaults are its ENV, PATH, HOME and HOSTNAME"},
     [OPTION_CPUS] =
         {"cpus", SQ_OPTION_COUNT, "1", "1..64",
          "the number of CPUs that the program sees. Runtimes such as Go and the JVM size their "
@@ -221,23 +225,20 @@ static void on_signal(struct sq_env *env, const char *name, int64_t value)
 
 const char *models_check_program_options(const struct sq_value *values)
 {
-    const char *wrong = operate_check_options(values);
+    const char *wrong = container_check_options(values);
+    wrong = wrong != NULL ? wrong : operate_check_options(values);
     return wrong != NULL ? wrong : protocol_refuse(values);
 }
 
 static const char *refuse(const struct sq_value *values)
 {
-    static struct executable program;
     const char *missing = operate_refuse(values);
     missing = missing != NULL ? missing : health_refuse_image(values);
     missing = missing != NULL ? missing : setup_refuse(values);
     missing = missing != NULL ? missing : protocol_refuse(values);
-    if (missing != NULL) {
-        return missing;
-    }
-    return values[OPTION_COMMAND].number == 0
-               ? "command: no program is given; for example, write 'command: [redis-server]'"
-               : executable_find(values, values[OPTION_COMMAND].text, &program);
+    missing = missing != NULL ? missing : container_refuse(values);
+    return missing != NULL ? missing
+                           : executable_refuse(values, "command", &values[OPTION_COMMAND]);
 }
 
 static uint64_t code(const struct sq_value *values)

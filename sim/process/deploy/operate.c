@@ -6,6 +6,7 @@
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
+#include "sim/process/host/container.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/lifecycle.h"
@@ -174,13 +175,12 @@ static void run_job(struct sq_env *env, void *argument)
 static void stop(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
-    const char *name = env->options[OPTION_STOP_SIGNAL].text;
     char event[32];
     (void)unused;
-    (void)snprintf(event, sizeof(event), "sending %s", name);
+    process->stop_signal = container_stop_signal(env->options);
+    const char *name = sigabbrev_np(process->stop_signal);
+    (void)snprintf(event, sizeof(event), "sending SIG%s", name != NULL ? name : "RT");
     print_event(process, "squall", event);
-    SHM_ASSERT(parse_status(name) >= 0);
-    process->stop_signal = WTERMSIG(parse_status(name));
     if (!launch_signal(process, process->shm->main_pid, process->stop_signal)) {
         env->fiber->exit(env); /* the node has no main program */
     }

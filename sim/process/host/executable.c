@@ -3,6 +3,7 @@
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
 #include "sim/process/arch/arch.h"
+#include "sim/process/host/container.h"
 #include "sim/process/host/requires.h"
 
 #include <elf.h>
@@ -111,8 +112,9 @@ const char *executable_refuse(const struct sq_value *options, const char *option
 {
     static struct executable program;
     static char reason[PATH_SIZE + 320];
-    const char *wrong =
-        command->number > 0 ? executable_find(options, command->text, &program) : NULL;
+    const char *wrong = command->number > 0 && !container_has_image(options)
+                            ? executable_find(options, command->text, &program)
+                            : NULL;
     if (wrong == NULL) {
         return NULL;
     }
@@ -127,6 +129,9 @@ uint64_t executable_hash(const struct sq_value *options, const struct sq_value *
     static struct executable program;
     const char *word = command->text;
     uint64_t hash = 0;
+    if (container_has_image(options)) { /* the words name files of the image */
+        return launch_loader() != NULL ? elf_deps_hash(launch_loader(), hash) : hash;
+    }
     if (command->number == 0 || executable_find(options, word, &program) != NULL) {
         return hash;
     }

@@ -5,6 +5,7 @@
  * They share one real process group, and get no new privileges and the same environment and limits
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
+#include "sim/process/host/container.h"
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
@@ -13,6 +14,7 @@
 #include "sim/host/program.h"
 #include "sim/host/program_load.h"
 #include "sim/host/assertions.h"
+#include "sim/host/startup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -121,24 +123,33 @@ static int64_t count_of(const char *const *list)
     return count;
 }
 
+static void add_list(struct start *start, struct pack_list list)
+{
+    for (uint32_t i = 0; i < list.count; i++, list.text = next_text(list.text)) {
+        add_word(start, list.text);
+    }
+}
+
+/* On the host, `program` has the words that replace the first one. */
 static void add_words(struct process *process, struct start *start,
                       const struct executable *program, const char *const *words)
 {
     const struct sq_value *values = process->env->options;
-    const char *word = values[OPTION_COMMAND].text;
+    struct container_command line = container_command(values);
     for (uint32_t i = 0; i < program->word_count; i++) {
         add_word(start, program->words[i]);
     }
     if (words != NULL) {
-        while (*++words != NULL) {
+        for (words += process->shm->has_image ? 0 : 1; *words != NULL; words++) {
             add_word(start, *words);
         }
         return;
     }
-    for (int64_t i = 1; i < values[OPTION_COMMAND].number; i++) {
-        word = next_text(word);
-        add_word(start, word);
+    if (!process->shm->has_image) {
+        line.command = (struct pack_list){line.command.count - 1, next_text(line.command.text)};
     }
+    add_list(start, line.entrypoint);
+    add_list(start, line.command);
     const char *name = values[OPTION_ARGUMENTS].text;
     for (int64_t i = 0; i < values[OPTION_ARGUMENTS].number; i += 2) {
         if (strcmp(name, process->env->name) == 0) {
@@ -157,16 +168,34 @@ static void pad_path(char *padded, size_t size, const char *path)
     (void)snprintf(padded + slashes, size - slashes, "%s", path);
 }
 
-static void add_variables(struct process *process, struct start *start, const char *const *further)
+/* An empty HOME becomes the user's home directory. */
+static void add_image_variables(struct process *process, struct start *start)
 {
-    const struct sq_value *values = process->env->options;
-    const char *name = values[OPTION_ENVIRONMENT].text;
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    struct pack_list list = container_environment(process->env->options);
+    add_variable(process, start, "PATH", CONTAINER_PATH);
+    add_variable(process, start, "HOSTNAME", shm_hosts_name(hosts, shm_hosts_own(hosts)));
+    add_variable(process, start, "HOME", "");
+    for (uint32_t i = 0; i < list.count; i++, list.text = next_text(list.text)) {
+        add_variable(process, start, list.text, "");
+    }
+}
+
+static void add_host_variables(struct process *process, struct start *start)
+{
     char search_path[PATH_SIZE];
-    requires_search_path(values, search_path);
+    requires_search_path(process->env->options, search_path);
     add_variable(process, start, "PATH", search_path);
     add_variable(process, start, "HOME", "/squall-node");
     add_variable(process, start, "LANG", "C.UTF-8");
     add_variable(process, start, "TZ", "UTC");
+}
+
+static void add_variables(struct process *process, struct start *start, const char *const *further)
+{
+    const struct sq_value *values = process->env->options;
+    const char *name = values[OPTION_ENVIRONMENT].text;
+    (process->shm->has_image ? add_image_variables : add_host_variables)(process, start);
     for (const char *const *at = assertions_variables(process->env); *at != NULL; at += 2) {
         add_variable(process, start, at[0], at[1]);
     }
@@ -198,7 +227,7 @@ static void add_handoff(struct process *process, struct start *start, const char
     struct handoff handoff = {.stack_limit = SHM_STACK_LIMIT,
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
-                              .program = PROGRAM_DESCRIPTOR,
+                              .program = process->shm->has_image ? -1 : PROGRAM_DESCRIPTOR,
                               .linker = -1,
                               .tid = process->shm->thread[slot].tid,
                               .slot = slot,
@@ -299,8 +328,8 @@ static int exec_child(void *argument)
                   "the host refuses close_range. Use Linux 5.9 or later, and allow the call in the "
                   "container's seccomp profile");
     child_require(launch,
-                  syscall(SYS_openat, AT_FDCWD, launch->program->path, O_RDONLY) ==
-                      PROGRAM_DESCRIPTOR,
+                  process->shm->has_image || syscall(SYS_openat, AT_FDCWD, launch->program->path,
+                                                     O_RDONLY) == PROGRAM_DESCRIPTOR,
                   "its file cannot be read. Give this user read permission");
     execve(process->shm->loader, launch->start->words, launch->start->variables);
     child_require(launch, false, "the host cannot execute " LOADER);
@@ -332,9 +361,7 @@ static void fill_shm(struct process *process, struct shm *shm)
 {
     const struct sq_env *env = process->env;
     shm->version = SHM_VERSION;
-    shm->has_image = env->options[OPTION_IMAGE].text[0] != '\0';
-    shm->main_pid = shm->has_image ? CONTAINER_PID : SHM_FIRST_PID;
-    shm->last_id = shm->main_pid;
+    container_begin(process);
     shm->timer_ns = SHM_NEVER;
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
@@ -376,13 +403,15 @@ void launch_begin(struct process *process)
 static void start_real(struct process *process, const struct executable *program,
                        const char *const *const lists[2], uint32_t slot)
 {
-    SHM_ASSERT(slot < process->shm->threads && program->word_count > 0);
+    SHM_ASSERT(slot < process->shm->threads);
     struct sq_env *env = process->env;
     const struct sq_value *values = env->options;
+    const struct container_command line = container_command(values);
     struct start start = {
-        .words = new_list(env, values[OPTION_COMMAND].number + values[OPTION_ARGUMENTS].number +
-                                   count_of(lists[0])),
-        .variables = new_list(env, values[OPTION_ENVIRONMENT].number + count_of(lists[1]))};
+        .words = new_list(env, (int64_t)line.entrypoint.count + line.command.count +
+                                   values[OPTION_ARGUMENTS].number + count_of(lists[0])),
+        .variables = new_list(env, container_environment(values).count +
+                                       values[OPTION_ENVIRONMENT].number + count_of(lists[1]))};
     add_words(process, &start, program, lists[0]);
     add_variables(process, &start, lists[1]);
     add_handoff(process, &start, program->path, slot);
@@ -410,7 +439,9 @@ static void start_real(struct process *process, const struct executable *program
     const struct shm_thread *thread = &process->shm->thread[slot];
     struct shm_process *own = &process->shm->process[thread->process];
     own->real_pid = pid;
-    if (realpath(program->path, own->program) == NULL) {
+    own->is_required =
+        lists[0] == NULL || startup_is_setup(env) || strcmp(lists[0][0], CONTAINER_SHELL) == 0;
+    if (process->shm->has_image || realpath(program->path, own->program) == NULL) {
         snprintf(own->program, sizeof(own->program), "%s", program->path);
     }
     process->pid = process->pid != 0 ? process->pid : pid;
@@ -469,11 +500,25 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
     return slot;
 }
 
+/* In an image, the process looks up its program itself (preload/core/enter.c). */
+static const char *find_program(const struct process *process, const char *name, bool is_main,
+                                struct executable *program)
+{
+    if (!process->shm->has_image) {
+        return executable_find(process->env->options, name, program);
+    }
+    stpcpy(program->path, CONTAINER_INIT);
+    stpcpy(program->words[0], CONTAINER_INIT);
+    stpcpy(program->words[1], "--");
+    program->word_count = is_main && process->shm->has_init ? 2 : 0;
+    return NULL;
+}
+
 void launch_main(struct process *process)
 {
     static struct executable program; /* used only during this call */
     const struct sq_value *values = process->env->options;
-    const char *wrong = executable_find(values, values[OPTION_COMMAND].text, &program);
+    const char *wrong = find_program(process, values[OPTION_COMMAND].text, true, &program);
     if (wrong != NULL) {
         note_host_error(process, "cannot start the program", wrong);
     }
@@ -488,7 +533,7 @@ int32_t launch_process(struct process *process, const char *const *words,
     static struct executable program;
     struct shm *shm = process->shm;
     const char *name = words != NULL ? words[0] : process->env->options[OPTION_COMMAND].text;
-    if (executable_find(process->env->options, name, &program) != NULL) {
+    if (find_program(process, name, false, &program) != NULL) {
         return -ENOENT;
     }
     const uint32_t slot = add_process(process, shm->last_id + 1, streams);

@@ -140,6 +140,9 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
 void note_command(struct process *process, const char *program, const char *operand)
 {
     const char *name = strrchr(program, '/');
+    if (process->shm->has_image) { /* its digest covers the program */
+        return;
+    }
     process->env->trace->input(process->env, SQ_INPUT_FILE, program);
     if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0 ||
         operand == NULL || operand[0] != '/') {

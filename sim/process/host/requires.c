@@ -4,6 +4,7 @@
 #include "sim/process/host/requires.h"
 
 #include "models/models.h"
+#include "sim/process/host/container.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -180,6 +181,9 @@ void models_list_programs(const struct sq_value *values,
     static const enum process_option commands[] = {OPTION_COMMAND, OPTION_UPGRADE, OPTION_SETUP};
     char path[PATH_SIZE];
     const char *name = values[OPTION_REQUIRES].text;
+    if (container_has_image(values)) {
+        return;
+    }
     for (int64_t i = 0; i < values[OPTION_REQUIRES].number; i += 2) {
         struct models_program program = {.name = name, .to_install = next_text(name)};
         resolve(values, &program, path);

@@ -36,6 +36,9 @@ static void check_host(struct process *process)
         const struct shm_assertion failed = shm->assertion; /* the memory is about to be unmapped */
         note_assertion(process, &failed);
     }
+    if (shm->has_image && shm->container.failure[0] != '\0') {
+        note_host_error(process, "cannot start a process", shm->container.failure);
+    }
     if (shm->host_errno != 0) {
         note_host_error(process, "the host failed a system call of the program",
                         strerror(shm->host_errno));

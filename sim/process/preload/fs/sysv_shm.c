@@ -63,6 +63,16 @@ static struct shm_segment *segment_of(long id)
     return segment->file != 0 && segment->id == (int32_t)id ? segment : NULL;
 }
 
+/* `wanted` has the bits of S_IRWXU. */
+static bool may_access(const struct shm_segment *segment, uint32_t wanted)
+{
+    const struct shm_user *user = &own_process()->user;
+    const bool is_member = user->groups.effective == segment->owner.group ||
+                           privileges_have_group(&user->privileges, segment->owner.group);
+    const uint32_t shift = user->users.effective == segment->owner.user ? 0 : is_member ? 3 : 6;
+    return (wanted & ~(segment->mode << shift)) == 0;
+}
+
 /* -------------------------------------------------------------------------------------- shmget */
 
 /* Other threads run during the calls, so the file is made before the table is searched. */
@@ -92,7 +102,7 @@ static long find_key(const long *arg)
         if (segment->file != 0 && segment->key == (key_t)arg[0]) {
             return (~arg[2] & (IPC_CREAT | IPC_EXCL)) == 0 ? -EEXIST
                    : (uint64_t)arg[1] > segment->size      ? -EINVAL
-                   : (wanted & ~segment->mode) != 0        ? -EACCES
+                   : !may_access(segment, wanted)          ? -EACCES
                                                            : segment->id;
         }
     }
@@ -111,7 +121,7 @@ static long add_segment(const long *arg, uint32_t file, uint64_t inode)
                                             .id = id,
                                             .key = (key_t)arg[0],
                                             .mode = (uint32_t)arg[2] & 0777,
-                                            .owner = credentials_self(),
+                                            .owner = credentials_effective(process_self()),
                                             .creator = own_process()->pid,
                                             .inode = inode,
                                             .size = (uint64_t)arg[1],
@@ -161,7 +171,7 @@ long sys_shmat(const long *arg)
     const long writes = (arg[2] & SHM_RDONLY) != 0 ? 0 : PROT_WRITE;
     const long executes = (arg[2] & SHM_EXEC) != 0 ? PROT_EXEC : 0;
     const uint32_t wanted = S_IRUSR | (writes != 0 ? S_IWUSR : 0) | (executes != 0 ? S_IXUSR : 0);
-    if ((wanted & ~segment->mode) != 0) {
+    if (!may_access(segment, wanted)) {
         return -EACCES;
     }
     const long place = address == 0 ? 0 : replaces ? MAP_FIXED : MAP_FIXED_NOREPLACE;
@@ -230,10 +240,12 @@ long sys_shmctl(const long *arg)
         return error != 0 ? error : -EINVAL;
     }
     if ((int)arg[1] == IPC_STAT) {
-        if ((segment->mode & S_IRUSR) == 0) {
+        if (!may_access(segment, S_IRUSR)) {
             return -EACCES;
         }
         describe(segment, status);
+    } else if (own_process()->user.users.effective != segment->owner.user) {
+        return -EPERM; /* root lacks CAP_SYS_ADMIN and CAP_IPC_OWNER, as in Docker */
     } else if ((int)arg[1] == IPC_SET) {
         segment->mode = (segment->mode & SHM_DEST) | (status->shm_perm.mode & 0777);
         segment->changed_s = date_s();

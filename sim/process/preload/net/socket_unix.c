@@ -6,6 +6,7 @@
  *
  * A control page precedes each datagram, and each write to a stream that passes descriptors.
  * Descriptors that are in flight in a cycle are never closed. */
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/net/socket.h"
 
@@ -396,16 +397,24 @@ static void drop_rights(struct message *message)
     }
 }
 
-/* Only root may claim another user or group. Another process id would need CAP_SYS_ADMIN. */
+/* A message has the sender's real ids, but SO_PEERCRED has the effective ones. */
+static struct shm_identity sender_identity(void)
+{
+    const struct shm_user *user = &own_process()->user;
+    return (struct shm_identity){own_process()->pid, {user->users.real, user->groups.real}};
+}
+
+/* Another process id would need CAP_SYS_ADMIN. */
 static long claim_credentials(const uint8_t *data, struct message *message)
 {
-    const struct ucred own = ucred_of(own_identity());
+    const struct ucred own = ucred_of(sender_identity());
     struct ucred claimed;
     memcpy(&claimed, data, sizeof(claimed));
     if (claimed.uid == (uid_t)-1 || claimed.gid == (gid_t)-1) {
         return -EINVAL;
     }
-    if (claimed.pid != own.pid || (own.uid != 0 && memcmp(&claimed, &own, sizeof(own)) != 0)) {
+    if (claimed.pid != own.pid ||
+        !credentials_may_claim((struct credentials){claimed.uid, claimed.gid})) {
         return -EPERM;
     }
     message->owner.credentials = (struct credentials){claimed.uid, claimed.gid};
@@ -417,7 +426,7 @@ static long claim_credentials(const uint8_t *data, struct message *message)
  * references. */
 static long parse_control(const struct socket_call *call, struct message *message)
 {
-    message->owner = own_identity();
+    message->owner = sender_identity();
     message->is_claimed = false;
     message->right_count = 0;
     for (size_t at = 0; at + sizeof(struct cmsghdr) <= call->control_size;) {
