@@ -63,7 +63,7 @@ def differences(ours, theirs, path=''):
         for key in sorted({*ours, *theirs}):
             yield from differences(ours.get(key, '(absent)'), theirs.get(key, '(absent)'), f'{path}.{key}')
     elif ours != theirs:
-        yield f'{path}: squall has {ours!r}, Compose has {theirs!r}'
+        yield f'{path}: squall has {ours!r} instead of {theirs!r}'
 
 
 def read(printer, path, arguments):
@@ -110,11 +110,11 @@ def find_compose():
 
 
 def projects(listing):
-    """Yields the path and the further arguments of each line. Paths are relative to the list."""
+    """Yields the path, the further arguments and the first field of each line. Paths are relative to the list."""
     for line in listing.read_text().splitlines():
         if line and not line.startswith(('#', 'repo\t')):
             path, *arguments = shlex.split(line.split('\t')[-1])
-            yield Path(os.path.abspath(listing.parent / path)), arguments
+            yield Path(os.path.abspath(listing.parent / path)), ['HOME=/home/user', *arguments], line.split()[0]
 
 
 def main():
@@ -123,10 +123,10 @@ def main():
         skip('the comparison with Docker Compose', 'docker-compose is not installed')
     else:
         listing = Path(sys.argv[2]) if len(sys.argv) > 2 else HERE / 'projects.tsv'
-        results = [compare(sys.argv[1], command, path, arguments) for path, arguments in projects(listing)]
+        results = [compare(sys.argv[1], command, path, arguments) for path, arguments, _ in projects(listing)]
         print(f'{len(results)} projects, of which both programs read {sum(results)}')
-    finish()
+    return finish()
 
 
 if __name__ == '__main__':
-    main()
+    sys.exit(main())

@@ -80,6 +80,8 @@ def tidy_items(build):
 def check_items(build, squall):
     yield script('golden/release', 'tests/golden/golden.sh', 'check', squall, tier='quick')
     yield script('import', 'tests/import/import.py', squall)
+    yield script('compose/read', 'tests/compose/read.py', f'{build}/compose-print', tier='quick',
+                 targets=(f'{build}/compose-print',))
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('excerpt', 'tests/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
@@ -126,6 +128,8 @@ def soak_items(build, squall):
     for name in ('coverage', 'judged-linear'):
         yield script(f'soak/{name}', f'{build}/bench', name, targets=(f'{build}/bench',), reports_cases=False)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
+    yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
+                 targets=(f'{build}/compose-print',))
     yield script('soak/package', 'tests/package.sh', squall, 'whole')
     yield script('soak/reworded', 'tests/reworded.sh', build, targets=('all', f'{build}/unit'))
 

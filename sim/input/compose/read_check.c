@@ -106,11 +106,14 @@ static void check_dependencies(struct reading *reading, const struct yaml_node *
                          "service_completed_successfully",
                          condition->text);
         }
+        /* The output of `docker compose config` keeps optional dependencies on omitted services. */
+        if (strcmp(reading_text(dependencies->items[index], "required"), "true") != 0) {
+            continue;
+        }
         if (yaml_find(all, name->text) == NULL) {
             reading_fail(reading, name, MISTAKE_UNKNOWN_SERVICE, "there is no service '%s'",
                          name->text);
-        } else if (yaml_find(active, name->text) == NULL &&
-                   strcmp(reading_text(dependencies->items[index], "required"), "true") == 0) {
+        } else if (yaml_find(active, name->text) == NULL) {
             reading_fail(reading, name, MISTAKE_UNKNOWN_SERVICE,
                          "the service '%s' is in no active profile: select one of its profiles, or "
                          "set 'required: false'",

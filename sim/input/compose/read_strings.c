@@ -62,6 +62,17 @@ static bool add_character(struct splitter *splitter, char character)
     return true;
 }
 
+/* `at` is the character after a backslash. A command substitution keeps the backslash. */
+static void add_escaped(struct splitter *splitter, const char *at)
+{
+    if (splitter->closer == '`' || splitter->closer == ')') {
+        text_add_bytes(&splitter->word, at - 1, 2);
+    } else {
+        text_add_bytes(&splitter->word, *at == 'n' ? "\n" : *at == 't' ? "\t" : at, 1);
+    }
+    splitter->has_word = true;
+}
+
 /* Reads one word. Returns its end, or NULL if it is invalid. */
 static const char *read_word(struct splitter *splitter, const char *at)
 {
@@ -70,8 +81,7 @@ static const char *read_word(struct splitter *splitter, const char *at)
             if (*++at == '\0') {
                 return NULL;
             }
-            text_add_bytes(&splitter->word, at, 1);
-            splitter->has_word = true;
+            add_escaped(splitter, at);
         } else if (!add_character(splitter, *at)) {
             return NULL;
         }

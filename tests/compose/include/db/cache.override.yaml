@@ -1,0 +1,3 @@
+services:
+  cache:
+    command: --save 60
