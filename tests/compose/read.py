@@ -102,7 +102,8 @@ def test_errors():
                  'missing-key', 'compose.override.yaml', 2)
     expect_error({'compose.yaml': '# empty'}, 'missing-key', 'compose.yaml')
     expect_error({'compose.yaml': '[a]'}, 'wrong-type', 'compose.yaml', 1)
-    expect_error({'compose.yaml': 'include: [b.yaml]', 'b.yaml': '\ninclude: [compose.yaml]'}, 'invalid-base', 'b.yaml', 2)
+    expect_error({'compose.yaml': 'include: [b.yaml]', 'b.yaml': '\ninclude: [compose.yaml]'},
+                 'invalid-base', 'b.yaml', 2)
     expect_error({'compose.yaml': 'include: ["oci://registry.invalid/a"]'}, 'unreadable-file', 'compose.yaml', 1)
 
 
@@ -125,7 +126,8 @@ def test_warnings():
     result = read_files({'compose.yaml': service('command: a && b\n    novelty: {a: [b]}')})
     check(places(result['warnings']) == [('discarded-value', 'compose.yaml', 3)], f'a cut command warns: {result}')
     check(result['project']['services']['a']['novelty'] == {'a': ['b']}, f'unknown keys pass through: {result}')
-    result = read_files({'a.yaml': service('user: a'), 'b.yaml': service('user: b'), '.env': 'COMPOSE_FILE=a.yaml:b.yaml'})
+    result = read_files({'a.yaml': service('user: a'), 'b.yaml': service('user: b'),
+                         '.env': 'COMPOSE_FILE=a.yaml:b.yaml'})
     check(result['project']['services']['a']['user'] == 'b', f'COMPOSE_FILE selects the files: {result}')
 
 

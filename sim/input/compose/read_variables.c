@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -201,8 +200,9 @@ static const char *spell_integer(struct arena *arena, const char *text)
 static const char *spell_float(struct arena *arena, const char *text)
 {
     char *end = NULL;
+    errno = 0;
     const double value = strtod(text, &end);
-    if (text[strspn(text, DIGITS "+-.eE")] != '\0' || *end != '\0' || !isfinite(value)) {
+    if (text[strspn(text, DIGITS "+-.eE")] != '\0' || *end != '\0' || errno != 0) {
         return NULL;
     }
     char digits[40];
