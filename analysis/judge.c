@@ -302,6 +302,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->undecided = NULL;
     judge->active_count = 0;
     judge->own_count = 0;
+    memset(judge->implied_held, 0, sizeof(judge->implied_held));
     judge->plugins.count = 0;
     memset(judge->seer_count, 0, sizeof(judge->seer_count));
     memset(judge->leaders, 0, spec->group_count * sizeof(*judge->leaders));
@@ -451,6 +452,16 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     }
 }
 
+static void add_implied_rows(const struct judge *judge, struct run_result *result)
+{
+    for (uint32_t i = 0; i < SPEC_IMPLIED_COUNT; i++) {
+        if (judge->implied_held[i] > 0 && active_named(judge, spec_implied_name(i)) == NULL &&
+            result->checks.count < RESULT_CHECKS_MAX) {
+            result_check_row(result, spec_implied_name(i))->comparisons = judge->implied_held[i];
+        }
+    }
+}
+
 static void decide(const struct judge *judge, const struct judge_end *end,
                    struct run_result *result)
 {
@@ -484,6 +495,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     result->baseline_per_1000s = recovery.baseline_per_1000s;
     result->recovery_ns = goodput_recovery_recovery_ns(&recovery);
     finish_checks(judge, end, result);
+    add_implied_rows(judge, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
         vec_append(&result->violations, vec_at(&judge->violations, i));
     }

@@ -245,6 +245,9 @@ static void on_held(void *context, sq_node node, sq_time time, const char *name)
     struct judge *judge = context;
     plugins_tell(&judge->plugins,
                  (struct plugin_event){PLUGIN_HELD, NULL, time, 0, node, 0, name, NULL});
+    if (name[0] == SPEC_ANTITHESIS[0] && spec_implied_index(name) < SPEC_IMPLIED_COUNT) {
+        judge->implied_held[spec_implied_index(name)]++;
+    }
     for (uint32_t i = 0; i < judge->active_count; i++) {
         if (judge->active[i]->ops->on_held != NULL) {
             judge->active[i]->ops->on_held(judge->active[i], name);

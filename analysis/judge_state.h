@@ -10,6 +10,7 @@
 #include "analysis/check/probes.h"
 #include "analysis/judge.h"
 #include "analysis/measure/measure.h"
+#include "sim/spec/templates.h"
 
 #define ROWS_MAX   (RESULT_CHECKS_MAX / 2) /* checks of a spec that get a row in the result */
 #define OWN_MAX    (SPEC_OWN_CHECKS_MAX + ROWS_MAX)
@@ -44,6 +45,7 @@ struct judge {
     bool needs_view;
     bool needs_history;
     bool needs_op_history;
+    uint64_t implied_held[SPEC_IMPLIED_COUNT]; /* see spec_implied_index */
     bool is_running;
     bool is_series_only;   /* judge_series_only */
     struct vec violations; /* struct result_violation */

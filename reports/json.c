@@ -343,6 +343,16 @@ static void add_reach(struct text *out, const struct outcome_reach *reach)
         add_integer(out, "runs", reach->probes[i].runs);
         text_add(out, "}");
     }
+    text_add(out, "],\n\"commands\":[");
+    for (uint32_t i = 0; i < reach->command_count; i++) {
+        begin(out, NULL);
+        text_add(out, "\n{");
+        add_string(out, "name", reach->commands[i].name);
+        add_integer(out, "runs", reach->commands[i].runs);
+        add_integer(out, "starts", reach->commands[i].starts);
+        add_bool(out, "ignored", reach->commands[i].is_ignored);
+        text_add(out, "}");
+    }
     text_add(out, "],\n\"functions_missed\":[");
     for (uint32_t i = 0; i < reach->functions_missed_count; i++) {
         add_string(out, NULL, reach->functions_missed[i]);

@@ -2,6 +2,7 @@
 #include "analysis/check/probes.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/templates.h"
 
 #include <string.h>
 
@@ -103,6 +104,10 @@ void probes_finish(struct probes *probes, struct run_result *result)
 {
     vec_sort(&probes->rows, compare_names);
     for (uint32_t i = 0; i < probes->rows.count; i++) {
-        vec_append(&result->probes, vec_at(&probes->rows, i));
+        const struct result_probe *row = vec_at(&probes->rows, i);
+        vec_append(&result->probes, row);
+        if (strncmp(row->name, SPEC_TEMPLATES_COMMAND, strlen(SPEC_TEMPLATES_COMMAND)) == 0) {
+            result_add_metric(result, row->name, (double)row->hits);
+        }
     }
 }

@@ -25,7 +25,8 @@ void probes_declare(struct probes *probes, const char *name);
 void probes_hit(struct probes *probes, const char *name, sq_time time);
 /* Has this run hit the probe at or before this time? */
 bool probes_was_hit(const struct probes *probes, const char *name, sq_time time);
-/* Appends all rows to the result, in order of name. This ends the run. */
+/* Appends all rows to the result, in order of name, and the starts of each test command as a
+ * metric. This ends the run. */
 void probes_finish(struct probes *probes, struct run_result *result);
 
 #endif

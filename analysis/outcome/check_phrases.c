@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/templates.h"
 
 #include <string.h>
 
@@ -85,6 +86,7 @@ PHRASES(watch, "watches delivered every change once and in order",
         "a watch delivered wrong events or missed a change");
 PHRASES(writes_follow_reads, "writes followed the reads before them",
         "a write became visible without the data that its client had read");
+PHRASES(commands, "the test commands succeeded", "a test command failed");
 PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time");
 
 const struct check_phrases *check_phrases_find(const char *name)
@@ -96,6 +98,7 @@ const struct check_phrases *check_phrases_find(const char *name)
 #define CHECK(symbol, name, evidence, description) {name, &phrases_##symbol},
 #include "analysis/check/check.def"
 #undef CHECK
+        {SPEC_TEMPLATES_CHECK, &phrases_commands},
         {"recovers", &phrases_recovers},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {

@@ -17,6 +17,7 @@
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/templates.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -312,13 +313,20 @@ static void claim_cell(struct judging *judging, uint32_t cell)
     }
 }
 
-/* An invariant of the model itself, or an obligation of every scenario, that did not hold or lacked
- * its evidence. */
+/* True for a check that the outcome shows even if the scenario does not list it: one that did not
+ * hold or lacked its evidence, or one that an image has brought. */
+static bool is_shown(const struct check_row *row)
+{
+    return row->violated > 0 || missing_evidence(row) != NULL ||
+           spec_implied_index(row->name) < SPEC_IMPLIED_COUNT;
+}
+
+/* An invariant of the model itself, or an obligation of every scenario. */
 static void claim_others(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         const struct check_row *row = vec_at(&judging->rows, i);
-        if ((row->violated > 0 || missing_evidence(row) != NULL) &&
+        if (is_shown(row) &&
             asked_named(judging->asked->cells[row->cell].spec, row->name) == NULL) {
             claim_check(judging, row, NULL);
         }
@@ -341,7 +349,7 @@ static void add_others(struct judging *judging, struct vec *names)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         const struct check_row *row = vec_at(&judging->rows, i);
-        bool is_there = row->violated == 0 && missing_evidence(row) == NULL;
+        bool is_there = !is_shown(row);
         for (uint32_t k = 0; k < names->count && !is_there; k++) {
             is_there = strcmp(((struct outcome_check *)vec_at(names, k))->name, row->name) == 0;
         }

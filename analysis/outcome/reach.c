@@ -17,6 +17,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/model.h"
+#include "sim/spec/templates.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -27,7 +28,8 @@
 
 struct entry {
     struct reach_probe probe;
-    uint64_t run; /* identifies a run that hit it */
+    uint64_t run;   /* identifies a run that hit it */
+    int64_t starts; /* of a test command */
 };
 
 struct tally {
@@ -61,6 +63,13 @@ static void take_probe(struct judging *judging, uint32_t cell, const struct resu
     if (row->values[2].integer > 0) {
         entry->run = hash_mix(cell, strtoull(row->values[3].text, NULL, 16));
     }
+}
+
+/* cell, name, sum */
+static void take_starts(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    entry_for(judging, row->values[1].text)->starts += row->values[2].integer;
 }
 
 static bool has_entry(const struct tally *tally, const char *name)
@@ -141,6 +150,19 @@ static int compare_entries(const void *left, const void *right)
                   ((const struct entry *)right)->probe.name);
 }
 
+/* False: the probe is not about a test template. */
+static bool list_command(const struct entry *entry, struct outcome_reach *reach)
+{
+    const char *name = entry->probe.name;
+    const bool is_ignored = has_prefix(name, SPEC_TEMPLATES_IGNORED);
+    if (!is_ignored && !has_prefix(name, SPEC_TEMPLATES_COMMAND)) {
+        return false;
+    }
+    reach->commands[reach->command_count++] = (struct reach_command){
+        strchr(name, ':') + 1, is_ignored ? 0 : entry->probe.runs, entry->starts, is_ignored};
+    return true;
+}
+
 static void list_entries(struct judging *judging, struct vec *entries, struct outcome_reach *reach)
 {
     struct arena *arena = &judging->outcome->arena;
@@ -149,8 +171,12 @@ static void list_entries(struct judging *judging, struct vec *entries, struct ou
     reach->probes = arena_alloc_array(arena, entries->count + 1, sizeof(*reach->probes));
     reach->functions_missed =
         (const char **)arena_alloc_array(arena, entries->count + 1, sizeof(const char *));
+    reach->commands = arena_alloc_array(arena, entries->count + 1, sizeof(*reach->commands));
     for (uint32_t i = 0; i < entries->count; i++) {
         struct reach_probe probe = ((const struct entry *)vec_at(entries, i))->probe;
+        if (list_command(vec_at(entries, i), reach)) {
+            continue;
+        }
         if (has_prefix(probe.name, PROBE_NAME_FUNCTION)) {
             reach->functions_missed[reach->functions_missed_count] =
                 probe.name + strlen(PROBE_NAME_FUNCTION);
@@ -422,6 +448,13 @@ void judge_reach(struct judging *judging)
     judging->context = &tally;
     judging_ask(judging, "SELECT cell_id, name, hits, coalesce(first_seed, '0') FROM probe",
                 take_probe);
+    if (spec->templates != NULL) {
+        judging_ask(judging,
+                    "SELECT r.cell_id, m.name, CAST(sum(m.value) AS INTEGER) FROM run r CROSS JOIN "
+                    "metric m ON m.run_id=r.run_id AND m.name GLOB '" SPEC_TEMPLATES_COMMAND "*' "
+                    "GROUP BY 1, 2",
+                    take_starts);
+    }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_declared(judging, judging->asked->cells[i].spec);
     }

@@ -13,13 +13,23 @@ struct reach_probe {
     bool is_required;        /* an assertion that the probe antithesis.all requires */
 };
 
+/* A file of an Antithesis test template. */
+struct reach_command {
+    const char *name; /* TEMPLATE/FILE */
+    int64_t runs;
+    int64_t starts;  /* in all runs */
+    bool is_ignored; /* its name has no known prefix */
+};
+
 struct outcome_reach {
     struct reach_probe *probes; /* by name; also those that the code declares and no run hit */
     uint32_t probe_count;
     uint32_t missed_count;         /* probes that no run hit */
     const char **functions_missed; /* instrumented functions that no run entered, by name */
     uint32_t functions_missed_count;
-    uint32_t function_count; /* 0: the code is not instrumented */
+    uint32_t function_count;        /* 0: the code is not instrumented */
+    struct reach_command *commands; /* by name, with the ignored ones last */
+    uint32_t command_count;
     /* The estimated probability that one more run hits a new probe, enters a new function or shows
      * a new finding. NaN: the runs are not random samples. */
     double novelty;

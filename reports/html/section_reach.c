@@ -31,6 +31,21 @@ static void add_probes(struct page *page, const struct outcome_reach *reach, boo
     }
 }
 
+static void add_commands(struct page *page, const struct outcome_reach *reach)
+{
+    table_begin(page, "", "test command|#runs|#starts|note");
+    for (uint32_t i = 0; i < reach->command_count; i++) {
+        const struct reach_command *command = &reach->commands[i];
+        table_row_begin(page);
+        table_field(page, "", command->name);
+        table_number(page, command->runs);
+        table_number(page, command->starts);
+        table_field(page, "long", command->is_ignored ? "ignored: no known prefix" : "");
+        table_row_end(page);
+    }
+    table_end(page);
+}
+
 bool section_reach(struct page *page, struct err *err)
 {
     const struct outcome_reach *reach = page->outcome != NULL ? page->outcome->reach : NULL;
@@ -42,6 +57,7 @@ bool section_reach(struct page *page, struct err *err)
     add_sentence(page, "<b>Warning:</b> ", reach->warning);
     add_sentence(page, "", reach->events);
     add_sentence(page, "", reach->novelty_text);
+    add_commands(page, reach);
     table_begin(page, "", "coverage probe|#runs that hit it|event");
     page->table.open = ROWS_OPEN;
     add_probes(page, reach, true);

@@ -4,6 +4,8 @@
 #include "analysis/outcome/reach.h"
 #include "sim/base/text.h"
 
+#include <string.h>
+
 #define NAMES_SHOWN 4
 
 static void add_name(struct text *text, uint32_t index, uint32_t count, const char *name)
@@ -45,11 +47,34 @@ static void add_sentence(struct text *text, const char *sentence)
     }
 }
 
+static void print_commands(const struct outcome_reach *reach, FILE *out)
+{
+    int width = 0;
+    for (uint32_t i = 0; i < reach->command_count; i++) {
+        const int length = (int)strlen(reach->commands[i].name);
+        width = length > width ? length : width;
+    }
+    (void)fprintf(out, "\n  %-*s  %6s  %8s\n", width + 2, "TEST COMMANDS", "runs", "starts");
+    for (uint32_t i = 0; i < reach->command_count; i++) {
+        const struct reach_command *command = &reach->commands[i];
+        if (command->is_ignored) {
+            (void)fprintf(out, "    %-*s  ignored, because it has no known prefix\n", width,
+                          command->name);
+        } else {
+            (void)fprintf(out, "    %-*s  %6lld  %8lld\n", width, command->name,
+                          (long long)command->runs, (long long)command->starts);
+        }
+    }
+}
+
 void text_reach(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     const struct outcome_reach *reach = outcome->reach;
     if (reach == NULL) {
         return;
+    }
+    if (!is_quiet && reach->command_count > 0) {
+        print_commands(reach, out);
     }
     struct text text;
     text_init(&text);

@@ -50,6 +50,9 @@ void fault_give_back(struct fault_set *set, const struct node_set *nodes);
 /* Does a fault go on until the loads end that makes use of knowing when that is? */
 bool fault_awaits_end(const struct fault_set *set);
 void fault_renew_chance(struct fault_set *set, uint64_t chance); /* rng_renew */
+/* Ends the active faults, and injects none before the given time. A fault with `at` and the later
+ * batches of a rolling fault wait until then. Other injections are skipped. */
+void fault_stop_until(struct fault_set *set, int64_t until_ns);
 /* Ends what is active, starts every node that is down for whatever reason, and strikes no more:
  * before the audit. */
 void fault_heal(struct fault_set *set);

@@ -6,15 +6,23 @@
 
 #include "sim/base/json.h"
 #include "sim/base/probe_name.h"
+#include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program.h"
+#include "sim/host/templates.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 
 #include <stdio.h>
 
 #define MESSAGE_SIZE 240
 #define DETAILS_SIZE 200
 #define TEXT_SIZE    (MESSAGE_SIZE + 2 * DETAILS_SIZE + 64)
+
+static bool has_image(const struct sq_env *env)
+{
+    return spec_program_option(((const struct node *)env)->group, "image").text[0] != '\0';
+}
 
 static bool is_asked(const struct sq_env *env)
 {
@@ -31,9 +39,14 @@ static bool is_asked(const struct sq_env *env)
 
 const char *const *assertions_variables(const struct sq_env *env)
 {
-    static const char *const variables[] = {"ANTITHESIS_SDK_LOCAL_OUTPUT", ASSERTIONS_PATH,
-                                            "ANTITHESIS_OUTPUT_DIR", "/dev", NULL};
-    return is_asked(env) ? variables : &variables[4];
+    static const char *const variables[] = {"ANTITHESIS_STOP_FAULTS",
+                                            ASSERTIONS_LIBRARY,
+                                            "ANTITHESIS_SDK_LOCAL_OUTPUT",
+                                            ASSERTIONS_PATH,
+                                            "ANTITHESIS_OUTPUT_DIR",
+                                            "/dev",
+                                            NULL};
+    return has_image(env) ? variables : is_asked(env) ? &variables[2] : &variables[6];
 }
 
 void assertions_declare_probe(struct sq_env *env, const char *name)
@@ -131,10 +144,24 @@ static const char *evaluate(struct sq_env *env, const char *assertion)
     return NULL;
 }
 
+static void read_lifecycle(struct sq_env *env, const char *line)
+{
+    const char *setup = json_find(line, "antithesis_setup");
+    const char *status = setup != NULL ? json_find(setup, "status") : NULL;
+    const char *quiet = json_find(line, ASSERTIONS_STOP_FAULTS);
+    uint64_t quiet_ms = 0;
+    if (status != NULL && json_is(status, "complete")) {
+        templates_complete_setup(env);
+    }
+    if (quiet != NULL && json_integer(quiet, &quiet_ms) && quiet_ms <= INT64_MAX / NS_PER_MS) {
+        templates_stop_faults(env, (int64_t)quiet_ms * NS_PER_MS);
+    }
+}
+
 void assertions_read_line(struct sq_env *env, const char *line)
 {
     line += strspn(line, " \t\r");
-    if (*line == '\0' || !is_asked(env)) {
+    if (*line == '\0' || (!is_asked(env) && !has_image(env))) {
         return;
     }
     const bool is_object = *line == '{' && json_is_valid(line);
@@ -148,5 +175,7 @@ void assertions_read_line(struct sq_env *env, const char *line)
         (void)snprintf(name, sizeof(name), PHRASE_BAD_ASSERTION, error);
         (void)snprintf(text, sizeof(text), "%s (the line: %.300s)", name, line);
         violate(env, name, text);
+    } else if (assertion == NULL) {
+        read_lifecycle(env, line);
     }
 }

@@ -7,6 +7,7 @@
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
 #include "sim/host/startup.h"
+#include "sim/host/templates.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 
@@ -264,7 +265,7 @@ static void end_after_workloads(struct world *world)
             is_workload(&world->nodes[i]) && lifecycle_has_completed(&world->nodes[i]) ? 1 : 0;
     }
     if (world->startup == NULL && world->load_count == 0 && workloads > 0 &&
-        completed == workloads) {
+        completed == workloads && !templates_exist(world)) {
         world_end_early(world);
     }
 }

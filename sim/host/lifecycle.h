@@ -8,7 +8,8 @@
  * services. Other groups behave as if this module did not exist.
  *
  * A workload is a group with `oneShot: true` whose completion no other group awaits. Its exit
- * status is a check. A run without load ends when all its workloads have completed. */
+ * status is a check. A run without load ends when all its workloads have completed,
+ * unless it has test templates. */
 #ifndef SQUALL_SIM_LIFECYCLE_H
 #define SQUALL_SIM_LIFECYCLE_H
 

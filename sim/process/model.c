@@ -25,11 +25,13 @@
 #include "sim/process/deploy/setup.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
+#include "sim/process/deploy/test_commands.h"
 #include "sim/process/arch/timestamp.h"
 #include "models/models.h"
 #include "sim/host/program.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
+#include "sim/spec/templates.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -89,6 +91,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_INVARIANT, "process.agrees",
      "at the end of the run, the command in the option 'compare' prints the same output on all "
      "nodes of its group"},
+    {SQ_NAME_INVARIANT, SPEC_TEMPLATES_CHECK,
+     "every command of an Antithesis test template exits with status 0"},
     {SQ_NAME_PROBE, "process.expected-exit",
      "a program exited as the option 'expectedExit' allows, or for lack of memory"},
     {SQ_NAME_PROBE, "process.allocation-failed", "a memory fault made an allocation fail"},
@@ -129,6 +133,7 @@ static enum sq_status boot(struct sq_env *env)
     if (!setup_disk(process)) {
         return SQ_E_IO;
     }
+    test_commands_find(process);
     launch_begin(process);
     dns_configure(process);
     timestamp_disable();

@@ -827,6 +827,9 @@ exceptions:
   - keys: "faults[].{ports,idleTimeout}"
     kinds: anywhere
     reason: They need programs with sockets, which tests/cli/network_faults.sh has.
+  - keys: "testTemplates*"
+    kinds: anywhere
+    reason: They need an image with test templates, which tests/cli/templates.sh has.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.

@@ -4,6 +4,7 @@
 #include "sim/input/build/build.h"
 
 #include "sim/input/build/build_dns.h"
+#include "sim/input/build/build_templates.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
 #include "sim/input/lint/accept_subject.h"
@@ -169,6 +170,13 @@ static const struct schema_key root_keys[] = {
      .object = &load_object,
      .description = "Named loads (streams of operations) that the clients generate",
      .example = "{steady: {rate: 200/s}}"},
+    {.name = "testTemplates",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_TEXT,
+     .object = &templates_object,
+     .description = "Settings for Antithesis test templates. Without this key, squall runs the "
+                    "templates that the nodes' images have in /opt/antithesis/test/v1",
+     .example = "{name: main, interval: 200ms}"},
     {.name = "client",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
@@ -385,6 +393,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_faults(&build);
     build_mix(&build);
     build_dns(&build);
+    build_templates(&build);
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);
     build_checks(&build);

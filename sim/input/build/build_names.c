@@ -10,6 +10,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
+#include "sim/spec/templates.h"
 
 #include <string.h>
 
@@ -51,7 +52,8 @@ static void add_log_names(struct names *names, enum sq_name_kind kind,
 /* Returns true for probes that the code under test names at run time. */
 static bool is_dynamic_probe(const char *name)
 {
-    static const char *const prefixes[] = {SPEC_ANTITHESIS_PREFIX, "buggify:"};
+    static const char *const prefixes[] = {SPEC_ANTITHESIS_PREFIX, SPEC_TEMPLATES_COMMAND,
+                                           "buggify:"};
     for (uint32_t i = 0; i < ARRAY_COUNT(prefixes); i++) {
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0) {
             return true;

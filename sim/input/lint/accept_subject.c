@@ -72,6 +72,9 @@ static bool find_subjects(const struct run_spec *spec, const char *word, struct 
             add(subjects, spec->unmet[i].subject);
         }
     }
+    if (kind == SPEC_UNMET_FAILED_COMMAND && spec->templates != NULL) {
+        return false; /* the images name the test commands */
+    }
     if (kind == SPEC_UNMET_FAILED_COMMAND) {
         add_commands(spec, subjects);
     } else if (kind == SPEC_UNMET_REJECTED_TELL) {

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Ends all faults, for a while or until the end of the run. NodeChaos faults end last, because
+ * nodes that start need their disks and the network. */
+#include "sim/fault/process.h"
+
+#include "sim/base/order.h"
+#include "sim/fault/membership.h"
+#include "sim/host/node.h"
+
+static void end_kind(struct fault_set *set, bool is_node_chaos,
+                     void (*end)(struct fault_process *process))
+{
+    for (uint32_t i = 0; i < set->count; i++) {
+        struct fault_process *process = &set->processes[i];
+        if (process->is_active && (process->fault->kind == SPEC_NODE_CHAOS) == is_node_chaos) {
+            end(process);
+        }
+    }
+}
+
+void fault_stop_until(struct fault_set *set, int64_t until_ns)
+{
+    set->quiet_until_ns = max_i64(set->quiet_until_ns, until_ns);
+    end_kind(set, false, fault_cut_short);
+    end_kind(set, true, fault_cut_short);
+}
+
+/* Only the run shows how long orderly stops take, so the scenario's checks cannot predict this. */
+static void note_unfinished_rollout(const struct fault_process *process)
+{
+    const struct spec_fault *fault = process->fault;
+    const bool is_slow = fault->grace_ns > 0 || spec_changes_members(fault->action);
+    if (process->is_active && is_slow && fault_is_once(fault) &&
+        !node_set_is_empty(&process->waiting)) {
+        notes_add(&process->set->world->notes, SQ_NOTE_FAILED_COMMAND,
+                  node_set_first(&process->waiting), fault->name,
+                  "the rolling fault did not reach this node before `time.limit`");
+    }
+}
+
+void fault_heal(struct fault_set *set)
+{
+    set->is_healed = true;
+    set->world->awaited = 0;
+    membership_heal(set);
+    for (uint32_t i = 0; i < set->count; i++) {
+        note_unfinished_rollout(&set->processes[i]);
+        if (set->processes[i].event != 0) {
+            sched_cancel(&set->world->sched, set->processes[i].event);
+            set->processes[i].event = 0;
+        }
+    }
+    end_kind(set, false, fault_end_instance);
+    const struct node_set away = set->away;
+    fault_give_back(set, &away);
+    end_kind(set, true, fault_end_instance);
+    for (sq_node i = 0; i < set->world->node_count; i++) {
+        struct node *node = &set->world->nodes[i]; /* it may have exited by itself */
+        if (!node->group->host.restart.is_never) {
+            fault_start_again(set, node);
+        }
+    }
+}
