@@ -29,6 +29,15 @@ bool dns_name_is_valid(const char *name)
     }
 }
 
+bool dns_name_equals(const char *one, const char *other)
+{
+    while (*one != '\0' && lower(*one) == lower(*other)) {
+        one++;
+        other++;
+    }
+    return lower(*one) == lower(*other);
+}
+
 size_t dns_name_host_length(const char *name, const char *domain, size_t domain_length)
 {
     const size_t length = strlen(name);

@@ -13,6 +13,8 @@
 void dns_name_normalize(char *name);
 /* True if a normalized name consists of labels of 1 to 63 letters, digits, '-' and '_'. */
 bool dns_name_is_valid(const char *name);
+/* True if two names differ only in case. */
+bool dns_name_equals(const char *one, const char *other);
 /* The length of the name without the suffix ".DOMAIN", or its whole length if it lacks the suffix.
  * `domain` has `domain_length` characters. */
 size_t dns_name_host_length(const char *name, const char *domain, size_t domain_length);

@@ -7,7 +7,9 @@
 #include "sim/base/dns_name.h"
 #include "sim/base/node_address.h"
 #include "sim/fault/dns.h"
+#include "sim/host/networks.h"
 #include "sim/host/node.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/program.h"
 
@@ -37,6 +39,7 @@ struct dns_zone {
 /* The records of one name at one time. */
 struct search {
     const struct dns_zone *zone;
+    sq_node asker;
     int64_t time_ns; /* of the nodes' states */
     struct dns_answer *answer;
 };
@@ -48,7 +51,8 @@ static int64_t zone_now(const struct dns_zone *zone)
 
 /* ------------------------------------------------------------------------------------- history */
 
-/* A member counts as up before its first boot, because all members start at the same time. */
+/* A member counts as up before its first boot, because members start at the same time. Only the
+ * option `after` delays one. */
 struct dns_zone *dns_zone_new(struct world *world)
 {
     const struct run_spec *spec = world->spec;
@@ -70,9 +74,11 @@ struct dns_zone *dns_zone_new(struct world *world)
         }
         for (sq_node node = group->first; node < group->first + group->count; node++) {
             const bool is_member = node - group->first < group->count - group->spare_count;
+            const bool is_delayed =
+                spec_program_option(spec_part_of(group, node), "after").number > 0;
             const struct state first = {.since_ns = INT64_MIN,
                                         .address = node_address(node, 0),
-                                        .is_down = !is_member,
+                                        .is_down = !is_member || is_delayed,
                                         .is_member = is_member};
             zone->latest[node] = arena_memdup(arena, &first, sizeof(first));
         }
@@ -135,7 +141,10 @@ static bool shorten(const struct dns_zone *zone, const char *name, char host[DNS
 static sq_node find_node(const struct dns_zone *zone, const char *host)
 {
     for (sq_node node = 0; node < zone->world->node_count; node++) {
-        if (zone->latest[node] != NULL && strcmp(zone->world->nodes[node].env.name, host) == 0) {
+        const char *name = zone->world->nodes[node].env.name;
+        if (zone->latest[node] != NULL &&
+            (zone->spec->topology != NULL ? networks_with_name(zone->spec, node, host) != 0
+                                          : dns_name_equals(name, host))) {
             return node;
         }
     }
@@ -202,11 +211,47 @@ static void add_record(const struct search *search, struct dns_record record)
     search->answer->records[search->answer->count++] = record;
 }
 
+/* Adds the node's address on the first of these networks that it shares with the asker. */
+static void add_on_networks(const struct search *search, sq_node node, uint64_t networks)
+{
+    const struct spec_dns *spec = search->zone->spec;
+    const struct state *state = state_at(search, node);
+    struct dns_record record = {node, state->address, NULL};
+    bool is_removed = spec->removes_down_nodes;
+    if (spec->topology != NULL) {
+        const struct spec_attachment *shared = networks_shared(spec, search->asker, node, networks);
+        if (shared == NULL) {
+            return;
+        }
+        record.address = shared->address != 0 ? shared->address : record.address;
+        if (spec->topology->hosts[node].is_container) {
+            record.network = spec->topology->networks[shared->network].name;
+            is_removed = true;
+        }
+    }
+    if (!state->is_down || !is_removed) {
+        add_record(search, record);
+    }
+}
+
 static void add_node(const struct search *search, sq_node node)
 {
-    const struct state *state = state_at(search, node);
-    if (!state->is_down || !search->zone->spec->removes_down_nodes) {
-        add_record(search, (struct dns_record){node, state->address});
+    add_on_networks(search, node, UINT64_MAX);
+}
+
+/* As in Docker, the answer comes from the asker's first network on which the name has a node. */
+static void add_named(const struct search *search, const char *host)
+{
+    const struct spec_dns *spec = search->zone->spec;
+    const struct spec_host_names *asker = &spec->topology->hosts[search->asker];
+    for (uint32_t i = 0; i < asker->attachment_count && search->answer->count == 0; i++) {
+        for (sq_node node = 0; node < search->zone->world->node_count; node++) {
+            const uint64_t networks =
+                networks_with_name(spec, node, host) & UINT64_C(1) << asker->attachments[i].network;
+            if (networks != 0) {
+                add_on_networks(search, node, networks);
+            }
+        }
     }
 }
 
@@ -240,10 +285,11 @@ static void add_followed(const struct search *search, const struct spec_selector
     }
 }
 
-static void add_name(const struct dns_zone *zone, const struct spec_dns_name *name, int64_t time_ns,
-                     struct dns_answer *answer)
+static void add_name(struct search search, const struct spec_dns_name *name, int64_t time_ns)
 {
-    const struct search search = {zone, time_ns - name->delay_ns, answer};
+    const struct dns_zone *zone = search.zone;
+    struct dns_answer *answer = search.answer;
+    search.time_ns = time_ns - name->delay_ns;
     const int64_t run_ns = zone->world->startup != NULL ? -1 : time_ns - zone->world->startup_ns;
     const struct spec_dns_target *target = &name->targets[name->target_count - 1];
     while (target->at_ns > run_ns) {
@@ -257,8 +303,12 @@ static void add_name(const struct dns_zone *zone, const struct spec_dns_name *na
 static void add_owner(const struct search *search, uint32_t address)
 {
     const sq_node node = node_address_node(address);
+    uint32_t network = 0;
+    const sq_node owner = networks_find_assigned(search->zone->world->spec, address, &network);
     if (address == INADDR_LOOPBACK) {
-        add_record(search, (struct dns_record){SQ_NODE_NONE, address});
+        add_record(search, (struct dns_record){SQ_NODE_NONE, address, NULL});
+    } else if (owner != SQ_NODE_NONE) {
+        add_on_networks(search, owner, UINT64_C(1) << network);
     } else if (node < search->zone->world->node_count && search->zone->latest[node] != NULL &&
                state_at(search, node)->address == address) {
         add_node(search, node);
@@ -270,7 +320,7 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
                                  int64_t time_ns, struct dns_record *records)
 {
     struct dns_answer answer = {.ttl_s = zone->spec->ttl_s, .records = records};
-    const struct search search = {zone, time_ns - zone->spec->delay_ns, &answer};
+    const struct search search = {zone, question->asker, time_ns - zone->spec->delay_ns, &answer};
     char host[DNS_NAME_MAX + 1];
     const bool fits = shorten(zone, question->name, host);
     const sq_node node = fits ? find_node(zone, host) : SQ_NODE_NONE;
@@ -278,12 +328,14 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
     bool has_ipv6 = zone->spec->has_ipv6;
     if (question->is_reverse) {
         add_owner(&search, question->address);
+    } else if (node != SQ_NODE_NONE && zone->spec->topology != NULL) {
+        add_named(&search, host);
     } else if (node != SQ_NODE_NONE) {
         add_node(&search, node);
     } else if (name != NULL) {
-        add_name(zone, name, time_ns, &answer);
+        add_name(search, name, time_ns);
     } else if (strcmp(host, "localhost") == 0) {
-        add_record(&search, (struct dns_record){SQ_NODE_NONE, INADDR_LOOPBACK});
+        add_record(&search, (struct dns_record){SQ_NODE_NONE, INADDR_LOOPBACK, NULL});
         has_ipv6 = true;
     } else {
         answer.is_outside = is_outside(zone, question->name);
@@ -350,6 +402,16 @@ sq_node dns_zone_find_node(struct sq_env *env, const char *name)
         return SQ_NODE_NONE;
     }
     return strcmp(host, "localhost") == 0 ? env->self : find_node(zone, host);
+}
+
+sq_node dns_zone_find_address(struct sq_env *env, uint32_t address)
+{
+    const struct world *world = node_of(env)->world;
+    const sq_node node = node_address_node(address);
+    const sq_node owner = networks_find_assigned(world->spec, address, &(uint32_t){0});
+    const bool is_default =
+        node < world->node_count && node_latest_address(&world->nodes[node]) == address;
+    return owner == SQ_NODE_NONE && is_default ? node : owner;
 }
 
 bool dns_zone_is_outside(struct sq_env *env, const char *name)

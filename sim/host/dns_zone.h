@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The records of the simulated name server: `localhost`, the nodes that run programs, and the names
- * of the scenario key `dns`. sim/process/host/dns.c serves them to programs.
+ * The records of the simulated name server: `localhost`, the nodes that run programs with their
+ * aliases (networks.h), and the names of the scenario key `dns`. sim/process/host/dns.c serves them
+ * to programs.
  *
  * The zone keeps the history of each node's address, role and state. Records that lag behind
  * (`dns.delay`) and stale answers are those of an earlier time. Addresses are IPv4 in host order.
@@ -21,6 +22,7 @@ struct dns_zone;
 struct world;
 
 struct dns_question {
+    sq_node asker;
     const char *name; /* normalized (sim/base/dns_name.h); "" is the root */
     uint16_t type;
     bool is_reverse;  /* the name is below in-addr.arpa or ip6.arpa */
@@ -31,6 +33,7 @@ struct dns_question {
 struct dns_record {
     sq_node node; /* SQ_NODE_NONE: `localhost`, or a random address */
     uint32_t address;
+    const char *network; /* that has a container's address; NULL: the node is no container */
 };
 
 struct dns_answer {
@@ -62,6 +65,8 @@ struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *qu
 /* For a built-in client: the node that has this name in any case, with or without the domain.
  * `localhost` is the caller's node. SQ_NODE_NONE: no program has the name. */
 sq_node dns_zone_find_node(struct sq_env *env, const char *name);
+/* The same for an address that a node has now. */
+sq_node dns_zone_find_address(struct sq_env *env, uint32_t address);
 /* True if a normalized name is not a part of the simulation. */
 bool dns_zone_is_outside(struct sq_env *env, const char *name);
 /* True if a fault has given out this address as a random answer, or may have done so. */

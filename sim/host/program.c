@@ -95,14 +95,9 @@ bool program_is_member(const struct sq_env *env, sq_node node)
     return node_is_member(node_at(env, node));
 }
 
-sq_node program_address_owner(const struct sq_env *env, uint32_t address)
+struct sq_value program_node_option(const struct sq_env *env, sq_node node, uint32_t option)
 {
-    const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;
-    const sq_node node = node_address_node(address);
-    const uint32_t generation = node_address_generation(address);
-    const bool was_assigned = node < world->node_count && generation < NODE_ADDRESS_GENERATIONS &&
-                              generation <= world->nodes[node].address_generation;
-    return was_assigned ? node : SQ_NODE_NONE;
+    return node_at(env, node)->group->options[option];
 }
 
 const char *program_other_model(const struct sq_env *env, sq_node node)

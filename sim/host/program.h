@@ -32,8 +32,8 @@ uint32_t program_node_address(const struct sq_env *env, sq_node node);
 uint32_t program_address_generation(const struct sq_env *env, sq_node node);
 /* False if the node is a spare, or has left its cluster. */
 bool program_is_member(const struct sq_env *env, sq_node node);
-/* The node that has this IPv4 address now, or had it before; SQ_NODE_NONE: there is none. */
-sq_node program_address_owner(const struct sq_env *env, uint32_t address);
+/* An option of a node that runs a program. Its placeholders are not expanded. */
+struct sq_value program_node_option(const struct sq_env *env, sq_node node, uint32_t option);
 /* The model of a node that runs no program; NULL: it runs one. */
 const char *program_other_model(const struct sq_env *env, sq_node node);
 

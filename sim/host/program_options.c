@@ -4,6 +4,7 @@
 #include "sim/host/program_options.h"
 
 #include "sim/base/placeholder.h"
+#include "sim/host/networks.h"
 #include "sim/host/node.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/node_names.h"
@@ -13,8 +14,17 @@ static struct placeholder_scope initial_scope(const struct node *node)
 {
     const struct run_spec *spec = node->world->spec;
     const struct placeholder_group *groups = spec_placeholder_groups(spec, &node->world->arena);
+    struct placeholder_node *nodes = NULL;
+    if (spec->dns != NULL) { /* nodes may have assigned addresses */
+        nodes = arena_alloc_array(&node->world->arena, spec->node_count, sizeof(*nodes));
+    }
+    for (sq_node i = 0; nodes != NULL && i < spec->node_count; i++) {
+        const struct spec_group *group = node->world->nodes[i].group;
+        nodes[i] = (struct placeholder_node){networks_main_address(spec, i, node_address(i, 0)),
+                                             i - group->first < group->count - group->spare_count};
+    }
     return (struct placeholder_scope){groups, spec->group_count, node->group_index,
-                                      node->index - node->group->first, NULL};
+                                      node->index - node->group->first, nodes};
 }
 
 /* Clients learn of a server when it is ready, and forget it when it begins to leave. */
@@ -31,7 +41,8 @@ static struct placeholder_scope current_scope(const struct node *node)
             spec_is_client_group(node->group) && other->group_index != node->group_index
                 ? !node_is_absent(&world->nodes[group->first], group->count, i - group->first)
                 : node_is_member(other);
-        nodes[i] = (struct placeholder_node){node_latest_address(other), is_listed};
+        nodes[i] = (struct placeholder_node){
+            networks_main_address(world->spec, i, node_latest_address(other)), is_listed};
     }
     scope.nodes = nodes;
     return scope;

@@ -64,8 +64,26 @@ static struct sq_value *options_for_setup(const struct spec_group *group, struct
     return values;
 }
 
+static uint64_t topology_key(const struct spec_topology *topology, uint32_t node_count)
+{
+    uint64_t key = 0;
+    for (const struct spec_host_names *host = topology->hosts; host < topology->hosts + node_count;
+         host++) {
+        key = hash_mix(hash_mix(key, host->networks), host->is_container);
+        for (uint32_t i = 0; i < host->name_count; i++) {
+            key = hash_mix(hash_mix(key, hash_text(host->names[i].name)), host->names[i].networks);
+        }
+        for (uint32_t i = 0; i < host->attachment_count; i++) {
+            const struct spec_network *network = &topology->networks[host->attachments[i].network];
+            key = hash_mix(hash_mix(key, host->attachments[i].address), network->prefix_bits);
+            key = hash_mix(key, hash_text(network->name));
+        }
+    }
+    return key;
+}
+
 /* Covers the resolver files and the answers before time 0. */
-static uint64_t dns_key(const struct spec_dns *dns)
+static uint64_t dns_key(const struct spec_dns *dns, uint32_t node_count)
 {
     uint64_t key = hash_mix(hash_text(dns->domain), hash_text(dns->options));
     key = hash_mix(hash_mix(key, dns->ttl_s), dns->has_ipv6 + 2U * dns->removes_down_nodes);
@@ -76,7 +94,7 @@ static uint64_t dns_key(const struct spec_dns *dns)
         key = hash_mix(key, hash_bytes(&selector->nodes, sizeof(selector->nodes)));
         key = hash_mix(key, selector->role);
     }
-    return key;
+    return dns->topology != NULL ? hash_mix(key, topology_key(dns->topology, node_count)) : key;
 }
 
 uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
@@ -86,7 +104,7 @@ uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
     arena_init(&arena);
     const struct sq_value *values = options_for_setup(&spec->groups[group], &arena);
     uint64_t key = hash_mix(group, spec->group_count);
-    key = spec->dns != NULL ? hash_mix(key, dns_key(spec->dns)) : key;
+    key = spec->dns != NULL ? hash_mix(key, dns_key(spec->dns, spec->node_count)) : key;
     for (uint32_t i = 0; i < spec->group_count; i++) { /* names, addresses and placeholders */
         const struct spec_group *other = &spec->groups[i];
         key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);

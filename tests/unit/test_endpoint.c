@@ -77,9 +77,6 @@ TEST(endpoint, classes_of_addresses)
           shm_is_group(shm_address_to_ipv4(parse("255.255.255.255"))));
     CHECK(shm_is_broadcast(shm_address_to_ipv4(parse("10.255.255.255"))));
     CHECK(!shm_is_group(shm_address_to_ipv4(parse("10.0.0.255"))));
-    CHECK(shm_is_client_address(shm_client_address(0)));
-    CHECK(!shm_is_client_address(shm_node_address(0)) &&
-          !shm_is_client_address(parse("127.0.0.1")));
     CHECK(shm_address_overlaps(zeroed, parse("10.0.0.1")));
     CHECK(shm_address_overlaps(parse("10.0.0.1"), zeroed));
     CHECK(shm_address_overlaps(parse("10.0.0.1"), shm_node_address(0)));

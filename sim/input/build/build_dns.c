@@ -5,6 +5,7 @@
 #include "sim/input/build/build_dns.h"
 
 #include "sim/base/dns_name.h"
+#include "sim/input/build/containers.h"
 #include "sim/input/language.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/program.h"
@@ -220,6 +221,11 @@ static bool is_taken(const struct build *build, const struct spec_dns *dns, cons
     bool is_taken = strcmp(name, "localhost") == 0;
     for (sq_node node = 0; node < build->spec->node_count; node++) {
         is_taken = is_taken || strcmp(name, build->node_names[node]) == 0;
+        const struct spec_host_names *host =
+            dns->topology != NULL ? &dns->topology->hosts[node] : NULL;
+        for (uint32_t i = 0; host != NULL && i < host->name_count; i++) {
+            is_taken = is_taken || strcmp(name, host->names[i].name) == 0;
+        }
     }
     for (uint32_t i = 0; i < dns->name_count; i++) {
         is_taken = is_taken || strcmp(name, dns->names[i].name) == 0;
@@ -264,8 +270,13 @@ void build_dns(struct build *build)
 {
     const struct view view = view_at(build->root, "dns");
     const struct node_set programs = program_nodes(build->spec);
+    const struct spec_topology *topology = containers_read(build);
     if (view.node == NULL) {
-        build->spec->dns = has_changing_answers(build->spec) ? spec_dns_defaults() : NULL;
+        if (topology != NULL || has_changing_answers(build->spec)) {
+            struct spec_dns *dns = arena_memdup(build->arena, spec_dns_defaults(), sizeof(*dns));
+            dns->topology = topology;
+            build->spec->dns = dns;
+        }
         return;
     }
     if (node_set_is_empty(&programs)) {
@@ -280,6 +291,7 @@ void build_dns(struct build *build)
         .delay_ns = view_number(view, "delay", 0),
         .removes_down_nodes = view_number(view, "downNodes", 0) == 1,
         .has_ipv6 = view_number(view, "ipv6", 0) == 1,
+        .topology = topology,
     };
     dns->ttl_s = read_ttl_s(build, view, SPEC_DNS_TTL_S);
     if (strlen(dns->domain) > SPEC_DNS_DOMAIN_MAX) {

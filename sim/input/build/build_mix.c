@@ -253,14 +253,23 @@ static bool lists(struct view view, const char *key, const char *word)
     return is_found;
 }
 
+/* A job, such as a migration or a test, is not expected to survive a crash. */
+static bool is_one_shot(const struct spec_group *group)
+{
+    bool is_all = true;
+    for (uint32_t i = 0; i < spec_part_count(group); i++) {
+        is_all &= spec_program_option(spec_part(group, i), "oneShot").number == 1;
+    }
+    return is_all;
+}
+
 static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct row *kind)
 {
     const struct view model = mixer->models[entry];
     if (view_has(model, "tolerates") && lists(model, "tolerates", kind->kind)) {
         return true;
     }
-    return !spec_is_client_group(group_of(mixer, entry)) &&
-           spec_program_option(group_of(mixer, entry), "oneShot").number == 0 &&
+    return !spec_is_client_group(group_of(mixer, entry)) && !is_one_shot(group_of(mixer, entry)) &&
            (lists(mixer->view, "add", kind->kind) ||
             (kind->is_default && !view_has(model, "tolerates")));
 }

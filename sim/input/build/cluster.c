@@ -77,7 +77,7 @@ static void check_keys(struct build *build, struct view view, const struct spec_
 static void check_options(struct build *build, struct view view, const struct spec_group *first,
                           const struct spec_group *part)
 {
-    static const char *const shared[] = {"protocol", "workload", "reads", "keyPrefix", "oneShot"};
+    static const char *const shared[] = {"protocol", "workload", "reads", "keyPrefix"};
     for (uint32_t i = 0; i < ARRAY_COUNT(shared); i++) {
         const char *own = spec_program_option(part, shared[i]).text;
         const char *other = spec_program_option(first, shared[i]).text;

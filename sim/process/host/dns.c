@@ -8,6 +8,7 @@
 #include "sim/host/dns_zone.h"
 #include "sim/host/kernel.h"
 #include "sim/process/host/dns_answer.h"
+#include "sim/process/host/hosts.h"
 #include "sim/process/shm/shm_udp.h"
 
 #include <poll.h>
@@ -57,6 +58,7 @@ void dns_configure(struct process *process)
     shared->has_ipv6 = settings.has_ipv6;
     (void)snprintf(shared->domain, sizeof(shared->domain), "%s", settings.domain);
     (void)snprintf(shared->options, sizeof(shared->options), "%s", settings.options);
+    hosts_configure(process);
 }
 
 static struct dns_server *server_of(struct process *process)

@@ -39,6 +39,22 @@ static void remove_domain(char *name, const char *domains)
     }
 }
 
+/* Without a search domain, a resolver repeats a failed query in the domain of the host name. */
+static bool is_retry(struct process *process, const char *last, const char *asked)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    const char *dot = strchr(shm_hosts_name(hosts, shm_hosts_own(hosts)), '.');
+    char name[SHM_NAME];
+    if (dot == NULL || process->shm->dns.domain[0] != '\0') {
+        return false;
+    }
+    (void)snprintf(name, sizeof(name), "%s", asked);
+    remove_domain(name, dot + 1);
+    const bool is_repeated = strcmp(name, last) == 0 && strcmp(name, asked) != 0;
+    dns_name_normalize(name);
+    return is_repeated || !dns_zone_is_outside(process->env, name);
+}
+
 /* The subject is the name that the program asked its resolver for, without a search domain. */
 static void refuse(struct process *process, struct dns_refusal *last, const char *asked)
 {
@@ -52,7 +68,8 @@ static void refuse(struct process *process, struct dns_refusal *last, const char
     dns_name_normalize(normal);
     const bool is_repeated =
         strcmp(name, last->name) == 0 && now >= last->time && now - last->time < SAME_LOOKUP_NS;
-    if (!is_repeated && dns_zone_is_outside(process->env, normal)) {
+    if (!is_repeated && dns_zone_is_outside(process->env, normal) &&
+        !is_retry(process, last->name, name)) {
         memcpy(last->name, name, sizeof(name));
         last->time = now;
         note_refused_lookup(process, name);
@@ -69,11 +86,14 @@ static void add_address(struct dns_response *response, const struct dns_answer *
                      (struct sq_buffer){address.bytes, is_ipv6 ? NS_IN6ADDRSZ : NS_INADDRSZ});
 }
 
-/* Adds a PTR or SRV record. A node whose name is too long for a label has none. */
+/* Adds a PTR or SRV record. A node whose name is too long for a label has none. Without a search
+ * domain, a container is NAME.NETWORK, as in Docker. */
 static void add_host(struct process *process, struct dns_response *response,
-                     const struct dns_answer *answer, sq_node node)
+                     const struct dns_answer *answer, struct dns_record record)
 {
+    const sq_node node = record.node;
     const char *domain = node != SQ_NODE_NONE ? process->shm->dns.domain : "";
+    domain = domain[0] == '\0' && record.network != NULL ? record.network : domain;
     const size_t offset = response->query->type == ns_t_srv ? SRV_BYTES : 0;
     char name[NS_MAXDNAME];
     uint8_t data[SRV_BYTES + NS_MAXCDNAME] = {0};
@@ -94,7 +114,7 @@ static struct dns_answer ask(struct process *process, const struct dns_query *qu
     struct shm_address address;
     memcpy(name, query->name, sizeof(name));
     dns_name_normalize(name);
-    struct dns_question question = {.name = name, .type = query->type};
+    struct dns_question question = {.asker = process->env->self, .name = name, .type = query->type};
     question.is_reverse = dns_query_reverse(name, &address);
     question.address = shm_address_route(address);
     return dns_zone_ask(process->env, &question);
@@ -151,7 +171,7 @@ void dns_answer(struct process *process, struct dns_refusal *refusal, struct sq_
         if (query.type == ns_t_a || query.type == ns_t_aaaa) {
             add_address(&response, &answer, answer.records[i].address);
         } else {
-            add_host(process, &response, &answer, answer.records[i].node);
+            add_host(process, &response, &answer, answer.records[i]);
         }
     }
     dns_response_end(&response, answer.rcode, answer.ttl_s);

@@ -79,16 +79,14 @@ struct stream *tcp_stream(struct process *process, uint32_t socket)
 }
 
 /* An id holds the socket index, and differs from those of earlier sockets at that index. */
-static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
+static struct stream *start_stream(struct process *process, uint32_t socket, struct shm_route route)
 {
     struct stream *stream = tcp_stream(process, socket);
-    const struct shm_address address = socket_at(process, socket)->inet.peer.address;
     SHM_ASSERT(stream->kind == STREAM_NONE);
     *stream = (struct stream){.kind = STREAM_NODE,
-                              .peer = peer,
+                              .peer = route.node,
                               .flow = tcp_flow_of(socket_at(process, socket)),
-                              .address =
-                                  shm_address_is_loopback(address) ? 0 : shm_address_route(address),
+                              .address = route.address,
                               .id = (uint64_t)process->env->incarnation << 48 |
                                     ++process->streams->made * SHM_SOCKETS | socket,
                               .active_ns = kernel_now(process->env)};
@@ -133,8 +131,9 @@ static void transmit(struct process *process, const struct stream *route,
                     (const struct sq_buffer[]){{message, sizeof(*message)}, data});
         return;
     }
-    if (route->address != 0 && route->address != shm_address_route(shm_own_address(process->shm))) {
-        return; /* an old address of this node */
+    if (route->address != 0 &&
+        !shm_hosts_is_own(&process->shm->hosts, shm_address_from_ipv4(route->address))) {
+        return; /* an old address of this node, or an address on another network */
     }
     SHM_ASSERT(streams->local_count < LOCAL_MAX);
     streams->local[streams->local_count].message = *message;
@@ -267,7 +266,8 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
 
 /* How well a socket matches the destination of a connection; 0: not at all. A simulated client
  * also reaches a listener that is bound to a loopback address or only to IPv6. */
-static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet *ends)
+static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet *ends,
+                         bool is_client)
 {
     const struct shm_endpoint *bound = &socket->inet.own;
     if (socket->state != SOCKET_LISTENING || !shm_is_tcp(socket) || bound->port != ends->own.port) {
@@ -277,18 +277,19 @@ static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet 
         shm_uses_interface(socket, shm_address_interface(ends->own.address))) {
         return (shm_address_is_any(bound->address) ? 3U : 5U) + (socket->family == AF_INET);
     }
-    return shm_is_client_address(ends->peer.address) ? 1U + (socket->family == AF_INET) : 0;
+    return is_client ? 1U + (socket->family == AF_INET) : 0;
 }
 
 /* Among equal listeners (SO_REUSEPORT), a hash of the source decides. NULL: nothing listens. */
-static struct shm_socket *find_listener(const struct process *process, const struct shm_inet *ends)
+static struct shm_socket *find_listener(const struct process *process, const struct shm_inet *ends,
+                                        bool is_client)
 {
     struct shm_socket *best = NULL;
     uint64_t best_score = 0;
     const uint64_t peer = (uint64_t)shm_address_route(ends->peer.address) << 32 |
                           (uint64_t)ends->peer.port << PORT_BITS;
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
-        const uint64_t match = match_of(socket_at(process, i), ends);
+        const uint64_t match = match_of(socket_at(process, i), ends, is_client);
         uint64_t source = peer | i;
         const uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
         if (score > best_score) {
@@ -325,7 +326,7 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
     SHM_ASSERT(port < SHM_PORTS);
     struct shm_inet ends = {.own = {shm_own_address(process->shm), (uint16_t)port},
                             .peer = {source, CLIENT_PORT}};
-    struct shm_socket *listener = find_listener(process, &ends);
+    struct shm_socket *listener = find_listener(process, &ends, true);
     if (listener != NULL && listener->inet.own.address.family == AF_INET6) {
         ends.own.address = shm_address_ipv6_of(ends.own.address);
         ends.peer.address = shm_address_ipv6_of(source);
@@ -387,7 +388,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
     if (answer_again(process, from, message)) {
         return false;
     }
-    struct shm_socket *listener = find_listener(process, &ends);
+    struct shm_socket *listener = find_listener(process, &ends, false);
     if (listener == NULL) {
         send_reset(process, from, message->from);
         return false;
@@ -398,7 +399,11 @@ static bool on_open(struct process *process, sq_node from, const struct message 
         return false;
     }
     socket_at(process, socket)->tcp.is_local = from == process->env->self;
-    struct stream *stream = start_stream(process, socket, from);
+    const uint32_t source = shm_address_route(ends.peer.address);
+    const bool is_default = !shm_address_is_loopback(ends.peer.address) &&
+                            !shm_hosts_is_assigned(&process->shm->hosts, source);
+    struct stream *stream =
+        start_stream(process, socket, (struct shm_route){from, is_default ? source : 0});
     stream->peer_id = message->from;
     stream->received = 1;
     tcp_flow_negotiate(process, stream);
@@ -561,10 +566,8 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
 
 static void on_connect(struct process *process, uint32_t socket)
 {
-    const struct shm_host *host =
-        shm_hosts_route(&process->shm->hosts, socket_at(process, socket)->inet.peer.address);
-    SHM_ASSERT(host != NULL); /* the library refuses other addresses */
-    start_stream(process, socket, host->node);
+    const struct shm_address address = socket_at(process, socket)->inet.peer.address;
+    start_stream(process, socket, shm_hosts_find_route(&process->shm->hosts, address));
     tcp_send_request(process, socket);
     deliver_local(process);
     tcp_timer_run(process, socket);

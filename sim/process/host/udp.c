@@ -19,6 +19,17 @@ static struct shm_datagram header_of(const void *data, size_t size)
     return header;
 }
 
+/* A broadcast or multicast stays on the network of its source address. */
+static bool is_on_network_of(const struct shm_hosts *hosts, uint32_t entry, uint32_t source)
+{
+    for (uint32_t i = 0; i < hosts->assigned_count; i++) {
+        if (hosts->assigned[i].host == entry && hosts->assigned[i].source == source) {
+            return true;
+        }
+    }
+    return !hosts->host[entry].is_isolated && !shm_hosts_is_assigned(hosts, source);
+}
+
 void udp_record(struct process *process, const void *data, size_t size)
 {
     const struct shm_hosts *hosts = &process->shm->hosts;
@@ -29,19 +40,19 @@ void udp_record(struct process *process, const void *data, size_t size)
     const struct flow flow = flow_udp(header.source_port, header.destination_port, size);
     process->has_sent = true;
     if (!shm_is_group(header.destination)) {
-        const struct shm_host *host =
-            shm_hosts_route(hosts, shm_address_from_ipv4(header.destination));
-        SHM_ASSERT(host != NULL); /* the library refuses other addresses */
+        const struct shm_route route =
+            shm_hosts_find_route(hosts, shm_address_from_ipv4(header.destination));
         header.kind = KERNEL_UNICAST;
-        if (host->node != process->env->self) { /* else it is an old address of this node */
+        if (route.node != process->env->self) { /* else the address is old, or on another network */
             kernel_send_datagram(process->env,
-                                 (struct kernel_peer){host->node, header.destination, flow}, parts);
+                                 (struct kernel_peer){route.node, route.address, flow}, parts);
         }
         return;
     }
     header.kind = KERNEL_MULTICAST;
     for (uint32_t i = 0; i < hosts->count; i++) {
-        if (hosts->host[i].node != process->env->self) {
+        if (hosts->host[i].node != process->env->self &&
+            is_on_network_of(hosts, i, header.source)) {
             kernel_send_datagram(process->env,
                                  (struct kernel_peer){.node = hosts->host[i].node, .flow = flow},
                                  parts);

@@ -4,6 +4,7 @@
  * share as many connections as the option `connections` allows. One more carries signals. */
 #include "sim/process/protocol/protocol.h"
 
+#include "sim/host/program.h"
 #include "sim/host/program_load.h"
 
 #define REDIS_PORT 6379
@@ -14,10 +15,15 @@ static uint32_t session_connections(const struct process *process)
     return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
 }
 
+uint32_t connection_port_of(const struct process *process, sq_node node)
+{
+    const uint32_t port = (uint32_t)program_node_option(process->env, node, OPTION_PORT).number;
+    return port != 0 ? port : REDIS_PORT;
+}
+
 uint32_t connection_port(const struct process *process)
 {
-    const uint32_t port = (uint32_t)process->env->options[OPTION_PORT].number;
-    return port != 0 ? port : REDIS_PORT;
+    return connection_port_of(process, process->env->self);
 }
 
 static struct connection *connect_at(struct process *process, const struct protocol_ops *protocol,

@@ -83,6 +83,8 @@ struct connection {
 
 /* The port on which the program serves clients. */
 uint32_t connection_port(const struct process *process);
+/* The same for any node of the group. The nodes of a cluster can differ. */
+uint32_t connection_port_of(const struct process *process, sq_node node);
 /* Return the connection of a client session, or the one reserved for signals, and connect it if
  * necessary. NULL: nothing listens on the port, or the node has no free socket. */
 struct connection *connection_for_session(struct process *process,

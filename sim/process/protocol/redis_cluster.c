@@ -28,10 +28,7 @@ static sq_node resolve(const struct process *process, const char *name)
     }
     const uint32_t address =
         is_ipv4 ? ntohl(ipv4.s_addr) : shm_address_route(shm_address_from_in6(&ipv6));
-    const sq_node node = program_address_owner(process->env, address);
-    return node != SQ_NODE_NONE && program_node_address(process->env, node) == address
-               ? node
-               : SQ_NODE_NONE;
+    return dns_zone_find_address(process->env, address);
 }
 
 /* The node of this group whose server listens there, or SQ_NODE_NONE. An empty host stands for the
@@ -40,12 +37,13 @@ static sq_node find_node(const struct process *process, const char *host, size_t
 {
     const struct sq_env *env = process->env;
     char name[HOST_SIZE];
-    if (size >= sizeof(name) || port != connection_port(process)) {
+    if (size >= sizeof(name)) {
         return SQ_NODE_NONE;
     }
     snprintf(name, sizeof(name), "%.*s", (int)size, host);
     const sq_node node = resolve(process, size > 0 ? name : env->name);
-    return node - env->group_first < env->group_size ? node : SQ_NODE_NONE;
+    const bool is_in_group = node - env->group_first < env->group_size;
+    return is_in_group && port == connection_port_of(process, node) ? node : SQ_NODE_NONE;
 }
 
 /* Parses "MOVED SLOT HOST:PORT". An IPv6 address has no brackets. */

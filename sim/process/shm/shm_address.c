@@ -42,7 +42,8 @@ struct shm_address shm_address_ipv4_of(struct shm_address address)
     }
     const struct shm_address ipv4 = embedded_ipv4(address.bytes);
     const uint32_t number = shm_address_to_ipv4(ipv4);
-    const bool is_unicast = IN_CLASSA(number) && number >> IN_CLASSA_NSHIFT != IN_LOOPBACKNET;
+    const bool is_unicast =
+        number < INADDR_UNSPEC_GROUP && number >> IN_CLASSA_NSHIFT != IN_LOOPBACKNET;
     return is_unicast && memcmp(address.bytes, NODE_PREFIX, IPV4_OFFSET) == 0
                ? ipv4
                : shm_address_from_ipv4(INADDR_ANY);

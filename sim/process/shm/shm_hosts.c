@@ -39,10 +39,24 @@ bool shm_hosts_add(struct shm_hosts *hosts, uint32_t node, const char *name)
     return true;
 }
 
+uint32_t shm_hosts_add_text(struct shm_hosts *hosts, const char *text)
+{
+    const uint32_t offset = hosts->names_size;
+    const size_t size = strlen(text) + 1;
+    if (size > SHM_HOST_NAMES - offset) {
+        return 0;
+    }
+    memcpy(hosts->names + offset, text, size);
+    hosts->names_size += (uint32_t)size;
+    return offset;
+}
+
 void shm_host_set_generation(struct shm_host *host, uint32_t generation)
 {
     host->generation = generation;
-    host->address = shm_address_from_ipv4(node_address(host->node, generation));
+    if (!host->is_assigned) {
+        host->address = shm_address_from_ipv4(node_address(host->node, generation));
+    }
 }
 
 const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts)
@@ -56,6 +70,16 @@ const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host 
     return hosts->names + host->name;
 }
 
+static const struct shm_assigned *find_assigned(const struct shm_hosts *hosts, uint32_t address)
+{
+    for (uint32_t i = 0; i < hosts->assigned_count; i++) {
+        if (hosts->assigned[i].address == address) {
+            return &hosts->assigned[i];
+        }
+    }
+    return NULL;
+}
+
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address)
 {
     if (shm_address_is_loopback(address)) {
@@ -63,6 +87,10 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
     }
     const uint32_t number = shm_address_route(address);
     const uint32_t generation = node_address_generation(number);
+    const struct shm_assigned *assigned = find_assigned(hosts, number);
+    if (assigned != NULL) {
+        return &hosts->host[assigned->host];
+    }
     for (uint32_t i = LOCALHOST + 1; i < hosts->count && generation < NODE_ADDRESS_GENERATIONS;
          i++) {
         if (hosts->host[i].node == node_address_node(number)) {
@@ -70,4 +98,41 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
         }
     }
     return NULL;
+}
+
+struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_address address)
+{
+    const struct shm_host *host = shm_hosts_route(hosts, address);
+    const uint32_t number = shm_address_route(address);
+    const struct shm_assigned *assigned = find_assigned(hosts, number);
+    SHM_ASSERT(host != NULL);
+    if (assigned != NULL ? assigned->source == 0 : host->is_isolated) {
+        return (struct shm_route){hosts->host[LOCALHOST].node, number};
+    }
+    return (struct shm_route){host->node,
+                              assigned != NULL || shm_address_is_loopback(address) ? 0 : number};
+}
+
+struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_address to)
+{
+    const struct shm_assigned *assigned = find_assigned(hosts, shm_address_route(to));
+    const bool is_default = hosts->default_source != 0 && shm_hosts_route(hosts, to) != NULL;
+    const uint32_t source = assigned != NULL ? assigned->source
+                            : is_default     ? hosts->default_source
+                                             : 0;
+    return source != 0 ? shm_address_from_ipv4(source) : shm_hosts_own(hosts)->address;
+}
+
+bool shm_hosts_is_assigned(const struct shm_hosts *hosts, uint32_t address)
+{
+    return find_assigned(hosts, address) != NULL;
+}
+
+bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address)
+{
+    bool is_own = shm_address_equals(address, shm_hosts_own(hosts)->address);
+    for (uint32_t i = 0; i < hosts->other_count; i++) {
+        is_own |= shm_address_equals(address, shm_address_from_ipv4(hosts->others[i].address));
+    }
+    return is_own;
 }

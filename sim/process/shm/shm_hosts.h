@@ -1,29 +1,55 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The table of names, addresses and nodes. It serves /etc/hosts, the host name and routing.
- * It has `localhost`, and then each node that runs a program. */
+ * It has `localhost`, and then each node that runs a program.
+ *
+ * Each node has a default address. A container also has an assigned address on each of its networks
+ * that has a subnet (sim/host/networks.h). All addresses of a node belong to eth0. */
 #ifndef SQUALL_PROCESS_SHM_HOSTS_H
 #define SQUALL_PROCESS_SHM_HOSTS_H
 
 #include "sim/base/node_address.h"
 #include "sim/process/shm/shm_address.h"
 
-#define SHM_NODES      NODE_ADDRESS_FIRST
-#define SHM_CLIENTS    0x0a800001 /* 10.128.0.1 is the first client */
-#define SHM_HOSTS      65536
-#define SHM_HOST_NAMES (1 << 18) /* bytes of all names */
+#define SHM_NODES         NODE_ADDRESS_FIRST
+#define SHM_CLIENTS       0x0a800001 /* 10.128.0.1 is the first client */
+#define SHM_HOSTS         65536
+#define SHM_HOST_NAMES    (1 << 18) /* bytes of all names */
+#define SHM_ASSIGNED      4096
+#define SHM_OWN_ADDRESSES 16
 
 struct shm_host {
-    struct shm_address address; /* its latest one */
-    uint32_t generation;        /* of that address */
+    struct shm_address address; /* its first assigned one, or else its latest default one */
+    bool is_assigned;
+    bool is_isolated;    /* this node cannot reach its default address */
+    uint32_t generation; /* of its default address */
     uint32_t node;
     uint32_t name; /* offset in `names` */
+};
+
+struct shm_assigned {
+    uint32_t address;
+    uint32_t source; /* this node's address on the same network; 0: it is not on that network */
+    uint32_t host;   /* an entry */
+};
+
+struct shm_own_address {
+    uint32_t address;
+    uint32_t prefix_bits;
 };
 
 struct shm_hosts {
     uint32_t count;
     uint32_t names_size;
-    uint32_t own; /* the entry with the name and address of this node */
+    uint32_t own;   /* the entry with the name and address of this node */
+    uint32_t extra; /* offset in `names` of further lines for /etc/hosts; 0: there are none */
+    bool is_container;
+    uint32_t default_source; /* for packets to default addresses; 0: the address of `own` */
+    uint32_t other_count;
+    uint32_t prefix_bits; /* of the address of `own`; 0: it is the default address */
+    struct shm_own_address others[SHM_OWN_ADDRESSES]; /* this node's further addresses */
+    uint32_t assigned_count;
+    struct shm_assigned assigned[SHM_ASSIGNED];
     struct shm_host host[SHM_HOSTS];
     char names[SHM_HOST_NAMES];
 };
@@ -38,11 +64,6 @@ static inline struct shm_address shm_node_address(uint32_t node)
 static inline struct shm_address shm_client_address(uint32_t client)
 {
     return shm_address_from_ipv4(SHM_CLIENTS + client);
-}
-
-static inline bool shm_is_client_address(struct shm_address address)
-{
-    return shm_address_route(address) >= SHM_CLIENTS && !shm_address_is_loopback(address);
 }
 
 /* True for 255.255.255.255 and for the broadcast address of each interface. */
@@ -62,7 +83,9 @@ static inline bool shm_is_group(uint32_t address)
 void shm_hosts_init(struct shm_hosts *hosts, uint32_t own_node);
 /* Adds a node with its address. False: the table is full. */
 bool shm_hosts_add(struct shm_hosts *hosts, uint32_t node, const char *name);
-/* Gives a node's entry the address of this generation. */
+/* Appends a string to `names`, and returns its offset. 0: the table is full. */
+uint32_t shm_hosts_add_text(struct shm_hosts *hosts, const char *text);
+/* Gives a node's entry the default address of this generation. */
 void shm_host_set_generation(struct shm_host *host, uint32_t generation);
 
 const struct shm_host *shm_hosts_own(const struct shm_hosts *hosts);
@@ -71,5 +94,19 @@ const char *shm_hosts_name(const struct shm_hosts *hosts, const struct shm_host 
  * An old address of a node still leads to it, and the packets are lost there. NULL: no node has
  * ever had the address. */
 const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm_address address);
+
+/* The way to an address that shm_hosts_route knows. */
+struct shm_route {
+    uint32_t node;    /* this node if the packets are lost, because the networks are separate */
+    uint32_t address; /* that the receiver must have as its default address; 0: any */
+};
+
+struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_address address);
+/* This node's IPv4 address for packets to an address that is not a loopback address. */
+struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_address to);
+/* True if any node has this address in a subnet. */
+bool shm_hosts_is_assigned(const struct shm_hosts *hosts, uint32_t address);
+/* True if eth0 has the IPv4 address. */
+bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address);
 
 #endif

@@ -61,15 +61,20 @@ static void write_host_name(struct system_text *text)
     put(text, "\n");
 }
 
-static void put_host(struct system_text *text, const struct shm_host *host, uint32_t family)
+/* The first label of a container's host name is an alias, as in Docker. */
+static void put_host(struct system_text *text, const struct shm_host *host, struct shm_address own)
 {
     const char *name = shm_hosts_name(&shm->hosts, host);
+    const char *dot = shm->hosts.is_container ? strchr(name, '.') : NULL;
     char address[SHM_ADDRESS_TEXT];
-    shm_address_text(shm_address_in_family(host->address, family), address);
+    shm_address_text(own, address);
     put(text, address);
     put(text, "\t");
     put(text, name);
-    if (shm->dns.domain[0] != '\0' && !shm_address_is_loopback(host->address)) {
+    if (dot != NULL) {
+        put(text, " ");
+        system_append(text, name, (size_t)(dot - name));
+    } else if (shm->dns.domain[0] != '\0' && !shm_address_is_loopback(host->address)) {
         put(text, ".");
         put(text, shm->dns.domain);
         put(text, " ");
@@ -84,12 +89,17 @@ static void write_hosts(struct system_text *text)
     for (uint32_t i = 0; i < shm->hosts.count; i++) {
         const struct shm_host *host = &shm->hosts.host[i];
         if (shm->dns.lists_nodes || host->node == shm_hosts_own(&shm->hosts)->node) {
-            put_host(text, host, AF_INET);
+            put_host(text, host, host->address);
             if (shm->dns.has_ipv6) {
-                put_host(text, host, AF_INET6);
+                put_host(text, host, shm_address_ipv6_of(host->address));
             }
         }
     }
+    for (uint32_t i = 0; i < shm->hosts.other_count; i++) {
+        put_host(text, shm_hosts_own(&shm->hosts),
+                 shm_address_from_ipv4(shm->hosts.others[i].address));
+    }
+    put(text, shm->hosts.extra != 0 ? shm->hosts.names + shm->hosts.extra : "");
 }
 
 static void put_setting(struct system_text *text, const char *keyword, const char *value)
@@ -105,6 +115,9 @@ static void write_resolver(struct system_text *text)
 {
     put_setting(text, "nameserver ", SHM_DNS_ADDRESS_TEXT);
     put_setting(text, "search ", shm->dns.domain);
+    if (shm->hosts.is_container && shm->dns.domain[0] == '\0') {
+        put(text, "options ndots:0\n"); /* as in Docker */
+    }
     put_setting(text, "options ", shm->dns.options);
 }
 
@@ -144,6 +157,9 @@ static void write_ipv6_addresses(struct system_text *text)
 {
     const struct shm_address own = shm_address_ipv6_of(shm_own_address(shm));
     put(text, "00000000000000000000000000000001 01 80 10 80       lo\n");
+    if (shm->hosts.is_container && !shm->dns.has_ipv6) {
+        return;
+    }
     for (size_t i = 0; i < sizeof(own.bytes); i++) {
         put_hex(text, own.bytes[i], 2);
     }

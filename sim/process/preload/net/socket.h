@@ -94,6 +94,8 @@ struct shm_address inet_wildcard(const struct shm_socket *socket);
 /* The interface that has an address; INTERFACE_NONE: it is not an address of this node. */
 enum shm_interface inet_interface_of(struct shm_address address);
 struct shm_address inet_address_of(enum shm_interface interface, uint32_t family);
+/* The address of the interface that is on the same network as the destination. */
+struct shm_address inet_source_for(enum shm_interface interface, struct shm_address to);
 /* True for an IPv6 address that is valid only on one interface, its scope. */
 bool inet_needs_scope(struct shm_address address);
 /* The endpoint in an IPv6 socket address, or else in an IPv4 one. */

@@ -18,9 +18,8 @@ enum shm_interface inet_interface_of(struct shm_address address)
     if (shm_address_is_loopback(address)) {
         return INTERFACE_LOOPBACK;
     }
-    return shm_address_equals(shm_address_ipv4_of(address), shm_own_address(shm))
-               ? INTERFACE_ETHERNET
-               : INTERFACE_NONE;
+    return shm_hosts_is_own(&shm->hosts, shm_address_ipv4_of(address)) ? INTERFACE_ETHERNET
+                                                                       : INTERFACE_NONE;
 }
 
 struct shm_address inet_address_of(enum shm_interface interface, uint32_t family)
@@ -30,6 +29,13 @@ struct shm_address inet_address_of(enum shm_interface interface, uint32_t family
                                      ? shm_address_from_ipv4(INADDR_LOOPBACK)
                                      : shm_own_address(shm),
                                  family);
+}
+
+struct shm_address inet_source_for(enum shm_interface interface, struct shm_address to)
+{
+    return interface == INTERFACE_LOOPBACK
+               ? inet_address_of(interface, to.family)
+               : shm_address_in_family(shm_hosts_source(&shm->hosts, to), to.family);
 }
 
 bool inet_needs_scope(struct shm_address address)

@@ -17,7 +17,7 @@
 #define INTERFACES    INTERFACE_ETHERNET
 #define PREFIX_BITS   8 /* of SHM_NETMASK */
 #define HARDWARE_SIZE 6
-#define RESPONSE_SIZE 1024
+#define RESPONSE_SIZE 2048
 
 struct interface {
     const char *name;
@@ -26,9 +26,22 @@ struct interface {
     uint32_t mtu;
     uint32_t address; /* these two are in network order */
     uint32_t broadcast;
+    uint8_t prefix_bits;
     uint16_t type;
     uint8_t hardware[HARDWARE_SIZE];
 };
+
+static uint32_t mask_of(uint32_t prefix_bits)
+{
+    return __builtin_bswap32(UINT32_MAX << (32 - prefix_bits));
+}
+
+static void assign(struct interface *interface, struct shm_own_address own)
+{
+    interface->prefix_bits = (uint8_t)(own.prefix_bits != 0 ? own.prefix_bits : PREFIX_BITS);
+    interface->address = __builtin_bswap32(own.address);
+    interface->broadcast = interface->address | ~mask_of(interface->prefix_bits);
+}
 
 static struct interface interface_at(int32_t index)
 {
@@ -39,6 +52,7 @@ static struct interface interface_at(int32_t index)
                                   .flags = IFF_UP | IFF_RUNNING | IFF_LOOPBACK,
                                   .mtu = SHM_LOOPBACK_MTU,
                                   .address = __builtin_bswap32(INADDR_LOOPBACK),
+                                  .prefix_bits = PREFIX_BITS,
                                   .type = ARPHRD_LOOPBACK};
     }
     const uint32_t own = shm_address_to_ipv4(shm_own_address(shm));
@@ -46,10 +60,9 @@ static struct interface interface_at(int32_t index)
                                  .index = index,
                                  .flags = IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST,
                                  .mtu = SHM_ETHERNET_MTU,
-                                 .address = __builtin_bswap32(own),
-                                 .broadcast = __builtin_bswap32(own | ~SHM_NETMASK),
                                  .type = ARPHRD_ETHER,
                                  .hardware = {2}}; /* a locally administered address */
+    assign(&ethernet, (struct shm_own_address){own, shm->hosts.prefix_bits});
     memcpy(ethernet.hardware + 2, &ethernet.address, sizeof(ethernet.address));
     return ethernet;
 }
@@ -116,7 +129,7 @@ static void add_link(struct response *response, const struct interface *interfac
 static void add_address(struct response *response, const struct interface *interface)
 {
     const struct ifaddrmsg address = {.ifa_family = AF_INET,
-                                      .ifa_prefixlen = PREFIX_BITS,
+                                      .ifa_prefixlen = interface->prefix_bits,
                                       .ifa_flags = IFA_F_PERMANENT,
                                       .ifa_scope = interface->broadcast != 0 ? RT_SCOPE_UNIVERSE
                                                                              : RT_SCOPE_HOST,
@@ -177,14 +190,22 @@ static void respond(struct response *response, const struct nlmsghdr *request, u
             add_address(response, &interface);
         }
     }
+    for (uint32_t i = 0; type == RTM_GETADDR && wants_ipv4 && i < shm->hosts.other_count; i++) {
+        struct interface interface = interface_at(INTERFACE_ETHERNET);
+        assign(&interface, shm->hosts.others[i]);
+        add_address(response, &interface);
+    }
+    const bool has_ipv6 = !shm->hosts.is_container || shm->dns.has_ipv6;
     if (type == RTM_GETADDR && wants_ipv6) {
         add_ipv6_address(response, INTERFACE_LOOPBACK);
+    }
+    if (type == RTM_GETADDR && wants_ipv6 && has_ipv6) {
         add_ipv6_address(response, INTERFACE_ETHERNET);
     }
     if (type == RTM_GETROUTE && wants_ipv4) {
         add_default_route(response, AF_INET);
     }
-    if (type == RTM_GETROUTE && wants_ipv6) {
+    if (type == RTM_GETROUTE && wants_ipv6 && has_ipv6) {
         add_default_route(response, AF_INET6);
     }
     add_message(response, NLMSG_DONE, &(int){0}, sizeof(int));
@@ -343,7 +364,7 @@ static void describe(uint32_t command, const struct interface *interface, struct
     } else {
         put_address(request, command == SIOCGIFADDR      ? interface->address
                              : command == SIOCGIFBRDADDR ? interface->broadcast
-                                                         : __builtin_bswap32(SHM_NETMASK));
+                                                         : mask_of(interface->prefix_bits));
     }
 }
 

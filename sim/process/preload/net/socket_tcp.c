@@ -125,8 +125,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
         return -EADDRNOTAVAIL;
     }
     if (shm_address_is_any(inet->own.address)) {
-        inet->own.address =
-            inet_address_of(shm_address_interface(peer.address), peer.address.family);
+        inet->own.address = inet_source_for(shm_address_interface(peer.address), peer.address);
     }
     inet->peer = peer;
     tcp->is_local = is_local;

@@ -68,7 +68,7 @@ long udp_route(const struct shm_socket *socket, struct udp_packet *packet)
         packet->interface == INTERFACE_LOOPBACK || shm_address_is_loopback(packet->source);
     packet->interface = choose_interface(packet);
     if (!has_source) {
-        packet->source = inet_address_of(packet->interface, family);
+        packet->source = inet_source_for(packet->interface, packet->destination);
     }
     if (wants_loopback && !udp_is_local(packet)) {
         return family == AF_INET ? -EINVAL : -ENETUNREACH;

@@ -1,0 +1,409 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The names and networks of containers. A network has a subnet if any node states one, or has a
+ * fixed address on it. Its other nodes then get the lowest free addresses from the second one on,
+ * because Docker keeps the first for the gateway. */
+#include "sim/input/build/containers.h"
+
+#include "sim/base/base.h"
+#include "sim/base/dns_name.h"
+#include "sim/base/map.h"
+#include "sim/base/node_address.h"
+#include "sim/base/units.h"
+#include "sim/input/option.h"
+#include "sim/spec/node_names.h"
+#include "sim/spec/program.h"
+
+#include <arpa/inet.h>
+#include <inttypes.h>
+#include <string.h>
+
+#define HOSTNAME_MAX    64 /* HOST_NAME_MAX of Linux */
+#define EXTRA_HOSTS_MAX 256
+#define PREFIX_BITS_MIN 8
+#define PREFIX_BITS_MAX 30
+
+struct reader {
+    struct build *build;
+    struct placeholder_scope scope;
+    struct spec_host_names *hosts;
+    struct spec_network *networks;
+    uint32_t network_count;
+    struct map owners;  /* by assigned address: its node */
+    struct view *views; /* by node: its options */
+    struct view view;   /* of the current node */
+};
+
+static uint32_t mask_of(uint32_t prefix_bits)
+{
+    return UINT32_MAX << (32 - prefix_bits);
+}
+
+static const char *text_of_address(struct reader *reader, uint32_t address)
+{
+    return arena_printf(reader->build->arena, "%" PRIu32 ".%" PRIu32 ".%" PRIu32 ".%" PRIu32,
+                        address >> 24, address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff);
+}
+
+/* Returns the next string of an option with its placeholders expanded, and skips it. */
+static char *next_string(struct reader *reader, const char **at)
+{
+    struct placeholder_report report = {0};
+    struct text expanded;
+    text_init(&expanded);
+    placeholder_expand(*at, &reader->scope, &expanded, &report);
+    char *copy = arena_strdup(reader->build->arena, text_of(&expanded));
+    text_release(&expanded);
+    *at += strlen(*at) + 1;
+    return copy;
+}
+
+/* Returns the normalized name. */
+static const char *read_name(struct reader *reader, const char *option, const char *text)
+{
+    char *name = arena_strdup(reader->build->arena, text);
+    dns_name_normalize(name);
+    if (!dns_name_is_valid(name)) {
+        build_complain(reader->build, reader->view, option, MISTAKE_INVALID_NAME,
+                       "%s: '%s' is not a host name: write labels of at most 63 letters, digits, "
+                       "'-' and '_', separated by dots",
+                       option, text);
+    }
+    return name;
+}
+
+/* ------------------------------------------------------------------------------------ networks */
+
+/* The node's attachment to the network of this name, which may be new. NULL after an error. */
+static struct spec_attachment *attach(struct reader *reader, struct spec_host_names *host,
+                                      const char *name)
+{
+    uint32_t index = 0;
+    while (index < reader->network_count && strcmp(reader->networks[index].name, name) != 0) {
+        index++;
+    }
+    for (uint32_t i = 0; i < host->attachment_count; i++) {
+        if (host->attachments[i].network == index) {
+            return &host->attachments[i];
+        }
+    }
+    if (index == SPEC_NETWORKS_MAX || host->attachment_count == SPEC_ATTACHMENTS_MAX) {
+        build_complain(reader->build, reader->view, "networks", MISTAKE_TOO_MANY,
+                       "networks: a system can have at most %d networks, and a node at most %d",
+                       SPEC_NETWORKS_MAX, SPEC_ATTACHMENTS_MAX);
+        return NULL;
+    }
+    if (index == reader->network_count) {
+        reader->networks[reader->network_count++].name = name;
+    }
+    host->networks |= UINT64_C(1) << index;
+    host->attachments[host->attachment_count].network = index;
+    return &host->attachments[host->attachment_count++];
+}
+
+static bool is_unicast(uint32_t address)
+{
+    const uint32_t first = address >> IN_CLASSA_NSHIFT;
+    return first != 0 && first != IN_LOOPBACKNET && address < INADDR_UNSPEC_GROUP;
+}
+
+/* Reads "172.20.0.5", "172.20.0.0/24" or "172.20.0.5/24". */
+static void read_address(struct reader *reader, struct spec_attachment *attachment,
+                         const char *text)
+{
+    struct spec_network *network = &reader->networks[attachment->network];
+    const char *slash = strchr(text, '/');
+    const char *number = arena_strndup(reader->build->arena, text, strcspn(text, "/"));
+    struct in_addr parsed;
+    uint64_t bits = 0;
+    if (inet_pton(AF_INET, number, &parsed) != 1 || !is_unicast(ntohl(parsed.s_addr)) ||
+        (slash != NULL && (!units_u64(slash + 1, &bits, NULL) || bits < PREFIX_BITS_MIN ||
+                           bits > PREFIX_BITS_MAX))) {
+        build_complain(reader->build, reader->view, "networks", MISTAKE_INVALID_OPTION,
+                       "networks: '%s' is neither a unicast IPv4 address nor a subnet from /%d to "
+                       "/%d",
+                       text, PREFIX_BITS_MIN, PREFIX_BITS_MAX);
+        return;
+    }
+    const uint32_t address = ntohl(parsed.s_addr);
+    const uint32_t subnet = slash != NULL ? address & mask_of((uint32_t)bits) : 0;
+    const bool has_other_subnet = slash != NULL && network->prefix_bits != 0 &&
+                                  (network->prefix_bits != bits || network->subnet != subnet);
+    if (has_other_subnet || (address != subnet && attachment->address != 0)) {
+        build_complain(reader->build, reader->view, "networks", MISTAKE_INCONSISTENT_VALUES,
+                       "networks: '%s' is a second %s on the network '%s': remove one", text,
+                       has_other_subnet ? "subnet" : "address", network->name);
+        return;
+    }
+    if (slash != NULL) {
+        network->subnet = subnet;
+        network->prefix_bits = (uint32_t)bits;
+    }
+    attachment->address = address != subnet ? address : attachment->address;
+}
+
+static bool is_address(const char *text)
+{
+    return strpbrk(text, ":/") != NULL ||
+           (text[strspn(text, "0123456789.")] == '\0' && strchr(text, '.') != NULL);
+}
+
+static void add_name(struct spec_host_names *host, const char *name, uint64_t networks)
+{
+    host->names[host->name_count++] = (struct spec_alias){name, networks};
+}
+
+static void read_networks(struct reader *reader, struct spec_host_names *host,
+                          struct sq_value networks)
+{
+    const char *at = networks.text;
+    host->attachments = arena_alloc_array(reader->build->arena, (size_t)networks.number / 2 + 1,
+                                          sizeof(*host->attachments));
+    for (int64_t i = 0; i < networks.number; i += 2) {
+        struct spec_attachment *attachment =
+            attach(reader, host, read_name(reader, "networks", next_string(reader, &at)));
+        const char *item = next_string(reader, &at);
+        if (attachment == NULL || item[0] == '\0') {
+            continue;
+        }
+        if (is_address(item)) {
+            read_address(reader, attachment, item);
+        } else {
+            add_name(host, read_name(reader, "networks", item), UINT64_C(1) << attachment->network);
+        }
+    }
+    if (networks.number == 0) {
+        attach(reader, host, "default");
+    }
+}
+
+/* --------------------------------------------------------------------------------------- nodes */
+
+static void check_extra_hosts(struct reader *reader, struct sq_value hosts)
+{
+    const char *at = hosts.text;
+    if (hosts.number / 2 > EXTRA_HOSTS_MAX) {
+        build_complain(reader->build, reader->view, "extraHosts", MISTAKE_TOO_MANY,
+                       "extraHosts: a node can have at most %d entries", EXTRA_HOSTS_MAX);
+    }
+    for (int64_t i = 0; i < hosts.number; i += 2) {
+        struct in6_addr parsed;
+        read_name(reader, "extraHosts", next_string(reader, &at));
+        const char *address = next_string(reader, &at);
+        if (inet_pton(AF_INET, address, &parsed) != 1 &&
+            inet_pton(AF_INET6, address, &parsed) != 1) {
+            build_complain(reader->build, reader->view, "extraHosts", MISTAKE_INVALID_OPTION,
+                           "extraHosts: '%s' is not an IPv4 or IPv6 address", address);
+        }
+    }
+}
+
+static bool is_container(const struct spec_group *part)
+{
+    return spec_program_option(part, "image").text[0] != '\0' ||
+           spec_program_option(part, "hostname").text[0] != '\0' ||
+           spec_program_option(part, "aliases").number > 0 ||
+           spec_program_option(part, "networks").number > 0 ||
+           spec_program_option(part, "extraHosts").number > 0;
+}
+
+static void read_node(struct reader *reader, const struct spec_group *part, sq_node node)
+{
+    struct spec_host_names *host = &reader->hosts[node];
+    const struct sq_value aliases = spec_program_option(part, "aliases");
+    const struct sq_value networks = spec_program_option(part, "networks");
+    const char *at = spec_program_option(part, "hostname").text;
+    const char *hostname = next_string(reader, &at);
+    char *own = arena_strdup(reader->build->arena, reader->build->node_names[node]);
+    host->is_container = is_container(part);
+    host->names =
+        arena_alloc_array(reader->build->arena, (size_t)(2 + aliases.number + networks.number / 2),
+                          sizeof(*host->names));
+    dns_name_normalize(own);
+    add_name(host, own, UINT64_MAX);
+    if (hostname[0] != '\0') {
+        add_name(host, read_name(reader, "hostname", hostname), UINT64_MAX);
+    }
+    if (strlen(hostname) > HOSTNAME_MAX) {
+        build_complain(reader->build, reader->view, "hostname", MISTAKE_TOO_LARGE,
+                       "hostname: Linux allows at most %d characters", HOSTNAME_MAX);
+    }
+    at = aliases.text;
+    for (int64_t i = 0; i < aliases.number; i++) {
+        add_name(host, read_name(reader, "aliases", next_string(reader, &at)), UINT64_MAX);
+    }
+    read_networks(reader, host, networks);
+    check_extra_hosts(reader, spec_program_option(part, "extraHosts"));
+}
+
+static void read_entry(struct reader *reader, uint32_t index)
+{
+    struct build *build = reader->build;
+    const struct build_entry *entry = &build->entries[index];
+    for (uint32_t copy = 0; copy < entry->count; copy++) {
+        const struct spec_group *group = &build->spec->groups[entry->first + copy];
+        for (uint32_t i = 0; spec_runs_programs(group) && i < spec_part_count(group); i++) {
+            const struct spec_group *part = spec_part(group, i);
+            struct schema_object *object = arena_alloc(build->arena, sizeof(*object));
+            *object = option_object(part->model, build->arena);
+            reader->view = view_of(object, view_node(build_part_view(build, index, i), "options"));
+            reader->scope.group = entry->first + copy;
+            for (sq_node node = part->first;
+                 node < part->first + part->count && build->diag->count == 0; node++) {
+                reader->scope.member = node - group->first;
+                reader->views[node] = reader->view;
+                read_node(reader, part, node);
+            }
+        }
+    }
+}
+
+/* ----------------------------------------------------------------------------------- addresses */
+
+/* A network with fixed addresses and no stated subnet gets the /24, /16 or /8 around them. */
+static void infer_subnets(struct reader *reader)
+{
+    uint64_t inferred = 0;
+    for (sq_node node = 0; node < reader->build->spec->node_count; node++) {
+        const struct spec_host_names *host = &reader->hosts[node];
+        for (uint32_t i = 0; i < host->attachment_count; i++) {
+            const uint32_t address = host->attachments[i].address;
+            const uint64_t bit = UINT64_C(1) << host->attachments[i].network;
+            struct spec_network *network = &reader->networks[host->attachments[i].network];
+            if (address != 0 && network->prefix_bits == 0) {
+                *network = (struct spec_network){network->name, address & mask_of(24), 24};
+                inferred |= bit;
+            }
+            while (address != 0 && (inferred & bit) != 0 &&
+                   network->prefix_bits > PREFIX_BITS_MIN &&
+                   (address & mask_of(network->prefix_bits)) != network->subnet) {
+                network->prefix_bits -= 8;
+                network->subnet &= mask_of(network->prefix_bits);
+            }
+        }
+    }
+}
+
+/* Reserves the address that a node already has on a network. */
+static void reserve(struct reader *reader, sq_node node, const struct spec_attachment *attachment)
+{
+    const struct spec_network *network = &reader->networks[attachment->network];
+    const char *const *names = reader->build->node_names;
+    const uint32_t address =
+        network->prefix_bits == 0 ? node_address(node, 0) : attachment->address;
+    const uint64_t *owner = map_find(&reader->owners, address);
+    if (address == 0) {
+        return;
+    }
+    if (network->prefix_bits != 0 &&
+        address - network->subnet - 1 >= ~mask_of(network->prefix_bits) - 1) {
+        build_complain(reader->build, reader->views[node], "networks", MISTAKE_INCONSISTENT_VALUES,
+                       "networks: %s is not a host address in %s/%" PRIu32
+                       ", the subnet of the network '%s'",
+                       text_of_address(reader, address), text_of_address(reader, network->subnet),
+                       network->prefix_bits, network->name);
+    } else if (owner != NULL && (*owner != node || network->prefix_bits != 0)) {
+        const sq_node fixed = network->prefix_bits != 0 ? node : (sq_node)*owner;
+        build_complain(reader->build, reader->views[fixed], "networks", MISTAKE_DUPLICATE_NAME,
+                       "networks: both %s and %s have the address %s: choose another one, or give "
+                       "every network a subnet",
+                       names[*owner], names[node], text_of_address(reader, address));
+    }
+    map_put(&reader->owners, address, node);
+}
+
+static void allocate(struct reader *reader, sq_node node, struct spec_attachment *attachment,
+                     uint32_t *next)
+{
+    const struct spec_network *network = &reader->networks[attachment->network];
+    if (network->prefix_bits == 0 || attachment->address != 0) {
+        return;
+    }
+    do {
+        attachment->address = network->subnet + 2 + (*next)++;
+    } while (map_find(&reader->owners, attachment->address) != NULL);
+    if (attachment->address - network->subnet >= ~mask_of(network->prefix_bits)) {
+        build_complain(reader->build, reader->views[node], "networks", MISTAKE_TOO_MANY,
+                       "networks: the subnet of '%s' has no free address for %s", network->name,
+                       reader->build->node_names[node]);
+    }
+    map_put(&reader->owners, attachment->address, node);
+}
+
+static void assign_addresses(struct reader *reader)
+{
+    struct build *build = reader->build;
+    uint32_t next[SPEC_NETWORKS_MAX] = {0};
+    uint32_t assigned = 0;
+    infer_subnets(reader);
+    for (uint32_t pass = 0; pass < 2; pass++) {
+        for (sq_node node = 0; node < build->spec->node_count && build->diag->count == 0; node++) {
+            for (uint32_t i = 0; i < reader->hosts[node].attachment_count; i++) {
+                struct spec_attachment *attachment = &reader->hosts[node].attachments[i];
+                if (pass == 0) {
+                    reserve(reader, node, attachment);
+                } else {
+                    allocate(reader, node, attachment, &next[attachment->network]);
+                    assigned += attachment->address != 0;
+                }
+            }
+            if (assigned > SPEC_ASSIGNED_MAX) {
+                build_complain(
+                    build, reader->views[node], "networks", MISTAKE_TOO_MANY,
+                    "networks: all subnets together can have at most %d addresses in use",
+                    SPEC_ASSIGNED_MAX);
+            }
+        }
+    }
+}
+
+/* The fault mix may still draw such a fault, which then only restarts the node. */
+static void check_new_addresses(struct reader *reader)
+{
+    struct build *build = reader->build;
+    for (uint32_t i = 0; i < view_count(build->root, "faults"); i++) {
+        const struct spec_fault *fault = &build->spec->faults[i];
+        for (sq_node node = 0; fault->has_new_address && node < build->spec->node_count; node++) {
+            if (node_set_has(&fault->selector.nodes, node) &&
+                spec_assigned_address(&reader->hosts[node]) != 0) {
+                build_complain(build, view_item(build->root, "faults", i), "newAddress",
+                               MISTAKE_CONFLICTING_KEYS,
+                               "%s keeps its address, because its network has a subnet: select "
+                               "other nodes, or remove 'newAddress'",
+                               build->node_names[node]);
+                break;
+            }
+        }
+    }
+}
+
+const struct spec_topology *containers_read(struct build *build)
+{
+    const struct run_spec *spec = build->spec;
+    struct arena *arena = build->arena;
+    bool has_containers = false;
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        has_containers = has_containers || is_container(at.part);
+    }
+    if (!has_containers || build->diag->count > 0) {
+        return NULL;
+    }
+    struct reader reader = {
+        .build = build,
+        .scope = {.groups = spec_placeholder_groups(spec, arena), .group_count = spec->group_count},
+        .hosts = arena_alloc_array(arena, spec->node_count, sizeof(*reader.hosts)),
+        .networks = arena_alloc_array(arena, SPEC_NETWORKS_MAX, sizeof(*reader.networks)),
+        .views = arena_alloc_array(arena, spec->node_count, sizeof(*reader.views)),
+    };
+    map_init(&reader.owners);
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        read_entry(&reader, i);
+    }
+    assign_addresses(&reader);
+    map_release(&reader.owners);
+    if (build->diag->count == 0) {
+        check_new_addresses(&reader);
+    }
+    const struct spec_topology topology = {reader.hosts, reader.networks};
+    return arena_memdup(arena, &topology, sizeof(topology));
+}

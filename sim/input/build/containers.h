@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads the options `hostname`, `aliases`, `networks` and `extraHosts` of all programs. */
+#ifndef SQUALL_INPUT_CONTAINERS_H
+#define SQUALL_INPUT_CONTAINERS_H
+
+#include "sim/input/build/build.h"
+#include "sim/spec/dns.h"
+
+/* NULL: no node has an image or one of these options. Call it when the faults have been read. */
+const struct spec_topology *containers_read(struct build *build);
+
+#endif

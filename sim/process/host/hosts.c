@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Adds a container's host name, networks and extra hosts to its table of hosts. */
+#include "sim/process/host/hosts.h"
+
+#include "sim/base/text.h"
+#include "sim/host/networks.h"
+#include "sim/host/program.h"
+
+static uint32_t add_text(struct process *process, const char *text)
+{
+    const uint32_t offset = shm_hosts_add_text(&process->shm->hosts, text);
+    if (offset == 0) {
+        note_host_error(process, "cannot start the program", "the system has too many host names");
+    }
+    return offset;
+}
+
+static void add_extra_hosts(struct process *process)
+{
+    const struct sq_value *option = &process->env->options[OPTION_EXTRA_HOSTS];
+    const char *name = option->text;
+    struct text lines;
+    text_init(&lines);
+    for (int64_t i = 0; i < option->number; i += 2, name = next_text(next_text(name))) {
+        text_printf(&lines, "%s\t%s\n", next_text(name), name);
+    }
+    process->shm->hosts.extra = option->number > 0 ? add_text(process, text_of(&lines)) : 0;
+    text_release(&lines);
+}
+
+/* The host has the node's first assigned address. */
+static void add_networks(struct sq_env *env, struct shm_hosts *hosts, uint32_t entry)
+{
+    struct shm_host *host = &hosts->host[entry];
+    struct networks_interface interface;
+    for (uint32_t i = 0; networks_interface(env, host->node, i, &interface); i++) {
+        host->is_isolated =
+            (i == 0 || host->is_isolated) && (!interface.is_shared || interface.address != 0);
+        if (interface.address == 0) {
+            continue;
+        }
+        SHM_ASSERT(hosts->assigned_count < SHM_ASSIGNED);
+        hosts->assigned[hosts->assigned_count++] =
+            (struct shm_assigned){interface.address, interface.source, entry};
+        if (!host->is_assigned) {
+            host->is_assigned = true;
+            host->address = shm_address_from_ipv4(interface.address);
+        }
+    }
+}
+
+static void add_own_addresses(struct sq_env *env, struct shm_hosts *hosts)
+{
+    struct networks_interface interface;
+    for (uint32_t i = 0; networks_interface(env, env->self, i, &interface); i++) {
+        const uint32_t address =
+            interface.address != 0 ? interface.address : program_node_address(env, env->self);
+        if (address == shm_address_to_ipv4(shm_hosts_own(hosts)->address)) {
+            hosts->prefix_bits = interface.prefix_bits;
+        } else if (!shm_hosts_is_own(hosts, shm_address_from_ipv4(address))) {
+            SHM_ASSERT(hosts->other_count < SHM_OWN_ADDRESSES);
+            hosts->others[hosts->other_count++] =
+                (struct shm_own_address){address, interface.prefix_bits};
+            hosts->default_source = interface.address == 0 ? address : hosts->default_source;
+        }
+    }
+}
+
+void hosts_configure(struct process *process)
+{
+    struct sq_env *env = process->env;
+    struct shm_hosts *hosts = &process->shm->hosts;
+    const char *hostname = env->options[OPTION_HOSTNAME].text;
+    hosts->is_container = networks_is_container(env);
+    if (hostname[0] != '\0') {
+        hosts->host[hosts->own].name = add_text(process, hostname);
+    }
+    add_extra_hosts(process);
+    for (uint32_t i = 1; i < hosts->count; i++) {
+        add_networks(env, hosts, i);
+    }
+    add_own_addresses(env, hosts);
+}
