@@ -10,12 +10,14 @@
 #include <inttypes.h>
 
 static const char doc[] =
-    "Converts another tool's faults, load, client policy or measurements to a scenario. Comments "
+    "Converts another tool's faults, load, client policy or measurements to a scenario. For a "
+    "Compose file, it writes a scenario that refers to the file. Comments "
     "in the scenario list every value that was not used, with its line. If the file omits a "
     "setting, the other tool's default applies. If KIND is omitted, squall detects it from the "
     "file's structure.\v"
     "Examples:\n"
     "  squall import chaos.yaml >scenario.yaml\n"
+    "  squall import compose.yaml >scenario.yaml\n"
     "  squall import --part envoy.yaml\n\n"
     "Exit status: 0 on success; 2 if the file cannot be read, is not of a supported kind, or "
     "contains nothing that can be imported.";

@@ -9,6 +9,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/examples.h"
 #include "sim/cli/index.h"
+#include "sim/input/compose/system.h"
 #include "sim/input/option.h"
 #include "sim/input/schema.h"
 #include "sim/spec/model.h"
@@ -393,6 +394,13 @@ static bool print_errors(struct err *err)
     return true;
 }
 
+static bool print_compose_keys(struct err *err)
+{
+    (void)err;
+    compose_keys_page(stdout);
+    return true;
+}
+
 /* ------------------------------------------------------------------------------- the pages */
 
 static const struct reference_page pages[] = {
@@ -401,6 +409,7 @@ static const struct reference_page pages[] = {
     {"models", "Models", print_models},
     {"checks", "Checks, metrics, faults and workloads", print_checks},
     {"scenarios", "Example scenarios", print_scenarios},
+    {"compose-keys", "Compose keys", print_compose_keys},
     {"errors", "Error identifiers", print_errors},
     {"system-calls", "System calls", print_system_calls},
 };

@@ -19,35 +19,37 @@ const struct import_kind import_kinds[] = {
     {"chaos-mesh", "Chaos Mesh manifests, including Schedule and Workflow",
      "NetworkChaos, PodChaos, IOChaos (latency, fault), BlockChaos, TimeChaos, StressChaos, "
      "DNSChaos and PhysicalMachineChaos, also in a Schedule or a Workflow",
-     chaos_mesh_fits, chaos_mesh_read, NULL, NULL},
+     chaos_mesh_fits, chaos_mesh_read, NULL, NULL, NULL},
+    {"compose", "a Docker Compose file, as the system under test", NULL, compose_fits, NULL, NULL,
+     NULL, compose_write},
     {"grpc", "a gRPC service config",
      "a method's timeout, retryPolicy, hedgingPolicy and waitForReady, and the load balancing",
-     grpc_fits, grpc_read, NULL, NULL},
+     grpc_fits, grpc_read, NULL, NULL, NULL},
     {"k6", "k6 options: JSON, or the script that exports them",
      "the options scenarios, vus, duration, iterations, stages and thresholds", k6_fits, k6_read,
-     NULL, NULL},
+     NULL, NULL, NULL},
     {"envoy", "Envoy routes and clusters, as client policies",
      "the timeout and retry_policy of HTTP routes, and the lb_policy, circuit_breakers and "
      "outlier_detection of their clusters",
-     envoy_fits, envoy_read, NULL, NULL},
+     envoy_fits, envoy_read, NULL, NULL, NULL},
     {"istio", "Istio's VirtualService and DestinationRule, as client policies",
      "the timeout, retries and delay of a VirtualService's HTTP routes, the loadBalancer, "
      "connectionPool limits and outlierDetection of a DestinationRule, and an EnvoyFilter's "
      "patches of clusters and routes",
-     istio_fits, istio_read, NULL, NULL},
+     istio_fits, istio_read, NULL, NULL, NULL},
     {"resilience4j", "a Resilience4j application.yml or application.properties",
      "the instances and the default configuration of retry, circuitbreaker, timelimiter, bulkhead "
      "and thread-pool-bulkhead",
-     resilience4j_fits, resilience4j_read, NULL, NULL},
+     resilience4j_fits, resilience4j_read, NULL, NULL, NULL},
     {"toxiproxy", "Toxiproxy proxies and their toxics",
      "disabled proxies and the toxics latency, bandwidth, timeout and reset_peer. A config file "
      "usually has no toxics: add them to the running proxy, and import the output of GET /proxies",
-     toxiproxy_fits, toxiproxy_read, NULL, NULL},
+     toxiproxy_fits, toxiproxy_read, NULL, NULL, NULL},
     {"outages", "a CSV table of outages, for MTTF and MTTR", NULL, NULL, NULL, outages_fits,
-     outages_read},
+     outages_read, NULL},
     {"latencies", "a CSV table of measured latencies, also of JMeter or k6", NULL, NULL, NULL,
-     measured_fits, measured_read},
-    {NULL, NULL, NULL, NULL, NULL, NULL, NULL},
+     measured_fits, measured_read, NULL},
+    {0},
 };
 
 static struct spec_place whole_file(const struct import *import)
@@ -151,7 +153,7 @@ static const struct import_kind *read_source(struct import *import, const char *
     if (name != NULL && named == NULL) {
         return NULL;
     }
-    if (named != NULL ? named->read != NULL : !document_is_table(import->path, import->text)) {
+    if (named != NULL ? named->fits != NULL : !document_is_table(import->path, import->text)) {
         *documents = document_parse(import->path, import->text, import->arena, import->diag);
         if (*documents == NULL) {
             return NULL;
@@ -159,9 +161,9 @@ static const struct import_kind *read_source(struct import *import, const char *
         unwrapped = document_unwrap(*documents, import->arena);
     }
     const struct import_kind *kind = choose_kind(import, named, unwrapped);
-    if (kind != NULL && unwrapped != NULL) {
+    if (kind != NULL && kind->read != NULL) {
         kind->read(import, unwrapped);
-    } else if (kind != NULL) {
+    } else if (kind != NULL && kind->read_table != NULL) {
         kind->read_table(import);
     }
     return import->diag->count == 0 ? kind : NULL;
@@ -222,6 +224,9 @@ static bool convert(struct import *import, const struct import_options *options,
 {
     const struct yaml_node *documents = NULL;
     const struct import_kind *kind = read_source(import, options->kind, &documents);
+    if (kind != NULL && kind->write != NULL) {
+        return kind->write(import, options->is_part, out, missed);
+    }
     if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
         return false;
     }

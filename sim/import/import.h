@@ -41,6 +41,8 @@ struct import_kind {
     /* The same for tables. */
     bool (*fits_table)(const char *text);
     void (*read_table)(struct import *import);
+    /* Replaces `read` for a file that the scenario refers to, and writes the scenario itself. */
+    bool (*write)(struct import *import, bool is_part, struct text *out, uint32_t *missed);
 };
 
 extern const struct import_kind import_kinds[]; /* ends with a NULL name */

@@ -13,6 +13,7 @@ struct merge {
     const struct yaml_node **groups; /* NULL: removed */
     const char **names;              /* of the base's groups, which come first */
     bool *is_changed;                /* for each of the base's groups */
+    const char *source;
     uint32_t base_count;
     uint32_t count;
     struct arena *arena;
@@ -58,10 +59,10 @@ static void report_unknown(const struct merge *merge, const struct yaml_node *na
     if (nearest != NULL) {
         diag_error(merge->diag, name->place, name->width,
                    err_suggest(MISTAKE_UNKNOWN_GROUP, nearest),
-                   "the base scenario has no group '%s'; did you mean '%s'?", name->text, nearest);
+                   "%s has no group '%s'; did you mean '%s'?", merge->source, name->text, nearest);
     } else {
         diag_error(merge->diag, name->place, name->width, MISTAKE_UNKNOWN_GROUP,
-                   "the base scenario has no group '%s'%s. A new group needs 'model'", name->text,
+                   "%s has no group '%s'%s. A new group needs 'model'", merge->source, name->text,
                    schema_name_few(merge->arena, merge->names, merge->base_count));
     }
 }
@@ -128,8 +129,8 @@ static void merge_mapping_entry(struct merge *merge, const struct yaml_node *nam
 }
 
 const struct yaml_node *base_groups_merge(const struct yaml_node *base,
-                                          const struct yaml_node *tree, struct arena *arena,
-                                          struct diag *diag)
+                                          const struct yaml_node *tree, const char *source,
+                                          struct arena *arena, struct diag *diag)
 {
     const struct yaml_node *system = yaml_find(tree, "system");
     const struct yaml_node *own = yaml_find(system, "groups");
@@ -143,6 +144,7 @@ const struct yaml_node *base_groups_merge(const struct yaml_node *base,
         .groups = arena_alloc_array(arena, room, sizeof(const struct yaml_node *)),
         .names = arena_alloc_array(arena, room, sizeof(const char *)),
         .is_changed = arena_alloc_array(arena, room, sizeof(bool)),
+        .source = source,
         .base_count = inherited->count,
         .count = inherited->count,
         .arena = arena,

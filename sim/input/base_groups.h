@@ -16,9 +16,9 @@
 #include "sim/input/yaml.h"
 
 /* Returns `tree` with the complete list in `system.groups`. A group that cannot be merged is
- * reported and left out. */
+ * reported and left out. `source` names the base in messages. */
 const struct yaml_node *base_groups_merge(const struct yaml_node *base,
-                                          const struct yaml_node *tree, struct arena *arena,
-                                          struct diag *diag);
+                                          const struct yaml_node *tree, const char *source,
+                                          struct arena *arena, struct diag *diag);
 
 #endif

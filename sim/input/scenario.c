@@ -16,6 +16,7 @@
 #include "sim/input/table/access_log.h"
 #include "sim/input/base_groups.h"
 #include "sim/input/base_paths.h"
+#include "sim/input/compose/system.h"
 #include "sim/input/edit.h"
 #include "sim/input/expand.h"
 #include "sim/input/table/samples.h"
@@ -127,7 +128,8 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);
     scenario->base = version_fill_base(&version, base, arena);
     base = below != own ? scenario->base : base;
-    return yaml_overlay(arena, base, base_groups_merge(base, tree, arena, diag), &expand_restart);
+    tree = base_groups_merge(base, tree, "the base scenario", arena, diag);
+    return yaml_overlay(arena, base, tree, &expand_restart);
 }
 
 /* ------------------------------------------------------------------------------- axes, seeds */
@@ -305,6 +307,8 @@ static struct scenario *finish(struct scenario *scenario, const struct yaml_node
                                uint32_t errors_before, struct diag *diag)
 {
     tree = tree != NULL && check_root(tree, diag) ? resolve(scenario, tree, diag) : NULL;
+    scenario->system = yaml_find(tree, "system");
+    tree = compose_expand(tree, scenario->folder, &scenario->arena, diag);
     if (tree != NULL) {
         scenario->tree = tree;
         const struct yaml_node *checked =

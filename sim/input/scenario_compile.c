@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/input/build/build.h"
+#include "sim/input/compose/system.h"
 #include "sim/input/expand.h"
 #include "sim/input/lint/discard.h"
 #include "sim/input/lint/effect.h"
@@ -59,13 +60,16 @@ static const struct yaml_node *without_rival(const struct yaml_node *tree, const
     return yaml_with(arena, tree, yaml_find_key(tree, "load"), loads);
 }
 
-static const struct yaml_node *apply(const struct scenario *scenario, const struct yaml_node *tree,
-                                     const struct scenario_setting *settings, uint32_t count,
-                                     struct arena *arena, struct diag *diag)
+/* Applies the settings below `system.compose`, or all the others. */
+static const struct yaml_node *apply_some(const struct yaml_node *tree,
+                                          const struct scenario_setting *settings, uint32_t count,
+                                          bool is_compose, struct arena *arena, struct diag *diag)
 {
-    ASSERT(scenario != NULL);
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
+        if (compose_has_path(setting->path) != is_compose) {
+            continue;
+        }
         struct err err = {0};
         const struct yaml_node *next = NULL;
         if (scenario_is_fixed(setting->path)) {
@@ -87,6 +91,27 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     return tree;
 }
 
+static const struct yaml_node *with_written_system(const struct scenario *scenario,
+                                                   const struct yaml_node *tree,
+                                                   struct arena *arena)
+{
+    const struct yaml_node *key = yaml_find_key(tree, "system");
+    return key == NULL ? tree : yaml_with(arena, tree, key, scenario->system);
+}
+
+/* A setting below `system.compose` reads the Compose files again, so it comes before the others. */
+static const struct yaml_node *apply(const struct scenario *scenario, const struct yaml_node *tree,
+                                     const struct scenario_setting *settings, uint32_t count,
+                                     struct arena *arena, struct diag *diag)
+{
+    ASSERT(scenario != NULL);
+    const struct yaml_node *written = with_written_system(scenario, tree, arena);
+    const struct yaml_node *changed = apply_some(written, settings, count, true, arena, diag);
+    tree = changed == written ? tree : compose_expand(changed, scenario->folder, arena, diag);
+    tree = tree == NULL ? NULL : apply_some(tree, settings, count, false, arena, diag);
+    return compose_expand(tree, scenario->folder, arena, diag);
+}
+
 /* Warns of what the settings discard on the way from `tree` to `last`. */
 static void check_discards(const struct yaml_node *tree, const struct yaml_node *last,
                            const struct scenario_setting *settings, uint32_t count,
@@ -96,6 +121,9 @@ static void check_discards(const struct yaml_node *tree, const struct yaml_node 
     arena_init(&arena);
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
+        if (compose_has_path(setting->path)) {
+            break; /* the groups come from other files, so the steps cannot be repeated */
+        }
         struct err err = {0};
         const struct yaml_node *next =
             schema_set(setting->path, tree, setting->value, &arena, &err);
@@ -350,6 +378,11 @@ const char *scenario_as_written(const struct scenario *scenario,
         with_sweep(scenario, settings, count, repeats_overrides, arena, &diag);
     diag_release(&diag);
     ASSERT(tree != NULL);
+    for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
+        if (compose_has_path(scenario->axes[axis].path)) {
+            tree = with_written_system(scenario, tree, arena);
+        }
+    }
     return print_tree(version_fill(&scenario->version, tree, arena), arena);
 }
 

@@ -19,6 +19,7 @@ struct scenario {
     const struct yaml_node *own;    /* the file as parsed */
     const struct yaml_node *base;   /* in the newest language, with its defaults; or NULL */
     const struct yaml_node *tree;   /* as written, over its base, without `extends` */
+    const struct yaml_node *system; /* of `tree`, before its Compose files became groups */
     const struct yaml_node *labels; /* or NULL */
     const char *summary;
     const char *seeds;

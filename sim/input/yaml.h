@@ -39,6 +39,7 @@ struct yaml_node {
     uint32_t end_line, end_column; /* behind a scalar or a collection in flow style, as parsed */
     bool is_plain;                 /* scalar without quotes */
     bool is_bad;                   /* an error was reported in it or below it */
+    bool is_converted;             /* it comes from a file of another tool */
     const char *text;              /* SCALAR, else NULL */
     uint32_t count;                /* of items */
     const struct yaml_node *const *items; /* SEQUENCE: items; MAPPING: values */

@@ -82,6 +82,7 @@ def check_items(build, squall):
     yield script('import', 'tests/import/import.py', squall)
     yield script('compose/read', 'tests/compose/read.py', f'{build}/compose-print', tier='quick',
                  targets=(f'{build}/compose-print',))
+    yield script('compose-keys', 'tests/import/compose_keys.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('excerpt', 'tests/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):

@@ -4,6 +4,7 @@
  * the other parts use too. Groups are built in build_group.c. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/compose/system.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
 #include "sim/spec/cluster.h"
@@ -357,6 +358,14 @@ static const struct schema_key system_keys[] = {
      .description = "Options of the software that the nodes run ('model'). The command 'squall "
                     "explain model.NAME' lists a model's options",
      .example = "{electionTimeout: 1s}"},
+    {.name = "compose",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_TEXT,
+     .object = &compose_object,
+     .description = "Docker Compose file that describes the system. Each service becomes a group "
+                    "of nodes that run its image. 'groups' then changes services and clusters by "
+                    "name, as in '{db: {options: {protocol: redis}}, grafana: null}'",
+     .example = "./compose.yaml"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,

@@ -102,6 +102,9 @@ static const void *index_written(void *context, const struct walk_step *step)
 {
     struct lint *lint = context;
     const char *path = step->state;
+    if (step->node->is_converted) {
+        return NULL; /* the scenario's author has not written it */
+    }
     if (step->key != NULL) {
         const char *below = join(lint, path, step->key->text);
         map_put(&lint->written, identity_of(step->node, step->key->text), (uintptr_t)below);

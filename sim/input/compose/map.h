@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Declarations for the files that turn a normalized Compose tree (compose.h) into groups. The
+ * values of a group keep their places in the Compose files, so later errors point there. */
+#ifndef SQUALL_INPUT_COMPOSE_MAP_H
+#define SQUALL_INPUT_COMPOSE_MAP_H
+
+#include "sim/base/vec.h"
+#include "sim/input/yaml.h"
+
+struct compose_map {
+    struct arena *arena;
+    struct diag *diag;
+    const char *folder;                 /* of the scenario, without symbolic links */
+    const struct yaml_node *project;    /* the normalized tree */
+    const struct yaml_node *services;   /* those that run */
+    const struct yaml_node *image_path; /* a list, or NULL */
+    const struct yaml_node *ignored;    /* a list of keys, or NULL */
+    bool *is_ignore_used;               /* for each of them */
+    struct vec mounts;                  /* of all services (map_mounts.c) */
+    struct map warned;                  /* hashes of the keys that have had their warning */
+};
+
+/* ---------------------------------------------------------------------------------- map_keys.c */
+
+/* Checks an entry of a section ("services", "volumes" and so on) against map_keys.def. */
+void compose_check_keys(struct compose_map *map, const char *section, const struct yaml_node *name,
+                        const struct yaml_node *entry);
+/* Reports that `node`, which is at the path `key`, cannot be simulated. `reason` is a sentence. It
+ * reports nothing if the scenario ignores that key. */
+void compose_refuse(struct compose_map *map, const struct yaml_node *node, const char *key,
+                    const char *reason);
+/* The same as a warning, once for each key. */
+void compose_warn(struct compose_map *map, const struct yaml_node *node, const char *key,
+                  const char *reason);
+
+/* ------------------------------------------------------------------------------- map_service.c */
+
+/* The value at a path of keys, such as "deploy.replicas". NULL: it is absent or null. */
+const struct yaml_node *compose_at(const struct yaml_node *node, const char *path);
+/* Its text; "" unless it is a scalar. */
+const char *compose_text(const struct yaml_node *node, const char *path);
+/* Returns the mapping with a key set. A NULL value changes nothing. */
+const struct yaml_node *compose_with(struct compose_map *map, const struct yaml_node *mapping,
+                                     const char *key, const struct yaml_node *value);
+/* Returns the list, which may be NULL, with one more item. */
+const struct yaml_node *compose_append(struct compose_map *map, const struct yaml_node *list,
+                                       const struct yaml_node *item);
+/* A quoted scalar at the place of `cause`. */
+const struct yaml_node *compose_scalar(struct compose_map *map, const struct yaml_node *cause,
+                                       const char *text);
+/* A copy in which no text is a placeholder of squall's options. `node` may be NULL. */
+const struct yaml_node *compose_literal(struct compose_map *map, const struct yaml_node *node);
+uint64_t compose_replicas(const struct yaml_node *service);
+const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
+
+/* ------------------------------------------------------------------- map_mounts.c, map_names.c */
+
+/* Initializes and fills map->mounts. */
+void compose_collect_mounts(struct compose_map *map);
+/* Each adds its options for the index-th service. */
+const struct yaml_node *compose_add_mounts(struct compose_map *map, uint32_t index,
+                                           const struct yaml_node *options);
+const struct yaml_node *compose_add_names(struct compose_map *map, uint32_t index,
+                                          const struct yaml_node *options);
+
+#endif

@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads `system.compose`, chooses the services that run, finds their clusters, and applies the
+ * scenario's changes to their groups. */
+#include "sim/input/compose/system.h"
+
+#include "sim/input/base_groups.h"
+#include "sim/input/compose/compose.h"
+#include "sim/input/compose/map.h"
+#include "sim/input/language.h"
+
+#include <ctype.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define COMPOSE_PATH "system.compose"
+#define SERVICES_MAX 200
+
+static const struct schema_key compose_keys[] = {
+    {.name = "files",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .is_required = true,
+     .description = "Compose files, relative to the scenario file. Later files override earlier "
+                    "ones, as with 'docker compose -f'. A directory stands for its compose.yaml "
+                    "and compose.override.yaml",
+     .example = "[./compose.yaml, ./compose.test.yaml]"},
+    {.name = "profiles",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Active Compose profiles. Default: the variable COMPOSE_PROFILES",
+     .example = "monitoring"},
+    {.name = "envFiles",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Files with variables for interpolation, as with 'docker compose --env-file'. "
+                    "Default: the file .env beside the first Compose file",
+     .example = "./test.env"},
+    {.name = "variables",
+     .form = SCHEMA_MAP,
+     .type = SCHEMA_TEXT,
+     .description = "Variables for interpolation, which override those of the env files. squall "
+                    "does not read its own environment, so a run is the same in every shell",
+     .example = "{TAG: v2}"},
+    {.name = "imagePath",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "OCI layouts and image archives in which squall looks for the services' "
+                    "images, before it asks Docker and Podman",
+     .example = "./images.tar"},
+    {.name = "ignore",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Compose keys that squall refuses or does not enforce, and that the services "
+                    "can run without",
+     .example = "[privileged, ulimits]"},
+};
+const struct schema_object compose_object = OBJECT_SHORT("compose", compose_keys, "files");
+
+bool compose_has_path(const char *path)
+{
+    const size_t length = strlen(COMPOSE_PATH);
+    return strncmp(path, COMPOSE_PATH, length) == 0 && strchr(".[", path[length]) != NULL;
+}
+
+/* ------------------------------------------------------------------------------------ clusters */
+
+/* "etcd" of "etcd-1". NULL: the name has no final number. */
+static const char *stem_of(const char *name, struct arena *arena)
+{
+    size_t length = strlen(name);
+    while (length > 0 && isdigit((unsigned char)name[length - 1])) {
+        length--;
+    }
+    return length < 2 || name[length] == '\0'
+               ? NULL
+               : arena_strndup(arena, name, length - (strchr("-_.", name[length - 1]) != NULL));
+}
+
+static bool has_same_image(const struct yaml_node *one, const struct yaml_node *other)
+{
+    const char *key = compose_at(one, "image") != NULL ? "image" : "build.context";
+    return strcmp(compose_text(one, key), compose_text(other, key)) == 0;
+}
+
+/* Services form a cluster if they have one image, and names that differ only in a final number.
+ * NULL: the index-th service is in none. */
+static const char *cluster_of(const struct yaml_node *services, uint32_t index, struct arena *arena)
+{
+    const char *stem = stem_of(services->keys[index]->text, arena);
+    uint32_t members = 0;
+    for (uint32_t i = 0; stem != NULL && i < services->count; i++) {
+        const char *other = stem_of(services->keys[i]->text, arena);
+        const bool is_member = other != NULL && strcmp(other, stem) == 0;
+        if (is_member ? !has_same_image(services->items[index], services->items[i])
+                      : strcmp(services->keys[i]->text, stem) == 0) {
+            return NULL;
+        }
+        members += is_member;
+    }
+    return members > 1 ? stem : NULL;
+}
+
+/* ------------------------------------------------------------------------------------- changes */
+
+/* The scenario's `groups` as a mapping by group name. NULL after a report. */
+static const struct yaml_node *changes_of(struct compose_map *map, const struct yaml_node *system)
+{
+    const struct yaml_node *groups = yaml_find(system, "groups");
+    const struct yaml_node *changes = yaml_mapping_new(map->arena, system->place, NULL, NULL, 0);
+    for (uint32_t i = 0; groups != NULL && (i < groups->count || groups->kind == YAML_SCALAR);
+         i++) {
+        const bool is_map = groups->kind == YAML_MAPPING;
+        const struct yaml_node *group = groups->kind == YAML_SCALAR ? groups : groups->items[i];
+        const struct yaml_node *name = is_map ? groups->keys[i] : yaml_find(group, "name");
+        if (name == NULL || name->kind != YAML_SCALAR) {
+            diag_error(map->diag, group->place, group->width, MISTAKE_WRONG_TYPE,
+                       "with 'compose', 'groups' maps the names of services to their changes, such "
+                       "as '{db: {nodes: 3}}'");
+            return NULL;
+        }
+        group = is_map ? group : yaml_with(map->arena, group, yaml_find_key(group, "name"), NULL);
+        changes = yaml_with(map->arena, changes, name, group);
+    }
+    return changes;
+}
+
+/* Returns the scenario's change to a service's group, or NULL. A change to a cluster applies to all
+ * its members, and a member's own change is laid over it. */
+static const struct yaml_node *change_of(struct compose_map *map, const struct yaml_node *changes,
+                                         const char *name, const char **cluster)
+{
+    const struct yaml_node *own = yaml_find(changes, name);
+    const struct yaml_node *chosen = yaml_find(own, "cluster");
+    if (chosen != NULL) {
+        *cluster = compose_at(chosen, "") != NULL ? chosen->text : NULL;
+    }
+    const bool has_own_name =
+        *cluster != NULL && yaml_find(yaml_find(map->project, "services"), *cluster) == NULL;
+    return yaml_overlay(map->arena, has_own_name ? yaml_find(changes, *cluster) : NULL, own, NULL);
+}
+
+static bool is_removed(const struct yaml_node *change)
+{
+    return change != NULL && yaml_is_removal(change);
+}
+
+/* Sets the services that run, and returns the changes to their groups, followed by the scenario's
+ * own groups. `clusters` gets the cluster that was found for each service that has one. */
+static const struct yaml_node *choose_services(struct compose_map *map,
+                                               const struct yaml_node *changes,
+                                               const struct yaml_node **clusters)
+{
+    const struct yaml_node *all = yaml_find(map->project, "services");
+    const struct yaml_node *result = changes;
+    map->services = all;
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct yaml_node *key = all->keys[i];
+        const char *found = cluster_of(all, i, map->arena);
+        const char *cluster = found;
+        const struct yaml_node *change = change_of(map, changes, key->text, &cluster);
+        const bool runs = !is_removed(change) && compose_replicas(all->items[i]) > 0;
+        if (cluster != NULL && yaml_find(all, cluster) == NULL) {
+            result = yaml_with(map->arena, result, compose_scalar(map, key, cluster), NULL);
+        }
+        if (found != NULL) {
+            *clusters = compose_with(map, *clusters, key->text, compose_scalar(map, key, found));
+        }
+        result = yaml_with(map->arena, result, key, runs ? change : NULL);
+        map->services = runs ? map->services : yaml_with(map->arena, map->services, key, NULL);
+    }
+    return result;
+}
+
+/* --------------------------------------------------------------------------------------- files */
+
+static const char *const *texts_of(struct compose_map *map, const struct yaml_node *list,
+                                   const char *folder, uint32_t *count)
+{
+    *count = list != NULL ? list->count : 0;
+    const char **texts = arena_alloc_array(map->arena, *count + 1, sizeof(*texts));
+    for (uint32_t i = 0; i < *count; i++) {
+        const char *text = list->items[i]->text;
+        text += folder != NULL && strncmp(text, "./", 2) == 0 && text[2] != '\0' ? 2 : 0;
+        texts[i] = folder == NULL || text[0] == '/' || strcmp(folder, ".") == 0
+                       ? text
+                       : arena_printf(map->arena, "%s/%s", folder, text);
+    }
+    return texts;
+}
+
+/* Options take a relative path only with a leading "./". */
+static const struct yaml_node *image_path_of(struct compose_map *map, const struct yaml_node *list)
+{
+    for (uint32_t i = 0; list != NULL && i < list->count; i++) {
+        const struct yaml_node *item = list->items[i];
+        if (!text_glob("/*", item->text) && !text_glob("./*", item->text) &&
+            !text_glob("../*", item->text)) {
+            list = yaml_with_item(
+                map->arena, list, i,
+                compose_scalar(map, item, arena_printf(map->arena, "./%s", item->text)));
+        }
+    }
+    return list;
+}
+
+/* False after a report. */
+static bool read_project(struct compose_map *map, const struct yaml_node *node, const char *folder)
+{
+    const uint32_t before = map->diag->count;
+    node = node->kind == YAML_MAPPING ? node : compose_with(map, NULL, "files", node);
+    node = schema_complete(&compose_object, node, COMPOSE_PATH, SCHEMA_FILL_ALL, map->arena,
+                           map->diag);
+    struct compose_request request = {.variables = yaml_find(node, "variables")};
+    request.files = texts_of(map, yaml_find(node, "files"), folder, &request.file_count);
+    request.env_files = texts_of(map, yaml_find(node, "envFiles"), folder, &request.env_file_count);
+    request.profiles = texts_of(map, yaml_find(node, "profiles"), NULL, &request.profile_count);
+    if (map->diag->count == before && request.file_count == 0) {
+        diag_error(map->diag, node->place, node->width, MISTAKE_WRONG_LENGTH,
+                   "'files' needs at least one Compose file");
+    }
+    map->project = map->diag->count > before ? NULL : compose_read(&request, map->arena, map->diag);
+    const struct yaml_node *services = yaml_find(map->project, "services");
+    if (map->project != NULL && (services == NULL || services->count == 0)) {
+        diag_error(map->diag, node->place, node->width, MISTAKE_MISSING_KEY,
+                   "the Compose files have no service in the active profiles");
+    } else if (services != NULL && services->count > SERVICES_MAX) {
+        diag_error(map->diag, node->place, node->width, MISTAKE_TOO_MANY,
+                   "the Compose files have more than %d services", SERVICES_MAX);
+    }
+    map->image_path = image_path_of(map, yaml_find(node, "imagePath"));
+    map->ignored = yaml_find(node, "ignore");
+    map->is_ignore_used =
+        arena_alloc_array(map->arena, map->ignored != NULL ? map->ignored->count : 0, sizeof(bool));
+    return map->diag->count == before;
+}
+
+static void check_rest(struct compose_map *map)
+{
+    static const char *const known[] = {"name",    "services", "networks",
+                                        "volumes", "configs",  "secrets"};
+    for (uint32_t i = 0; i < map->project->count; i++) {
+        const struct yaml_node *key = map->project->keys[i];
+        const char *nearest = text_nearest(key->text, known, ARRAY_COUNT(known));
+        if (nearest == NULL || strcmp(nearest, key->text) != 0) {
+            compose_refuse(map, key, key->text, "squall does not know the key.");
+        }
+    }
+    for (uint32_t i = 0; map->ignored != NULL && i < map->ignored->count; i++) {
+        const struct yaml_node *key = map->ignored->items[i];
+        if (!map->is_ignore_used[i]) {
+            diag_warn(map->diag, key->place, key->width, MISTAKE_NO_EFFECT,
+                      "'ignore: %s' has no effect, because squall has no message about that key",
+                      key->text);
+        }
+    }
+}
+
+static const struct yaml_node *groups_of(struct compose_map *map, const struct yaml_node *clusters)
+{
+    const struct yaml_node *groups = yaml_sequence_new(map->arena, map->project->place, NULL, 0);
+    map_init(&map->warned);
+    compose_collect_mounts(map);
+    for (uint32_t i = 0; i < map->services->count; i++) {
+        const struct yaml_node *group = compose_group(map, i);
+        if (strcmp(compose_text(group, "options.oneShot"), "true") != 0) {
+            group = compose_with(map, group, "cluster",
+                                 yaml_find(clusters, map->services->keys[i]->text));
+        }
+        groups = compose_append(map, groups, group);
+    }
+    check_rest(map);
+    vec_release(&map->mounts);
+    map_release(&map->warned);
+    return groups;
+}
+
+/* 0 for a group that clients can call, 1 for a replicated one, and 2 for the others. */
+static uint32_t rank_of(const struct yaml_node *group)
+{
+    const char *protocol = compose_text(group, "options.protocol");
+    if (*protocol != '\0' && strcmp(protocol, "none") != 0 && strcmp(protocol, "client") != 0) {
+        return 0;
+    }
+    return compose_at(group, "cluster") != NULL || strcmp(compose_text(group, "nodes"), "1") != 0
+               ? 1
+               : 2;
+}
+
+/* Puts the servers first, because the first group is the default target of loads and estimates. */
+static const struct yaml_node *with_servers_first(struct compose_map *map,
+                                                  const struct yaml_node *system)
+{
+    const struct yaml_node *groups = yaml_find(system, "groups");
+    const struct yaml_node *sorted = NULL;
+    for (uint32_t rank = 0; rank <= 2; rank++) {
+        for (uint32_t i = 0; i < groups->count; i++) {
+            if (rank_of(groups->items[i]) == rank) {
+                sorted = compose_append(map, sorted, groups->items[i]);
+            }
+        }
+    }
+    return compose_with(map, system, "groups", sorted);
+}
+
+const struct yaml_node *compose_expand(const struct yaml_node *tree, const char *folder,
+                                       struct arena *arena, struct diag *diag)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *key = yaml_find_key(system, "compose");
+    if (key == NULL) {
+        return tree;
+    }
+    char real[PATH_MAX];
+    struct compose_map map = {
+        .arena = arena, .diag = diag, .folder = realpath(folder, real) != NULL ? real : ""};
+    const struct yaml_node *changes = changes_of(&map, system);
+    if (changes == NULL || !read_project(&map, yaml_find(system, "compose"), folder)) {
+        return NULL;
+    }
+    const struct yaml_node *clusters = NULL;
+    changes = choose_services(&map, changes, &clusters);
+    const struct yaml_node *base = compose_with(&map, NULL, "groups", groups_of(&map, clusters));
+    system = compose_with(&map, yaml_with(arena, system, key, NULL), "groups", changes);
+    tree = base_groups_merge(compose_with(&map, NULL, "system", base),
+                             yaml_with(arena, tree, yaml_find_key(tree, "system"), system),
+                             "the Compose project", arena, diag);
+    return compose_with(&map, tree, "system", with_servers_first(&map, yaml_find(tree, "system")));
+}

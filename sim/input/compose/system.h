@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The scenario key `system.compose`. Each service of the Compose files becomes a group of the model
+ * `process`, and the scenario's own `system.groups` change these groups by name. */
+#ifndef SQUALL_INPUT_COMPOSE_SYSTEM_H
+#define SQUALL_INPUT_COMPOSE_SYSTEM_H
+
+#include "sim/input/schema.h"
+
+extern const struct schema_object compose_object;
+
+/* Returns the scenario `tree` with complete `system.groups` instead of `system.compose`. A tree
+ * without that key is returned as it is. Paths are relative to `folder`. After an error, it
+ * is NULL or incomplete. */
+const struct yaml_node *compose_expand(const struct yaml_node *tree, const char *folder,
+                                       struct arena *arena, struct diag *diag);
+/* Is the path of an override or an axis at or below `system.compose`? */
+bool compose_has_path(const char *path);
+/* Prints the body of docs/reference/compose-keys.md. */
+void compose_keys_page(FILE *out);
+
+#endif

@@ -1,0 +1,196 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests every row of sim/input/compose/map_keys.def: an applied key gives the expected group, a harmless key changes
+nothing, an unenforced key warns, and a refused key is an error. A row without an example fails.
+
+    compose_keys.py SQUALL"""
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import yaml
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
+import report  # noqa: E402
+
+ROOT = Path(__file__).resolve().parents[2]
+SQUALL = os.path.abspath(sys.argv[1])
+# The service `app` gets the key. Every section has an entry `x`, which `app` uses.
+BASE = '''
+name: shop
+services:
+  app:
+    image: app
+    depends_on: {other: {condition: service_started}}
+    networks: {x: {}}
+    volumes: [{type: volume, source: x, target: /x}]
+    configs: [{source: x}]
+    secrets: [{source: x}]
+  other: {image: other, volumes: [/cache]}
+networks: {x: {}}
+volumes: {x: {}}
+configs: {x: {file: ./file}}
+secrets: {x: {file: ./file}}
+'''
+# KEY: [its value, or the changes to the whole entry; a path in the group of `app`; the value there]
+APPLIED = yaml.safe_load('''
+services:
+  image: [redis, options.image, redis]
+  build: [{image: null, build: .}, options.image, shop-app]
+  platform: [linux/arm64, error, unsupported-compose-key]
+  entrypoint: [[], options.entrypoint, ['']]
+  command: [./file 'a b' $$HOME, options.command, [./file, a b, $HOME]]
+  environment: [{environment: [A=, B, 'C=$${{name}}', D=null]}, options.environment, {A: [''], C: ['$${{name}}'], D: ['null']}]
+  user: ['7:8', options.user, '7:8']
+  group_add: [[mail], options.extraGroups, [mail]]
+  working_dir: [/w, options.workingDirectory, /w]
+  init: [true, options.init, 'true']
+  read_only: [true, options.readOnly.0, /]
+  stop_signal: [SIGINT, options.stopSignal, SIGINT]
+  profiles: [[debug], name, null]
+  scale: [2, nodes, '2']
+  deploy.replicas: [3, options.mounts./x, ['shared:shop_x']]
+  cpus: [1.5, options.cpus, '2']
+  deploy.resources.limits.cpus: ['3.0', options.cpus, '3']
+  depends_on.*.condition: [service_completed_successfully, options.after, {other: [completed]}]
+  depends_on.*.required: [{depends_on: {absent: {condition: service_started, required: false}}}, options.after, {}]
+  healthcheck.test: [a | b, options.healthcheck.test, [CMD-SHELL, a | b]]
+  healthcheck.interval: [7s, options.healthcheck.interval, [7s]]
+  healthcheck.timeout: [7s, options.healthcheck.timeout, [7s]]
+  healthcheck.start_period: [7s, options.healthcheck.startPeriod, [7s]]
+  healthcheck.start_interval: [7s, options.healthcheck.startInterval, [7s]]
+  healthcheck.retries: [7, options.healthcheck.retries, ['7']]
+  healthcheck.disable: [true, options.healthcheck.test, [NONE]]
+  restart: ['on-failure:4', host.restart.maxRetries, '4']
+  deploy.restart_policy.condition: [any, host.restart.policy, always]
+  deploy.restart_policy.max_attempts:
+    [{deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}}, host.restart.maxRetries, '2']
+  hostname: [h, options.hostname, h]
+  domainname: [{hostname: h, domainname: example.org}, options.hostname, h.example.org]
+  container_name: [c, options.aliases, [app, c]]
+  links: [['other:db'], other.options.aliases.2, db]
+  extra_hosts: [['a:10.1.1.1', 'b:host-gateway'], options.extraHosts, {a: [10.1.1.1]}]
+  networks.*.aliases: [[a], options.networks, {x: [a]}]
+  networks.*.ipv4_address: [172.20.0.5, options.networks, {x: [172.20.0.5]}]
+  network_mode: [{networks: null, network_mode: none}, options.networks, {none-app: []}]
+  volumes.type: [{volumes: [{type: tmpfs, target: /x}]}, options.mounts./x, [tmpfs]]
+  volumes.source: [{volumes: ['./directory:/x']}, options.mounts./x, [./directory]]
+  volumes.target: [/y, options.mounts./y, [volume]]
+  volumes.read_only: [true, options.readOnly.0, /x]
+  volumes_from: [[other], other.options.mounts./cache, ['shared:other-cache']]
+  tmpfs: ['/t:size=1m', options.mounts./t, [tmpfs]]
+  configs.source: [{configs: []}, options.readOnly, [/run/secrets/x]]
+  configs.target: [/c, options.mounts./c, [./file]]
+  secrets.source: [{secrets: []}, options.mounts./run/secrets/x, null]
+  secrets.target: [s, options.mounts./run/secrets/s, [./file]]
+networks:
+  name: [n, options.networks, {n: []}]
+  ipam: [{ipam: {config: [{subnet: 172.20.0.0/24}]}}, options.networks, {x: [172.20.0.0/24]}]
+volumes:
+  name: [{name: n, driver: local}, options.mounts./x, [volume]]
+  driver: [nfs, error, unsupported-compose-key]
+  driver_opts: [{driver_opts: {type: none, o: bind, device: /srv/x}}, options.mounts./x, [/srv/x]]
+configs:
+  file: [./directory/file, options.mounts./x-config, [./directory/file]]
+  content: [{file: null, content: text}, options.files./x-config, [text]]
+  environment: [{file: null, environment: VALUE}, options.files./x-config, [five]]
+''')
+# The values of the other keys, by the key's last part. The default is `true`.
+VALUES = yaml.safe_load('''
+{ports: ['80:80'], expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
+ pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s, cap_add: [IPC_LOCK],
+ cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1, cpuset: '0',
+ cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip, update_config: {parallelism: 1},
+ rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
+ consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9}, shm_size: 1g,
+ sysctls: {a: b}, security_opt: [a], tmpfs: {size: 1m}, uid: '1', gid: '1', devices: [/dev/a], gpus: all, pid: host, ipc: host,
+ uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
+ dns_search: [a], post_start: [{command: a}], pre_stop: [{command: a}], mac_address: a, ipv6_address: '::2', subpath: a,
+ blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}
+''')
+
+
+def with_key(entry, parts, value):
+    """Sets a path in an entry of BASE. `*` and lists stand for the first item."""
+    while isinstance(entry, list):
+        entry = entry[0]
+    key = next(iter(entry)) if parts[0] == '*' else parts[0]
+    if len(parts) == 1:
+        entry[key] = value
+    else:
+        with_key(entry.setdefault(key, {}), parts[1:], value)
+
+
+def compile_project(project, ignore=None):
+    """Returns the groups by name, and the severity and identifier of each message."""
+    compose = {'files': './compose.yaml', 'variables': {'VALUE': 'five'}, **({'ignore': ignore} if ignore else {})}
+    Path('compose.yaml').write_text(json.dumps(project))
+    Path('s.yaml').write_text(json.dumps({'squall': 2, 'name': 's', 'system': {'compose': compose}}))
+    done = subprocess.run([SQUALL, 'check', '--normalise', 's.yaml'], capture_output=True, text=True, check=False,
+                          env={**os.environ, 'SQUALL_DIAGNOSTICS': 'messages.json'})
+    messages = [(item['severity'], item['id']) for item in json.loads(Path('messages.json').read_text())['diagnostics']]
+    groups = yaml.load(done.stdout, yaml.CBaseLoader)['system']['groups'] if done.returncode == 0 else []
+    return {group['name']: group for group in groups}, messages
+
+
+def project_with(section, key, value, is_entry=False):
+    project = yaml.load(BASE, yaml.CSafeLoader)
+    project['services']['app']['configs'][0]['target'] = '/x-config'
+    entry = next(iter(project[section].values()))
+    if is_entry:
+        entry.update(value)
+        for name in [name for name in entry if entry[name] is None]:
+            del entry[name]
+    else:
+        with_key(entry, key.split('.'), value)
+    return project
+
+
+def lookup(groups, path):
+    node = groups if path.startswith('other.') else groups.get('app')
+    for part in path.split('.'):
+        node = None if node is None else node[int(part)] if isinstance(node, list) else node.get(part)
+    return node
+
+
+def observe(section, key, support, plain):
+    """Returns what the row's example gives, and what it should give."""
+    if support == 'APPLIED':
+        value, path, expected = APPLIED[section][key]
+        groups, messages = compile_project(project_with(section, key, value, isinstance(value, dict)))
+        if path == 'error':
+            return messages, [('error', expected)]
+        return (lookup(groups, path), bool(groups), messages), (expected, True, [])
+    project = project_with(section, key, VALUES.get(key.rpartition('.')[2], True))
+    if support == 'HARMLESS':
+        return compile_project(project), (plain, [])
+    message = ('warning', 'unenforced-compose-key') if support == 'UNENFORCED' else ('error', 'unsupported-compose-key')
+    return (compile_project(project)[1], compile_project(project, key)[1]), ([message], [])
+
+
+def main():
+    table = (ROOT / 'sim/input/compose/map_keys.def').read_text()
+    os.mkdir('directory')
+    for name in ('file', 'directory/file'):
+        Path(name).write_text('')
+    plain = compile_project(project_with('services', 'image', 'app'))[0]
+    report.check(set(plain) == {'app', 'other'}, 'the base project has two groups')
+    for match in re.finditer(r'^COMPOSE_(?:SECTION\("(\w+)"|KEY\("([^"]+)", (\w+))', table, re.M):
+        if match[1]:
+            section = match[1]
+            continue
+        found, expected = observe(section, match[2], match[3], plain)
+        report.check(found == expected, f'{section} {match[2]}: {str(found)[:300]} instead of {str(expected)[:300]}')
+    for key, error in (('imagee', 'unknown-key'), ('deploy.teleport', 'unsupported-compose-key')):
+        report.check(compile_project(project_with('services', key, 'a'))[1] == [('error', error)], f'{key} is refused')
+
+
+if __name__ == '__main__':
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        main()
+    sys.exit(report.finish())
