@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs example scenarios on durability, retry storms and availability, writes a report for each,
-# and replays one seed.
+# Runs example scenarios on durability, retry storms, a Compose deployment and availability, writes a
+# report for each, and replays one seed.
 set -eu
 cd "$(dirname "$0")/.."
 squall=$1
@@ -18,6 +18,10 @@ demo scenarios/storage/sync-off.yaml --seed 1..10
 demo scenarios/metastable/retry-storm.yaml --seed 1
 if "$squall" list models | grep -q '^process '; then
     demo scenarios/servers/redis-resync-loop.yaml --seed 1 --allow-processes
+    mkdir -p out/compose-example
+    cp -R scenarios/compose/. out/compose-example
+    out/compose-example/shop/build.sh
+    demo out/compose-example/shop/shop.yaml --allow-processes
 fi
 demo scenarios/metastable/retry-presets-small.yaml --seed 1
 demo scenarios/availability/replicas.yaml --seed 1..10

@@ -1,0 +1,20 @@
+squall: 2
+name: shop
+summary: A Compose deployment loses acknowledged writes in a power loss
+description: >
+  Does the deployment in compose.yaml keep acknowledged writes through a power loss? Redis syncs its
+  log once per second, so it loses the last writes. `--set system.compose.variables.FSYNC=always`
+  fixes that. Run build.sh first, which builds the image without a registry.
+time: {limit: 6s}
+system:
+  compose: {files: ./compose.yaml, imagePath: ./images}
+  groups:
+    db: {options: {protocol: redis}}
+load:
+  orders: {target: db, rate: 50/s, workload: {recordCount: 20}}
+faults:
+  - {name: blackout, kind: NodeChaos, action: power-loss, selector: {group: db}, at: 3500ms, duration: 1s}
+checks:
+  - always: {invariant: no-lost-acked-write}
+expect: {violated: [no-lost-acked-write]}
+seeds: 1..5
