@@ -7,6 +7,8 @@
 #include "analysis/measure/freshness.h"
 #include "analysis/metastability.h"
 #include "sim/base/base.h"
+#include "sim/spec/interference.h"
+#include "sim/spec/lifecycle.h"
 
 #include <string.h>
 
@@ -243,13 +245,42 @@ bool answer_known_bug(struct answering *answering)
     return false;
 }
 
+/* "the workload 'test' completed", or NULL if that is not known for all runs. */
+static const char *workload_phrase(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct run_spec *spec = answering->judging->asked->cells[0].spec;
+    const char *unfinished = interference_row_of(INTERFERENCE_UNFINISHED_WORKLOAD)->word;
+    const char *name = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_FINDING ||
+            (claim->kind == OUTCOME_INTERFERENCE && strcmp(claim->topic, unfinished) == 0)) {
+            return NULL;
+        }
+    }
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (spec_is_workload(spec, at.part)) {
+            name = at.part->name;
+            count++;
+        }
+    }
+    return count == 0  ? NULL
+           : count > 1 ? arena_printf(answering->arena, "%u workloads completed", count)
+           : spec->group_count > 1
+               ? arena_printf(answering->arena, "the workload '%s' completed", name)
+               : "the workload completed";
+}
+
 bool answer_passed_checks(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
     const char **phrases =
-        arena_alloc_array(answering->arena, outcome->check_count, sizeof(*phrases));
-    uint32_t count = 0;
+        arena_alloc_array(answering->arena, outcome->check_count + 1, sizeof(*phrases));
     const bool has_known_bug = answer_known_bug(answering);
+    phrases[0] = has_known_bug ? NULL : workload_phrase(answering);
+    uint32_t count = phrases[0] != NULL ? 1 : 0;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_claim *claim = passed_claim(outcome, &outcome->checks[i]);
         if (claim == NULL) {

@@ -25,6 +25,7 @@
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/spec/lifecycle.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -171,10 +172,18 @@ static void print_checks(const struct page *page)
 {
     heading(page, "CHECKS");
     const struct run_spec *spec = page->asked->cells[0].spec;
+    bool has_workload = false;
+    for (struct spec_parts at = {.spec = spec}; !page->is_quiet && spec_next_part(&at);) {
+        if (spec_is_workload(spec, at.part)) {
+            fprintf(page->out, "    The workload '%s' must exit with status 0.\n", at.part->name);
+            has_workload = true;
+        }
+    }
     if (spec->check_count == 0 && spec->metastability.is_asked && !page->is_quiet) {
         fputs("    This scenario tests only whether the system recovers. It has no other checks.\n",
               page->out);
-    } else if (spec->check_count == 0 && page->outcome->check_count == 0 && !page->is_quiet) {
+    } else if (spec->check_count == 0 && page->outcome->check_count == 0 && !has_workload &&
+               !page->is_quiet) {
         fputs("    No checks are configured. `squall list checks` shows the available ones.\n",
               page->out);
     }
@@ -202,6 +211,7 @@ static void add_recovery(struct layout *layout, const struct outcome_cell *cell)
 struct optional {
     bool has_unknown;
     bool has_errors;
+    bool has_requests; /* false for services without load */
 };
 
 static void add_cell(struct layout *layout, const struct outcome_cell *cell, struct optional shown)
@@ -216,6 +226,9 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
     }
     if (shown.has_errors) {
         layout_value(layout, "%lld", (long long)cell->error);
+    }
+    if (!shown.has_requests) {
+        return;
     }
     if (cell->offered == 0) {
         layout_value(layout, "-");
@@ -234,7 +247,7 @@ static void print_cells(const struct page *page)
                                     {"conflicts: ", outcome->conflicts},
                                     {"", outcome->gone},
                                     {"", outcome->filesystems.description}};
-    struct optional shown = {false, false};
+    struct optional shown = {false, false, false};
     struct layout layout;
     if (page->is_quiet) {
         return;
@@ -242,6 +255,8 @@ static void print_cells(const struct page *page)
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         shown.has_unknown |= outcome->cells[i].unknown > 0;
         shown.has_errors |= outcome->cells[i].error > 0;
+        const struct run_spec *spec = page->asked->cells[i].spec;
+        shown.has_requests |= spec->load_count > 0 || !spec_has_services(spec);
     }
     layout_init(&layout, "RESULTS BY CONFIGURATION");
     layout_column(&layout, LAYOUT_NUMBER, "runs");
@@ -252,9 +267,11 @@ static void print_cells(const struct page *page)
     if (shown.has_errors) {
         layout_column(&layout, LAYOUT_NUMBER, "errors");
     }
-    layout_column(&layout, LAYOUT_NUMBER, "success rate");
-    layout_column(&layout, LAYOUT_NUMBER, "attempts per request");
-    layout_column(&layout, LAYOUT_PHRASE, "recovery time");
+    if (shown.has_requests) {
+        layout_column(&layout, LAYOUT_NUMBER, "success rate");
+        layout_column(&layout, LAYOUT_NUMBER, "attempts per request");
+        layout_column(&layout, LAYOUT_PHRASE, "recovery time");
+    }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(&layout, &outcome->cells[i], shown);
     }

@@ -17,6 +17,7 @@
 /* The state of one node. */
 struct lifecycle {
     bool is_service;
+    bool is_workload;
     enum spec_one_shot one_shot;
     uint32_t awaited; /* bits 1 << enum spec_after: the conditions that other groups wait for */
     int64_t allowed_ns;
@@ -40,9 +41,7 @@ static struct lifecycle service_of(const struct node *node)
 
 static bool is_workload(const struct node *node)
 {
-    const struct lifecycle service = service_of(node);
-    return service.one_shot == SPEC_ONE_SHOT_TRUE && node_is_member(node) &&
-           (service.awaited & 1U << SPEC_AFTER_COMPLETED) == 0;
+    return service_of(node).is_workload && node_is_member(node);
 }
 
 /* ---------------------------------------------------------------------------------- start order */
@@ -61,14 +60,6 @@ static bool asks_for_check(const struct run_spec *spec)
     return asks;
 }
 
-static bool declares_service(const struct spec_group *group)
-{
-    return spec_runs_programs(group) &&
-           (spec_has_image(group) || spec_dependency_count(group) > 0 ||
-            spec_one_shot_of(group) != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
-            spec_program_option(group, "healthcheck").number > 0);
-}
-
 static void mark_awaited(struct world *world, struct spec_dependency dependency)
 {
     ASSERT(dependency.target != NULL);
@@ -82,20 +73,18 @@ static void mark_awaited(struct world *world, struct spec_dependency dependency)
 void lifecycle_begin(struct world *world)
 {
     const struct run_spec *spec = world->spec;
-    bool has_service = false;
-    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        has_service = has_service || declares_service(at.part);
-    }
     world->lifecycle = NULL;
     world->is_unchecked = false;
-    if (!has_service || world->setup_group != NULL) {
+    if (!spec_has_services(spec) || world->setup_group != NULL) {
         return;
     }
     world->lifecycle = arena_alloc_array(&world->arena, spec->node_count, sizeof(struct lifecycle));
     world->is_unchecked = !asks_for_check(spec);
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct spec_group *group = world->nodes[i].group;
-        world->lifecycle[i].is_service |= declares_service(group);
+        world->lifecycle[i].is_service |= spec_declares_service(group);
+        world->lifecycle[i].is_workload =
+            spec_is_workload(spec, spec_part_of(&spec->groups[world->nodes[i].group_index], i));
         world->lifecycle[i].one_shot = spec_one_shot_of(group);
         for (uint32_t k = 0; k < spec_dependency_count(group); k++) {
             mark_awaited(world, spec_dependency_at(spec, group, k));

@@ -66,4 +66,35 @@ static inline bool spec_depends_on(struct spec_dependency dependency, sq_node no
     return dependency.target != NULL && node - dependency.target->first < dependency.target->count;
 }
 
+/* True if the group's own options make it a service (sim/host/lifecycle.h). */
+static inline bool spec_declares_service(const struct spec_group *group)
+{
+    return spec_runs_programs(group) &&
+           (spec_has_image(group) || spec_dependency_count(group) > 0 ||
+            spec_one_shot_of(group) != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
+            spec_program_option(group, "healthcheck").number > 0);
+}
+
+static inline bool spec_has_services(const struct run_spec *spec)
+{
+    struct spec_parts at = {.spec = spec};
+    while (spec_next_part(&at) && !spec_declares_service(at.part)) {
+    }
+    return at.part != NULL;
+}
+
+/* True for a group with `oneShot: true` whose completion no other group awaits. */
+static inline bool spec_is_workload(const struct run_spec *spec, const struct spec_group *group)
+{
+    bool is_workload = spec_one_shot_of(group) == SPEC_ONE_SHOT_TRUE;
+    for (struct spec_parts at = {.spec = spec}; is_workload && spec_next_part(&at);) {
+        for (uint32_t i = 0; i < spec_dependency_count(at.part); i++) {
+            const struct spec_dependency dependency = spec_dependency_at(spec, at.part, i);
+            is_workload &= dependency.condition != SPEC_AFTER_COMPLETED ||
+                           !spec_depends_on(dependency, group->first);
+        }
+    }
+    return is_workload;
+}
+
 #endif
