@@ -34,6 +34,8 @@
 #define PHRASE_UNHEALTHY      "became unhealthy: its health check %s"
 #define PHRASE_INCOMPLETE     "its one-shot program has not completed"
 #define PHRASE_SETUP_LATE    "did not exit within %d minutes of virtual time"
+#define PHRASE_BOOT_TOO_BIG                                                                        \
+    "files of the first boot do not fit on the disk; raise disk.default.capacity"
 #define PHRASE_SETUP_TOO_BIG "files of setup do not fit on the disk; raise disk.default.capacity"
 
 #define PHRASE_CLIENT_ENDED                                                                        \

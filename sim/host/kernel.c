@@ -7,9 +7,12 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/core/tcp.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/node.h"
 
 #include <string.h>
+
+#define CONTACT "the node contacted another node"
 
 /* Makes the node current for a callback, and returns the node that was current before. */
 static struct node *enter(struct node *node)
@@ -135,6 +138,7 @@ void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
     struct node *node = node_of(env);
     struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
     struct packet *packet = packet_to(node, to, parts);
+    first_boot_decline(env, CONTACT);
     if (used == NULL) {
         net_send(node->world->net, packet);
         return;
@@ -150,6 +154,7 @@ void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
 {
     const struct node *node = node_of(env);
     ASSERT(to.node < node->world->node_count && to.node != node->index);
+    first_boot_decline(env, CONTACT);
     net_send_datagram(node->world->net, packet_to(node, to, parts));
 }
 

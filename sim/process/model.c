@@ -26,8 +26,10 @@
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/test_commands.h"
+#include "sim/process/deploy/trial.h"
 #include "sim/process/arch/timestamp.h"
 #include "models/models.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/program.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
@@ -130,6 +132,9 @@ static enum sq_status boot(struct sq_env *env)
     process->read_roles = process->protocol->read_log;
     env->state = process;
     operate_begin(process);
+    if (first_boot_is_trial(env)) {
+        trial_begin(process);
+    }
     if (!setup_disk(process)) {
         return SQ_E_IO;
     }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A result's inputs are compared before every run, because a run is stored with the state that its
- * inputs have at that time. Failures are remembered only in memory. */
+ * inputs have at that time. A failed `setup` is remembered only in memory. A first boot that cannot
+ * be cached is stored, because every invocation would repeat its trial. */
 #include "sim/worker/setup.h"
 
 #include "sim/base/base.h"
+#include "sim/host/node.h"
 #include "sim/worker/inputs.h"
 #include "sim/worker/setup_cache.h"
 #include "sim/worker/setup_run.h"
@@ -40,18 +42,18 @@ static bool is_current(const struct setup_result *result)
     return true;
 }
 
-static void load(struct setup_result *result, struct world *world, uint32_t group, uint64_t key)
+static void load(struct setup_result *result, struct node *node, uint64_t key)
 {
-    const uint64_t file_key = hash_mix(key, setup_run_code(world->spec, group));
+    const uint64_t file_key = hash_mix(key, setup_run_code(node));
     const int lock = setup_cache_lock(file_key);
     if (!setup_result_open(result, setup_cache_open(file_key)) || !is_current(result)) {
         struct setup_result shared;
         setup_result_close(result);
-        if (!setup_result_open(result, setup_run(world, group))) {
+        if (!setup_result_open(result, setup_run(node))) {
             machine_refused("out of memory for the result of setup");
         }
         /* All workers share the memory of the stored file. */
-        if (result->image.failure == NULL &&
+        if ((result->image.failure == NULL || setup_run_is_trial(node)) &&
             setup_cache_store(file_key, result->mapping, result->size) &&
             setup_result_open(&shared, setup_cache_open(file_key))) {
             setup_result_close(result);
@@ -95,14 +97,14 @@ static void add_notes(struct notes *notes, const struct setup_result *result)
     }
 }
 
-const struct startup_image *setup_find_image(struct world *world, uint32_t group)
+const struct startup_image *setup_find_image(struct world *world, sq_node node)
 {
-    const uint64_t key = setup_run_key(world->spec, group);
+    const uint64_t key = setup_run_key(&world->nodes[node]);
     uint32_t first = 0;
-    while (first < group && world->images[first] == NULL) {
+    while (first < node && world->images[first] == NULL) {
         first++;
     }
-    if (first == group) {
+    if (first == node) {
         begin_run();
     }
     struct loaded *loaded = memory.first;
@@ -112,7 +114,7 @@ const struct startup_image *setup_find_image(struct world *world, uint32_t group
     if (loaded == NULL || !is_current(&loaded->result)) {
         loaded = calloc(1, sizeof(*loaded));
         ASSERT(loaded != NULL);
-        load(&loaded->result, world, group, key);
+        load(&loaded->result, &world->nodes[node], key);
         loaded->key = key;
         loaded->next = memory.first;
         memory.first = loaded;

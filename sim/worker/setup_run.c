@@ -10,11 +10,15 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/host/assertions.h"
 #include "sim/host/disk_image.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
 #include "sim/worker/code_hash.h"
 #include "sim/worker/cpu_features.h"
@@ -31,6 +35,10 @@
 
 #define SEED    1
 #define POLL_NS (2 * NS_PER_MS)
+/* With `cacheFirstBoot: auto`, a first boot is cached if it leaves this much data, and makes this
+ * many times the system calls of the second boot. */
+#define TRIAL_BYTES_MIN    (1U << 20)
+#define TRIAL_CALLS_FACTOR 2
 
 struct trailer {
     uint64_t image_size;
@@ -43,19 +51,31 @@ struct trailer {
 
 /* ---------------------------------------------------------------------------------------- keys */
 
-/* The group's options without those that only concern its program. */
+static bool has_setup(const struct spec_group *group)
+{
+    return spec_program_option(group, "setup").number > 0;
+}
+
+bool setup_run_is_trial(const struct node *node)
+{
+    return !has_setup(node->group);
+}
+
+/* The group's options without those that do not concern its `setup` or its first boot. */
 static struct sq_value *options_for_setup(const struct spec_group *group, struct arena *arena)
 {
-    static const char *const unused[] = {
-        "command",          "arguments", "ready",   "readyTimeout", "roles",
-        "roleCommand",      "commands",  "compare", "upgrade",      "expectedExit",
-        "readyAfterRestart"};
+    static const char *const unused[] = {"readyTimeout", "roles", "roleCommand", "commands",
+                                         "compare", "upgrade", "expectedExit", "readyAfterRestart",
+                                         "after", "oneShot",
+                                         /* A first boot needs the last four. */
+                                         "command", "arguments", "ready", "healthcheck"};
+    const uint32_t unused_count = ARRAY_COUNT(unused) - (has_setup(group) ? 0 : 4);
     const struct sq_model *model = group->model;
     struct sq_value *values =
         arena_memdup(arena, group->options, model->option_count * sizeof(*values));
     for (uint32_t i = 0; i < model->option_count; i++) {
         const bool is_cost = program_is_cost(model->options[i].name);
-        for (uint32_t k = 0; k < ARRAY_COUNT(unused); k++) {
+        for (uint32_t k = 0; k < unused_count; k++) {
             if (is_cost || strcmp(model->options[i].name, unused[k]) == 0) {
                 values[i] = (struct sq_value){0, ""};
             }
@@ -97,13 +117,18 @@ static uint64_t dns_key(const struct spec_dns *dns, uint32_t node_count)
     return dns->topology != NULL ? hash_mix(key, topology_key(dns->topology, node_count)) : key;
 }
 
-uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
+uint64_t setup_run_key(const struct node *node)
 {
-    const struct sq_model *model = spec->groups[group].model;
+    const struct run_spec *spec = node->world->spec;
+    const struct sq_model *model = node->model;
     struct arena arena;
     arena_init(&arena);
-    const struct sq_value *values = options_for_setup(&spec->groups[group], &arena);
-    uint64_t key = hash_mix(group, spec->group_count);
+    const struct sq_value *values = options_for_setup(node->group, &arena);
+    uint64_t key = hash_mix(node->index, spec->group_count);
+    key = hash_mix(key, setup_run_is_trial(node) && assertions_variables(&node->env)[0] != NULL);
+    for (uint32_t i = 0; i < spec->node_count; i++) {
+        key = hash_mix(key, hash_text(node->world->nodes[i].env.name));
+    }
     key = spec->dns != NULL ? hash_mix(key, dns_key(spec->dns, spec->node_count)) : key;
     for (uint32_t i = 0; i < spec->group_count; i++) { /* names, addresses and placeholders */
         const struct spec_group *other = &spec->groups[i];
@@ -126,13 +151,12 @@ uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
 
 /* PATH decides where programs are found, and a command may write those paths to its disk. Machines
  * with different CPUs may share a cache. */
-uint64_t setup_run_code(const struct run_spec *spec, uint32_t group)
+uint64_t setup_run_code(const struct node *node)
 {
     const char *path = getenv("PATH");
     struct arena arena;
     arena_init(&arena);
-    const uint64_t programs =
-        spec_code(spec->groups[group].model, options_for_setup(&spec->groups[group], &arena));
+    const uint64_t programs = spec_code(node->model, options_for_setup(node->group, &arena));
     arena_release(&arena);
     return hash_mix(hash_mix(programs, code_hash_file("/proc/self/exe")),
                     hash_mix(hash_text(path != NULL ? path : ""), cpu_features_of_host()));
@@ -140,8 +164,19 @@ uint64_t setup_run_code(const struct run_spec *spec, uint32_t group)
 
 /* ----------------------------------------------------------------------------------- the child */
 
-static struct run_spec *derive(const struct run_spec *whole, uint32_t group, struct arena *arena)
+static void simplify(struct spec_group *group, sq_node node, struct arena *arena)
 {
+    group->nodes_per_host = 1;
+    group->host = (struct spec_host){.cores = 1, .queue_limit = UINT32_MAX};
+    group->client_count = 0;
+    if (node - group->first < group->count) {
+        group->options = options_for_setup(group, arena);
+    }
+}
+
+static struct run_spec *derive(const struct node *node, struct arena *arena)
+{
+    const struct run_spec *whole = node->world->spec;
     struct run_spec *spec = arena_alloc(arena, sizeof(*spec));
     const struct spec_link link = {
         .latency_ns = NS_PER_MS, .is_fifo = true, .is_tcp = true, .tcp_retries = 15};
@@ -159,17 +194,27 @@ static struct run_spec *derive(const struct run_spec *whole, uint32_t group, str
         .disk = {.capacity_bytes = INT64_MAX, .sector_bytes = DISK_PAGE_BYTES},
     };
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        spec->groups[i].nodes_per_host = 1;
-        spec->groups[i].host = (struct spec_host){.cores = 1, .queue_limit = UINT32_MAX};
-        spec->groups[i].client_count = 0;
+        struct spec_group *group = &spec->groups[i];
+        struct spec_group *parts = arena_alloc_array(arena, group->part_count, sizeof(*parts));
+        for (uint32_t k = 0; k < group->part_count; k++) {
+            parts[k] = group->parts[k];
+            simplify(&parts[k], node->index, arena);
+        }
+        group->parts = parts;
+        simplify(group, node->index, arena);
     }
-    spec->groups[group].options = options_for_setup(&whole->groups[group], arena);
+    if (setup_run_is_trial(node)) { /* they decide whether the program can write assertions */
+        spec->checks = whole->checks;
+        spec->check_count = whole->check_count;
+        spec->templates = whole->templates;
+    }
     return spec;
 }
 
-/* The first violation of the command. */
+/* The first violation of the command, and the number of its system calls. */
 struct failure {
     const struct world *world;
+    uint64_t calls;
     struct text text;
     struct signature signature;
 };
@@ -184,6 +229,13 @@ static void keep_failure(void *context, sq_node node, sq_time time, uint64_t eve
         text_add(&failure->text, text != NULL ? text : name);
         failure->signature =
             given != NULL ? *given : signature_of_name("process.runs", name, strlen(name));
+    }
+}
+
+static void count_calls(void *context, const struct sq_seen *seen)
+{
+    if (seen->what == SQ_SEE_COUNTER && strcmp(seen->text, "process.calls") == 0) {
+        ((struct failure *)context)->calls += seen->a;
     }
 }
 
@@ -209,7 +261,7 @@ static void pass_host_error(void *context, const char *text)
 static void print_context(void *context, FILE *out)
 {
     (void)context;
-    (void)fputs("  while running the option 'setup'\n", out);
+    (void)fputs("  while running the option 'setup' or 'cacheFirstBoot'\n", out);
 }
 
 static void write_inputs(const struct notes *notes, const struct timespec *began,
@@ -231,10 +283,9 @@ static void write_inputs(const struct notes *notes, const struct timespec *began
     map_release(&hashes);
 }
 
-static void write_result(struct node *node, const struct failure *failed,
-                         const struct timespec *began, int file)
+static void write_result(const struct notes *notes, const struct startup_image *disk,
+                         const struct failure *failed, const struct timespec *began, int file)
 {
-    const struct notes *notes = &node->world->notes;
     const struct text *failure = &failed->text;
     struct trailer trailer = {
         .note_count = notes->items.count,
@@ -244,7 +295,7 @@ static void write_result(struct node *node, const struct failure *failed,
     FILE *out = open_memstream(&data, &size);
     ASSERT(out != NULL);
     if (failure->length == 0) {
-        disk_image_write(&node->env, out);
+        (void)fwrite(disk->data, 1, disk->size, out);
     }
     trailer.image_size = (uint64_t)ftello(out);
     for (uint32_t i = 0; i < notes->items.count; i++) {
@@ -266,37 +317,103 @@ static void write_result(struct node *node, const struct failure *failed,
     free(data);
 }
 
-static _Noreturn void run_child(struct world *world, uint32_t group, int file)
+/* Runs the setup, or one boot of a trial. */
+static void run_node(struct node *node, const struct run_spec *spec, struct failure *failure)
 {
-    struct assert_context context = {print_context, &file, pass_host_error};
-    struct failure failure = {.world = world};
-    const struct sq_observer observer = {.context = &failure, .on_always = keep_failure};
-    struct timespec began;
-    struct arena arena;
-    assert_context_set(&context);
-    text_init(&failure.text);
-    arena_init(&arena);
-    clock_gettime(CLOCK_REALTIME, &began);
-    const struct run_spec *spec = derive(world->spec, group, &arena);
-    world->trace.sinks = NULL;
-    world->trace.is_detailed = false;
-    world->setup_group = &spec->groups[group];
+    static struct sq_observer observer;
+    struct world *world = node->world;
+    observer =
+        (struct sq_observer){.context = failure, .on_always = keep_failure, .on_seen = count_calls};
+    *failure = (struct failure){.world = world};
+    text_init(&failure->text);
     world_reset(world, spec, SEED, &observer);
     const enum world_end end = world_run(world, INT64_MAX, UINT64_MAX);
-    struct node *node = &world->nodes[world->setup_group->first];
     node_crash(node, SQ_LIFE_EXIT); /* ends its remaining processes, and closes their files */
     if (end == WORLD_CPU_LIMIT) {
         machine_refused("the command exceeded time.cpuLimit; raise that limit");
     }
-    ASSERT(end == WORLD_TIME_LIMIT || failure.text.length > 0);
-    write_result(node, &failure, &began, file);
+    ASSERT(end == WORLD_TIME_LIMIT || failure->text.length > 0);
+}
+
+/* The disk that the child's first run has left. */
+static struct startup_image captured;
+
+static void capture(struct node *node)
+{
+    char *data = NULL;
+    FILE *out = open_memstream(&data, &captured.size);
+    ASSERT(out != NULL);
+    disk_image_write(&node->env, out);
+    const bool has_failed = ferror(out) != 0;
+    if (fclose(out) != 0 || has_failed) {
+        machine_refused("out of memory for the disk image");
+    }
+    captured.data = data;
+}
+
+static const struct startup_image *find_captured(struct world *world, sq_node node)
+{
+    (void)world, (void)node;
+    return &captured;
+}
+
+/* Boots the node from the captured disk. Adds a failure unless that works and saves time. */
+static void try_second_boot(struct node *node, const struct run_spec *spec, struct failure *first)
+{
+    static struct failure second;
+    const bool is_demanded = first_boot_is_demanded(&node->env);
+    if (!is_demanded && captured.size < TRIAL_BYTES_MIN) {
+        text_add(&first->text, "it writes little data");
+        return;
+    }
+    node->world->find_image = find_captured;
+    run_node(node, spec, &second);
+    if (second.text.length > 0) {
+        text_printf(&first->text, "in a second boot, %s", text_of(&second.text));
+    } else if (!is_demanded && first->calls < TRIAL_CALLS_FACTOR * second.calls) {
+        text_add(&first->text, "a second boot is not much faster");
+    }
+}
+
+static _Noreturn void run_child(struct node *node, int file)
+{
+    struct assert_context context = {print_context, &file, pass_host_error};
+    struct world *world = node->world;
+    const bool is_trial = setup_run_is_trial(node);
+    struct spec_group own = *node->group;
+    struct failure failure;
+    struct timespec began;
+    struct arena arena;
+    assert_context_set(&context);
+    arena_init(&arena);
+    clock_gettime(CLOCK_REALTIME, &began);
+    const struct run_spec *spec = derive(node, &arena);
+    own.first = node->index;
+    own.options = options_for_setup(&own, &arena);
+    world->trace.sinks = NULL;
+    world->trace.is_detailed = false;
+    world->setup_group = &own;
+    world->find_image = NULL;
+    run_node(node, spec, &failure);
+    struct notes notes = world->notes;
+    notes_init(&world->notes);
+    if (failure.text.length == 0) {
+        capture(node);
+    }
+    if (is_trial && failure.text.length == 0) {
+        try_second_boot(node, spec, &failure);
+    }
+    if (is_trial && failure.text.length > 0) { /* each run's own first boot repeats them */
+        vec_clear(&notes.items);
+    }
+    write_result(&notes, &captured, &failure, &began, file);
     _exit(0);
 }
 
 /* ---------------------------------------------------------------------------------- the parent */
 
 /* The function polls, because a worker that sleeps for long counts as blocked (patience.h). */
-int setup_run(struct world *world, uint32_t group)
+int setup_run(struct node *node)
 {
     const pid_t parent = getpid();
     const int file = memfd_create("squall-setup", MFD_CLOEXEC);
@@ -308,7 +425,7 @@ int setup_run(struct world *world, uint32_t group)
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
             _exit(MACHINE_REFUSED);
         }
-        run_child(world, group, file);
+        run_child(node, file);
     }
     int status = -1;
     while (waitpid(child, &status, WNOHANG) == 0) {
@@ -317,7 +434,9 @@ int setup_run(struct world *world, uint32_t group)
     if (status != 0) {
         char text[512] = "";
         const bool has_text = WIFEXITED(status) && pread(file, text, sizeof(text) - 1, 0) > 0;
-        machine_refused("setup of group '%s': %s", world->spec->groups[group].name,
+        const bool is_trial = setup_run_is_trial(node);
+        machine_refused("%s '%s': %s", is_trial ? "first boot of node" : "setup of group",
+                        is_trial ? node->env.name : node->group->name,
                         has_text ? text : "its process ended unexpectedly");
     }
     return file;

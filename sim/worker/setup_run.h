@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs a group's `setup` command, and encodes its result as one block of bytes. The result depends
- * only on setup_run_key and on the host files that the command read. */
+ * Runs a group's `setup` command or the trial of a node's first boot (sim/host/first_boot.h), and
+ * encodes its result as one block of bytes. The result depends only on setup_run_key and on the
+ * host files that the command read. */
 #ifndef SQUALL_WORKER_SETUP_RUN_H
 #define SQUALL_WORKER_SETUP_RUN_H
 
@@ -20,13 +21,15 @@ struct setup_result {
     uint64_t input_count;
 };
 
+/* The functions below take the node of a first boot, or the first node of a group with `setup`. */
+bool setup_run_is_trial(const struct node *node);
 /* Hashes the scenario's part of the setup. It reads no files. */
-uint64_t setup_run_key(const struct run_spec *spec, uint32_t group);
+uint64_t setup_run_key(const struct node *node);
 /* Hashes the parts of squall and the installed programs. */
-uint64_t setup_run_code(const struct run_spec *spec, uint32_t group);
+uint64_t setup_run_code(const struct node *node);
 /* Runs the command in a child process, on a copy of the world, in which no node may be running.
  * Returns a descriptor of the encoded result. A host error does not return. */
-int setup_run(struct world *world, uint32_t group);
+int setup_run(struct node *node);
 
 /* Maps an encoded result, and closes `file`, which may be -1. False: it is damaged. */
 bool setup_result_open(struct setup_result *result, int file);

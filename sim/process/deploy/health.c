@@ -271,9 +271,3 @@ const char *health_failure(const struct process *process)
     const struct health *health = process->health;
     return health != NULL && health->failure[0] != '\0' ? health->failure : NULL;
 }
-
-__attribute__((weak)) const struct pack *images_root(const struct sq_value *options)
-{
-    (void)options;
-    return NULL;
-}

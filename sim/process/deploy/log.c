@@ -7,6 +7,7 @@
 #include "sim/process/deploy/roles.h"
 #include "sim/base/json.h"
 #include "sim/host/assertions.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/program.h"
 
 #include <stdio.h>
@@ -197,6 +198,9 @@ void log_write(struct process *process, struct shm_writer writer, bool is_assert
                const char *data, size_t size)
 {
     SHM_ASSERT(writer.pid > 0);
+    if (is_assertions) {
+        first_boot_decline(process->env, "the node wrote to the file of assertions");
+    }
     const uint64_t source = (uint64_t)writer.description << 32 | (uint32_t)writer.pid |
                             (is_assertions ? LOG_ASSERTIONS : 0);
     struct sq_env *env = process->env;

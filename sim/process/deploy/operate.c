@@ -6,9 +6,11 @@
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/shell.h"
+#include "sim/process/deploy/trial.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/operator.h"
 #include "sim/host/program.h"
@@ -121,6 +123,7 @@ const char *operate_check_options(const struct sq_value *values)
     }
     const char *wrong = roles_refuse(values);
     wrong = wrong != NULL ? wrong : log_checks_refuse(values);
+    wrong = wrong != NULL ? wrong : trial_refuse(values);
     return wrong != NULL ? wrong : ready_refuse(values);
 }
 
@@ -172,7 +175,7 @@ static void run_job(struct sq_env *env, void *argument)
 
 /* ----------------------------------------------------------------------------- stops and exits */
 
-static void stop(struct sq_env *env, void *unused)
+void operate_stop(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
     char event[32];
@@ -262,7 +265,9 @@ void operate_exit(struct process *process)
     (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", name, process->end,
                    signal != 0 ? PHRASE_STOPPING : "", cause, fatal != NULL ? "; its error: " : "",
                    fatal != NULL ? fatal : "", log_last_line(process));
-    if (signal != 0) { /* the fault restarts the node, however the program has ended */
+    if (signal != 0 && first_boot_is_trial(env)) {
+        trial_end(process, is_orderly);
+    } else if (signal != 0) { /* the fault restarts the node, however the program has ended */
         if (is_correct) {
             env->trace->always(env, true, "process.runs", text);
         } else {
@@ -298,7 +303,7 @@ static void refresh(struct sq_env *env)
 void operate_begin(struct process *process)
 {
     SHM_ASSERT(process->stalls == NULL);
-    static const struct operator_ops ops = {.stop = stop,
+    static const struct operator_ops ops = {.stop = operate_stop,
                                             .run = run_job,
                                             .finish = operate_end,
                                             .refresh = refresh,

@@ -6,13 +6,16 @@
 #include "sim/process/deploy/ready.h"
 
 #include "sim/base/units.h"
+#include "sim/host/first_boot.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/program.h"
 #include "sim/host/startup.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
+#include "sim/process/deploy/operate.h"
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
+#include "sim/process/deploy/trial.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -33,6 +36,7 @@ struct ready {
     bool is_lenient;  /* the conditions were written for the first start of this version */
     bool needs_health;  /* the node's health check is a further condition */
     sq_time settled_ns; /* before this instant, a node without conditions is not ready */
+    sq_time serving_ns; /* for trial_is_due */
     uint64_t held;    /* a bit for each condition that has held */
     uint32_t command; /* the condition whose command started last */
     bool is_running;  /* that command */
@@ -298,6 +302,9 @@ static void test_conditions(struct sq_env *env, void *unused)
         return;
     }
     const uint32_t index = find_unmet(process);
+    if (process->dns != NULL) { /* the answer may depend on other nodes */
+        first_boot_decline(env, "the node queried the name server");
+    }
     if (index < count_of(conditions)) {
         if (startup_is_late(env)) {
             report_timeout(process, index);
@@ -310,6 +317,10 @@ static void test_conditions(struct sq_env *env, void *unused)
         }
     } else if (lacks_health(process)) {
         test_health(process);
+    } else if (first_boot_is_trial(env)) {
+        if (trial_is_due(process, &ready_of(process)->serving_ns)) {
+            operate_stop(env, NULL);
+        }
     } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns) {
         env->trace->log(env, "is ready");
         startup_ready(env);

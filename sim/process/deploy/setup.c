@@ -5,6 +5,7 @@
  * image. A file is written again at a boot if an address or a member in its text has changed. */
 #include "sim/process/deploy/setup.h"
 
+#include "sim/host/first_boot.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/operator.h"
 #include "sim/host/program.h"
@@ -85,7 +86,7 @@ static bool install_image(struct process *process)
     struct sq_env *env = process->env;
     const struct startup_image *image = startup_image_of(env);
     if (image == NULL || !disk_image_is_blank(env)) {
-        return image == NULL && env->incarnation == 1;
+        return image == NULL && env->incarnation == 1 && !first_boot_install(env);
     }
     if (image->failure == NULL && disk_image_install(env, image->data, image->size)) {
         return true;

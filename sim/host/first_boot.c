@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/first_boot.h"
+
+#include "sim/host/disk_image.h"
+#include "sim/host/node.h"
+#include "sim/host/program.h"
+#include "sim/host/startup.h"
+#include "sim/spec/lifecycle.h"
+
+static const char *choice_of(const struct node *node)
+{
+    return spec_program_option(node->group, "cacheFirstBoot").text;
+}
+
+bool first_boot_is_trial(struct sq_env *env)
+{
+    return node_of(env)->world->setup_group != NULL && !startup_is_setup(env);
+}
+
+bool first_boot_is_demanded(struct sq_env *env)
+{
+    return strcmp(choice_of(node_of(env)), "true") == 0;
+}
+
+void first_boot_decline(struct sq_env *env, const char *reason)
+{
+    if (first_boot_is_trial(env)) {
+        startup_fail(env, reason, signature_of_name("process.runs", "", 0));
+    }
+}
+
+bool first_boot_is_wanted(const struct node *node)
+{
+    const struct spec_group *group = node->group;
+    const char *choice = choice_of(node);
+    return node_is_member(node) && spec_program_option(group, "setup").number == 0 &&
+           (strcmp(choice, "true") == 0 || (strcmp(choice, "auto") == 0 && spec_has_image(group) &&
+                                            spec_one_shot_of(group) != SPEC_ONE_SHOT_TRUE));
+}
+
+/* A wiped disk gets a real first boot, which gives the node a new identity. */
+bool first_boot_install(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    struct world *world = node->world;
+    const struct startup_image *image = world->images[node->index];
+    if (image == NULL || env->incarnation > 1 || !first_boot_is_wanted(node) ||
+        !disk_image_is_blank(env)) {
+        return false;
+    }
+    if (image->failure != NULL) {
+        const char *text = arena_printf(&world->arena, "the first boot is not cached: %.*s",
+                                        (int)strcspn(image->failure, "\n"), image->failure);
+        program_print(env, arena_printf(&world->arena, "[squall] %s", text));
+        if (first_boot_is_demanded(env)) {
+            notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, node->index, "cacheFirstBoot", text);
+        }
+        return false;
+    }
+    program_print(env, "[squall] the node starts from the disk of its cached first boot");
+    if (!disk_image_install(env, image->data, image->size)) {
+        startup_fail(
+            env, "the " PHRASE_BOOT_TOO_BIG,
+            signature_of_program(&(struct signature_program){.phrase = PHRASE_BOOT_TOO_BIG}));
+        for (;;) {
+            env->fiber->park(env);
+        }
+    }
+    return true;
+}
