@@ -14,6 +14,7 @@
 #include "reports/data.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"
 
@@ -25,12 +26,13 @@
 /* What decides the place of a cell: for each axis, where its value stands in the sweep. */
 struct place {
     int64_t ranks[AXES_MAX];
+    const char *values[AXES_MAX];
     struct report_cell cell;
 };
 
 struct axis {
     const char *name;
-    bool is_replicas; /* its value is the number of replicas, in every cell */
+    bool is_replicas; /* its value is, or only decides, the number of replicas in every cell */
 };
 
 struct loading {
@@ -255,7 +257,33 @@ static bool on_param(void *context, const struct results_row *row)
     axis->is_replicas &= place->cell.replicas >= 0 && number == (double)place->cell.replicas;
     uint32_t index = (uint32_t)(axis - loading->axes);
     place->ranks[index] = rank_of(loading->data, axis->name, row->values[2].text, number);
+    place->values[index] = keep(loading->data, &row->values[2]);
     return true;
+}
+
+/* The size of a cluster is the sum of its groups, and Compose files can add groups. Such an axis
+ * counts the replicas if it has one value for each size, and several in all. */
+static bool decides_replicas(const struct loading *loading, uint32_t index)
+{
+    const char *name = loading->axes[index].name;
+    struct map by_size; /* to the hash of the value */
+    bool is_function =
+        text_glob("system.compose*", name) || text_glob("system.groups*.nodes", name);
+    bool has_several = false;
+    map_init(&by_size);
+    for (uint32_t i = 0; i < loading->places.count && is_function; i++) {
+        const struct place *place = vec_at(&loading->places, i);
+        const struct place *first = vec_at(&loading->places, 0);
+        const uint64_t *known = map_find(&by_size, (uint64_t)place->cell.replicas);
+        is_function = place->values[index] != NULL &&
+                      (known == NULL || *known == hash_text(place->values[index]));
+        if (is_function) {
+            has_several |= strcmp(place->values[index], first->values[index]) != 0;
+            map_put(&by_size, (uint64_t)place->cell.replicas, hash_text(place->values[index]));
+        }
+    }
+    map_release(&by_size);
+    return is_function && has_several;
 }
 
 /* The label of a cell's series: its values on the axes that do not count the replicas. */
@@ -295,8 +323,13 @@ static bool order_cells(struct loading *loading, struct err *err)
                               "c.scenario_id = ?1 AND c.build_id = ?2"
                               " ORDER BY instr(substr(s.yaml, instr(s.yaml, char(10) || 'sweep:') "
                               "+ 1), p.name), p.name, p.cell_id";
-    if (!query_with(loading, sql, loading->scenario_id, loading->build_id, on_param, err) ||
-        !query_with(loading, sql, loading->scenario_id, loading->build_id, on_series, err)) {
+    if (!query_with(loading, sql, loading->scenario_id, loading->build_id, on_param, err)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < loading->axis_count; i++) {
+        loading->axes[i].is_replicas |= decides_replicas(loading, i);
+    }
+    if (!query_with(loading, sql, loading->scenario_id, loading->build_id, on_series, err)) {
         return false;
     }
     struct report_data *data = loading->data;

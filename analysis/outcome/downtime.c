@@ -265,12 +265,13 @@ static bool has_downtime(const struct asked_cell *cell)
     return cell->spec->fleet.is_asked && !cell->spec->fleet.placement.is_asked;
 }
 
-/* True if a setting may vary with the replica count without changing the system: it is the count,
+/* True if a setting may vary with the replica count without changing the system: it sets the count,
  * names the service, or only evaluates the result. */
 static bool follows_count(const char *set)
 {
     static const char *const patterns[] = {"system.nodes=*",
                                            "system.groups*.nodes=*",
+                                           "system.compose*",
                                            "availability.machines=*",
                                            "availability.each=*",
                                            "availability.services*",

@@ -134,6 +134,27 @@ static void add_group(struct system *system, const struct canonical *scenario,
     append_group(system, &actor, canonical_count(canonical_at(scenario, "system.groups")));
 }
 
+/* Adds the cluster at its first group. */
+static void add_cluster(struct system *system, const struct canonical *groups,
+                        const struct canonical *member)
+{
+    const char *name = canonical_text(member, "cluster");
+    uint32_t count = 0;
+    for (const struct canonical *group = groups->first; group != NULL; group = group->next) {
+        if (strcmp(canonical_text(group, "cluster"), name) == 0 && count++ == 0 &&
+            group != member) {
+            return;
+        }
+    }
+    const struct system_actor actor = {
+        .name = name,
+        .detail = arena_printf(system->arena, "%s, cluster of %u group%s",
+                               canonical_text(member, "model"), count, count == 1 ? "" : "s"),
+        .groups = 1,
+    };
+    append_group(system, &actor, 1);
+}
+
 static void add_groups(struct system *system, const struct canonical *scenario)
 {
     const struct canonical *groups = canonical_at(scenario, "system.groups");
@@ -143,8 +164,12 @@ static void add_groups(struct system *system, const struct canonical *scenario)
     }
     uint32_t index = 0;
     for (const struct canonical *group = groups->first; group != NULL; group = group->next) {
-        add_group(system, scenario, group,
-                  arena_printf(system->arena, "system.groups[%u]", index++));
+        const char *path = arena_printf(system->arena, "system.groups[%u]", index++);
+        if (*canonical_text(group, "cluster") != '\0') {
+            add_cluster(system, groups, group);
+        } else {
+            add_group(system, scenario, group, path);
+        }
     }
 }
 
@@ -214,7 +239,8 @@ static const char *target_of(const struct canonical *scenario, const struct cano
     const char *target = canonical_text(load, "target");
     const struct canonical *groups = canonical_at(scenario, "system.groups");
     if (*target == '\0' && groups != NULL) {
-        target = canonical_text(groups->first, "name");
+        target = canonical_text(groups->first, "cluster");
+        target = *target != '\0' ? target : canonical_text(groups->first, "name");
     }
     return *target == '\0' ? "nodes" : target;
 }

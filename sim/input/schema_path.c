@@ -208,6 +208,20 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
                : yaml_with(setting->arena, map, key_node(setting, name), is_removal ? NULL : value);
 }
 
+/* If the path begins with the item's text under `key`, returns the path after it, else NULL. The
+ * name of a group or cluster may contain dots. */
+static const char *after_name(const struct yaml_node *item, const char *key, const char *path)
+{
+    const struct yaml_node *name = yaml_find(item, key);
+    const size_t length = name != NULL && name->kind == YAML_SCALAR ? strlen(name->text) : 0;
+    if (length == 0 || strncmp(path, name->text, length) != 0) {
+        return NULL;
+    }
+    return path[length] == '\0'                              ? path + length
+           : path[length] == '.' && path[length + 1] != '\0' ? path + length + 1
+                                                             : NULL;
+}
+
 /* Returns the index of the list item that the path names, as "[0]" or by name. Returns
  * UINT32_MAX after setting err. */
 static uint32_t find_item(const struct setting *setting, const struct schema_key *key,
@@ -226,6 +240,19 @@ static uint32_t find_item(const struct setting *setting, const struct schema_key
         *rest = end + 1;
         *rest += **rest == '.' ? 1 : 0;
         return (uint32_t)index;
+    }
+    uint32_t longest = UINT32_MAX;
+    const char *end = *rest;
+    for (uint32_t index = 0; index < list->count; index++) {
+        const char *after = after_name(list->items[index], "name", *rest);
+        if (after != NULL && after > end) {
+            longest = index;
+            end = after;
+        }
+    }
+    if (longest != UINT32_MAX) {
+        *rest = end;
+        return longest;
     }
     const char *name = next_part(setting, rest);
     if (name == NULL) {
@@ -262,6 +289,44 @@ static const struct yaml_node *without_item(struct arena *arena, const struct ya
     return yaml_sequence_new(arena, list->place, items, count);
 }
 
+/* True if the path names a cluster of the list of groups, and no group. */
+static bool names_cluster(const struct schema_key *key, const struct yaml_node *list,
+                          const char *path)
+{
+    bool is_cluster = false;
+    for (uint32_t i = 0; key->merges_by_name && i < list->count; i++) {
+        if (after_name(list->items[i], "name", path) != NULL) {
+            return false;
+        }
+        is_cluster = is_cluster || after_name(list->items[i], "cluster", path) != NULL;
+    }
+    return is_cluster;
+}
+
+static const struct yaml_node *set_in_cluster(const struct setting *setting,
+                                              const struct schema_key *key,
+                                              const struct yaml_node *list, const char *path)
+{
+    for (uint32_t i = 0; list != NULL && i < list->count; i++) {
+        const char *rest = after_name(list->items[i], "cluster", path);
+        if (rest == NULL) {
+            continue;
+        }
+        if (*rest == '\0' || strcmp(rest, "nodes") == 0 || strcmp(rest, "name") == 0) {
+            const struct yaml_node *name = yaml_find(list->items[i], "name");
+            err_input(setting->err, MISTAKE_INVALID_PATH,
+                      "'%s' cannot be set, because a cluster consists of separate groups. To vary "
+                      "its size, set 'system.groups.%s.nodes', or sweep 'system.compose.files', "
+                      "'system.compose.profiles' or 'system.compose.variables.NAME'",
+                      setting->path, name != NULL && name->text != NULL ? name->text : "NAME");
+            return NULL;
+        }
+        const struct yaml_node *value = set_in_object(setting, key->object, list->items[i], rest);
+        list = value == NULL ? NULL : yaml_with_item(setting->arena, list, i, value);
+    }
+    return list;
+}
+
 static const struct yaml_node *set_in_list(const struct setting *setting,
                                            const struct schema_key *key,
                                            const struct yaml_node *node, const char *rest)
@@ -270,6 +335,9 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
         err_input(setting->err, MISTAKE_INVALID_PATH, "'%s' has no items, so '%s' cannot be set",
                   key->name, setting->path);
         return NULL;
+    }
+    if (names_cluster(key, node, rest)) {
+        return set_in_cluster(setting, key, node, rest);
     }
     uint32_t index = find_item(setting, key, node, &rest);
     if (index == UINT32_MAX) {

@@ -99,18 +99,16 @@ static const struct yaml_node *put_nodes(struct shrink *shrink, const struct shr
     return tree;
 }
 
-/* Reduces the copies of a group. Returns their original number. */
-static uint32_t lower_copies(struct shrink *shrink, const char *path)
+static void lower_copies(struct shrink *shrink, const char *path)
 {
     uint64_t copies = 0;
     const char *text = tree_edit_text(shrink->tree, path);
     if (text == NULL || !units_u64(text, &copies, NULL)) {
-        return 1;
+        return;
     }
     struct shrink_knob knob = {.make = put_count, .path = path, .effort = {.seeds = shrink->seeds}};
     add_values(&knob, 1, (int64_t)copies);
     shrink_lower(shrink, &knob);
-    return (uint32_t)copies;
 }
 
 void shrink_nodes(struct shrink *shrink)
@@ -120,19 +118,22 @@ void shrink_nodes(struct shrink *shrink)
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
-    const bool has_groups = tree_edit_at(shrink->tree, "system.groups") != NULL;
-    uint32_t group = 0;
-    for (uint32_t i = 0; group < spec->group_count; i++) {
+    const struct yaml_node *groups = tree_edit_at(shrink->tree, "system.groups");
+    for (uint32_t i = 0; i < (groups != NULL ? groups->count : 1); i++) {
         const char *path =
-            has_groups ? arena_printf(&shrink->arena, "system.groups[%u]", i) : "system";
+            groups != NULL ? arena_printf(&shrink->arena, "system.groups[%u]", i) : "system";
         struct shrink_knob knob = {.make = put_nodes,
                                    .path = arena_printf(&shrink->arena, "%s.nodes", path),
                                    .effort = {.seeds = shrink->seeds}};
-        const uint32_t nodes = spec->groups[group].count - spec->groups[group].spare_count;
-        for (uint32_t count = 1; count < nodes; count++) {
-            add_value(&knob, count, nodes);
+        const char *written = groups != NULL ? tree_edit_text(shrink->tree, knob.path) : NULL;
+        uint64_t nodes = spec->groups[0].count - spec->groups[0].spare_count;
+        if (written != NULL && !units_u64(written, &nodes, NULL)) {
+            continue;
         }
-        group += lower_copies(shrink, arena_printf(&shrink->arena, "%s.copies", path));
+        for (uint32_t count = 1; count < nodes; count++) {
+            add_value(&knob, count, (int64_t)nodes);
+        }
+        lower_copies(shrink, arena_printf(&shrink->arena, "%s.copies", path));
         shrink_lower(shrink, &knob);
     }
     trials_close(&opened);

@@ -359,6 +359,9 @@ contexts:
         model: process
         options: &members {protocol: none, command: [sh, -c, "echo ${{address}}; exec sleep 9"], commands: {add-member: "true"}}
   - {keys: "system.groups[].spares", with: {system: {groups: [{name: db, model: process, nodes: 3, options: *members}]}}}
+  - keys: "system.groups[].cluster"
+    with: {system: {groups: [{name: db, model: process, nodes: 1, options: {protocol: none, command: [sh, -c, "echo ${{name}}; exec sleep 9"]}}]}}
+    values: [all]
   - {keys: "system.spares system.groups[].spares", values: [1]}
   - {keys: "faults[].newAddress", values: [true]}
   - {keys: "faults[].{command,runOn*}", switch: {"faults[].action": leave, "faults[].duration": null, "faults[].selector": {node: n1}}}
@@ -769,6 +772,12 @@ contexts:
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
   - {keys: "system.programPath model.process.programPath", values: [[/usr/bin]]}
+  - keys: "model.process.{hostname,aliases,networks,extraHosts}"
+    with: {system.options.command: [sh, -c, 'getent hosts more "$(uname -n)" n2 >&2; exec "$0"', ./node]}
+  - {keys: model.process.hostname, values: [more]}
+  - {keys: model.process.aliases, values: [[more]]}
+  - {keys: model.process.networks, values: [{back: [172.20.0.0/24]}]}
+  - {keys: model.process.extraHosts, values: [{more: 192.0.2.1}]}
   - {keys: model.process.requires, values: [{sh: dash}]}
   - {keys: model.process.files, values: [{log: more}]}
   - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}

@@ -347,6 +347,38 @@ static void add_replica_row(struct mixer *mixer, const struct row *kind, const s
     add_fault(mixer, &draft, &why);
 }
 
+/* Starts the names of an entry's own faults. They allow fewer characters than a group's name. */
+static const char *prefix_of(const struct mixer *mixer, uint32_t entry)
+{
+    const char *name = mixer->build->entries[entry].name;
+    char plain[SCHEMA_NAME_BYTES];
+    schema_make_name(name, plain);
+    const bool is_plain =
+        schema_read(schema_key_of(&fault_object, "name"), name, &(int64_t){0}, NULL);
+    return mixer->build->entry_count > 1
+               ? arena_printf(mixer->build->arena, "%s-", is_plain ? name : plain)
+               : "";
+}
+
+/* A minority or a bridge among all services would rarely be one within a cluster. So each cluster
+ * gets such a fault of its own. False: the entry shares the row's fault with the others. */
+static bool add_cluster_row(struct mixer *mixer, uint32_t entry, const struct row *row)
+{
+    struct build *build = mixer->build;
+    if (!build->entries[entry].is_cluster || build->entry_count == 1 ||
+        (strstr(row->keys, "mode: minority") == NULL && strstr(row->keys, "shape:") == NULL)) {
+        return false;
+    }
+    struct draft draft = {.row = *row,
+                          .groups =
+                              arena_printf(build->arena, "group: %s", build->entries[entry].name),
+                          .selector = ""};
+    const char *why = NULL;
+    draft.row.set = row->set != NULL ? row->set : row->name;
+    draft.row.name = arena_printf(build->arena, "%s%s", prefix_of(mixer, entry), row->name);
+    return add_fault(mixer, &draft, &why) != NULL;
+}
+
 static void add_row(struct mixer *mixer, const struct row *kind, const struct row *row)
 {
     struct build *build = mixer->build;
@@ -356,7 +388,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     bool has_programs = false;
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct spec_group *group = group_of(mixer, i);
-        const bool is_meant = is_meant_for(mixer, i, kind, row);
+        const bool is_meant = is_meant_for(mixer, i, kind, row) && !add_cluster_row(mixer, i, row);
         is_everyone &= is_meant != spec_is_client_group(group);
         if (is_meant) {
             names = arena_printf(build->arena, "%s%s%s", names, names[0] == '\0' ? "" : ", ",
@@ -457,12 +489,7 @@ static void add_action(struct mixer *mixer, uint32_t entry, struct view action, 
     const char *signal = view_text(action, "signal");
     const char *role = view_text(action, "role");
     const char *group = build->entries[entry].name;
-    char plain[SCHEMA_NAME_BYTES];
-    schema_make_name(group, plain); /* a fault's name allows fewer characters than a group's */
-    const bool is_plain =
-        schema_read(schema_key_of(&fault_object, "name"), group, &(int64_t){0}, NULL);
-    const char *prefix =
-        build->entry_count > 1 ? arena_printf(arena, "%s-", is_plain ? group : plain) : "";
+    const char *prefix = prefix_of(mixer, entry);
     const int64_t value = view_number(action, "value", -1);
     const uint32_t nodes = group_of(mixer, entry)->count;
     const int64_t last = nodes < ACTION_NODES_MAX ? nodes : ACTION_NODES_MAX;
