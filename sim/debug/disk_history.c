@@ -84,7 +84,9 @@ void export_touch_all(struct recorded *recorded)
         }
     }
     for (uint32_t i = 0; (name = disk_list(recorded->node->disk, i)) != NULL; i++) {
-        touch(recorded, name, 0, UINT64_MAX);
+        if (!disk_is_from_image(recorded->node->disk, i)) {
+            touch(recorded, name, 0, UINT64_MAX);
+        }
     }
 }
 

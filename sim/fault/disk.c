@@ -85,7 +85,8 @@ static void find_file(struct fault_process *process, const struct disk *disk)
 {
     const char *name;
     for (uint32_t i = 0; (name = disk_list(disk, i)) != NULL; i++) {
-        if (process->fault->path == NULL || text_glob(process->fault->path, name)) {
+        if (!disk_is_from_image(disk, i) &&
+            (process->fault->path == NULL || text_glob(process->fault->path, name))) {
             process->count->reach = FAULT_FOUND_FILE;
             return;
         }

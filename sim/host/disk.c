@@ -109,15 +109,20 @@ static void release(struct disk *disk)
     disk_pool_release(&own);
 }
 
-static void lose_memories(struct disk *disk)
+void disk_release_memories(struct disk *disk)
 {
-    disk->boot_id = 0;
     for (uint32_t i = 0; i < DISK_MEMORIES; i++) {
         if (disk->memories[i] != NULL) {
             release(disk->memories[i]);
             disk->memories[i] = NULL;
         }
     }
+}
+
+static void lose_memories(struct disk *disk)
+{
+    disk->boot_id = 0;
+    disk_release_memories(disk);
 }
 
 void disk_free(struct disk *disk)
@@ -132,6 +137,7 @@ void disk_free(struct disk *disk)
 static void make_empty(struct disk *disk)
 {
     lose_memories(disk);
+    disk->discards_layer = false;
     disk_directory_reset(&disk->directory);
     disk_inode_table_reset(&disk->inodes);
     vec_clear(&disk->flights);
@@ -782,6 +788,11 @@ void disk_wipe(struct disk *disk)
     ASSERT(disk != NULL);
     disk_crash(disk);
     make_empty(disk);
+}
+
+void disk_discard_layer(struct disk *disk)
+{
+    disk->discards_layer = true;
 }
 
 /* ------------------------------------------------------------------------------------------------

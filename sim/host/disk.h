@@ -113,6 +113,9 @@ struct disk_inode *disk_file_inode(const struct disk *disk, sq_file file);
 struct disk_directory *disk_tree(struct disk *disk, int64_t now_ns);
 /* As struct sq_disk_ops.list. */
 const char *disk_list(const struct disk *disk, uint32_t index);
+/* True if that entry of the list is an unchanged file or a directory of a container's image or of
+ * its mounts. No fault reaches it, and disk_glance cannot read it. */
+bool disk_is_from_image(const struct disk *disk, uint32_t index);
 
 /* The process died: its open files are closed, syncs in flight are forgotten (their data stay
  * dirty). */
@@ -130,6 +133,8 @@ uint64_t disk_states(struct disk *disk, int64_t now_ns);
 bool disk_had_unsynced(const struct disk *disk);
 bool disk_has_discarded(const struct disk *disk);
 void disk_wipe(struct disk *disk);
+/* The next start of the node's container discards all files outside its volumes and bind mounts. */
+void disk_discard_layer(struct disk *disk);
 
 void disk_filter_add(struct disk *disk, struct disk_filter *filter);
 void disk_filter_remove(struct disk *disk, struct disk_filter *filter);

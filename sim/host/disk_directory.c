@@ -209,7 +209,7 @@ static void label(const struct disk_name *name)
     disk_directory_path(place_of(name), disk_inode_is_directory(name->cached), name->cached->label);
 }
 
-void directory_label_all(const struct disk_directory *directory)
+void disk_directory_label_all(const struct disk_directory *directory)
 {
     for (uint32_t i = 0; i < directory->listing.count; i++) {
         const struct disk_name *name = name_at(&directory->listing, i);
@@ -431,8 +431,20 @@ struct disk_inode *disk_directory_install_directory(struct disk_directory *direc
 {
     struct disk_inode *inode = disk_inode_new(directory->inodes, "");
     inode->attributes = place.parent->attributes;
+    disk_inode_inherit(inode, place.parent);
     disk_directory_install(directory, place, inode);
     return inode;
+}
+
+void disk_directory_erase(struct disk_directory *directory, struct disk_name *name)
+{
+    ASSERT(name->cached != NULL);
+    if (name->changes > 0) {
+        disk_directory_settle(directory, directory->sequence);
+    }
+    directory_set_cached(directory, name, NULL, 0);
+    directory_set_durable(directory, name, NULL, 0);
+    directory_release_if_unused(directory, name);
 }
 
 /* A record stays where it is if a file or another record is in its way. */
@@ -522,7 +534,7 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
                                                 .contents = is_whole ? inode->sequence : 0});
     directory_set_cached(directory, name, NULL, 0);
     if (inode->children != NULL) {
-        directory_label_all(directory);
+        disk_directory_label_all(directory);
     }
 }
 
@@ -541,7 +553,7 @@ void disk_directory_exchange(struct disk_directory *directory, struct disk_name 
     directory_set_cached(directory, to, inode, 0);
     directory_set_cached(directory, name, former, 0);
     if (inode->children != NULL || former->children != NULL) {
-        directory_label_all(directory);
+        disk_directory_label_all(directory);
     }
 }
 

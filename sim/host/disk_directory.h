@@ -103,6 +103,11 @@ void disk_directory_install(struct disk_directory *directory, struct disk_place 
 /* Installs a directory with the attributes of its parent. */
 struct disk_inode *disk_directory_install_directory(struct disk_directory *directory,
                                                     struct disk_place place);
+/* Removes an entry durably at once, with whatever is below it. Pending changes of its name become
+ * durable first. The caller must erase the entries below it too, or give the inode another name. */
+void disk_directory_erase(struct disk_directory *directory, struct disk_name *name);
+/* Labels each inode with its path. */
+void disk_directory_label_all(const struct disk_directory *directory);
 /* Moves names with slashes, which the flat API has created, into directories. */
 void disk_directory_adopt(struct disk_directory *directory);
 /* The entry must exist. A directory must be empty. */

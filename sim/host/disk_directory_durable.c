@@ -226,7 +226,7 @@ void disk_directory_revert(struct disk_directory *directory)
     if (directory->has_tree) {
         remove_orphans(directory);
     }
-    directory_label_all(directory);
+    disk_directory_label_all(directory);
 }
 
 uint64_t disk_directory_digest(const struct disk_directory *directory)

@@ -2,7 +2,8 @@
  *
  * An image is a sequence of entries in breadth-first order, beginning with the root directory.
  * Each entry is followed by the length of each page, and then by the pages without their trailing
- * zeros. Installing an image therefore does not touch the contents of large files. */
+ * zeros. Installing an image therefore does not touch the contents of large files. A container's
+ * unchanged files have no pages. Its pinned inodes without a name come last, and have no parent. */
 #include "sim/host/disk_image.h"
 
 #include "sim/base/base.h"
@@ -17,6 +18,7 @@ struct entry {
     uint64_t size;
     uint64_t page_count;
     struct disk_attributes attributes;
+    struct disk_origin origin;
     char name[DISK_NAME_BYTES_MAX + 1];
 };
 
@@ -44,6 +46,7 @@ static void write_entry(const struct disk_inode *inode, const struct disk_name *
     entry.size = inode->size;
     entry.page_count = has_pages ? inode->page_limit : 0;
     entry.attributes = inode->attributes;
+    entry.origin = inode->origin;
     (void)snprintf(entry.name, sizeof(entry.name), "%s", name != NULL ? name->text : "");
     (void)fwrite(&entry, sizeof(entry), 1, out);
     for (uint64_t i = 0; i < entry.page_count; i++) {
@@ -79,6 +82,14 @@ void disk_image_write(struct sq_env *env, FILE *out)
             }
         }
     }
+    const struct disk_inode_table *table = &node_of(env)->disk->inodes;
+    for (uint32_t i = 0; i < table->slot_count; i++) {
+        const struct disk_inode *inode = *(struct disk_inode **)vec_at(&table->slots, i);
+        if (inode->is_live && inode->origin.is_pinned && inode->origin.unseen_links > 0 &&
+            map_find(&written, inode->serial) == NULL) {
+            write_entry(inode, NULL, true, out);
+        }
+    }
     map_release(&written);
     vec_release(&queue);
 }
@@ -97,10 +108,7 @@ static const uint8_t *share_pages(struct disk_inode_table *table, struct disk_in
         uint16_t length = 0;
         memcpy(&length, lengths + (i * sizeof(length)), sizeof(length));
         if (length != HOLE) {
-            ASSERT(length <= DISK_PAGE_BYTES);
-            disk_inode_allocate(table, inode, i * DISK_PAGE_BYTES, DISK_PAGE_BYTES);
-            disk_inode_page(inode, i)->shared = bytes;
-            disk_inode_page(inode, i)->there = length;
+            disk_inode_share(table, inode, i, bytes, length);
             bytes += length;
         }
     }
@@ -132,11 +140,15 @@ bool disk_image_install(struct sq_env *env, const void *data, size_t size)
             inode = disk_inode_new(tree->inodes, "");
             inode->serial = entry.serial;
             inode->size = entry.size;
+            if (entry.origin.is_pinned) {
+                disk_inode_reference(inode);
+            }
             map_put(&inodes, entry.serial, (uint64_t)(uintptr_t)inode);
             last_serial = entry.serial > last_serial ? entry.serial : last_serial;
         }
         inode->attributes = entry.attributes;
-        if (inode != tree->root) {
+        inode->origin = entry.origin;
+        if (entry.parent != 0) {
             const struct disk_place place = {inode_of(&inodes, entry.parent), entry.name};
             ASSERT(place.parent != NULL);
             disk_directory_install(tree, place, inode);

@@ -222,6 +222,15 @@ void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inod
     }
 }
 
+void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, uint64_t index,
+                      const uint8_t *bytes, size_t size)
+{
+    ASSERT(size <= DISK_PAGE_BYTES && disk_inode_page(inode, index) == NULL);
+    disk_inode_allocate(table, inode, index * DISK_PAGE_BYTES, DISK_PAGE_BYTES);
+    disk_inode_page(inode, index)->shared = bytes;
+    disk_inode_page(inode, index)->there = size;
+}
+
 /* Is a whole page nothing but zeros behind its first bytes? Most that are not end with something:
  * SQLite fills its pages from the end. */
 static bool fits_short(const uint8_t *page)

@@ -66,6 +66,20 @@ struct disk_attributes {
     int64_t changed_ns;
 };
 
+/* The place of an inode in a container's file system (fs/fs_container.c). It is zero elsewhere. */
+struct disk_origin {
+    uint32_t inode;        /* in the pack of its mount; 0: a program or squall has created it */
+    uint32_t stamp;        /* not 0: it is a mount point, and this identifies what is mounted */
+    uint32_t unseen_links; /* hard links that the pack has and no lookup has reached yet */
+    uint16_t device;       /* of a character device */
+    uint8_t mount;         /* the index of its mount */
+    bool is_read_only;
+    /* The pack still holds its content, so it has no pages. For a directory, the pack may have
+     * entries that are not in the tree yet. */
+    bool is_packed;
+    bool is_pinned; /* it has a reference, so that all its names in the pack lead to it */
+};
+
 struct disk_inode {
     uint64_t size; /* bytes; everything behind it in the last page is zero */
     struct disk_block pages;
@@ -90,6 +104,7 @@ struct disk_inode {
     struct disk_inode *next_free;
     uint64_t serial; /* the inode number that programs see; never reused in a run */
     struct disk_attributes attributes;
+    struct disk_origin origin;
     /* The cached names, kept by disk_directory. */
     uint32_t links;
     uint32_t subdirectories;
@@ -135,6 +150,10 @@ uint64_t disk_inode_holes(const struct disk_inode *inode, uint64_t offset, uint6
 /* Replaces these holes with pages of zeros. It is no operation, and the size stays. */
 void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t offset,
                          uint64_t size);
+/* Fills the hole at a page's index with read-only bytes that outlive the run. The first change of
+ * the page copies them. It is no operation, and the size stays. */
+void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, uint64_t index,
+                      const uint8_t *bytes, size_t size);
 /* One operation; size 1 .. 2^32 - 1. */
 void disk_inode_write(struct disk_inode_table *table, struct disk_inode *inode, const void *source,
                       size_t size, uint64_t offset);
@@ -195,6 +214,13 @@ uint64_t disk_inode_durable_digest(const struct disk_inode *inode);
 static inline bool disk_inode_is_directory(const struct disk_inode *inode)
 {
     return inode != NULL && S_ISDIR(inode->attributes.mode);
+}
+
+/* Puts a new inode on the mount of its directory. */
+static inline void disk_inode_inherit(struct disk_inode *inode, const struct disk_inode *parent)
+{
+    inode->origin.mount = parent->origin.mount;
+    inode->origin.is_read_only = parent->origin.is_read_only;
 }
 
 static inline struct disk_page *disk_inode_page(const struct disk_inode *inode, uint64_t index)

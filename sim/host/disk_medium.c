@@ -85,6 +85,14 @@ bool disk_glance(const struct disk *disk, const char *name, struct disk_glance *
     return true;
 }
 
+bool disk_is_from_image(const struct disk *disk, uint32_t index)
+{
+    const struct disk_name *name = *(struct disk_name **)vec_at(&disk->directory.listing, index);
+    const struct disk_origin *origin = &name->cached->origin;
+    return disk_inode_is_directory(name->cached) ? origin->inode != 0 || origin->stamp != 0
+                                                 : origin->is_packed;
+}
+
 uint64_t disk_used_bytes(const struct disk *disk)
 {
     return disk->inodes.used_pages * DISK_PAGE_BYTES;

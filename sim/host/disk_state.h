@@ -10,7 +10,7 @@
 
 /* The interval at which the kernel writes back old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)
-#define DISK_MEMORIES      3
+#define DISK_MEMORIES      31
 
 /* The fields that every call uses come first, on as few cache lines as possible. */
 struct disk {
@@ -32,8 +32,12 @@ struct disk {
     struct disk_power power;
     /* The in-memory file systems of the same machine (fs/fs_memory.c), or NULL. */
     struct disk *memories[DISK_MEMORIES];
+    bool discards_layer; /* the next mount recreates the container (fs/fs_container.c) */
     uint64_t boot_id; /* of that machine, which is lost with them; 0: it has none yet */
 };
+
+/* Frees the in-memory file systems. They must not be mounted. */
+void disk_release_memories(struct disk *disk);
 
 /* Data of this age, or older, have been written back; -1: none have. */
 static inline int64_t disk_written_until(const struct disk *disk, int64_t now_ns)

@@ -17,6 +17,7 @@
 #include "sim/process/host/compute.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/dns.h"
+#include "sim/process/host/root.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
@@ -236,13 +237,15 @@ static void on_signal(struct sq_env *env, const char *name, int64_t value)
 const char *models_check_program_options(const struct sq_value *values)
 {
     const char *wrong = container_check_options(values);
+    wrong = wrong != NULL ? wrong : root_check_options(values);
     wrong = wrong != NULL ? wrong : operate_check_options(values);
     return wrong != NULL ? wrong : protocol_refuse(values);
 }
 
 static const char *refuse(const struct sq_value *values)
 {
-    const char *missing = operate_refuse(values);
+    const char *missing = root_check_options(values);
+    missing = missing != NULL ? missing : operate_refuse(values);
     missing = missing != NULL ? missing : health_refuse_image(values);
     missing = missing != NULL ? missing : setup_refuse(values);
     missing = missing != NULL ? missing : protocol_refuse(values);

@@ -14,6 +14,7 @@
 
 struct disk_call;
 struct fs;
+struct pack;
 
 /* An event of inotify(7) for the watches of one inode. */
 struct fs_event {
@@ -23,6 +24,28 @@ struct fs_event {
     const char *name; /* of an entry of that directory, or "" */
     bool is_unlinked; /* IN_EXCL_UNLINK hides it */
 };
+
+enum fs_source {
+    FS_SOURCE_IMAGE,       /* the root directory, which is the first mount */
+    FS_SOURCE_VOLUME,      /* starts with the files that the pack has at the mount point */
+    FS_SOURCE_BIND,        /* starts as a copy of the pack, and belongs to the container's user */
+    FS_SOURCE_OWN,         /* the same for a file of squall, which belongs to root */
+    FS_SOURCE_MEMORY,      /* tmpfs */
+    FS_SOURCE_SHM,         /* the tmpfs with the number FS_MOUNT_SHM */
+    FS_SOURCE_SYSTEM,      /* a directory that the caller serves (FS_OUTSIDE) */
+    FS_SOURCE_SYSTEM_FILE, /* the same for a file */
+};
+
+/* A mount of a container. */
+struct fs_point {
+    const char *path; /* absolute; valid until the node crashes */
+    enum fs_source source;
+    const struct pack *pack; /* NULL: it starts empty */
+    bool is_read_only;
+    uint32_t mode; /* permissions of the root directory of a tmpfs */
+};
+
+#define FS_POINTS_MAX 250
 
 struct fs_options {
     void (*observer)(struct sq_env *env, const struct fs_event *event); /* after FS_WATCH */
@@ -34,6 +57,18 @@ struct fs_options {
 
 /* Has no effect if the node has mounted its disk already. */
 void fs_mount(struct sq_env *env, const struct fs_options *options);
+
+struct fs_container_result {
+    bool is_new;     /* the container is new or was recreated, so it has only the image's files */
+    uint32_t failed; /* after an error: the index of the mount */
+};
+
+/* Makes the mounted disk the root directory of a container. A later mount covers an earlier one at
+ * the same path. At most FS_MOUNTS_MAX - FS_MOUNTS are FS_SOURCE_MEMORY. Returns 0 or -errno. */
+int fs_mount_container(struct sq_env *env, const struct fs_point *points, uint32_t count,
+                       struct fs_container_result *result);
+/* Gives the files of bind mounts to the container's user. Only the first call of a start counts. */
+void fs_own_binds(struct sq_env *env, struct credentials user);
 /* Closes everything. Stores to shared mappings stay in the page cache. The engine calls it when the
  * node crashes. */
 void fs_unmount(struct sq_env *env);
@@ -45,9 +80,11 @@ uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh);
 
 struct fs_content {
     const char *path; /* from the root; missing directories are created */
-    uint32_t mode;    /* with the type: a regular file, a directory or a symbolic link */
+    uint32_t mode;    /* with the type */
     const void *data;
     size_t size;
+    uint16_t device; /* of a character device */
+    bool replaces;   /* an existing file or link */
 };
 
 /* Creates a file that is durable immediately. It takes no virtual time and meets no fault. Returns

@@ -7,7 +7,7 @@
 
 #include "sim/host/disk_state.h"
 
-_Static_assert(FS_MOUNTS - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
+_Static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
 
 static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
                                              .write.kind = DIST_CONSTANT,

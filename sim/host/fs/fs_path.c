@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Path lookup, as path_resolution(7) describes it. A symbolic link is replaced by its target in a
- * copy of the path, so the lookup is a loop without recursion. It never blocks. */
+ * copy of the path, so the lookup is a loop without recursion. It never blocks. In a container,
+ * it also crosses mount points. */
 #include "sim/host/fs/fs_state.h"
 
 #include <stdio.h>
@@ -10,12 +11,13 @@
 #define LINKS_MAX 40 /* symbolic links in one lookup, as in Linux */
 
 struct walk {
-    struct fs *fs;
+    struct fs *fs; /* of the directory */
+    char *path;    /* the buffer of the first file system */
     const struct fs_call *call;
     uint32_t flags;
     uint32_t links;
     struct disk_inode *directory;
-    const char *at; /* in fs->path */
+    const char *at; /* in `path` */
 };
 
 /* The lookup continues outside, at "/" and the rest of the path. */
@@ -29,30 +31,74 @@ static int leave(const struct walk *walk)
     return (walk->flags & FS_WALK_OTHER) != 0 ? FS_OTHER_OUTSIDE : FS_OUTSIDE;
 }
 
-/* Starts at the beginning of fs->path. */
+/* Starts at the beginning of the buffer. */
 static int restart(struct walk *walk)
 {
-    walk->at = walk->fs->path;
+    walk->at = walk->path;
     if (walk->at[0] != '/') {
         return 0;
+    }
+    if (walk->fs->container != NULL) {
+        walk->fs = walk->fs->container->mounts[0].fs;
     }
     walk->directory = walk->fs->tree->root;
     return walk->fs->options.is_below_root ? leave(walk) : 0;
 }
 
+/* Moves the rest of the path so that `size` bytes can precede it. */
+static bool make_room(const struct walk *walk, uint64_t size)
+{
+    const size_t rest = strlen(walk->at) + 1;
+    if (size + rest > sizeof(walk->fs->path)) {
+        return false;
+    }
+    memmove(walk->path + size, walk->at, rest);
+    return true;
+}
+
 static int follow(struct walk *walk, const struct disk_inode *link)
 {
     ASSERT(S_ISLNK(link->attributes.mode));
-    char *path = walk->fs->path;
-    const size_t rest = strlen(walk->at) + 1;
     if (++walk->links > LINKS_MAX) {
         return -ELOOP;
     }
-    if (link->size + rest > sizeof(walk->fs->path)) {
+    if (!make_room(walk, link->size)) {
         return -ENAMETOOLONG;
     }
-    memmove(path + link->size, walk->at, rest);
-    disk_inode_read(link, path, (size_t)link->size, 0);
+    fs_read_content(walk->fs, link, walk->path, (size_t)link->size, 0);
+    return restart(walk);
+}
+
+/* The place is a mount point. */
+static int enter_mount(struct walk *walk, struct fs_place *place)
+{
+    const struct fs_attached *mount = &walk->fs->container->mounts[place->inode->origin.mount];
+    ASSERT(mount->path != NULL);
+    if (mount->point.source != FS_SOURCE_SYSTEM && mount->point.source != FS_SOURCE_SYSTEM_FILE) {
+        walk->fs = mount->fs;
+        place->fs = mount->fs;
+        place->inode = mount->root;
+        return 0;
+    }
+    if (mount->point.source == FS_SOURCE_SYSTEM_FILE && walk->at[0] != '\0') {
+        return -ENOTDIR;
+    }
+    if (snprintf(walk->call->rest, FS_PATH_SIZE, "%s%s", mount->point.path, walk->at) >=
+        FS_PATH_SIZE) {
+        return -ENAMETOOLONG;
+    }
+    return (walk->flags & FS_WALK_OTHER) != 0 ? FS_OTHER_OUTSIDE : FS_OUTSIDE;
+}
+
+/* `..` of a mount's root is the directory that has the mount point. Its path has no links. */
+static int leave_mount(struct walk *walk)
+{
+    const char *point = walk->fs->container->mounts[walk->directory->origin.mount].path;
+    const size_t length = (size_t)(strrchr(point, '/') + 1 - point);
+    if (!make_room(walk, length + 1)) {
+        return -ENAMETOOLONG;
+    }
+    *(char *)mempcpy(walk->path, point, length) = '.';
     return restart(walk);
 }
 
@@ -64,7 +110,7 @@ static bool is_removed(const struct fs *fs, const struct disk_inode *directory)
 /* Looks up the next component in the current directory. */
 static int step(struct walk *walk, struct fs_place *place)
 {
-    const struct fs *fs = walk->fs;
+    struct fs *fs = walk->fs;
     const size_t length = strcspn(walk->at, "/");
     ASSERT(length > 0);
     if (!fs_may(walk->call, walk->directory, X_OK)) {
@@ -76,6 +122,7 @@ static int step(struct walk *walk, struct fs_place *place)
     memcpy(place->name, walk->at, length);
     place->name[length] = '\0';
     walk->at += length;
+    place->fs = fs;
     place->parent = walk->directory;
     place->entry = NULL;
     place->inode = walk->directory;
@@ -87,7 +134,7 @@ static int step(struct walk *walk, struct fs_place *place)
         return -ENOENT;
     }
     if (place->last == FS_LAST_NAME) {
-        place->entry = disk_directory_find_at(fs->tree, fs_disk_place(place));
+        place->entry = fs_pack_find(fs, fs_disk_place(place));
         place->inode = place->entry != NULL ? place->entry->cached : NULL;
     } else if (place->last == FS_LAST_DOT_DOT && walk->directory != fs->tree->root) {
         place->inode = walk->directory->entry->parent;
@@ -105,6 +152,11 @@ static int descend(struct walk *walk, struct fs_place *place)
                             ((walk->flags & FS_WALK_CREATE) != 0 && fs->options.makes_parents);
     if (place->inode == NULL && may_create) {
         place->inode = disk_directory_install_directory(fs->tree, fs_disk_place(place));
+        if (fs->container != NULL) { /* as Docker creates them */
+            const int64_t now = fs_now(fs);
+            place->inode->attributes =
+                (struct disk_attributes){S_IFDIR | 0755, 0, 0, now, now, now};
+        }
     }
     if (place->inode == NULL || !disk_inode_is_directory(place->inode)) {
         return place->inode == NULL ? -ENOENT : -ENOTDIR;
@@ -119,8 +171,10 @@ static int walk_all(struct walk *walk, struct fs_place *place)
     while (error == 0) {
         walk->at += strspn(walk->at, "/");
         if (walk->at[0] == '\0') {
-            *place = (struct fs_place){
-                .parent = walk->directory, .inode = walk->directory, .last = FS_LAST_ROOT};
+            *place = (struct fs_place){.fs = walk->fs,
+                                       .parent = walk->directory,
+                                       .inode = walk->directory,
+                                       .last = FS_LAST_ROOT};
             return 0;
         }
         error = step(walk, place);
@@ -131,10 +185,16 @@ static int walk_all(struct walk *walk, struct fs_place *place)
         const bool is_link = place->inode != NULL && S_ISLNK(place->inode->attributes.mode);
         const bool follows_last = place->has_slash ? (walk->flags & FS_WALK_ENTRY) == 0
                                                    : (walk->flags & FS_WALK_FOLLOW) != 0;
-        if (is_link && (!is_last || follows_last)) {
+        if (place->entry != NULL && place->inode->origin.stamp != 0 &&
+            !(is_last && (walk->flags & FS_WALK_COVERED) != 0)) {
+            error = enter_mount(walk, place);
+        }
+        if (error == 0 && place->last == FS_LAST_DOT_DOT && walk->directory->origin.stamp != 0) {
+            error = leave_mount(walk);
+        } else if (is_link && (!is_last || follows_last)) {
             error = follow(walk, place->inode);
-        } else if (is_last) {
-            return 0;
+        } else if (error != 0 || is_last) {
+            return error;
         } else {
             error = descend(walk, place);
         }
@@ -146,10 +206,12 @@ int fs_walk(struct fs *fs, const struct fs_request *request, uint32_t flags, str
 {
     const bool is_other = (flags & FS_WALK_OTHER) != 0;
     const char *path = is_other ? request->call->other_path : request->call->path;
-    struct walk walk = {.fs = fs,
+    const struct fs_file *start = is_other ? request->other : request->file;
+    struct walk walk = {.fs = start->fs,
+                        .path = fs->path,
                         .call = request->call,
                         .flags = flags,
-                        .directory = (is_other ? request->other : request->file)->inode};
+                        .directory = start->inode};
     if (path == NULL) {
         return -EFAULT;
     }
@@ -161,7 +223,12 @@ int fs_walk(struct fs *fs, const struct fs_request *request, uint32_t flags, str
         return -ENOTDIR;
     }
     memcpy(fs->path, path, length + 1);
-    return walk_all(&walk, place);
+    const int error = walk_all(&walk, place);
+    if (error != 0 || place->fs == fs || (flags & FS_WALK_ANYWHERE) != 0) {
+        return error;
+    }
+    fs->container->next = place->fs;
+    return is_other ? -EXDEV : FS_ELSEWHERE;
 }
 
 int fs_find(struct fs *fs, const struct fs_request *request, uint32_t flags,
@@ -185,6 +252,33 @@ int fs_find(struct fs *fs, const struct fs_request *request, uint32_t flags,
     return place.has_slash && !disk_inode_is_directory(place.inode) ? -ENOTDIR : 0;
 }
 
+/* Puts text before fs->path[*start]. False: there is no room. */
+static bool prepend(struct fs *fs, size_t *start, const char *text)
+{
+    const size_t length = strlen(text);
+    if (length > *start) {
+        return false;
+    }
+    *start -= length;
+    memcpy(fs->path + *start, text, length);
+    return true;
+}
+
+const char *fs_path_of_inode(struct fs *fs, const struct disk_inode *inode)
+{
+    size_t start = FS_PATH_SIZE - 1;
+    bool fits = !is_removed(fs, inode);
+    fs->path[start] = '\0';
+    for (const struct disk_name *name = inode->entry; name != NULL; name = name->parent->entry) {
+        fits = fits && prepend(fs, &start, name->text) && prepend(fs, &start, "/");
+    }
+    if (fs->container != NULL && fs->mount != FS_MOUNT_DISK) {
+        fits =
+            fits && prepend(fs, &start, fs->container->mounts[fs->tree->root->origin.mount].path);
+    }
+    return !fits ? NULL : fs->path[start] == '\0' ? "/" : fs->path + start;
+}
+
 int64_t fs_path_of(struct fs *fs, const struct fs_request *request)
 {
     struct disk_inode *inode = NULL;
@@ -192,18 +286,10 @@ int64_t fs_path_of(struct fs *fs, const struct fs_request *request)
     if (error != 0 || is_removed(fs, inode)) {
         return error != 0 ? error : -ENOENT;
     }
-    size_t start = FS_PATH_SIZE - 1;
-    fs->path[start] = '\0';
-    for (const struct disk_name *name = inode->entry; name != NULL; name = name->parent->entry) {
-        const size_t length = strlen(name->text);
-        if (length + 1 > start) {
-            return -ENAMETOOLONG;
-        }
-        start -= length + 1;
-        fs->path[start] = '/';
-        memcpy(fs->path + start + 1, name->text, length);
+    const char *path = fs_path_of_inode(fs, inode);
+    if (path == NULL) {
+        return -ENAMETOOLONG;
     }
-    const char *path = inode->entry == NULL ? "/" : fs->path + start;
     const size_t size = strlen(path) + 1;
     if ((int64_t)size > request->call->size) {
         return -ERANGE;

@@ -61,7 +61,8 @@ static uint64_t copy_script(struct process *process, const char *path)
     char name[PATH_SIZE];
     (void)snprintf(name, sizeof(name), DIRECTORY "%s", hash, strrchr(path, '/'));
     /* It may exist from an earlier command. After another error, the shell reports the file. */
-    (void)fs_install(env, &(struct fs_content){name, mode, data, size});
+    (void)fs_install(env,
+                     &(struct fs_content){.path = name, .mode = mode, .data = data, .size = size});
     env->mem->free(env, data);
     return hash;
 }

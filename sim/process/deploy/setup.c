@@ -14,8 +14,10 @@
 #include "sim/host/startup.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/host/requires.h"
+#include "sim/process/host/root.h"
 #include "sim/process/host/spawn.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -103,23 +105,32 @@ static bool install_image(struct process *process)
     }
 }
 
-/* Decides whether to create the file whose name is the index-th string of the option `files`. If
- * so, removes the image's file of that name. */
-static bool prepare_file(struct process *process, int64_t index, const char *name)
+/* Decides whether a new disk gets the file whose name is the index-th string of `files`. */
+static bool is_initial(struct sq_env *env, int64_t index)
 {
-    struct sq_env *env = process->env;
     if (env->options[OPTION_SETUP].number == 0) {
         return true;
     }
     const bool varies = program_options_vary(env, OPTION_FILES, index) ||
                         program_options_vary(env, OPTION_FILES, index + 1);
-    if (startup_is_setup(env)) {
-        return !varies;
+    return startup_is_setup(env) ? !varies : varies;
+}
+
+/* A file that is due replaces an existing one. Returns 0 or -errno. */
+static int install_file(struct sq_env *env, const char *name, bool is_due, bool is_container)
+{
+    const char *content = next_text(name);
+    const struct fs_content file = {.path = name,
+                                    .mode = S_IFREG | (is_container ? 0444 : 0600),
+                                    .data = content,
+                                    .size = strlen(content),
+                                    .replaces = is_container && is_due};
+    if (is_due) {
+        return fs_install(env, &file);
     }
-    if (varies) {
-        disk_image_remove(env, name);
-    }
-    return varies;
+    /* It may be in a tmpfs, which is empty at each start. */
+    const int error = is_container && !startup_is_setup(env) ? fs_install(env, &file) : 0;
+    return error == -EEXIST ? 0 : error;
 }
 
 bool setup_disk(struct process *process)
@@ -131,17 +142,18 @@ bool setup_disk(struct process *process)
     const struct sq_value *written =
         is_new ? program_options_initial(env) : operator_previous_options(env);
     const char *old_name = written != NULL ? written[OPTION_FILES].text : name;
+    const bool is_container = env->options[OPTION_IMAGE].text[0] != '\0';
     disk_mount(process);
+    const bool has_new_layer = is_container && root_mount(process) && !startup_is_setup(env);
     for (int64_t i = 0; i < files->number; i += 2, old_name = next_text(next_text(old_name))) {
         const char *content = next_text(name);
-        const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
         const bool is_outdated =
             strcmp(name, old_name) != 0 || strcmp(content, next_text(old_name)) != 0;
-        if (is_outdated) {
+        const bool is_due = is_outdated || has_new_layer || (is_new && is_initial(env, i));
+        if (!is_container && (is_outdated || (is_due && startup_image_of(env) != NULL))) {
             disk_image_remove(env, name);
         }
-        const bool is_due = is_outdated || (is_new && prepare_file(process, i, name));
-        const int error = is_due ? fs_install(env, &file) : 0;
+        const int error = install_file(env, name, is_due, is_container);
         if (error != 0) {
             char phrase[2 * SHM_NAME];
             char text[sizeof(phrase) + 16];

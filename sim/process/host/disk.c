@@ -33,10 +33,12 @@ static void observe(struct sq_env *env, const struct fs_event *event)
 
 void disk_mount(struct process *process)
 {
-    fs_mount(process->env, &(struct fs_options){.observer = observe,
-                                                .owner = SHM_NOBODY,
-                                                .root_mode = 0700,
-                                                .is_below_root = true});
+    struct fs_options options = {.observer = observe, .root_mode = 0700};
+    if (process->env->options[OPTION_IMAGE].text[0] == '\0') {
+        options.owner = SHM_NOBODY;
+        options.is_below_root = true;
+    }
+    fs_mount(process->env, &options);
 }
 
 static void drop_stage(struct process *process, uint32_t thread)
@@ -67,6 +69,10 @@ static void serve(struct process *process, uint32_t thread)
     const bool is_staged = call.op == FS_WRITE && call.size > SHM_CHUNK;
     SHM_ASSERT(is_staged ? process->staged[thread] != NULL
                          : call.op != FS_READ || call.size <= SHM_CHUNK);
+    if (process->shm->files.has_new_bind_owner != 0) {
+        process->shm->files.has_new_bind_owner = 0;
+        fs_own_binds(process->env, process->shm->files.bind_owner);
+    }
     call.path = call.path != NULL ? disk->path : NULL;
     call.other_path = call.other_path != NULL ? disk->other_path : NULL;
     call.rest = disk->rest;
@@ -113,7 +119,7 @@ static void on_request(struct process *process, uint32_t thread)
 {
     SHM_ASSERT(thread < process->shm->threads);
     const struct fs_call *call = &process->shm->files.disk[thread].call;
-    if (fs_may_block(call->op)) {
+    if (fs_may_block(call->op) && !call->is_immediate) {
         reference(process->env, call, FS_HOLD);
         process->env->fiber->spawn(process->env, ask, &process->shm->thread[thread]);
     } else {

@@ -25,8 +25,9 @@ struct shm_disk {
 
 /* The working directory and umask of a process. */
 struct shm_directory {
-    uint32_t mount; /* enum mount_id; 0: the process is still loading */
+    uint32_t mount; /* enum mount_id; 0 without a description: it is still loading */
     uint32_t file;  /* a description of the file system; FS_ROOT for a mount that has none */
+    uint32_t description; /* of a directory in /proc or /sys, with a reference; or 0 */
     uint32_t umask;
 };
 
@@ -60,6 +61,8 @@ struct shm_files {
     uint32_t has_record_locks; /* each of these two stays set until the node boots again */
     uint32_t has_lock_waiters;
     uint32_t host_inodes;
+    struct credentials bind_owner; /* a container's user; squall takes it before the next call */
+    uint32_t has_new_bind_owner;
     struct shm_directory directory[SHM_PROCESSES];
     struct shm_segment segment[SHM_SEGMENTS];
     uint16_t host_class_size[SHM_HOST_CLASSES];

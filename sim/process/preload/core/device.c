@@ -3,7 +3,7 @@
  * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
  * and consoles, which connect standard streams to squall. The `object` of an input is its socket.
  * The `state` of a spawned process's output is its pid and the number of the stream. A log whose
- * state[1] is 1 is the file of assertions. */
+ * state[1] is 1 is the file of assertions. A /dev/zero whose state[0] is 1 is /dev/full. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/queue.h"
 
@@ -44,6 +44,11 @@ static long discard(struct shm_description *description, const struct fd_io *io)
 {
     (void)description;
     return (long)io->size;
+}
+
+static long write_zero_device(struct shm_description *description, const struct fd_io *io)
+{
+    return description->state[0] != 0 ? -ENOSPC : (long)io->size;
 }
 
 /* The header for text that is written to a log or a console. */
@@ -122,7 +127,7 @@ static long stat_log(struct shm_description *description, struct stat *status)
 const struct fd_ops empty_ops = {
     .read = read_nothing, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
 const struct fd_ops zero_ops = {
-    .read = read_endless, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
+    .read = read_endless, .write = write_zero_device, .seek = fd_seek_nowhere, .stat = stat_device};
 const struct fd_ops random_device_ops = {.read = read_endless,
                                          .write = discard,
                                          .seek = fd_seek_nowhere,

@@ -344,6 +344,8 @@ void container_enter(char **words, char **variables)
     SHM_ASSERT(shm->has_image && words[0] != NULL);
     is_required = own_process()->is_required;
     find_account(&account);
+    shm->files.bind_owner = account.ids;
+    shm->files.has_new_bind_owner = 1;
     enter_directory();
     become_user(&account);
     char **home = find_variable(variables, "HOME=");

@@ -30,17 +30,27 @@ static void copy_path(char *to, const char *from)
     }
 }
 
-long file_call(const struct fs_call *call)
+/* True if the call probably concerns an unchanged file of an image, which needs no disk. */
+static bool may_be_immediate(const struct fs_call *call)
+{
+    if (call->op == FS_OPEN) {
+        return shm->has_image && (call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0;
+    }
+    return (call->op == FS_READ || call->op == FS_MAP) && (call->file & FS_FILE_PACKED) != 0;
+}
+
+static long send_call(const struct fs_call *call, bool is_immediate)
 {
     SHM_ASSERT(thread_self()->awaits_disk == 0);
     struct shm_disk *disk = &shm->files.disk[self];
     const uint32_t number = shm->call;
     disk->call = *call;
     disk->call.caller = credentials_self();
+    disk->call.is_immediate = is_immediate;
     copy_path(disk->path, call->path);
     copy_path(disk->other_path, call->other_path);
     outbox_add(&(struct shm_record){.kind = RECORD_DISK, .disk = {(uint32_t)self}}, NULL);
-    if (fs_may_block(call->op)) {
+    if (fs_may_block(call->op) && !is_immediate) {
         thread_self()->awaits_disk = 1;
         while (thread_self()->awaits_disk != 0) {
             scheduler_wait(0, NO_DESCRIPTORS);
@@ -52,6 +62,12 @@ long file_call(const struct fs_call *call)
     }
     shm->call = number;
     return disk->result;
+}
+
+long file_call(const struct fs_call *call)
+{
+    const long result = may_be_immediate(call) ? send_call(call, true) : FS_WOULD_BLOCK;
+    return result != FS_WOULD_BLOCK ? result : send_call(call, false);
 }
 
 static void wake_lock_waiters(void)
@@ -319,7 +335,7 @@ void file_flush(struct shm_description *description, uint32_t process)
 
 static void close_file(struct shm_description *description)
 {
-    SHM_ASSERT(description->object != mount_of_file(description->object)->root);
+    SHM_ASSERT(!fs_is_root(description->object));
     file_notify(FS_CLOSE, description->object, process_self());
 }
 
@@ -337,9 +353,14 @@ const struct fd_ops disk_file_ops = {.read = read_file,
 long file_adopt(uint32_t number, uint32_t flags)
 {
     const struct stat *status = file_data();
-    SHM_ASSERT(number != mount_of_file(number)->root);
+    SHM_ASSERT(!fs_is_root(number));
     if (S_ISFIFO(status->st_mode) && (flags & O_PATH) == 0) {
         return pipe_open_fifo(status, number, flags | LARGE_FILE);
+    }
+    if (S_ISCHR(status->st_mode) && (flags & O_PATH) == 0) {
+        const uint64_t device = status->st_rdev;
+        file_notify(FS_CLOSE, number, process_self());
+        return device_open(device, flags);
     }
     const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
     const long file = fd_open(&(struct shm_description){

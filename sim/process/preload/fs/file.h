@@ -2,7 +2,9 @@
  *
  * Files and paths. The node's directory is a file system in squall (sim/host/fs/), and exists
  * nowhere on the host. So are /tmp, /run and /dev/shm. Every other path names a system
- * file (system_file.h) or a file of the host, and is read-only. mount.h has the table. */
+ * file (system_file.h) or a file of the host, and is read-only. mount.h has the table.
+ *
+ * In a container, squall serves every path but those of system files, and the host serves none. */
 #ifndef SQUALL_PRELOAD_FILE_H
 #define SQUALL_PRELOAD_FILE_H
 
@@ -20,6 +22,12 @@ long file_find_socket(const char *text, uint64_t *inode);
 static inline void *file_data(void)
 {
     return shm->files.disk[self].data;
+}
+
+/* The mount of a description of the file system. */
+static inline const struct mount *file_mount(uint32_t file)
+{
+    return shm->has_image ? &mounts[MOUNT_CONTAINER] : mount_of_file(file);
 }
 
 /* Makes a call of the file system. Other threads run while it waits for the disk, and signals are
@@ -49,6 +57,9 @@ long file_adopt(uint32_t number, uint32_t flags);
 
 /* mmap(2) of a description of the file system that has these status flags. */
 long file_map(uint32_t number, uint32_t flags, const long *arg);
+/* Opens the real file behind an FS_MAP call. Returns the descriptor or -errno, and the offset at
+ * which the content starts. */
+long file_open_mapped(const struct fs_call *call, long access, int64_t *offset);
 /* open(2) of a FIFO, which may block. It takes over `node_file`, the FIFO's description in the file
  * system, also when it fails. */
 long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags);
@@ -64,6 +75,7 @@ struct path {
     const char *text;
     uint32_t file;
     long descriptor;
+    struct shm_description *description; /* of MOUNT_DESCRIPTORS; it may be another process's */
     bool is_descriptor; /* the system call takes a descriptor and no path */
     const char *given;  /* for messages */
     char buffer[FS_PATH_SIZE];
@@ -84,6 +96,8 @@ long path_call_pair(struct path *path, struct path *other, const struct fs_call 
 /* A handler calls this to let the mount below its own serve the call. */
 long path_call_below(struct path *path, enum mount_op op, const struct fs_call *call);
 
+/* Points a path at a description, which may be NULL for a file of the host. */
+void path_of_description(struct path *path, struct shm_description *description);
 /* Points a path at the working directory of a process. */
 void path_of_directory(struct path *path, uint32_t process);
 /* Makes the mount of the path and this description the caller's working directory. It takes over
@@ -97,6 +111,20 @@ static inline bool path_is_descriptor_link(const struct path *path)
 {
     return path->text == NULL && path->given[0] != '\0';
 }
+
+/* --------------------------------------------------------------------------------- path_proc.c */
+
+/* In a container, resolves `..` below /proc and /sys, and the links of /proc/PID. Returns the
+ * absolute path at which the lookup continues. If that is NULL, the path names a description or a
+ * working directory, and `rest` is what follows the link. */
+const char *path_follow_proc(struct path *path, const char *text, const char **rest);
+/* True if the first component of an absolute path is "proc" or "sys". */
+bool path_is_of_kernel(const char *text);
+
+/* ------------------------------------------------------------------------------ mount_device.c */
+
+/* Opens the character device with this number. Returns a descriptor or -errno. */
+long device_open(uint64_t number, uint32_t flags);
 
 /* -------------------------------------------------------------------------------- file_status.c */
 

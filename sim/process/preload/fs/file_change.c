@@ -144,7 +144,7 @@ static long allow_missing_run_directory(const char *text, long error)
 {
     const bool is_in_run = strncmp(text, "/run/", strlen("/run/")) == 0 ||
                            strncmp(text, "/var/run/", strlen("/var/run/")) == 0;
-    return error == -ENOENT && is_in_run ? -EXDEV : error;
+    return error == -ENOENT && is_in_run && !shm->has_image ? -EXDEV : error;
 }
 
 long file_find_socket(const char *text, uint64_t *inode)
@@ -156,10 +156,10 @@ long file_find_socket(const char *text, uint64_t *inode)
         return allow_missing_run_directory(text, error);
     }
     const struct stat *status = file_data();
+    const bool is_socket = S_ISSOCK(status->st_mode);
     *inode = status->st_ino;
-    return (status->st_mode & S_IWUSR) == 0 ? -EACCES
-           : S_ISSOCK(status->st_mode)      ? 0
-                                            : -ECONNREFUSED;
+    error = path_call(&path, MOUNT_ACCESS, &(struct fs_call){.op = FS_ACCESS, .mode = W_OK});
+    return error == -EACCES ? error : is_socket ? 0 : -ECONNREFUSED;
 }
 
 /* A read-only mount gets no file for a socket, but its directory must exist. A path that ends with

@@ -2,16 +2,35 @@
  *
  * Memory mappings of files. squall holds a mapped file of the node in a memfd
  * (sim/host/fs/fs_map.c), and the program maps that. The host's kernel therefore follows munmap(2),
- * mremap(2) and fork(2), and /proc/self/maps tells which file an address belongs to. */
+ * mremap(2) and fork(2), and /proc/self/maps tells which file an address belongs to. An unchanged
+ * file of a container's image is mapped from its pack in the same way. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
 
+long file_open_mapped(const struct fs_call *call, long access, int64_t *offset)
+{
+    SHM_ASSERT(call->op == FS_MAP);
+    const long memory = file_call(call);
+    char link[64];
+    if (memory < 0) {
+        return memory;
+    }
+    memcpy(offset, file_data(), sizeof(*offset));
+    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)REAL(SYS_getppid));
+    append_decimal(stpcpy(end, "/fd/"), (uint64_t)memory);
+    const long file = limits_open(link, access);
+    if (file < 0) {
+        shm->host_errno = (int32_t)-file;
+    }
+    return file < 0 ? -ENOMEM : file;
+}
+
 long file_map(uint32_t number, uint32_t flags, const long *arg)
 {
-    SHM_ASSERT(number != mount_of_file(number)->root);
+    SHM_ASSERT(!fs_is_root(number));
     const struct fs_call call = {.op = FS_MAP,
                                  .file = number,
                                  .flags = (uint32_t)arg[3],
@@ -19,20 +38,14 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
                                  .offset = arg[5],
                                  .size = arg[1]};
     const bool stores = fs_map_may_store(&call) && (flags & O_ACCMODE) == O_RDWR;
-    const long memory = file_call(&call);
-    char link[64];
-    if (memory < 0) {
-        return memory;
-    }
-    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)REAL(SYS_getppid));
-    append_decimal(stpcpy(end, "/fd/"), (uint64_t)memory);
-    const long file = limits_open(link, stores ? O_RDWR : O_RDONLY);
+    int64_t start = 0;
+    const long file = file_open_mapped(&call, stores ? O_RDWR : O_RDONLY, &start);
     if (file < 0) {
-        shm->host_errno = (int32_t)-file;
-        return -ENOMEM;
+        return file;
     }
+    const long offset = (long)((uint64_t)start + (uint64_t)arg[5]);
     const long address =
-        memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, arg[5]});
+        memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
     REAL(SYS_close, file);
     return address;
 }

@@ -185,10 +185,6 @@ long sys_readlinkat(const long *arg)
         syscall_uncounted();
         return file_put_link(&call, program, (long)strlen(program));
     }
-    if (path_is_descriptor_link(&path)) {
-        SHM_ASSERT(path.mount->ops->name != NULL);
-        return file_put_link(&call, path.buffer, path.mount->ops->name(&path, path.buffer));
-    }
     if (strcmp(path.given, "/proc/self") == 0) {
         const char *end = append_decimal(path.buffer, (uint64_t)task_pid(process_self()));
         return file_put_link(&call, path.buffer, end - path.buffer);
@@ -242,8 +238,8 @@ long sys_getdents(const long *arg)
 
 /* ------------------------------------------------------------------------- extended attributes */
 
-/* No file has any. Returns 0 if the file exists. */
-long sys_listxattr(const long *arg)
+/* Returns 0 if the file exists. */
+static long find_for_xattr(const long *arg)
 {
     struct stat status;
     const long stat_arg[] = {arg[0], ARG(&status)};
@@ -254,6 +250,13 @@ long sys_listxattr(const long *arg)
     return has_descriptor                                              ? sys_fstat(stat_arg)
            : shm->call == SYS_llistxattr || shm->call == SYS_lgetxattr ? sys_lstat(stat_arg)
                                                                        : sys_stat(stat_arg);
+}
+
+/* No file has any. A container's file systems do not support them. */
+long sys_listxattr(const long *arg)
+{
+    const long error = find_for_xattr(arg);
+    return error == 0 && shm->has_image ? -EOPNOTSUPP : error;
 }
 
 long sys_getxattr(const long *arg)

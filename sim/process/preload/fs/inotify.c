@@ -6,6 +6,7 @@
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 #include <sys/inotify.h>
 #include <sys/ioctl.h>
 #include <sys/poll.h>
@@ -143,6 +144,10 @@ static long find_inode(const char *text, struct shm_watch *watch)
     }
     watch->device = path.mount->is_writable ? 0 : status.st_dev;
     watch->inode = status.st_ino;
+    if (path.mount->is_writable) {
+        return path_call(&path, MOUNT_ACCESS,
+                         &(struct fs_call){.op = FS_ACCESS, .flags = call.flags, .mode = R_OK});
+    }
     return (status.st_mode & S_IRUSR) != 0 ? 0 : -EACCES;
 }
 

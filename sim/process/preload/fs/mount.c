@@ -11,6 +11,7 @@ _Static_assert(MOUNTS - MOUNT_HOME == FS_MOUNTS, "each file system of squall has
 
 const struct mount mounts[MOUNTS] = {
     [MOUNT_DESCRIPTORS] = {.ops = &descriptor_mount_ops},
+    [MOUNT_CONTAINER] = {.point = "", .ops = &node_mount_ops, .is_writable = true},
     [MOUNT_ROOT] = {.point = "/",
                     .ops = &host_mount_ops,
                     .type = "ext4",

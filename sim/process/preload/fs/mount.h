@@ -71,6 +71,7 @@ struct mount {
 
 enum mount_id {
     MOUNT_DESCRIPTORS,
+    MOUNT_CONTAINER, /* all files of a container except system files; squall knows its mounts */
     MOUNT_ROOT,
     MOUNT_DEV,
     MOUNT_DEV_FD,
@@ -92,7 +93,7 @@ const struct mount *mount_find(const char *text, const struct mount *above);
 /* What follows the mount point in a path that mount_find has given to a mount that is not
  * lexical. */
 const char *mount_rest(const struct mount *mount, const char *text);
-/* The mount of a description of the file system (fs_call.h). */
+/* The mount of a description of the file system (fs_call.h), on a node that is no container. */
 const struct mount *mount_of_file(uint32_t file);
 
 /* Skips slashes, and components that are a dot. */

@@ -9,9 +9,8 @@
 
 static struct shm_description *description_of(const struct path *path)
 {
-    struct shm_description *description = fd_peek(path->descriptor);
-    SHM_ASSERT(path->text == NULL && description != NULL);
-    return description;
+    SHM_ASSERT(path->text == NULL && path->description != NULL);
+    return path->description;
 }
 
 static long open_descriptor(struct path *path, const struct fs_call *call)
@@ -24,7 +23,7 @@ static long stat_descriptor(struct path *path, const struct fs_call *call)
     struct stat *status = call->data;
     const long error = fd_stat(description_of(path), status);
     if (error == 0 && (call->flags & AT_SYMLINK_NOFOLLOW) != 0 && path_is_descriptor_link(path) &&
-        status->st_dev == SYSTEM_DEVICE) {
+        (status->st_dev == SYSTEM_DEVICE || shm->has_image)) {
         file_show_link(status);
     }
     return error;
@@ -48,10 +47,15 @@ static long allow_access(struct path *path, const struct fs_call *call)
     return 0;
 }
 
-static long refuse_enter(struct path *path, const struct fs_call *call)
+static long enter_descriptor(struct path *path, const struct fs_call *call)
 {
-    (void)path, (void)call;
-    return -ENOTDIR;
+    struct stat status;
+    (void)call;
+    if (fd_stat(description_of(path), &status) != 0 || !S_ISDIR(status.st_mode)) {
+        return -ENOTDIR;
+    }
+    path_enter(path, FS_ROOT);
+    return 0;
 }
 
 static long refuse_load(struct path *path, const struct fs_call *call)
@@ -94,7 +98,7 @@ const struct mount_ops descriptor_mount_ops = {.handler = {[MOUNT_OPEN] = open_d
                                                            [MOUNT_STATFS] = file_statfs_fixed,
                                                            [MOUNT_ACCESS] = allow_access,
                                                            [MOUNT_READLINK] = readlink_descriptor,
-                                                           [MOUNT_ENTER] = refuse_enter,
+                                                           [MOUNT_ENTER] = enter_descriptor,
                                                            [MOUNT_CHANGE] = change_descriptor,
                                                            [MOUNT_SOCKET] = file_refuse_socket,
                                                            [MOUNT_LOAD] = refuse_load},

@@ -1,29 +1,45 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The mount at /dev. It opens the devices of core/device.c, and passes everything else down. */
+ * Opens the devices of core/device.c. The mount at /dev finds them by name, and passes everything
+ * else down. A container's /dev is a tmpfs with device files. */
 #include "sim/process/preload/fs/file.h"
+#include "sim/process/shm/shm_device.h"
+
+long device_open(uint64_t number, uint32_t flags)
+{
+    struct shm_description description = {.flags = flags};
+    switch (number) {
+    case SHM_DEVICE_NULL:
+        description.kind = FD_EMPTY;
+        break;
+    case SHM_DEVICE_ZERO:
+    case SHM_DEVICE_FULL:
+        description.kind = FD_ZERO;
+        description.state[0] = number == SHM_DEVICE_FULL;
+        break;
+    case SHM_DEVICE_RANDOM:
+    case SHM_DEVICE_URANDOM:
+        description.kind = FD_RANDOM;
+        break;
+    case SHM_DEVICE_ASSERTIONS:
+        description.kind = FD_LOG;
+        description.state[1] = 1;
+        break;
+    default:
+        return -ENXIO; /* no process has a terminal */
+    }
+    return fd_open(&description);
+}
 
 static long open_device(struct path *path, const struct fs_call *call)
 {
     SHM_ASSERT(path->text != NULL);
-    static const struct {
-        const char *path;
-        enum fd_kind kind;
-    } devices[] = {{"/dev/null", FD_EMPTY},
-                   {"/dev/zero", FD_ZERO},
-                   {"/dev/random", FD_RANDOM},
-                   {"/dev/urandom", FD_RANDOM}};
-    for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++) {
-        if (strcmp(path->text, devices[i].path) == 0) {
-            return fd_open(
-                &(struct shm_description){.kind = devices[i].kind, .flags = call->flags});
+    for (size_t i = 0; i < sizeof(shm_devices) / sizeof(shm_devices[0]); i++) {
+        if (strcmp(path->text, shm_devices[i].path) == 0) {
+            return device_open(shm_devices[i].number, call->flags);
         }
     }
-    if (strcmp(path->text, "/dev/sdk.jsonl") == 0) { /* sim/host/assertions.h */
-        return fd_open(
-            &(struct shm_description){.kind = FD_LOG, .flags = call->flags, .state = {0, 1}});
-    }
-    return strcmp(path->text, "/dev/tty") == 0 ? -ENXIO : path_call_below(path, MOUNT_OPEN, call);
+    return path_call_below(path, MOUNT_OPEN, call);
 }
 
 const struct mount_ops device_mount_ops = {.handler = {[MOUNT_OPEN] = open_device}};

@@ -13,7 +13,7 @@
 static long request(struct path *path, const struct fs_call *call)
 {
     struct fs_call targeted = *call;
-    SHM_ASSERT(path->mount == mount_of_file(path->file));
+    SHM_ASSERT(path->mount == file_mount(path->file));
     targeted.file = path->file;
     targeted.path = path->text;
     return file_call(&targeted);
@@ -22,7 +22,7 @@ static long request(struct path *path, const struct fs_call *call)
 static long request_pair(struct path *path, struct path *other, const struct fs_call *call)
 {
     struct fs_call targeted = *call;
-    SHM_ASSERT(other->mount == mount_of_file(other->file));
+    SHM_ASSERT(other->mount == file_mount(other->file));
     targeted.other_file = other->file;
     targeted.other_path = other->text;
     return request(path, &targeted);
@@ -74,7 +74,7 @@ static long enter_node(struct path *path, const struct fs_call *call)
 
 long node_link_target(uint32_t file, char name[FS_PATH_SIZE])
 {
-    const char *point = mount_of_file(file)->point;
+    const char *point = file_mount(file)->point;
     const size_t start = strlen(point);
     const long size = file_call(
         &(struct fs_call){.op = FS_PATH, .file = file, .size = (int64_t)(FS_PATH_SIZE - start)});
@@ -83,7 +83,7 @@ long node_link_target(uint32_t file, char name[FS_PATH_SIZE])
     }
     SHM_ASSERT((size_t)size >= sizeof("/") && start + (size_t)size <= FS_PATH_SIZE);
     memcpy(name, point, start + 1);
-    if (size == sizeof("/")) {
+    if (size == sizeof("/") && start > 0) {
         return (long)start;
     }
     memcpy(name + start, file_data(), (size_t)size);
@@ -112,6 +112,19 @@ static long copy_to_host(long file)
     return size < 0 ? size : copy;
 }
 
+/* Returns a real descriptor whose position is the start of the content, or -errno. */
+static long open_packed(uint32_t number)
+{
+    const struct fs_call call = {
+        .op = FS_MAP, .file = number, .flags = MAP_PRIVATE, .mode = PROT_READ, .size = 1};
+    int64_t offset = 0;
+    const long file = file_open_mapped(&call, O_RDONLY | O_CLOEXEC, &offset);
+    if (file >= 0) {
+        REAL(SYS_lseek, file, offset, SEEK_SET);
+    }
+    return file;
+}
+
 static long load_node(struct path *path, const struct fs_call *call)
 {
     char *name = call->data;
@@ -120,7 +133,11 @@ static long load_node(struct path *path, const struct fs_call *call)
     if (length == -ENOENT) { /* fexecve(3) of a deleted file */
         name[0] = '\0';
     }
-    return length < 0 && length != -ENOENT ? length : copy_to_host(path->descriptor);
+    if (length < 0 && length != -ENOENT) {
+        return length;
+    }
+    return (path->file & FS_FILE_PACKED) != 0 ? open_packed(path->file)
+                                              : copy_to_host(path->descriptor);
 }
 
 /* --------------------------------------------------------------------------------------- lookup */

@@ -16,9 +16,15 @@ static struct shm_directory *own_directory(void)
     return &shm->files.directory[process_self()];
 }
 
+static struct shm_description *description_of(const struct shm_directory *directory)
+{
+    return directory->description != 0 ? &shm->net.fd.description[directory->description] : NULL;
+}
+
 static void begin_process(void)
 {
-    *own_directory() = (struct shm_directory){.mount = MOUNT_HOME, .file = FS_ROOT, .umask = 022};
+    *own_directory() = (struct shm_directory){
+        .mount = (uint32_t)(file_mount(FS_ROOT) - mounts), .file = FS_ROOT, .umask = 022};
 }
 
 static void fork_process(uint32_t parent, uint32_t child)
@@ -28,22 +34,29 @@ static void fork_process(uint32_t parent, uint32_t child)
     if (shm->files.directory[child].file != FS_ROOT) {
         file_notify(FS_HOLD, shm->files.directory[child].file, child);
     }
+    if (shm->files.directory[child].description != 0) {
+        fd_ref(description_of(&shm->files.directory[child]));
+    }
 }
 
 static void set_directory(uint32_t process, const struct mount *mount, uint32_t file)
 {
     struct shm_directory *directory = &shm->files.directory[process];
-    SHM_ASSERT(file == FS_ROOT || mount == mount_of_file(file));
+    SHM_ASSERT(file == FS_ROOT || mount == file_mount(file));
     if (directory->file != FS_ROOT) {
         file_notify(FS_CLOSE, directory->file, process);
     }
+    if (directory->description != 0) {
+        fd_unref(description_of(directory));
+    }
+    directory->description = 0;
     directory->mount = (uint32_t)(mount - mounts);
     directory->file = file;
 }
 
 static void exit_process(uint32_t process)
 {
-    set_directory(process, &mounts[MOUNT_HOME], FS_ROOT);
+    set_directory(process, file_mount(FS_ROOT), FS_ROOT);
     if (shm->files.has_record_locks != 0) {
         file_notify(FS_EXIT, FS_ROOT, process);
     }
@@ -54,7 +67,12 @@ const struct task_ops file_task_ops = {
 
 void path_enter(const struct path *path, uint32_t file)
 {
+    const bool is_system = path->mount == &mounts[MOUNT_DESCRIPTORS];
+    if (is_system) {
+        fd_ref(path->description);
+    }
     set_directory(process_self(), path->mount, file);
+    own_directory()->description = is_system ? fd_index(path->description) : 0;
 }
 
 uint32_t path_mode(long mode)
@@ -97,12 +115,26 @@ static const char *after_descriptor(const char *text, long *descriptor)
 void path_of_directory(struct path *path, uint32_t process)
 {
     const struct shm_directory *directory = &shm->files.directory[process];
+    const bool is_set = directory->mount != 0 || directory->description != 0;
     SHM_ASSERT(directory->mount < MOUNTS);
-    path->mount = &mounts[directory->mount != 0 ? directory->mount : MOUNT_HOME];
+    path->mount = is_set ? &mounts[directory->mount] : file_mount(FS_ROOT);
+    path->description = description_of(directory);
     path->upper = NULL;
     path->text = NULL;
     path->file = directory->file;
     path->descriptor = AT_FDCWD;
+}
+
+void path_of_description(struct path *path, struct shm_description *description)
+{
+    path->upper = NULL;
+    path->text = NULL;
+    path->description = description;
+    path->descriptor = -1;
+    path->file = description != NULL ? file_number(description) : FS_ROOT;
+    path->mount = description == NULL     ? &mounts[MOUNT_ROOT]
+                  : path->file != FS_ROOT ? file_mount(path->file)
+                                          : &mounts[MOUNT_DESCRIPTORS];
 }
 
 /* Sets `path` to a descriptor or to AT_FDCWD. One without a description is not checked. */
@@ -112,14 +144,8 @@ static void set_descriptor(struct path *path, long descriptor)
         path_of_directory(path, process_self());
         return;
     }
-    const struct shm_description *description = fd_peek(descriptor);
-    path->upper = NULL;
-    path->text = NULL;
+    path_of_description(path, fd_peek(descriptor));
     path->descriptor = (int)descriptor;
-    path->file = description != NULL ? file_number(description) : FS_ROOT;
-    path->mount = description == NULL     ? &mounts[MOUNT_ROOT]
-                  : path->file != FS_ROOT ? mount_of_file(path->file)
-                                          : &mounts[MOUNT_DESCRIPTORS];
 }
 
 /* Replaces /proc/PID, with the pid that the program sees, by /proc/self/. */
@@ -167,9 +193,31 @@ static long follow_descriptor(struct path *path, const char *rest)
     return path->mount->ops->descend(path, rest[0] != '\0' ? rest : ".");
 }
 
+/* squall has resolved all links in the path if `is_system` is set. */
+static long set_in_container(struct path *path, const char *text, bool is_system)
+{
+    const char *rest = NULL;
+    if (path_is_of_kernel(text)) {
+        text = path_follow_proc(path, text, &rest);
+        is_system = text != NULL && path_is_of_kernel(text);
+    }
+    if (text == NULL) {
+        return follow_descriptor(path, rest);
+    }
+    path->upper = NULL;
+    path->text = text;
+    path->file = FS_ROOT;
+    path->mount = is_system ? mount_find(text, NULL) : &mounts[MOUNT_CONTAINER];
+    SHM_ASSERT(!is_system || path->mount->ops == &system_mount_ops);
+    return 0;
+}
+
 static long set_absolute(struct path *path, const char *text)
 {
     long descriptor = 0;
+    if (shm->has_image) {
+        return set_in_container(path, text, false);
+    }
     const char *program = exec_link_target(text);
     text = program != NULL ? program : replace_own_pid(path, text);
     const char *rest = after_descriptor(text, &descriptor);
@@ -253,7 +301,8 @@ static long leave_mount(struct path *path)
 {
     memcpy(path->buffer, shm->files.disk[self].rest, FS_PATH_SIZE);
     SHM_ASSERT(path->buffer[0] == '/');
-    return set_absolute(path, path->buffer);
+    return shm->has_image ? set_in_container(path, path->buffer, true)
+                          : set_absolute(path, path->buffer);
 }
 
 long path_call_below(struct path *path, enum mount_op op, const struct fs_call *call)
@@ -268,6 +317,10 @@ long path_call_below(struct path *path, enum mount_op op, const struct fs_call *
 static long call_mount(struct path *path, enum mount_op op, const struct fs_call *call)
 {
     mount_handler *handler = path->mount->ops->handler[op];
+    if (op == MOUNT_READLINK && path_is_descriptor_link(path)) {
+        SHM_ASSERT(path->mount->ops->name != NULL);
+        return file_put_link(call, path->buffer, path->mount->ops->name(path, path->buffer));
+    }
     return handler != NULL ? handler(path, call) : path_call_below(path, op, call);
 }
 
@@ -312,7 +365,6 @@ long path_call_pair(struct path *path, struct path *other, const struct fs_call 
     return -ELOOP;
 }
 
-/* The loader opens the linker before the library runs, so links and look_up do not apply. */
 /* ------------------------------------------------------------------------ the working directory */
 
 long sys_chdir(const long *arg)

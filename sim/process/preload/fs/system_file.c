@@ -462,7 +462,24 @@ static long readlink_system(struct path *path, const struct fs_call *call)
                             : file_put_link(call, path->buffer, size);
 }
 
-const struct mount_ops system_mount_ops = {.handler = {[MOUNT_OPEN] = open_system,
+static long enter_system(struct path *path, const struct fs_call *call)
+{
+    struct entry entry;
+    long result = look_up(path, &entry);
+    if (result != 0) {
+        return result == NOT_MINE ? path_call_below(path, MOUNT_ENTER, call) : result;
+    }
+    const long file = open_system(path, &(struct fs_call){.op = FS_OPEN, .flags = O_DIRECTORY});
+    if (file < 0) {
+        return file;
+    }
+    result = sys_fchdir((const long[]){file});
+    fd_close(file);
+    return result;
+}
+
+const struct mount_ops system_mount_ops = {.handler = {[MOUNT_ENTER] = enter_system,
+                                                       [MOUNT_OPEN] = open_system,
                                                        [MOUNT_STAT] = stat_path,
                                                        [MOUNT_STATFS] = file_statfs_fixed,
                                                        [MOUNT_ACCESS] = access_system,

@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/sysinfo.h"
+#include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_sockets.h"
 
 #include <fcntl.h>
@@ -267,42 +268,6 @@ static void write_loadavg(struct system_text *text)
     PUT(text, "0.00 0.00 0.00 1/% %\n", count_threads(SHM_PROCESSES), shm->last_id);
 }
 
-static void put_words(struct system_text *text, const char *const *words)
-{
-    while (*words != NULL) {
-        put(text, *words++);
-    }
-}
-
-static const char *options_of(const struct mount *mount)
-{
-    return mount->is_writable ? "rw,noatime" : "ro";
-}
-
-static void write_mounts(struct system_text *text)
-{
-    for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
-        if (mount->type != NULL) {
-            put_words(text, (const char *[]){mount->source, " ", mount->point, " ", mount->type,
-                                             " ", options_of(mount), " 0 0\n", NULL});
-        }
-    }
-}
-
-static void write_mountinfo(struct system_text *text)
-{
-    int64_t id = 0;
-    for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
-        if (mount->type != NULL) {
-            PUT(text, "% 1 ", ++id);
-            put_words(text,
-                      (const char *[]){mount->device, " / ", mount->point, " ", options_of(mount),
-                                       " - ", mount->type, " ", mount->source,
-                                       mount->is_writable ? " rw\n" : " ro\n", NULL});
-        }
-    }
-}
-
 /* Traffic is not counted. */
 static const char interfaces[] =
     "Inter-|   Receive                                                |  Transmit\n"
@@ -514,11 +479,31 @@ static void write_environment(struct system_text *text)
     }
 }
 
+/* In a container, the host's kernel knows only packs and memfds. squall names the node's file. */
+static void put_container_file(struct system_text *text, const struct mapping *mapping)
+{
+    const long offset = file_call(&(struct fs_call){
+        .op = FS_MAP_NAME, .path = mapping->name, .offset = (int64_t)mapping->offset});
+    const char *after_range = mapping->line + strcspn(mapping->line, " ");
+    system_append(text, mapping->line, (size_t)(after_range - mapping->line) + strlen(" rw-s "));
+    put_hex(text, offset >= 0 ? (uint64_t)offset : mapping->offset, 8);
+    put(text, " 08:01 1 ");
+    put(text, offset >= 0                                    ? shm->files.disk[self].rest
+              : path_begins(mapping->name, "/memfd:program") ? shm->process[text->process].program
+                                                             : mapping->name);
+    put(text, "\n");
+}
+
 /* Leaves out the mappings of squall and of the kernel, and the host's device and inode numbers. */
 static bool put_mapping(const struct mapping *mapping, void *context)
 {
     struct system_text *text = context;
-    if ((mapping->start < OWN_START || mapping->start >= OWN_END) && mapping->name[0] != '[') {
+    if ((mapping->start >= OWN_START && mapping->start < OWN_END) || mapping->name[0] == '[') {
+        return true;
+    }
+    if (shm->has_image && mapping->name[0] == '/') {
+        put_container_file(text, mapping);
+    } else {
         system_append(text, mapping->line, mapping->device_at);
         put(text, mapping->name[0] == '/' ? "08:02 1 " : "00:00 0 ");
         put(text, mapping->end == STACK_END        ? "[stack]"
@@ -567,7 +552,7 @@ const struct system_row system_rows[] = {
     WRITTEN("/etc/hosts", write_hosts),
     WRITTEN("/etc/localtime", write_time_zone),
     WRITTEN("/etc/machine-id", write_machine_id),
-    WRITTEN("/etc/mtab", write_mounts),
+    WRITTEN("/etc/mtab", system_write_mounts),
     TEXT("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\nnetworks: files\n"
                                "protocols: files\nservices: files\n"),
     TEXT("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n"
@@ -585,8 +570,8 @@ const struct system_row system_rows[] = {
     OTHER("/proc/#/fd/&", SYSTEM_LINK),
     WRITTEN("/proc/#/limits", write_limits),
     WRITTEN("/proc/#/maps", write_maps),
-    WRITTEN("/proc/#/mountinfo", write_mountinfo),
-    WRITTEN("/proc/#/mounts", write_mounts),
+    WRITTEN("/proc/#/mountinfo", system_write_mountinfo),
+    WRITTEN("/proc/#/mounts", system_write_mounts),
     NETWORK("/proc/#/net"),
     TEXT("/proc/#/oom_score_adj", "0\n"),
     WRITTEN("/proc/#/stat", write_stat),
@@ -599,7 +584,7 @@ const struct system_row system_rows[] = {
     TEXT("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
     WRITTEN("/proc/loadavg", write_loadavg),
     WRITTEN("/proc/meminfo", write_meminfo),
-    WRITTEN("/proc/mounts", write_mounts),
+    WRITTEN("/proc/mounts", system_write_mounts),
     NETWORK("/proc/net"),
     WRITTEN("/proc/stat", write_machine_stat),
     TEXT("/proc/sys/fs/file-max", "32768\n"),

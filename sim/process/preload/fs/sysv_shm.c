@@ -111,7 +111,7 @@ static long find_key(const long *arg)
 
 static long add_segment(const long *arg, uint32_t file, uint64_t inode)
 {
-    SHM_ASSERT(mount_of_file(file) == &mounts[MOUNT_SHM]);
+    SHM_ASSERT(file >> FS_MOUNT_SHIFT == FS_MOUNT_SHM);
     collect();
     for (uint32_t tries = 0; tries < SHM_SEGMENTS; tries++) {
         const int32_t id = (int32_t)(shm->files.segments_made++ & INT32_MAX);

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Builds the mount table of a container for sim/host/fs/fs_container.c. The order of the table is
+ * the same at each start, because the disk keeps the index of each mount. */
+#include "sim/process/host/root.h"
+
+#include "sim/base/base.h"
+#include "sim/host/assertions.h"
+#include "sim/host/fs/fs.h"
+#include "sim/process/host/images.h"
+#include "sim/process/shm/shm_device.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#define MOUNTS_MAX 128 /* in the option `mounts` */
+#define TMPFS_MAX  24
+#define SHARED     "shared:"
+
+_Static_assert(TMPFS_MAX + 1 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev is a tmpfs too");
+
+struct table {
+    struct process *process;
+    struct fs_point points[FS_POINTS_MAX];
+    uint32_t count;
+};
+
+/* Ignores repeated and trailing slashes. */
+static bool is_same_path(const char *one, const char *other)
+{
+    for (;;) {
+        one += strspn(one, "/");
+        other += strspn(other, "/");
+        const size_t length = strcspn(one, "/");
+        if (length != strcspn(other, "/") || memcmp(one, other, length) != 0) {
+            return false;
+        }
+        if (length == 0) {
+            return true;
+        }
+        one += length;
+        other += length;
+    }
+}
+
+/* Counts a path in a list (`step` is 1), or in the keys of a map (2). */
+static uint32_t count_path(const struct sq_value *option, int64_t step, const char *path)
+{
+    const char *text = option->text;
+    uint32_t count = 0;
+    for (int64_t i = 0; i < option->number; i++, text = next_text(text)) {
+        count += i % step == 0 && is_same_path(text, path);
+    }
+    return count;
+}
+
+/* -------------------------------------------------------------------------------------- options */
+
+__attribute__((format(printf, 1, 2))) static const char *message(const char *format, ...)
+{
+    static char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+static bool is_below(const char *path, const char *directory)
+{
+    path += strspn(path, "/");
+    return strcspn(path, "/") == strlen(directory) &&
+           strncmp(path, directory, strlen(directory)) == 0;
+}
+
+static const char *check_path(const char *option, const char *path)
+{
+    if (path[0] != '/' || is_same_path(path, "/")) {
+        return message("%s: '%.200s' must be an absolute path in the container, other than '/'",
+                       option, path);
+    }
+    if (is_below(path, "proc") || is_below(path, "sys")) {
+        return message("%s: '%.200s' is in /proc or /sys, which squall simulates; remove it",
+                       option, path);
+    }
+    return NULL;
+}
+
+static const char *check_source(const char *target, const char *source)
+{
+    if (strncmp(source, SHARED, strlen(SHARED)) == 0) {
+        return message("mounts: '%.200s' is a shared volume, which squall does not support",
+                       target);
+    }
+    if (strcmp(source, "volume") == 0 || strcmp(source, "tmpfs") == 0 || source[0] == '/' ||
+        strncmp(source, "./", 2) == 0 || strncmp(source, "../", 3) == 0) {
+        return NULL;
+    }
+    return message("mounts: '%.200s' has the source '%.100s'; write 'volume', 'tmpfs', or a host "
+                   "path that begins with '/' or './'",
+                   target, source);
+}
+
+static const char *check_mounts(const struct sq_value *mounts)
+{
+    const char *target = mounts->text;
+    uint32_t in_memory = 0;
+    if (mounts->number / 2 > MOUNTS_MAX) {
+        return message("mounts: a container can have at most %d mounts", MOUNTS_MAX);
+    }
+    for (int64_t i = 0; i < mounts->number; i += 2, target = next_text(next_text(target))) {
+        const char *wrong = check_path("mounts", target);
+        wrong = wrong != NULL ? wrong : check_source(target, next_text(target));
+        if (wrong != NULL) {
+            return wrong;
+        }
+        if (count_path(mounts, 2, target) > 1) {
+            return message("mounts: '%.200s' has more than one source; keep one", target);
+        }
+        in_memory += strcmp(next_text(target), "tmpfs") == 0;
+    }
+    return in_memory > TMPFS_MAX
+               ? message("mounts: a container can have at most %d tmpfs mounts", TMPFS_MAX)
+               : NULL;
+}
+
+const char *root_check_options(const struct sq_value *options)
+{
+    const struct sq_value *mounts = &options[OPTION_MOUNTS];
+    const struct sq_value *read_only = &options[OPTION_READ_ONLY];
+    if (options[OPTION_IMAGE].text[0] == '\0') {
+        return mounts->number == 0 && read_only->number == 0
+                   ? NULL
+                   : message("%s: only a container has mounts; add 'image', or remove the option",
+                             mounts->number > 0 ? "mounts" : "readOnly");
+    }
+    const char *wrong = check_mounts(mounts);
+    const char *path = read_only->text;
+    for (int64_t i = 0; wrong == NULL && i < read_only->number; i++, path = next_text(path)) {
+        if (path[0] != '/' || (!is_same_path(path, "/") && count_path(mounts, 2, path) == 0)) {
+            wrong = message("readOnly: '%.200s' is neither '/' nor a path in 'mounts'", path);
+        }
+    }
+    path = options[OPTION_FILES].text;
+    for (int64_t i = 0; wrong == NULL && i < options[OPTION_FILES].number; i += 2) {
+        wrong = check_path("files", path);
+        path = next_text(next_text(path));
+    }
+    return wrong;
+}
+
+/* ---------------------------------------------------------------------------------------- table */
+
+static void add(struct table *table, struct fs_point point)
+{
+    if (table->count == FS_POINTS_MAX) {
+        note_host_error(table->process, "cannot start the container",
+                        "its image declares too many volumes");
+    }
+    table->points[table->count++] = point;
+}
+
+/* Adds a mount unless the scenario has its own mount or file at that path. */
+static void add_default(struct table *table, struct fs_point point)
+{
+    const struct sq_value *options = table->process->env->options;
+    if (count_path(&options[OPTION_MOUNTS], 2, point.path) == 0 &&
+        count_path(&options[OPTION_FILES], 2, point.path) == 0) {
+        add(table, point);
+    }
+}
+
+static void add_system(struct table *table)
+{
+    static const char *const files[] = {"/etc/hostname", "/etc/hosts", "/etc/mtab",
+                                        "/etc/resolv.conf"};
+    add(table, (struct fs_point){.path = "/proc", .source = FS_SOURCE_SYSTEM});
+    add(table, (struct fs_point){.path = "/sys", .source = FS_SOURCE_SYSTEM});
+    add_default(table, (struct fs_point){.path = "/dev", .source = FS_SOURCE_MEMORY, .mode = 0755});
+    /* System V segments need it, even if another mount covers it. */
+    add(table, (struct fs_point){.path = "/dev/shm", .source = FS_SOURCE_SHM, .mode = 01777});
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
+        add_default(table, (struct fs_point){.path = files[i], .source = FS_SOURCE_SYSTEM_FILE});
+    }
+}
+
+static void add_mounts(struct table *table, const struct pack *image)
+{
+    const struct sq_value *options = table->process->env->options;
+    const char *path = image->config.volumes.text;
+    for (uint32_t i = 0; i < image->config.volumes.count; i++, path = next_text(path)) {
+        add_default(table,
+                    (struct fs_point){.path = path, .source = FS_SOURCE_VOLUME, .pack = image});
+    }
+    path = options[OPTION_MOUNTS].text;
+    for (int64_t i = 0; i < options[OPTION_MOUNTS].number; i += 2) {
+        const char *source = next_text(path);
+        struct fs_point point = {
+            .path = path, .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, path) > 0};
+        if (strcmp(source, "tmpfs") == 0) {
+            point.source = FS_SOURCE_MEMORY;
+            point.mode = 01777;
+        } else if (strcmp(source, "volume") == 0) {
+            point.source = FS_SOURCE_VOLUME;
+            point.pack = image;
+        } else {
+            point.source = FS_SOURCE_BIND;
+            point.pack = images_mount(source);
+        }
+        add(table, point);
+        path = next_text(source);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- files */
+
+static _Noreturn void fail(struct process *process, const char *path, int error)
+{
+    char what[320];
+    (void)snprintf(what, sizeof(what), "cannot mount %.256s", path);
+    note_host_error(process, what,
+                    error == -EISDIR ? "the source is a file, but the image has a directory there"
+                    : error == -ENOTDIR ? "the image has a file where a directory is needed"
+                                        : strerror(-error));
+}
+
+/* The scenario's own mount at the same path stays. */
+static void install(struct process *process, struct fs_content content)
+{
+    const int error = fs_install(process->env, &content);
+    if (error != 0 && error != -EEXIST) {
+        fail(process, content.path, error);
+    }
+}
+
+static void fill_devices(struct process *process)
+{
+    static const char *const links[][2] = {{"/dev/fd", "/proc/self/fd"},
+                                           {"/dev/stdin", "/proc/self/fd/0"},
+                                           {"/dev/stdout", "/proc/self/fd/1"},
+                                           {"/dev/stderr", "/proc/self/fd/2"}};
+    const bool has_assertions = assertions_variables(process->env)[0] != NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(shm_devices); i++) {
+        if (shm_devices[i].number != SHM_DEVICE_ASSERTIONS || has_assertions) {
+            install(process, (struct fs_content){.path = shm_devices[i].path,
+                                                 .mode = S_IFCHR | 0666,
+                                                 .device = shm_devices[i].number});
+        }
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(links); i++) {
+        install(process, (struct fs_content){.path = links[i][0],
+                                             .mode = S_IFLNK | 0777,
+                                             .data = links[i][1],
+                                             .size = strlen(links[i][1])});
+    }
+}
+
+bool root_mount(struct process *process)
+{
+    const struct sq_value *options = process->env->options;
+    const struct pack *image = images_root(options);
+    struct table table = {.process = process};
+    struct fs_container_result result;
+    SHM_ASSERT(image != NULL);
+    add(&table,
+        (struct fs_point){.path = "/",
+                          .source = FS_SOURCE_IMAGE,
+                          .pack = image,
+                          .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, "/") > 0});
+    add_system(&table);
+    add_mounts(&table, image);
+    const int error = fs_mount_container(process->env, table.points, table.count, &result);
+    if (error != 0) {
+        fail(process, table.points[result.failed].path, error);
+    }
+    fill_devices(process);
+    if (result.is_new) {
+        install(process, (struct fs_content){.path = "/.dockerenv", .mode = S_IFREG | 0755});
+    }
+    return result.is_new;
+}

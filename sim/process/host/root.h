@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The root file system of a container: its image, the options `mounts` and `readOnly`, and what
+ * Docker adds to every container. */
+#ifndef SQUALL_PROCESS_ROOT_H
+#define SQUALL_PROCESS_ROOT_H
+
+#include "sim/process/host/process.h"
+
+/* Returns NULL if `mounts`, `readOnly` and `files` are valid, else a message that is valid until
+ * the next call. It reads no image. */
+const char *root_check_options(const struct sq_value *options);
+/* Turns the mounted disk into the container's root directory. Returns true if the container is new
+ * or was recreated. A failure is a host error, which does not return. */
+bool root_mount(struct process *process);
+
+#endif
