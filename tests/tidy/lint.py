@@ -20,8 +20,8 @@ SUFFIXES = {'.c': 'c', '.h': 'c', '.sh': 'shell', '.py': 'python'}
 # With this limit of nodes the analyzer is ten times as quick.
 C_FLAGS = ['-std=c17', '-xc', '-D_GNU_SOURCE=', '-DHAVE_RAFT', '-DRAFT_VERSION=""', '-DHAVE_DQLITE',
            '-DDQLITE_VERSION=""', '-DSQUALL_COMMIT=""',
-           '-DSQUALL_FLAGS=""', '-iquote', '.', '-Isim/include', '-Xclang', '-analyzer-config', '-Xclang',
-           'max-nodes=12000']
+           '-DSQUALL_FLAGS=""', '-iquote', '.', '-Isim/include', '-Wreserved-identifier',
+           '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=12000']
 # PLACE: TEXT; explanations of clang-tidy, which have no name of a rule behind them, are left out.
 COMPLAINT = re.compile(r'(?!.*: note: .*[^]]$)[^ ].*: ')
 

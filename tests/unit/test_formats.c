@@ -323,7 +323,7 @@ TEST(formats, github_gets_ten_annotations_and_a_path_of_the_checkout)
 }
 
 /* Ten thousand cells with two claims each, all of which fail. */
-TEST(formats, large_campaigns_are_written_whole_but_for_the_summary)
+LONG_TEST(formats, large_campaigns_are_written_whole_but_for_the_summary)
 {
     enum { CELLS = 10000, CLAIMS = 20000 };
     struct made made;
