@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#define LABEL_MAX 63 /* a longer container name cannot be looked up */
+
 static const struct yaml_node *hostname_of(struct compose_map *map, const struct yaml_node *service)
 {
     const struct yaml_node *host = compose_at(service, "hostname");
@@ -28,7 +30,7 @@ static const struct yaml_node *aliases_of(struct compose_map *map, const struct 
                                  name->text);
     }
     const struct yaml_node *aliases = compose_append(map, NULL, compose_literal(map, name));
-    if (strcmp(container, name->text) != 0) {
+    if (strcmp(container, name->text) != 0 && strlen(container) <= LABEL_MAX) {
         aliases = compose_append(map, aliases, compose_scalar(map, name, container));
     }
     const size_t length = strlen(name->text);
