@@ -55,7 +55,7 @@ struct models_image {
 struct err;
 /* Imports them. This may run `docker` and `podman`. */
 bool models_load_images(const struct sq_value *values, struct err *err);
-/* Call models_load_images first. */
+/* Lists only what has been imported. */
 void models_list_images(const struct sq_value *values,
                         void (*on_image)(void *context, const struct models_image *image),
                         void *context);

@@ -365,6 +365,15 @@ static void add_reach(struct text *out, const struct outcome_reach *reach)
     text_add(out, "}");
 }
 
+static void end_with_cells(struct text *out, const struct software_item *item)
+{
+    text_add(out, ",\"cells\":[");
+    for (uint32_t k = 0; k < item->cell_count; k++) {
+        add_integer(out, NULL, item->cells[k]);
+    }
+    text_add(out, "]}");
+}
+
 static void add_files(struct text *out, const char *name, const struct software_list *list,
                       bool are_programs)
 {
@@ -381,11 +390,22 @@ static void add_files(struct text *out, const char *name, const struct software_
             add_bool(out, "main", item->is_main);
             add_string(out, "other", item->other);
         }
-        text_add(out, ",\"cells\":[");
-        for (uint32_t k = 0; k < item->cell_count; k++) {
-            add_integer(out, NULL, item->cells[k]);
-        }
-        text_add(out, "]}");
+        end_with_cells(out, item);
+    }
+    text_add(out, "]");
+}
+
+static void add_digests(struct text *out, const char *name, const struct software_list *list,
+                        const char *path_member)
+{
+    text_printf(out, ",\n\"%s\":[", name);
+    for (uint32_t i = 0; i < list->count; i++) {
+        begin(out, NULL);
+        text_add(out, "\n{");
+        add_string(out, "group", list->items[i].name);
+        add_string(out, path_member, list->items[i].path);
+        add_string(out, "digest", list->items[i].version);
+        end_with_cells(out, &list->items[i]);
     }
     text_add(out, "]");
 }
@@ -394,6 +414,8 @@ static void add_software(struct text *out, const struct outcome_software *softwa
 {
     add_files(out, "programs", &software->programs, true);
     add_files(out, "libraries", &software->libraries, false);
+    add_digests(out, "images", &software->images, "name");
+    add_digests(out, "mounts", &software->mounts, "path");
     text_add(out, ",\n\"host\":[");
     for (uint32_t i = 0; i < software->host.count; i++) {
         begin(out, NULL);

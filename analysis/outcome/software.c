@@ -18,7 +18,10 @@ struct loading {
     struct vec items; /* struct software_item */
     struct map index; /* hash of an item -> its index */
     struct map named; /* indexes of the items that the scenario names */
+    bool is_by_name;  /* items with the same path and version differ by their names */
 };
+
+enum listed { LISTED_PROGRAMS, LISTED_FILES, LISTED_IMAGES };
 
 static const char *last_component(const char *path)
 {
@@ -51,7 +54,8 @@ static void take_item(struct judging *judging, uint32_t cell, const struct resul
     struct loading *loading = judging->context;
     const struct results_value *values = row->values;
     const char *place = values[2].text[0] != '\0' ? values[2].text : values[1].text;
-    const uint64_t key = hash_mix(hash_text(place), hash_text(values[4].text));
+    const uint64_t key = hash_mix(hash_text(place), hash_text(values[4].text)) ^
+                         (loading->is_by_name ? hash_text(values[1].text) : 0);
     if (map_find(&loading->index, key) == NULL) {
         map_put(&loading->index, key, loading->items.count);
         vec_append(&loading->items,
@@ -116,16 +120,16 @@ static void choose_main(struct judging *judging, struct loading *loading)
     }
 }
 
-static struct software_list load(struct judging *judging, const char *sql, bool are_programs)
+static struct software_list load(struct judging *judging, const char *sql, enum listed listed)
 {
-    struct loading loading;
+    struct loading loading = {.is_by_name = listed == LISTED_IMAGES};
     vec_init(&loading.items, sizeof(struct software_item), UINT32_MAX);
     map_init(&loading.index);
     map_init(&loading.named);
     judging->context = &loading;
     judging_ask(judging, sql, take_item);
     judging->context = NULL;
-    if (are_programs) {
+    if (listed == LISTED_PROGRAMS) {
         choose_main(judging, &loading);
     }
     struct software_list list = {.count = loading.items.count};
@@ -143,6 +147,9 @@ static struct software_list load(struct judging *judging, const char *sql, bool 
     "WITH used AS (SELECT DISTINCT r.cell_id, p.* FROM (SELECT DISTINCT cell_id, set_id FROM "     \
     "run_input CROSS JOIN run USING(run_id)) r JOIN input USING(set_id) JOIN input_package p "     \
     "USING(path, state)) "
+#define IMAGES_OF_KIND(kind)                                                                       \
+    "SELECT cell_id, group_name, name, '', digest, '', 0 FROM cell_image WHERE kind='" kind "' "   \
+    "ORDER BY ord, name, digest"
 
 void judge_software(struct judging *judging)
 {
@@ -153,15 +160,17 @@ void judge_software(struct judging *judging)
                         "u.version, ifnull(c.other, ''), ifnull(c.named, 0) FROM used u LEFT JOIN "
                         "cell_program c USING(cell_id, real_path) WHERE u.kind='program' OR "
                         "c.named ORDER BY 7 DESC, c.ord IS NULL, c.ord, u.path, u.version",
-             true);
+             LISTED_PROGRAMS);
     software->libraries = load(judging,
                                USED_FILES "SELECT cell_id, path, real_path, package, version, '', "
                                           "0 FROM used WHERE kind='library' ORDER BY 4, 2, 5",
-                               false);
+                               LISTED_FILES);
     software->host =
         load(judging,
              "SELECT DISTINCT r.cell_id, h.name, '', '', h.version, '', 0 FROM (SELECT DISTINCT "
              "cell_id, shard_id FROM run JOIN run_cost USING(run_id)) r JOIN shard_host h "
              "USING(shard_id) ORDER BY h.name<>'kernel', h.name, h.version",
-             false);
+             LISTED_FILES);
+    software->images = load(judging, IMAGES_OF_KIND("image"), LISTED_IMAGES);
+    software->mounts = load(judging, IMAGES_OF_KIND("mount"), LISTED_IMAGES);
 }

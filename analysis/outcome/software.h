@@ -31,6 +31,10 @@ struct outcome_software {
     struct software_list programs;  /* with required files; those that the scenario names first */
     struct software_list libraries; /* shared libraries that the programs have loaded */
     struct software_list host; /* the kernel and squall's libraries: only `name` and `version` */
+    /* In these two, `name` is the group and `version` is the digest. `path` is the option `image`,
+     * or the mount's path in the container. */
+    struct software_list images;
+    struct software_list mounts;
 };
 
 #endif

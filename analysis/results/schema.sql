@@ -313,6 +313,11 @@ CREATE TABLE IF NOT EXISTS cell_program(
   cell_id INTEGER NOT NULL REFERENCES cell ON DELETE CASCADE, ord INTEGER NOT NULL, name TEXT NOT NULL,
   named INTEGER NOT NULL CHECK(named IN(0,1)), real_path TEXT NOT NULL, package TEXT NOT NULL, version TEXT NOT NULL,
   other TEXT NOT NULL, PRIMARY KEY(cell_id,ord)) STRICT, WITHOUT ROWID;
+-- the container images and bind mounts of a configuration. name: the option `image`, or the mount's path in the container
+CREATE TABLE IF NOT EXISTS cell_image(
+  cell_id INTEGER NOT NULL REFERENCES cell ON DELETE CASCADE, ord INTEGER NOT NULL, group_name TEXT NOT NULL,
+  kind TEXT NOT NULL,  -- 'image', 'mount'
+  name TEXT NOT NULL, digest TEXT NOT NULL, PRIMARY KEY(cell_id,ord)) STRICT, WITHOUT ROWID;
 -- the kernel and squall's libraries on the machine of a shard. Never hashed
 CREATE TABLE IF NOT EXISTS shard_host(
   shard_id INTEGER NOT NULL REFERENCES shard, name TEXT NOT NULL, version TEXT NOT NULL,

@@ -60,6 +60,23 @@ bool software_rows_set_programs(struct results *results, int64_t cell_id,
     return is_fine;
 }
 
+bool software_rows_set_image(struct results *results, int64_t cell_id,
+                             const struct software_image *image, uint32_t index, struct err *err)
+{
+    sqlite3_stmt *statement =
+        store_write(results, "REPLACE INTO cell_image VALUES(?1,?2,?3,?4,?5,?6)", err);
+    if (statement == NULL) {
+        return false;
+    }
+    bind_integer(statement, 1, cell_id);
+    bind_integer(statement, 2, index);
+    bind_text(statement, 3, image->group);
+    bind_text(statement, 4, image->kind);
+    bind_text(statement, 5, image->name);
+    bind_text(statement, 6, image->digest);
+    return store_finish(results, statement, err);
+}
+
 bool software_rows_add_host(struct results *results, int64_t shard_id, const char *name,
                             const char *version, struct err *err)
 {
@@ -86,9 +103,17 @@ bool software_rows_merge(struct results *results, struct err *err)
         "(SELECT cell_id FROM main.cell);"
         "INSERT OR IGNORE INTO main.shard_host SELECT h.here, o.name, o.version FROM "
         "other.shard_host o JOIN temp.shard_here h ON h.there=o.shard_id";
+    static const char images_sql[] = "INSERT OR IGNORE INTO main.cell_image SELECT * FROM "
+                                     "other.cell_image WHERE cell_id IN (SELECT cell_id FROM "
+                                     "main.cell)";
     int64_t has_tables = 0;
+    int64_t has_images = 0;
     return store_integer(results,
                          "SELECT count(*) FROM other.sqlite_schema WHERE name='shard_host'",
                          &has_tables, err) &&
-           (has_tables == 0 || store_execute(results, sql, "write", err));
+           store_integer(results,
+                         "SELECT count(*) FROM other.sqlite_schema WHERE name='cell_image'",
+                         &has_images, err) &&
+           (has_tables == 0 || store_execute(results, sql, "write", err)) &&
+           (has_images == 0 || store_execute(results, images_sql, "write", err));
 }

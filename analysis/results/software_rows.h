@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The tables `input_package`, `cell_program` and `shard_host`: the software of the host that runs
+ * The tables `input_package`, `cell_program`, `cell_image` and `shard_host`: the software that runs
  * have used. They are part of no digest. Texts are never NULL, and "" means unknown. */
 #ifndef SQUALL_ANALYSIS_RESULTS_SOFTWARE_ROWS_H
 #define SQUALL_ANALYSIS_RESULTS_SOFTWARE_ROWS_H
@@ -28,12 +28,23 @@ struct software_program {
     struct software_file file;
 };
 
+/* A container image or a bind mount. */
+struct software_image {
+    const char *group;
+    const char *kind; /* "image" or "mount" */
+    const char *name; /* the option `image`, or the mount's path in the container */
+    const char *digest;
+};
+
 bool software_rows_set_input(struct results *results, const struct software_input *input,
                              struct err *err);
 /* Replaces the programs of a cell. Their order is kept. */
 bool software_rows_set_programs(struct results *results, int64_t cell_id,
                                 const struct software_program *programs, uint32_t count,
                                 struct err *err);
+/* `index` orders the images of a cell. */
+bool software_rows_set_image(struct results *results, int64_t cell_id,
+                             const struct software_image *image, uint32_t index, struct err *err);
 /* `name`: "kernel", or a library of squall. */
 bool software_rows_add_host(struct results *results, int64_t shard_id, const char *name,
                             const char *version, struct err *err);

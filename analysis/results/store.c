@@ -232,6 +232,7 @@ bool store_stand_in(struct results *results, struct err *err)
         {"run_input", "run_id, set_id"},
         {"input_package", "path, state, kind, real_path, package, version"},
         {"cell_program", "cell_id, ord, name, named, real_path, package, version, other"},
+        {"cell_image", "cell_id, ord, group_name, kind, name, digest"},
         {"shard_host", "shard_id, name, version"},
     };
     bool is_fine = true;

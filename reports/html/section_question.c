@@ -167,6 +167,10 @@ static const char *question_text(const struct page *page)
 static const char *programs_text(struct page *page)
 {
     struct items items = {.count = 0};
+    for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->software.images.count; i++) {
+        const struct software_item *item = &page->outcome->software.images.items[i];
+        items_add(&items, arena_printf(page->arena, "%s (%.19s)", item->path, item->version));
+    }
     for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->software.programs.count; i++) {
         const struct software_item *item = &page->outcome->software.programs.items[i];
         if (item->is_main) {

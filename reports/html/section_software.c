@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Report section: the tested programs, their libraries, and the host. */
+ * Report section: the tested images and programs, their libraries, and the host. */
 #include "reports/html/page.h"
 
 #define CELLS_SHOWN 3
@@ -51,9 +51,34 @@ static void add_table(struct page *page, const struct software_list *list, bool 
     }
 }
 
+static void add_digests(struct page *page, const struct software_list *list, const char *title)
+{
+    const bool is_sweep = page->outcome->cell_count > 1;
+    table_begin(
+        page, "",
+        arena_printf(page->arena, "group|%s|digest%s", title, is_sweep ? "|configurations" : ""));
+    for (uint32_t i = 0; i < list->count; i++) {
+        const struct software_item *item = &list->items[i];
+        table_row_begin(page);
+        table_field(page, "name", item->name);
+        table_field(page, "long", item->path);
+        table_field(page, "long", item->version);
+        if (is_sweep) {
+            table_field(page, "", cells_text(page, item));
+        }
+        table_row_end(page);
+    }
+    (void)table_end(page);
+}
+
 bool section_software(struct page *page, struct err *err)
 {
     (void)err;
+    if (page->outcome != NULL && page->outcome->software.images.count > 0) {
+        text_add(&page->text, "<h2 id=\"images\">Tested images</h2>\n");
+        add_digests(page, &page->outcome->software.images, "image");
+        add_digests(page, &page->outcome->software.mounts, "bind mount");
+    }
     if (page->outcome == NULL || page->outcome->software.programs.count == 0) {
         return true;
     }

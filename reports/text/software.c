@@ -7,13 +7,10 @@
 
 #define ROWS_MAX     6
 #define WARNINGS_MAX 3
+#define SHORT_DIGEST 19 /* "sha256:" and 12 digits, as `docker images` shows it */
 
-static void print_row(const struct outcome *outcome, const struct software_item *item, int width,
-                      FILE *out)
+static void end_row(const struct outcome *outcome, const struct software_item *item, FILE *out)
 {
-    (void)fprintf(out, "    %-*s  %s  (%s%s%s)", width, item->name, item->path,
-                  item->package[0] != '\0' ? item->package : "version unknown",
-                  item->version[0] != '\0' ? " " : "", item->version);
     if (item->cell_count < outcome->cell_count) {
         (void)fprintf(out, "  with %s", outcome->cells[item->cells[0]].name);
         if (item->cell_count > 1) {
@@ -21,6 +18,44 @@ static void print_row(const struct outcome *outcome, const struct software_item 
         }
     }
     (void)fputc('\n', out);
+}
+
+static void print_row(const struct outcome *outcome, const struct software_item *item, int width,
+                      FILE *out)
+{
+    (void)fprintf(out, "    %-*s  %s  (%s%s%s)", width, item->name, item->path,
+                  item->package[0] != '\0' ? item->package : "version unknown",
+                  item->version[0] != '\0' ? " " : "", item->version);
+    end_row(outcome, item, out);
+}
+
+/* Groups often share an image, which gets one row. */
+static bool is_repeated(const struct software_list *images, uint32_t index)
+{
+    const struct software_item *item = &images->items[index];
+    for (const struct software_item *other = images->items; other < item; other++) {
+        if (strcmp(other->path, item->path) == 0 && strcmp(other->version, item->version) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_images(const struct outcome *outcome, FILE *out)
+{
+    const struct software_list *images = &outcome->software.images;
+    uint32_t count = 0;
+    (void)fputs("\n  TESTED IMAGES\n", out);
+    for (uint32_t i = 0; i < images->count; i++) {
+        const struct software_item *item = &images->items[i];
+        if (!is_repeated(images, i) && count++ < ROWS_MAX) {
+            (void)fprintf(out, "    %.*s  %s", SHORT_DIGEST, item->version, item->path);
+            end_row(outcome, item, out);
+        }
+    }
+    if (count > ROWS_MAX) {
+        (void)fprintf(out, "    and %u more; the report lists all\n", count - ROWS_MAX);
+    }
 }
 
 static void print_rows(const struct outcome *outcome, FILE *out)
@@ -57,6 +92,9 @@ void text_software(const struct outcome *outcome, bool is_quiet, FILE *out)
     const struct software_list *programs = &outcome->software.programs;
     const char *latest = "";
     uint32_t warnings = 0;
+    if (!is_quiet && outcome->software.images.count > 0) {
+        print_images(outcome, out);
+    }
     if (!is_quiet && programs->count > 0) {
         print_rows(outcome, out);
     }

@@ -148,6 +148,7 @@ static bool register_cell(struct campaign *campaign, uint32_t index, struct err 
     return results_place_cell(campaign->results, &row, &identity, &found, &outcome->cell_ids[index],
                               err) &&
            results_set_replay(campaign->results, outcome->cell_ids[index], command, err) &&
+           software_record_images(campaign->results, &cell->spec, outcome->cell_ids[index], err) &&
            add_theory(campaign, outcome->cell_ids[index], &cell->spec, err) &&
            (!fleet->is_asked ||
             fleet_store_add(campaign->results, outcome->cell_ids[index], fleet, err));

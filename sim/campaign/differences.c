@@ -5,6 +5,7 @@
 #include "sim/campaign/differences.h"
 
 #include "analysis/results/input_rows.h"
+#include "analysis/results/software_rows.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/software.h"
 #include "sim/spec/cluster.h"
@@ -41,8 +42,8 @@ struct search {
 
 const char *differences_kind_name(enum difference_kind kind)
 {
-    static const char *const names[] = {"scenario", "squall", "model", "program", "code",
-                                        "package",  "file",   "cpu",   "kernel"};
+    static const char *const names[] = {"scenario", "squall",  "model", "program", "image", "mount",
+                                        "code",     "package", "file",  "cpu",     "kernel"};
     static_assert(ARRAY_COUNT(names) == DIFFERENCE_KIND_COUNT, "a name for each kind");
     return names[kind];
 }
@@ -270,6 +271,7 @@ static bool compare_code(void *context, const struct results_row *row)
         const enum difference_kind kind =
             ((const struct difference *)vec_at(search->differences, i))->kind;
         if (kind == DIFFERENCE_MODEL || kind == DIFFERENCE_PROGRAM || kind == DIFFERENCE_FILE ||
+            kind == DIFFERENCE_IMAGE || kind == DIFFERENCE_MOUNT ||
             (kind == DIFFERENCE_SQUALL && has_programs)) {
             return false;
         }
@@ -278,6 +280,41 @@ static bool compare_code(void *context, const struct results_row *row)
     add(search, (struct difference){DIFFERENCE_CODE, "code under test", row->values[0].text,
                                     arena_strdup(search->arena, hex), ""});
     return false;
+}
+
+/* group, kind, name, digest. A group has one image, whose name may have changed. */
+static bool compare_image(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const struct results_value *values = row->values;
+    const bool is_mount = strcmp(values[1].text, "mount") == 0;
+    struct vec images;
+    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
+    programs_list_images(search->spec, &images);
+    for (uint32_t i = 0; i < images.count; i++) {
+        const struct software_image *image = vec_at(&images, i);
+        if (strcmp(image->group, values[0].text) == 0 && strcmp(image->kind, values[1].text) == 0 &&
+            (!is_mount || strcmp(image->name, values[2].text) == 0)) {
+            add(search, (struct difference){is_mount ? DIFFERENCE_MOUNT : DIFFERENCE_IMAGE,
+                                            is_mount ? arena_printf(search->arena, "%s:%s",
+                                                                    image->group, image->name)
+                                                     : image->name,
+                                            values[3].text, image->digest, ""});
+        }
+    }
+    vec_release(&images);
+    return true;
+}
+
+bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
+                             struct arena *arena, struct vec *differences, struct err *err)
+{
+    const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
+    struct search search = {.spec = spec, .arena = arena, .differences = differences};
+    return results_query(results,
+                         "SELECT group_name, kind, name, digest FROM run JOIN cell_image "
+                         "USING(cell_id) WHERE run_id=CAST(?1 AS INTEGER) ORDER BY kind, ord",
+                         parameters, 1, compare_image, &search, err);
 }
 
 /* Files without a package come first: they are the user's own. */
@@ -330,6 +367,7 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
             results_query(results, queries[i].sql, parameters, 1, queries[i].on_row, &search, err);
     }
     compare_files(&search);
+    is_fine = is_fine && differences_find_images(results, run_id, spec, arena, differences, err);
     is_fine = is_fine && (has_identities == 0 || results_query(results, code_sql, parameters, 1,
                                                                compare_code, &search, err));
     vec_sort(differences, compare_differences);

@@ -14,6 +14,8 @@ enum difference_kind {
     DIFFERENCE_SQUALL,
     DIFFERENCE_MODEL,   /* the version of a model or of its library */
     DIFFERENCE_PROGRAM, /* a name in the scenario leads to another file */
+    DIFFERENCE_IMAGE,   /* the digest of a group's image */
+    DIFFERENCE_MOUNT,   /* the digest of a bind mount */
     DIFFERENCE_CODE,    /* the hash of the code under test, if nothing else explains it */
     DIFFERENCE_PACKAGE,
     DIFFERENCE_FILE,
@@ -33,7 +35,10 @@ struct difference {
 /* Appends a struct difference for each. Their texts are in the arena. */
 bool differences_find(struct results *results, int64_t run_id, const struct run_spec *spec,
                       struct arena *arena, struct vec *differences, struct err *err);
-/* "scenario", "squall", "model", "program", "code", "package", "file", "cpu" or "kernel". */
+/* The same for images and bind mounts only. */
+bool differences_find_images(struct results *results, int64_t run_id, const struct run_spec *spec,
+                             struct arena *arena, struct vec *differences, struct err *err);
+/* The kind's name in JSON, such as "scenario". */
 const char *differences_kind_name(enum difference_kind kind);
 
 #endif

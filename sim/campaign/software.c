@@ -7,6 +7,8 @@
 
 #include "analysis/results/software_rows.h"
 #include "models/models.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/packages.h"
 #include "sim/worker/programs.h"
@@ -40,6 +42,47 @@ bool software_record_host(struct results *results, int64_t shard_id, struct err 
             version == NULL || software_rows_add_host(results, shard_id, names[i], version, err);
     }
     arena_release(&arena);
+    return is_fine;
+}
+
+/* -------------------------------------------------------------------------------------- images */
+
+/* group, kind, name */
+static bool warn_of_image(void *context, const struct results_row *row)
+{
+    bool *has_warned = context;
+    diagnostics_warn(MISTAKE_CHANGED_IMAGE,
+                     "the %s '%s' of '%s' has changed, so the stored runs are not reused",
+                     row->values[1].text, row->values[2].text, row->values[0].text);
+    *has_warned = true;
+    return false;
+}
+
+bool software_record_images(struct results *results, const struct run_spec *spec, int64_t cell_id,
+                            struct err *err)
+{
+    static const char changed_sql[] =
+        "SELECT group_name, kind, name FROM cell_image new JOIN cell c USING(cell_id) WHERE "
+        "cell_id=CAST(?1 AS INTEGER) AND NOT EXISTS (SELECT 1 FROM run WHERE run.cell_id="
+        "c.cell_id) AND (SELECT min(old.digest<>new.digest) FROM cell_image old JOIN cell o "
+        "USING(cell_id) WHERE o.label=c.label AND (old.group_name, old.kind, old.name)="
+        "(new.group_name, new.kind, new.name) AND EXISTS (SELECT 1 FROM run WHERE run.cell_id="
+        "o.cell_id)) ORDER BY ord";
+    static bool has_warned;
+    struct vec images;
+    char id[24];
+    bool is_fine = true;
+    vec_init(&images, sizeof(struct software_image), UINT32_MAX);
+    programs_list_images(spec, &images);
+    for (uint32_t i = 0; i < images.count && is_fine; i++) {
+        is_fine = software_rows_set_image(results, cell_id, vec_at(&images, i), i, err);
+    }
+    if (is_fine && images.count > 0 && !has_warned) {
+        (void)snprintf(id, sizeof(id), "%" PRId64, cell_id);
+        is_fine = results_query(results, changed_sql, (const char *const[]){id}, 1, warn_of_image,
+                                &has_warned, err);
+    }
+    vec_release(&images);
     return is_fine;
 }
 

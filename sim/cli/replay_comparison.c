@@ -97,9 +97,11 @@ static bool read_results(struct comparison *comparison, struct plan *plan, struc
         vec_append(&comparison->differences,
                    &(struct difference){DIFFERENCE_SCENARIO, plan->name, "present", "changed", ""});
     }
-    return (!differs(comparison, original) && has_recurred(comparison) != ANSWER_NO) ||
-           differences_find(results, original->run_id, &question.cell->spec, &plan->arena,
-                            &comparison->differences, err);
+    /* A changed image is worth knowing even if this run does not depend on the change. */
+    const bool is_same = !differs(comparison, original) && has_recurred(comparison) != ANSWER_NO;
+    return (is_same ? differences_find_images
+                    : differences_find)(results, original->run_id, &question.cell->spec,
+                                        &plan->arena, &comparison->differences, err);
 }
 
 static void find_stored(struct comparison *comparison, struct plan *plan)
@@ -136,6 +138,8 @@ static void print_difference(const struct difference *difference)
         return;
     case DIFFERENCE_MODEL:
     case DIFFERENCE_PROGRAM:
+    case DIFFERENCE_IMAGE:
+    case DIFFERENCE_MOUNT:
     case DIFFERENCE_PACKAGE:
         printf("    %s %s: was %s, is now %s\n", differences_kind_name(difference->kind),
                difference->name, difference->stored, difference->current);

@@ -259,6 +259,7 @@ static const char *apply_name(struct tree *tree, struct archive_entry *entry, bo
     }
     make_directories(tree, &place);
     inode = tree_lookup(tree, place.directory, name);
+    tree_link(tree, place.directory, name, PACK_NONE); /* a link cannot keep what it replaces */
     wrong =
         hard_link != NULL ? find_hard_link(tree, hard_link, &inode) : create(tree, entry, &inode);
     if (wrong == NULL) {

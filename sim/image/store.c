@@ -242,14 +242,35 @@ bool store_is_path(const char *text)
            strcmp(text, ".") == 0 || strcmp(text, "..") == 0;
 }
 
-const struct pack *store_image(const struct store_request *request, struct err *err)
+static uint64_t key_of_image(const struct store_request *request)
 {
-    struct lookup lookup = {.title = request->image, .err = err};
     const char *path = request->paths.text;
     uint64_t key = hash_mix(1, hash_text(request->image));
     for (uint32_t i = 0; i < request->paths.count; i++, path += strlen(path) + 1) {
         key = hash_mix(key, hash_text(path));
     }
+    return key;
+}
+
+static uint64_t key_of_host_files(const char *path)
+{
+    return hash_mix(2, hash_text(path));
+}
+
+const struct pack *store_opened_image(const struct store_request *request)
+{
+    return find_opened(key_of_image(request));
+}
+
+const struct pack *store_opened_host_files(const char *path)
+{
+    return find_opened(key_of_host_files(path));
+}
+
+const struct pack *store_image(const struct store_request *request, struct err *err)
+{
+    struct lookup lookup = {.title = request->image, .err = err};
+    const uint64_t key = key_of_image(request);
     if (find_opened(key) != NULL) {
         return find_opened(key);
     }
@@ -264,7 +285,7 @@ const struct pack *store_image(const struct store_request *request, struct err *
 
 const struct pack *store_host_files(const char *path, struct err *err)
 {
-    const uint64_t key = hash_mix(2, hash_text(path));
+    const uint64_t key = key_of_host_files(path);
     struct tree tree;
     struct pack pack;
     if (find_opened(key) != NULL) {

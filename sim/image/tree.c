@@ -188,7 +188,7 @@ void tree_link(struct tree *tree, uint32_t directory, const char *name, uint32_t
         map_put(&tree->by_name, key, index);
     }
     entry_at(tree, index)->inode = inode;
-    if (S_ISDIR(tree_inode(tree, inode)->mode)) {
+    if (inode != PACK_NONE && S_ISDIR(tree_inode(tree, inode)->mode)) {
         inode_at(tree, inode)->own_entry = index;
         tree_inode(tree, inode)->parent = directory;
     }

@@ -43,7 +43,8 @@ struct pack_inode *tree_inode(const struct tree *tree, uint32_t inode);
 const char *tree_target(const struct tree *tree, uint32_t inode);
 
 uint32_t tree_lookup(const struct tree *tree, uint32_t directory, const char *name);
-/* Sets or replaces a name. It and the directories above it then belong to the current layer. */
+/* Sets or replaces a name, or removes it with PACK_NONE. It and the directories above it then
+ * belong to the current layer. */
 void tree_link(struct tree *tree, uint32_t directory, const char *name, uint32_t inode);
 /* Removes what lower layers have put at or below a name, or below the directory if `name` is
  * NULL. */

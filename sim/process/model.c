@@ -17,6 +17,7 @@
 #include "sim/process/host/compute.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/dns.h"
+#include "sim/process/host/images.h"
 #include "sim/process/host/root.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
@@ -257,8 +258,9 @@ static const char *refuse(const struct sq_value *values)
 static uint64_t code(const struct sq_value *values)
 {
     /* The factor keeps two equal commands from cancelling each other. */
-    return setup_hash(values, executable_hash(values, &values[OPTION_COMMAND]) ^
-                                  3 * executable_hash(values, &values[OPTION_UPGRADE]));
+    const uint64_t programs = executable_hash(values, &values[OPTION_COMMAND]) ^
+                              3 * executable_hash(values, &values[OPTION_UPGRADE]);
+    return images_hash(values, setup_hash(values, programs));
 }
 
 const struct sq_model model_process = {

@@ -3,6 +3,7 @@
  * The model `process` resolves the names. This file combines the results for all groups. */
 #include "sim/worker/programs.h"
 
+#include "analysis/results/software_rows.h"
 #include "models/models.h"
 #include "sim/base/hash.h"
 #include "sim/spec/cluster.h"
@@ -54,6 +55,29 @@ void programs_list(const struct run_spec *spec, struct vec *programs, struct are
             if (runs_programs(at.part)) {
                 models_list_programs(at.part->options, add_program, &listing);
             }
+        }
+    }
+}
+
+struct image_listing {
+    struct vec *images;
+    const char *group;
+};
+
+static void add_image(void *context, const struct models_image *image)
+{
+    const struct image_listing *listing = context;
+    vec_append(listing->images,
+               &(struct software_image){listing->group, image->is_mount ? "mount" : "image",
+                                        image->name, image->digest});
+}
+
+void programs_list_images(const struct run_spec *spec, struct vec *images)
+{
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (runs_programs(at.part)) {
+            models_list_images(at.part->options, add_image,
+                               &(struct image_listing){images, at.part->name});
         }
     }
 }

@@ -18,6 +18,8 @@ struct named_program {
 
 /* Appends a struct named_program for each distinct name and path. Required ones come first. */
 void programs_list(const struct run_spec *spec, struct vec *programs, struct arena *arena);
+/* Appends a struct software_image for each image and bind mount of each group. */
+void programs_list_images(const struct run_spec *spec, struct vec *images);
 /* Reports every missing requirement, and every directory of `programPath` that has no effect. */
 bool programs_check(const struct run_spec *spec, struct diag *diag);
 /* Appends "NAME VERSION" for each requirement whose upstream version is known, after ", " unless

@@ -23,13 +23,18 @@ static bool has_image(const struct sq_value *options)
     return options[OPTION_IMAGE].text[0] != '\0';
 }
 
-static const struct pack *find_image(const struct sq_value *options, struct err *err)
+static struct store_request request_of(const struct sq_value *options)
 {
     const struct sq_value *paths = &options[OPTION_IMAGE_PATH];
-    return store_image(&(struct store_request){options[OPTION_IMAGE].text,
-                                               {(uint32_t)paths->number, paths->text},
-                                               options[OPTION_IMAGE_HINT].text},
-                       err);
+    return (struct store_request){options[OPTION_IMAGE].text,
+                                  {(uint32_t)paths->number, paths->text},
+                                  options[OPTION_IMAGE_HINT].text};
+}
+
+static const struct pack *find_image(const struct sq_value *options, struct err *err)
+{
+    const struct store_request request = request_of(options);
+    return store_image(&request, err);
 }
 
 /* NULL: the value in `mounts` names no host path. */
@@ -81,13 +86,15 @@ void models_list_images(const struct sq_value *values,
                         void *context)
 {
     const char *target = values[OPTION_MOUNTS].text;
-    if (!has_image(values)) {
+    const struct store_request request = request_of(values);
+    const struct pack *root = store_opened_image(&request);
+    if (root == NULL) {
         return;
     }
-    on_image(context,
-             &(struct models_image){values[OPTION_IMAGE].text, images_root(values)->digest, false});
+    on_image(context, &(struct models_image){request.image, root->digest, false});
     for (int64_t i = 0; i < values[OPTION_MOUNTS].number; i += 2) {
-        const struct pack *pack = images_mount(next_string(target));
+        const char *path = host_path(next_string(target));
+        const struct pack *pack = path != NULL ? store_opened_host_files(path) : NULL;
         if (pack != NULL) {
             on_image(context, &(struct models_image){target, pack->digest, true});
         }
