@@ -19,7 +19,7 @@ from typing import Iterator
 ROOT = Path(__file__).resolve().parent.parent
 SOURCES = ("sim", "analysis", "reports", "models")
 REWORDED = ("squall", "unit")
-COPIED = ("squall-node.so", "squall-load", "libvoidstar.so")  # squall looks for these beside its real path
+COPIED = ("squall-load", "libvoidstar.so")  # squall looks for these beside its real path
 
 # Literals that look like English and must stay: file, literal, reason. Both patterns are searched for.
 EXCEPTIONS = (

@@ -6,7 +6,7 @@
 #   same.sh OLD NEW [PATTERN]     OLD and NEW: a program, or a folder that `same.sh record` has written
 #   same.sh record SQUALL FOLDER [PATTERN]
 # A scenario that is refused (exit 2) fails the comparison. The digests of runs of real programs are left out, because they cover
-# addresses that change with the size of squall-node.so.
+# addresses that change with the size of squall-load.
 # PATTERN picks scenarios by a part of their path. Prints each difference; exit status 1 when there is one.
 set -eu
 cd "$(dirname "$0")/.."

@@ -28,7 +28,7 @@
 static const char doc[] =
     "Check that a scenario is deterministic: replay one seed in different host environments.\v"
     "For a scenario with programs, it also varies the working directory, the file systems, the "
-    "user, the seccomp filter and the size of squall's preloaded library. It names the variations "
+    "user, the seccomp filter and the size of squall's loader. It names the variations "
     "that this machine does "
     "not allow.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
@@ -83,7 +83,7 @@ static const struct variant variants[] = {
     {"programs and libraries on overlayfs", .change = doctor_change_to_overlay},
     {"a container's seccomp filter", .change = doctor_change_filter},
     {"another user", .change = doctor_change_user},
-    {"a larger squall-node.so", .change = doctor_change_library},
+    {"a larger squall-load", .change = doctor_change_library},
 };
 
 static error_t parse(int key, char *argument, struct argp_state *state)

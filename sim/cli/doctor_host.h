@@ -26,7 +26,7 @@ doctor_change doctor_change_to_overlay;
 /* Refuses the system calls that a container's default seccomp profile refuses. */
 doctor_change doctor_change_filter;
 doctor_change doctor_change_user;
-/* Uses a copy of squall whose squall-node.so is larger, in the file and in memory. */
+/* Uses a copy of squall whose squall-load is larger, in the file and in memory. */
 doctor_change doctor_change_library;
 
 #endif

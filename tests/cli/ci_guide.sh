@@ -25,7 +25,7 @@ cp -R ci laptop
 
 # The other user may be unable to read the build directory.
 cp "$squall_path" installed/bin/
-cp "${squall_path%/*}/squall-node.so" "${squall_path%/*}/squall-load" installed/lib/squall/
+cp "${squall_path%/*}/squall-load" installed/lib/squall/
 cp "$(command -v redis-server)" installed/bin/redis-server
 ${CC:-cc} -D_GNU_SOURCE -iquote "$root" -o installed/bin/like-docker "$root/tests/process/like_docker.c" \
     "$root/sim/cli/container_filter.c" || exit 2

@@ -28,7 +28,7 @@ expect_outcome 0 "[claims(\"unmet\").observed] | length == 1 and (.[0] | contain
 chmod 755 .
 # A row of doctor's table has a variation and a result. Only an identical run has a number of records.
 same='  +[a-z ]+\([0-9]+ [a-z]+\)$'
-expect 0 "directory$same" "squall-node.so$same" "seccomp [a-z]+$same" 'overlayfs  ' 'tmpfs  ' ' user  ' '^deterministic' -- \
+expect 0 "directory$same" "squall-load$same" "seccomp [a-z]+$same" 'overlayfs  ' 'tmpfs  ' ' user  ' '^deterministic' -- \
     squall doctor app/host.yaml --allow-processes
 is_on_tmpfs=$(grep -Ec "tmpfs$same" "$log")
 is_other_user=$(grep -Ec " user$same" "$log")

@@ -15,7 +15,7 @@ plant()
 {
     rm -rf crashing out
     mkdir crashing
-    cp "$squall_path" "$(dirname "$squall_path")"/{squall-node.so,squall-load} crashing/
+    cp "$squall_path" "$(dirname "$squall_path")"/squall-load crashing/
     python3 - "crashing/$1" "$2" "$3" <<'END' || exit 2
 import re, subprocess, sys
 path, function, how = sys.argv[1:]
@@ -55,8 +55,8 @@ for function in launch_begin log_write; do
         expect 5 "SIGSEGV.* $function" '!^FAIL' -- crashing/squall $command program.yaml --allow-processes
     done
 done
-for place in squall-load:elf_map:null squall-node.so:trap_begin:null squall-node.so:task_begin:null \
-    squall-node.so:scheduler_account:null squall-node.so:sys_clock_nanosleep:trap; do
+for place in squall-load:elf_map:null squall-load:trap_begin:null squall-load:task_begin:null \
+    squall-load:scheduler_account:null squall-load:sys_clock_nanosleep:trap; do
     IFS=: read -r file function how <<<"$place"
     plant "$file" "$function" "$how"
     expect 5 '@internal-error' '!^FAIL' -- crashing/squall run program.yaml --allow-processes

@@ -51,7 +51,7 @@ grep -E 'addresses|digest' "$log" >here
 elsewhere=$work/a-directory-with-a-much-longer-name
 mkdir -p "$elsewhere/bin" "$elsewhere/lib/squall"
 cp "$squall_path" "$elsewhere/bin"
-cp "${squall_path%/*}/squall-node.so" "${squall_path%/*}/squall-load" "$elsewhere/lib/squall"
+cp "${squall_path%/*}/squall-load" "$elsewhere/lib/squall"
 "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1 --program-log | grep -E 'addresses|digest' >there
 holds 'addresses do not depend on where squall is installed' cmp here there
 rm "$elsewhere/lib/squall/squall-load"

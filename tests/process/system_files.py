@@ -80,7 +80,7 @@ def proc():
         time.sleep(0.25)
         file.seek(0)
         assert 0.24 < float(file.read().split()[0]) - before < 0.27
-    assert 'squall-node.so' not in read('/proc/self/maps') and '[stack]' in read('/proc/self/maps')
+    assert 'squall-load' not in read('/proc/self/maps') and '[stack]' in read('/proc/self/maps')
     assert dict(item.split('=', 1) for item in read('/proc/self/environ').split('\0')[:-1]) == os.environ
     child = os.posix_spawn('/bin/sleep', ['sleep', '9'], {'A': 'x' * 999, 'LD_PRELOAD': ''})
     assert read(f'/proc/{child}/environ') == f"A={'x' * 999}\0LD_PRELOAD=\0"

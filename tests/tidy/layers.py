@@ -64,9 +64,9 @@ LIBRARIES = {
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c', 'sim/image/libarchive.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
-                'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'sim/process/preload/'],
+                'sim/worker/symbol.c', 'sim/worker/function_coverage.c'],
     'math.h': ['analysis/', 'reports/'],
-    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'sim/process/preload/'],
+    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c'],
     'threads.h': [],
 }
 # The parts of sim/process, and the parts that each may use. check_order proves that they form no cycle.
@@ -84,7 +84,6 @@ PARTS = {
     'preload/core/': ['shm/', 'arch/', 'loader/'],
     'preload/fs/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
-    'preload/libc/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/', 'preload/net/'],
 }
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h', 'sim/host/', 'models/models.h',
           'sim/image/pack.h', 'sim/include/squall.h']
@@ -159,7 +158,7 @@ def check_calls(symbols):
 
 
 def symbols_of(directory, names):
-    """The hidden symbols of the objects in a build directory. Interposed libc functions are not hidden."""
+    """The hidden symbols of the objects in a build directory."""
     sources = {os.path.join(directory, name[:-1] + 'o'): name for name in names
                if name.startswith(PROCESS) and name.endswith('.c')}
     for path, source in sources.items():
@@ -172,7 +171,7 @@ def symbols_of(directory, names):
 
 def check_cycles(build, names):
     yield from check_order(PARTS)
-    has_programs = not os.path.exists(f'{build}/{PROCESS}omitted.o') or os.path.exists(f'{build}/squall-node.so')
+    has_programs = not os.path.exists(f'{build}/{PROCESS}omitted.o') or os.path.exists(f'{build}/squall-load')
     for directory in (build, build + '/preload') if has_programs else (build,):
         symbols = list(symbols_of(directory, names))
         if not any(is_defined for _, _, is_defined in symbols):

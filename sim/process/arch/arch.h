@@ -39,7 +39,7 @@ _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 #error "the process engine does not support this CPU"
 #endif
 
-/* ------------------------------------------------------------------------ entry.c and loader.c */
+/* ------------------------------------------------------------------------------------- entry.c */
 
 /* The restorer of squall's own signal handlers. */
 void arch_signal_return(void);
@@ -47,10 +47,8 @@ void arch_signal_return(void);
 /* The loader defines this function. Its entry point calls it with the kernel's stack pointer. */
 _Noreturn void loader_main(long *stack);
 
-/* The rest of this header exists only in the preloaded library. */
-
-/* real_syscall jumps to this system call instruction. Initially, it is an ordinary one. */
-extern void (*arch_stub)(void);
+/* The system call instruction of real_syscall. */
+void arch_stub(void);
 /* The top of the stack for arch_call_on_stack and for patched calls. */
 extern uintptr_t arch_call_stack;
 /* Makes a system call outside the stub, so that the filter traps it. */
@@ -114,14 +112,36 @@ bool arch_reads_counter(const mcontext_t *machine, const siginfo_t *info);
 /* Completes that instruction with this value. */
 void arch_finish_counter(mcontext_t *machine, uint64_t value);
 
+/* ----------------------------------------------------------------------------------- entropy.c */
+
+enum arch_entropy_kind {
+    ENTROPY_NONE,
+    ENTROPY_POSSIBLE, /* the bytes may also be data, so they must not be changed */
+    ENTROPY_CERTAIN,
+};
+
+/* An instruction that reads the CPU's random numbers. The positions are offsets in the code. */
+struct arch_entropy {
+    enum arch_entropy_kind kind;
+    size_t at;
+    size_t changed_at; /* with `byte` here, the instruction faults */
+    uint8_t byte;
+};
+
+/* The first such instruction at an offset in [from, to). It reads nothing beyond `size`. */
+struct arch_entropy arch_find_entropy(const uint8_t *code, size_t size, size_t from, size_t to);
+/* Did the program fault at such a changed instruction? */
+bool arch_reads_entropy(const mcontext_t *machine, const siginfo_t *info);
+/* Completes that instruction with this value. */
+void arch_finish_entropy(mcontext_t *machine, uint64_t value);
+
 /* ------------------------------------------------------------------------------------- patch.c */
 
 /* Handles a patched call on arch_call_stack. False: the program makes the call itself. */
 extern bool (*arch_patched_call)(long number, const struct syscall_args *args, long *result);
-/* Allow patching the code of the program, or of a library that is never unloaded. */
-void arch_patch_add_program(const Elf64_auxv_t *vector);
+/* Allows patching the code of the program, or of a library that is never unloaded. */
 void arch_patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count);
 /* Patches the site of a trapped call, if it can. */
-void arch_patch(long number, const ucontext_t *context);
+void arch_patch(const ucontext_t *context);
 
 #endif

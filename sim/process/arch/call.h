@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Real system calls, for the loader and the library. Each defines real_syscall. */
+ * Real system calls, for the code that runs inside programs. */
 #ifndef SQUALL_PROCESS_ARCH_CALL_H
 #define SQUALL_PROCESS_ARCH_CALL_H
 

@@ -136,9 +136,6 @@ uint64_t executable_hash(const struct sq_value *options, const struct sq_value *
         return hash;
     }
     hash = elf_deps_hash(program.path, hash);
-    if (launch_library() != NULL) {
-        hash = elf_deps_hash(launch_library(), hash);
-    }
     if (launch_loader() != NULL) {
         hash = elf_deps_hash(launch_loader(), hash);
     }

@@ -29,11 +29,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define LIBRARY        "squall-node.so"
-#define LOADER         "squall-load"
-#define LIBRARY_LENGTH 256    /* its path is padded to a multiple of this */
-#define STACK_SIZE     65536  /* stack of the child until execve */
-#define SLICE_NS       100000 /* the kernel's shortest time slice */
+#define LOADER     "squall-load"
+#define STACK_SIZE 65536  /* stack of the child until execve */
+#define SLICE_NS   100000 /* the kernel's shortest time slice */
 
 #define PROGRAM_DESCRIPTOR 3
 
@@ -53,12 +51,6 @@ static const char *find_part(const char *name, char path[PATH_SIZE])
         }
     }
     return NULL;
-}
-
-const char *launch_library(void)
-{
-    static char path[PATH_SIZE];
-    return find_part(LIBRARY, path);
 }
 
 const char *launch_loader(void)
@@ -159,15 +151,6 @@ static void add_words(struct process *process, struct start *start,
     }
 }
 
-/* The dynamic linker copies the path into the memory in which it later places the main thread's
- * descriptor. Leading slashes give the path the same length wherever squall is installed. */
-static void pad_path(char *padded, size_t size, const char *path)
-{
-    const size_t slashes = LIBRARY_LENGTH - strlen(path) % LIBRARY_LENGTH;
-    memset(padded, '/', slashes);
-    (void)snprintf(padded + slashes, size - slashes, "%s", path);
-}
-
 /* An empty HOME becomes the user's home directory. */
 static void add_image_variables(struct process *process, struct start *start)
 {
@@ -212,17 +195,6 @@ static void add_handoff(struct process *process, struct start *start, const char
                         uint32_t slot)
 {
     static char variable[HANDOFF_SIZE];
-    const char *preloads = "";
-    for (uint32_t i = 0; i < start->variable_count; i++) {
-        if (strncmp(start->variables[i], "LD_PRELOAD=", strlen("LD_PRELOAD=")) == 0) {
-            preloads = start->variables[i] + strlen("LD_PRELOAD=");
-        }
-    }
-    const size_t size = strlen(process->shm->library) + strlen(preloads) + 2;
-    char *value = process->env->mem->alloc(process->env, size);
-    snprintf(value, size, "%s:%s", process->shm->library, preloads);
-    append_variable(process, start, "LD_PRELOAD", value);
-    process->env->mem->free(process->env, value);
     const struct shm_process *own = &process->shm->process[process->shm->thread[slot].process];
     struct handoff handoff = {.stack_limit = SHM_STACK_LIMIT,
                               .squall = (int32_t)syscall(SYS_getpid),
@@ -376,12 +348,10 @@ static void fill_shm(struct process *process, struct shm *shm)
 void launch_begin(struct process *process)
 {
     SHM_ASSERT(process->shm == NULL && process->pid == 0);
-    const char *library = launch_library();
     const char *loader = launch_loader();
-    if (library == NULL || loader == NULL) {
+    if (loader == NULL) {
         note_host_error(process, "cannot start the program",
-                        library == NULL ? LIBRARY " is missing; reinstall squall"
-                                        : LOADER " is missing; reinstall squall");
+                        LOADER " is missing; reinstall squall");
     }
     const int memory = memfd_create("squall-node", MFD_CLOEXEC);
     struct shm *shm = memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*shm)) != 0
@@ -394,7 +364,6 @@ void launch_begin(struct process *process)
     process->shm = shm;
     cpu_pin_acquire();
     shm->memory = memory;
-    pad_path(shm->library, sizeof(shm->library), library);
     (void)snprintf(shm->loader, sizeof(shm->loader), "%s", loader);
     fill_shm(process, shm);
 }

@@ -121,8 +121,7 @@ static inline const char *next_text(const char *text)
 
 /* -------------------------------------------------------------------------- launch.c and run.c */
 
-/* The paths of the preload library and of the loader, or NULL if the file is missing. */
-const char *launch_library(void);
+/* The path of the loader, or NULL if the file is missing. */
 const char *launch_loader(void);
 /* Create the shared memory, and start the option `command` as shm->main_pid. A failure is a host
  * error, which does not return. */

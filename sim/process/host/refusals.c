@@ -25,10 +25,11 @@ static const struct {
     [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "squall does not simulate this call, so it failed", false},
-    [REFUSAL_ENTROPY] = {NULL,
-                         "squall cannot replace it in this program, so it reads the CPU's "
-                         "random numbers. If the program uses it, runs are not repeatable",
-                         false},
+    [REFUSAL_ENTROPY] =
+        {NULL,
+         "the file seems to read the CPU's random numbers, and squall cannot replace the "
+         "instruction. If the program executes it, runs are not repeatable",
+         false},
     [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
 };
 
@@ -111,7 +112,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         return;
     }
     if (reason == REFUSAL_ENTROPY) {
-        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "std::random_device", refusals[reason].reason);
+        (void)snprintf(subject, sizeof(subject), "rdrand or rdseed in %s", argument);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
         return;
     }
     if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS || reason == REFUSAL_NO_EFFECT) {

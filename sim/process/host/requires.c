@@ -50,12 +50,12 @@ static bool find_in_build(const char *name, char path[PATH_SIZE])
 {
     char relative[PATH_SIZE + 32];
     char directory[PATH_SIZE];
-    const char *library = launch_library();
-    if (library == NULL) {
+    const char *loader = launch_loader();
+    if (loader == NULL) {
         return false;
     }
-    const int length = (int)(strrchr(library, '/') - library);
-    snprintf(relative, sizeof(relative), "%.*s/../servers/bin", length, library);
+    const int length = (int)(strrchr(loader, '/') - loader);
+    snprintf(relative, sizeof(relative), "%.*s/../servers/bin", length, loader);
     return realpath(relative, directory) != NULL && find_in_path(directory, name, path);
 }
 

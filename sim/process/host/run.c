@@ -142,11 +142,13 @@ static bool sample_thread(struct shm *shm)
  * gives the reason. */
 static void give_turn(struct process *process, uint32_t thread)
 {
+    static struct shm_scans scans; /* of all runs of this worker */
     struct shm *shm = process->shm;
     struct timespec wait = {0, FIRST_WAIT_NS};
     int64_t idle_ns = 0;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
+    shm_scans_share(&scans, &shm->scans);
     shm->holder = thread;
     shm->is_sampling = 0;
     if (shm_give(shm_turn_of(shm, thread))) {
@@ -167,6 +169,9 @@ static void give_turn(struct process *process, uint32_t thread)
                             "it is stopped, or it waits for a file of the host");
         }
         wait.tv_nsec = sample_thread(shm) ? SAMPLE_NS : FIRST_WAIT_NS;
+    }
+    if (process->end[0] == '\0') {
+        shm_scans_share(&scans, &shm->scans);
     }
     if (++process->turns % METER_TURNS == 0 || program_is_cpu_due(process->env)) {
         meter_cpu(process);

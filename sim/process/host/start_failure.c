@@ -36,7 +36,7 @@ static const char *describe(enum start_failure cause)
     case START_BAD_FILE:
         return "its ELF file is damaged. Reinstall the program";
     case START_BAD_VERSION:
-        return "squall-node.so belongs to another version of squall. Reinstall squall";
+        return "squall-load belongs to another version of squall. Reinstall squall";
     case START_BUG:
         break;
     }
@@ -52,12 +52,12 @@ void start_failure_report(struct process *process, const struct shm_process *fai
     char text[START_MESSAGE_SIZE + 256];
     if (describe((enum start_failure)status) == NULL) {
         launch_stop(process);
-        bug_report("the loader or the preloaded library has failed on %s%s%.80s",
-                   process->env->name, message[0] != '\0' ? ": " : "", message);
+        bug_report("the loader has failed on %s%s%.80s", process->env->name,
+                   message[0] != '\0' ? ": " : "", message);
     }
     if (status == START_NO_MEMORY && data_limit != 0 && data_limit != RLIM_INFINITY) {
         (void)snprintf(text, sizeof(text),
-                       "its own data limit of %llu KiB is too low, because squall's library counts "
+                       "its own data limit of %llu KiB is too low, because squall's loader counts "
                        "toward it. Raise the `ulimit -d` in its command",
                        (unsigned long long)data_limit / 1024);
     } else {

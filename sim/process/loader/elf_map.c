@@ -18,11 +18,16 @@ static void read_at(long file, void *data, size_t size, uint64_t offset)
     }
 }
 
+long loader_protection(const Elf64_Phdr *segment)
+{
+    return ((segment->p_flags & PF_R) != 0 ? PROT_READ : 0) |
+           ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
+           ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
+}
+
 static void map_segment(long file, uint64_t start, const Elf64_Phdr *segment, uint64_t base)
 {
-    const long protection = ((segment->p_flags & PF_R) != 0 ? PROT_READ : 0) |
-                            ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
-                            ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
+    const long protection = loader_protection(segment);
     const uint64_t data_end = base + segment->p_vaddr + segment->p_filesz;
     const uint64_t end = page_end(base + segment->p_vaddr + segment->p_memsz);
     uint64_t at = page_start(base + segment->p_vaddr);
@@ -61,7 +66,7 @@ static uint64_t reserve(const Elf64_Ehdr *header, const Elf64_Phdr *segments, ui
            low;
 }
 
-struct image elf_map(long file, uint64_t address)
+struct elf_image elf_map(long file, uint64_t address)
 {
     static Elf64_Phdr segments[PROGRAM_SEGMENTS];
     static char interpreter[PROGRAM_PATH];
@@ -74,8 +79,10 @@ struct image elf_map(long file, uint64_t address)
     }
     read_at(file, segments, header.e_phnum * sizeof(*segments), start + header.e_phoff);
     const uint64_t base = reserve(&header, segments, address);
-    struct image image = {
-        .base = base, .entry = base + header.e_entry, .segment_count = header.e_phnum};
+    struct elf_image image = {.offset = start,
+                              .base = base,
+                              .entry = base + header.e_entry,
+                              .segment_count = header.e_phnum};
     for (const Elf64_Phdr *segment = segments; segment < segments + header.e_phnum; segment++) {
         if (segment->p_type == PT_LOAD) {
             map_segment(file, start, segment, base);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The seccomp(2) filter. It allows the calls of the stub (loader.c) and the PASSED rows of
+ * The seccomp(2) filter. It allows the calls of real_syscall and the PASSED rows of
  * syscalls.def. Every other call raises SIGSYS, from any code. A program
  * cannot remove the filter. */
 #include "sim/process/shm/syscall_table.h"
@@ -28,7 +28,7 @@ static const uint16_t passed[] = {
 
 static uint16_t build(struct sock_filter *code)
 {
-    const uint64_t after_stub = STUB_ADDRESS + 2;
+    const uint64_t after_stub = (uintptr_t)arch_stub + 2;
     struct sock_filter *at = code;
     *at++ = LOAD(instruction_pointer, 0);
     *at++ = UNLESS(BPF_JEQ, after_stub, 3);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The state that the loader leaves for the library. It is private to a process. */
+ * The state that the loader leaves for the kernel. It is private to a process. */
 #ifndef SQUALL_LOADER_RESIDENT_H
 #define SQUALL_LOADER_RESIDENT_H
 
@@ -12,20 +12,28 @@
 #include <sys/stat.h>
 
 #define RESIDENT_FILES 1024
-#define RESIDENT_PATHS (256 << 10) /* bytes */
+#define RESIDENT_WORDS (256 << 10) /* as many pointers as fit into the arguments of execve(2) */
 #define LINKER_DEVICE  0x803
 
-/* On the program's stack, this variable replaces the handoff, which has numbers of the host. */
-#define RESIDENT_VARIABLE SHM_VARIABLE "=resident"
+/* An ELF file in memory. */
+struct elf_image {
+    uint64_t offset; /* of the ELF file in the real file */
+    uint64_t base;   /* added to the addresses in the file */
+    uint64_t end;
+    uint64_t entry;
+    uint64_t segments; /* address of the program headers; 0: they are not mapped */
+    uint64_t segment_count;
+    const char *interpreter; /* NULL: it is static */
+    bool has_executable_stack;
+};
 
 struct resident {
     struct handoff handoff;
-    long *stack;               /* the program's first stack pointer */
-    uint64_t entry;            /* where a hosted program starts */
-    struct space_range linker; /* the program's dynamic linker; empty unless it is glibc's */
-    /* The arguments of set_tid_address(2) and set_robust_list(2), from the dynamic linker. */
-    uint64_t clear_tid;
-    uint64_t robust_list;
+    struct elf_image program;
+    struct elf_image linker;         /* zeroed for a static program */
+    struct space_range glibc_linker; /* the addresses of `linker`; empty unless it is glibc's */
+    long *stack;                     /* the program's first stack pointer */
+    Elf64_auxv_t *vector;            /* the auxiliary vector on that stack */
     /* The program's arguments and environment, and the originals, which /proc/PID/cmdline shows. */
     const char *strings;
     char *kernel_strings;
@@ -36,20 +44,15 @@ struct resident {
         uint64_t inode;
     } file[RESIDENT_FILES]; /* that the dynamic linker has examined */
     struct space space;
-    /* Inputs of the dynamic linker other than the libraries that it has loaded. A NUL ends each. */
-    uint32_t paths_size;
-    char paths[RESIDENT_PATHS];
+    /* The lists for the next execve(2). As a static array, they would count toward RLIMIT_DATA
+     * before the loader can report a limit that is too low. */
+    const char *words[RESIDENT_WORDS];
 };
 
 #define RESIDENT POINTER(struct resident, RESIDENT_ADDRESS)
 
-/* The kernel that is linked into the loader. */
-extern const struct loader_start_ops {
-    void (*enter)(void); /* joins the node and starts the mapped program; it does not return */
-} loader_start_ops;
-
 /* The dynamic linker recognizes a loaded library by its device and inode. This replaces them by
- * numbers that are the same before and after the library starts, and on every file system. */
+ * numbers that are the same on every file system, and do not affect those of other files. */
 static inline void resident_number_file(struct stat *status)
 {
     struct resident *resident = RESIDENT;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the addresses of mappings. The loader and the library both contain this file. */
+ * Chooses the addresses of mappings. */
 #include "sim/process/loader/space.h"
 
 #include "sim/process/shm/shm_layout.h"

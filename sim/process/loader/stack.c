@@ -15,11 +15,12 @@
 #define SPARE_BYTES_MAX    (1L << 30)
 #define SIGNAL_STACK_BYTES 12288 /* a signal frame with the registers of any CPU */
 #define PLATFORM           ARCH_NAME
+#define VECTOR_ENTRIES     21
 #define TICKS_PER_S        100
 
 static uint64_t kernel_value(uint64_t type)
 {
-    const Elf64_auxv_t *entry = initial.vector;
+    const Elf64_auxv_t *entry = host_stack.vector;
     while (entry->a_type != AT_NULL && entry->a_type != type) {
         entry++;
     }
@@ -43,15 +44,14 @@ struct tail {
     Elf64_auxv_t vector[VECTOR_ENTRIES];
     uint64_t random[2];
     char platform[sizeof(PLATFORM)];
-    char marker[sizeof(RESIDENT_VARIABLE)];
     char strings[];
 };
 
-/* The vDSO stays hidden from the dynamic linker, because libc would read the host's clocks and
- * entropy through it. The library fills in its own one. */
-static void fill_vector(struct tail *tail, const struct image *program, uint64_t linker_base,
-                        const char *name)
+/* The host's vDSO stays hidden, because libc would read the host's clocks and entropy through it.
+ * vdso_install fills in squall's. */
+static void fill_vector(struct tail *tail, const char *name)
 {
+    const struct elf_image *program = &RESIDENT->program;
     const struct credentials credentials = RESIDENT->handoff.credentials;
     const struct credentials effective = RESIDENT->handoff.effective;
     const Elf64_auxv_t vector[VECTOR_ENTRIES] = {
@@ -63,7 +63,7 @@ static void fill_vector(struct tail *tail, const struct image *program, uint64_t
         {AT_PHDR, {program->segments}},
         {AT_PHENT, {sizeof(Elf64_Phdr)}},
         {AT_PHNUM, {program->segment_count}},
-        {AT_BASE, {linker_base}},
+        {AT_BASE, {RESIDENT->linker.base}},
         {AT_FLAGS, {0}},
         {AT_ENTRY, {program->entry}},
         {AT_UID, {credentials.user}},
@@ -80,20 +80,21 @@ static void fill_vector(struct tail *tail, const struct image *program, uint64_t
     memcpy(tail->vector, vector, sizeof(vector));
     memcpy(tail->random, RESIDENT->handoff.random, sizeof(tail->random));
     memcpy(tail->platform, PLATFORM, sizeof(PLATFORM));
-    memcpy(tail->marker, RESIDENT_VARIABLE, sizeof(RESIDENT_VARIABLE));
 }
 
-const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_base)
+void stack_build(void)
 {
     struct resident *resident = RESIDENT;
-    char *const strings = initial.words[0]; /* the kernel stores all of them in a row */
-    const char *name = handoff_name(initial.variable);
-    const size_t strings_size = (size_t)(initial.variable - strings);
-    const size_t name_size = text_length(name) + 1;
-    const size_t pointers = (size_t)((char **)initial.vector - initial.words);
+    const struct elf_image *program = &resident->program;
+    char *const strings = host_stack.words[0]; /* the kernel stores all of them in a row */
+    const char *name = handoff_name(host_stack.variable);
+    const size_t strings_size = (size_t)(host_stack.variable - strings);
+    const size_t name_size = strlen(name) + 1;
+    const size_t pointers =
+        (size_t)((char **)host_stack.vector - host_stack.words) - 1; /* no handoff */
     const size_t size =
         (1 + pointers) * sizeof(long) + sizeof(struct tail) + strings_size + name_size;
-    SHM_ASSERT(initial.variable > strings && pointers >= 2);
+    SHM_ASSERT(host_stack.variable > strings && pointers >= 2);
     const long start = STACK_END - (long)(size / STRIDE_BYTES + 1) * STRIDE_BYTES;
     const long spare = spare_bytes();
     loader_map(
@@ -105,16 +106,16 @@ const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_bas
     char **lists = (char **)(stack + 1);
     struct tail *tail = (struct tail *)(lists + pointers);
     SHM_ASSERT((uintptr_t)(tail->strings + strings_size + name_size) <= STACK_END);
-    stack[0] = initial.variables - initial.words - 1;
-    for (size_t i = 0; i < pointers; i++) {
-        lists[i] = initial.words[i] != NULL ? tail->strings + (initial.words[i] - strings) : NULL;
+    stack[0] = host_stack.variables - host_stack.words - 1;
+    for (size_t i = 0; i + 1 < pointers; i++) {
+        lists[i] =
+            host_stack.words[i] != NULL ? tail->strings + (host_stack.words[i] - strings) : NULL;
     }
-    lists[pointers - 2] = tail->marker;
     memcpy(tail->strings, strings, strings_size);
-    fill_vector(tail, program, linker_base, memcpy(tail->strings + strings_size, name, name_size));
+    fill_vector(tail, memcpy(tail->strings + strings_size, name, name_size));
     resident->stack = stack;
     resident->strings = tail->strings;
     resident->kernel_strings = strings;
-    resident->strings_size = (size_t)(initial.preloads - sizeof("LD_PRELOAD") - strings);
-    return tail->vector;
+    resident->strings_size = strings_size;
+    resident->vector = tail->vector;
 }

@@ -17,6 +17,7 @@
 #include "sim/process/shm/shm_inotify.h"
 #include "sim/process/shm/shm_net.h"
 #include "sim/process/shm/shm_record.h"
+#include "sim/process/shm/shm_scan.h"
 #include "sim/process/shm/shm_task.h"
 
 #include <string.h>
@@ -112,7 +113,6 @@ struct shm {
     struct shm_meter meter;
     int32_t memory; /* squall's descriptor of this memory */
     char loader[PROGRAM_PATH];
-    char library[2 * PROGRAM_PATH]; /* its path for LD_PRELOAD */
     struct shm_assertion assertion;
     int32_t host_errno; /* a host call failed for lack of a resource; 0: none */
     struct shm_thread thread[SHM_THREADS];
@@ -121,6 +121,7 @@ struct shm {
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
     struct shm_container container;
+    struct shm_scans scans;
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;

@@ -21,7 +21,7 @@
 #define SHM_ASSERT(condition)                                                                      \
     (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
                                         : shm_assert_failed(#condition, __FILE__, __LINE__))
-/* squall, the library and the loader each define it. */
+/* squall and the loader each define it. */
 _Noreturn void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
 #endif

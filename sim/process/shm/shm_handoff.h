@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What a program needs to join its node after a real execve(2). It is the value of SHM_VARIABLE,
- * the last variable of the environment. LD_PRELOAD precedes it, and the library removes both. */
+ * the last variable of the environment. The loader omits it from the program's stack. */
 #ifndef SQUALL_PROCESS_SHM_HANDOFF_H
 #define SQUALL_PROCESS_SHM_HANDOFF_H
 
@@ -52,8 +52,7 @@ struct handoff {
     struct credentials effective;
     bool is_exec;     /* the process has called execve(2); false: squall has started it */
     bool is_filtered; /* the seccomp filter is installed */
-    bool is_hosted;
-    bool unused;
+    bool unused[2];
 };
 
 #define HANDOFF_START  sizeof(SHM_VARIABLE)

@@ -56,7 +56,7 @@ enum shm_refusal {
     REFUSAL_HIDDEN,  /* a file in /proc or /sys */
     REFUSAL_ADDRESS, /* an invalid pointer */
     REFUSAL_UNSUPPORTED,
-    REFUSAL_ENTROPY,   /* no call has failed: a hosted program has loaded libstdc++ */
+    REFUSAL_ENTROPY,   /* no call has failed: a file has a random number instruction */
     REFUSAL_NO_EFFECT, /* the call has succeeded, but a part of it is not simulated */
     REFUSAL_THREAD_LIMIT,
     REFUSAL_COUNT,

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The library's system calls, and its changes between stacks. */
+ * The loader's entry point, its system calls, and its changes between stacks. */
 #include "sim/process/arch/arch.h"
 
-void ordinary_stub(void);
-
-/* A program that squall did not start has no stub, and no filter either. */
-void (*arch_stub)(void) = ordinary_stub;
 uintptr_t arch_call_stack;
 
 __asm__(".pushsection .text\n"
@@ -17,12 +13,14 @@ __asm__(".pushsection .text\n"
         "    mov %rdi, %rax; mov (%rsi), %rdi; mov 16(%rsi), %rdx; mov 24(%rsi), %r10\n"
         "    mov 32(%rsi), %r8; mov 40(%rsi), %r9; mov 8(%rsi), %rsi\n"
         ".endm\n"
+        "function _start\n"
+        "    mov %rsp, %rdi; call loader_main\n"
         "function real_syscall\n"
-        "    .cfi_startproc; load_arguments; jmp *arch_stub(%rip); .cfi_endproc\n"
-        "function arch_trapped_syscall\n"
         "    .cfi_startproc; load_arguments\n"
-        "function ordinary_stub\n"
+        "function arch_stub\n"
         "    syscall; ret; .cfi_endproc\n"
+        "function arch_trapped_syscall\n"
+        "    .cfi_startproc; load_arguments; syscall; ret; .cfi_endproc\n"
         "function arch_call_on_stack\n"
         "    .cfi_startproc; push %rbp; .cfi_def_cfa_offset 16; .cfi_offset rbp, -16\n"
         "    mov %rsp, %rbp; .cfi_def_cfa_register rbp\n"
@@ -33,7 +31,7 @@ __asm__(".pushsection .text\n"
         "function arch_resume\n"
         "    mov %rdi, %rsp\n"
         "function arch_signal_return\n"
-        "    mov $15, %eax; jmp *arch_stub(%rip)\n"
+        "    mov $15, %eax; jmp arch_stub\n"
         "function arch_start_entry\n"
         "    lea -8(%rsp), %rdi; mov %eax, %esi; xor %ebp, %ebp; and $-16, %rsp; call *8(%rdi)\n"
         ".popsection");

@@ -1,25 +1,30 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lets frequent system calls bypass the seccomp trap, which costs more than most handlers. Go makes
- * all of its calls with its own `syscall` instructions, and so does libc for futexes.
+ * Lets frequent system calls bypass the seccomp trap, which costs more than most handlers.
  *
- * The instruction before such a `syscall` becomes a jump to a trampoline, which runs that
- * instruction and enters the library. The `syscall` stays in place, and still traps if a signal
- * must be delivered. Trampolines occupy the padding at the end of a code segment, and run on the
- * stack for traps. A program therefore has the same addresses, registers and stack contents whether
- * or not a site is patched. */
+ * The last instruction of at least 5 bytes before such a `syscall` becomes a jump to a trampoline.
+ * The trampoline runs the instructions up to the `syscall`, and enters the kernel. All others stay
+ * in place, so jumps to them remain valid, and the `syscall` still traps if a signal must be
+ * delivered. Trampolines lie at TRAMPOLINES_ADDRESS or, if that is too far, in the padding at the
+ * end of a code segment. They use the stack for traps. A program therefore has the same addresses,
+ * registers and stack contents whether or not a site is patched. */
 #include "sim/process/arch/arch.h"
+#include "sim/process/arch/x86_64/decode.h"
 #include "sim/process/shm/shm_base.h"
 #include "sim/process/shm/shm_layout.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 
-#define SEGMENTS_MAX   2 /* of the program and of libc */
-#define JUMP_BYTES     5
-#define PATTERN_MAX    12
-#define TRAMPOLINE_MAX 32
-#define BREAKPOINT     0xcc
-#define HAS_XSAVE      1 /* UC_FP_XSTATE */
+#define SEGMENTS_MAX      8 /* of the program and of libc */
+#define JUMP_BYTES        5
+#define MOVED_MAX         40                   /* bytes */
+#define TRAMPOLINE_MAX    (3 * MOVED_MAX + 24) /* a moved branch grows from 2 bytes to 6 */
+#define TRAMPOLINES_BYTES (4L * PAGE_BYTES)
+#define REACH_BYTES       (1UL << 30) /* of a jump, less the size of any library */
+#define BREAKPOINT        0xcc
+#define NOP               0x90
+#define HAS_XSAVE         1 /* UC_FP_XSTATE */
 
 /* Code that is mapped for the life of the process. Its last page is unused from `end` on. */
 static struct segment {
@@ -28,6 +33,7 @@ static struct segment {
     uintptr_t free;
 } segments[SEGMENTS_MAX];
 static uint32_t segment_count;
+static uintptr_t trampolines_used; /* bytes at TRAMPOLINES_ADDRESS */
 
 bool (*arch_patched_call)(long number, const struct syscall_args *args, long *result);
 
@@ -81,56 +87,58 @@ void arch_patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t cou
         const bool shares_page =
             i + 1 < count && headers[i + 1].p_type == PT_LOAD &&
             (base + headers[i + 1].p_vaddr) / PAGE_BYTES == (end - 1) / PAGE_BYTES;
-        if (headers[i].p_type == PT_LOAD && headers[i].p_flags == (PF_R | PF_X) && !shares_page) {
-            segments[segment_count++] = (struct segment){start, end, end};
-            return;
+        if (headers[i].p_type == PT_LOAD && headers[i].p_flags == (PF_R | PF_X)) {
+            const uintptr_t limit = end + -end % PAGE_BYTES;
+            segments[segment_count++] = (struct segment){start, end, shares_page ? limit : end};
         }
     }
 }
 
-void arch_patch_add_program(const Elf64_auxv_t *vector)
+static bool is_short_branch(uint32_t opcode)
 {
-    const Elf64_Phdr *headers = NULL;
-    size_t count = 0;
-    uintptr_t base = 0;
-    uintptr_t entry = 0;
-    for (; vector->a_type != AT_NULL; vector++) {
-        const uint64_t value = vector->a_un.a_val;
-        headers = vector->a_type == AT_PHDR ? POINTER(const Elf64_Phdr, value) : headers;
-        count = vector->a_type == AT_PHNUM ? value : count;
-        entry = vector->a_type == AT_ENTRY ? value : entry;
-    }
-    for (size_t i = 0; headers != NULL && i < count; i++) {
-        base = headers[i].p_type == PT_PHDR ? (uintptr_t)headers - headers[i].p_vaddr : base;
-        /* A position-independent file without PT_PHDR has an unknown base, and fails this test. */
-        if (headers[i].p_type == PT_LOAD &&
-            entry - base - headers[i].p_vaddr < headers[i].p_memsz) {
-            arch_patch_add_object(base, &headers[i], count - i);
-            return;
-        }
-    }
+    return opcode >> 4 == 7;
 }
 
-/* The bytes of whole instructions that directly precede the `syscall` at `site` and can run at any
- * address; 0: the code is unknown. x86 code cannot be decoded backwards, so the registers must
- * confirm a short match. Immediates of 0 and 1 are too common for that. */
-static size_t movable_bytes(const uint8_t *site, long number, const greg_t *registers)
+static bool is_near_branch(uint32_t opcode)
 {
-    /* Go 1.19 and later move four arguments. Earlier versions load the number from 8(%rsp). */
-    static const uint8_t moves[PATTERN_MAX] = {0x49, 0x89, 0xf2, 0x48, 0x89, 0xfa,
-                                               0x48, 0x89, 0xce, 0x48, 0x89, 0xdf};
-    static const uint8_t load[] = {0x48, 0x8b, 0x44, 0x24, 0x08};
-    const uint8_t constant[] = {0xb8, (uint8_t)number, (uint8_t)(number >> 8), 0, 0}; /* to eax */
-    if (memcmp(site - sizeof(moves), moves, sizeof(moves)) == 0) {
-        return sizeof(moves) / 2;
+    return opcode >> 4 == (DECODE_ESCAPED + 0x80) >> 4;
+}
+
+/* True for arithmetic, moves and conditional branches. Execution can continue after them. */
+static bool is_movable(uint32_t opcode)
+{
+    return opcode < 0x60 || opcode == 0x63 || (opcode >= 0x70 && opcode <= 0x8d) ||
+           opcode == 0x98 || (opcode >= 0xb8 && opcode <= 0xbf) || opcode == 0xc6 ||
+           opcode == 0xc7 || is_near_branch(opcode) || (opcode & ~9U) == DECODE_ESCAPED + 0xb6;
+}
+
+/* The instructions that the trampoline runs. The jump replaces the first `replaced` bytes. */
+struct moved {
+    const uint8_t *start; /* NULL: the site cannot be patched */
+    size_t replaced;
+};
+
+static struct moved find_moved(const struct segment *segment, const uint8_t *site)
+{
+    /* Go 1.19 and later move four arguments with short instructions, and never jump among them. */
+    static const uint8_t go[] = {0x49, 0x89, 0xf2, 0x48, 0x89, 0xfa,
+                                 0x48, 0x89, 0xce, 0x48, 0x89, 0xdf};
+    const uint8_t *floor = POINTER(const uint8_t, segment->start);
+    struct moved moved = {NULL, 0};
+    if (site - floor >= (long)sizeof(go) && memcmp(site - sizeof(go), go, sizeof(go)) == 0) {
+        return (struct moved){site - sizeof(go) / 2, sizeof(go) / 2};
     }
-    if (memcmp(site - sizeof(load), load, sizeof(load)) == 0) {
-        return *POINTER(const long, registers[REG_RSP] + 8) == number ? sizeof(load) : 0;
+    const uint8_t *at = decode_find_start(floor, site);
+    while (at != NULL && at < site) {
+        const struct instruction instruction = decode_instruction(at);
+        if (!is_movable(instruction.opcode)) {
+            moved.start = NULL;
+        } else if (instruction.size >= JUMP_BYTES && site - at <= MOVED_MAX) {
+            moved = (struct moved){at, instruction.size};
+        }
+        at = instruction.size != 0 ? at + instruction.size : NULL;
     }
-    const bool is_confirmed = number > 1 && registers[REG_R8] != number; /* 41 b8 loads r8d */
-    return is_confirmed && memcmp(site - sizeof(constant), constant, sizeof(constant)) == 0
-               ? sizeof(constant)
-               : 0;
+    return at == site ? moved : (struct moved){NULL, 0};
 }
 
 /* Appends an instruction whose last `size` bytes are `operand`. */
@@ -139,56 +147,96 @@ static uint8_t *emit(uint8_t *at, const char *opcode, uint64_t operand, size_t s
     return mempcpy(mempcpy(at, opcode, strlen(opcode)), &operand, size);
 }
 
+/* Appends the instruction at `from`, such that it works at the address `to`. */
+static uint8_t *relocate(uint8_t *at, const uint8_t *from, uintptr_t to)
+{
+    const struct instruction instruction = decode_instruction(from);
+    const uint32_t size = instruction.size;
+    if (is_short_branch(instruction.opcode)) {
+        const char opcode[] = {0x0f, (char)(instruction.opcode + 0x10), '\0'};
+        return emit(at, opcode, (uintptr_t)(from + size + (int8_t)from[size - 1]) - (to + 6), 4);
+    }
+    memcpy(at, from, size);
+    if (instruction.is_rip_relative || is_near_branch(instruction.opcode)) {
+        uint8_t *field = at + (instruction.is_rip_relative ? instruction.modrm_at + 1 : size - 4);
+        uint32_t distance = 0;
+        memcpy(&distance, field, sizeof(distance));
+        distance += (uint32_t)((uintptr_t)from - to);
+        memcpy(field, &distance, sizeof(distance));
+    }
+    return at + size;
+}
+
+/* Writes the code of a trampoline that will lie at `address`, and returns its size. */
+static long assemble(uint8_t *code, uintptr_t address, const uint8_t *from, const uint8_t *site)
+{
+    uint8_t *at = code;
+    for (; from < site; from += decode_instruction(from).size) {
+        at = relocate(at, from, address + (uintptr_t)(at - code));
+    }
+    const uintptr_t after_lea = address + (uintptr_t)(at - code) + 7;
+    at = emit(at, "\x48\x8d\x0d", (uintptr_t)site + X86_SYSCALL_BYTES - after_lea, 4); /* lea rcx */
+    at = emit(at, "\x49\xbb", (uintptr_t)patch_entry, 8);                              /* mov r11 */
+    at = emit(at, "\x41\xff\xe3", 0, 0);                                               /* jmp r11 */
+    SHM_ASSERT(at - code <= TRAMPOLINE_MAX);
+    return at - code;
+}
+
 /* A program that unpacks itself may have mapped other code over the padding. */
-static bool is_padding(long memory, uintptr_t address, long size)
+static bool has_padding(const struct segment *segment, long memory, long size)
 {
     uint8_t bytes[TRAMPOLINE_MAX] = {0};
-    return REAL(SYS_pread64, memory, ARG(bytes), size, (long)address) == size &&
+    return (uintptr_t)size <= -segment->free % PAGE_BYTES &&
+           REAL(SYS_pread64, memory, ARG(bytes), size, (long)segment->free) == size &&
            (bytes[0] == 0 || bytes[0] == BREAKPOINT) &&
            memcmp(bytes, bytes + 1, (size_t)size - 1) == 0;
 }
 
+static bool has_trampoline_room(long size)
+{
+    return trampolines_used != 0
+               ? trampolines_used + (uintptr_t)size <= TRAMPOLINES_BYTES
+               : REAL(SYS_mmap, TRAMPOLINES_ADDRESS, TRAMPOLINES_BYTES, PROT_READ | PROT_EXEC,
+                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1,
+                      0) == TRAMPOLINES_ADDRESS;
+}
+
 /* Writing through /proc keeps the protection of the pages. After a failure, the segment's calls
  * keep trapping. */
-static void patch(struct segment *segment, uintptr_t site, size_t moved)
+static void patch(struct segment *segment, const uint8_t *site, struct moved moved)
 {
-    SHM_ASSERT(site - moved >= segment->start && segment->free >= segment->end);
+    SHM_ASSERT(moved.replaced >= JUMP_BYTES && moved.replaced <= DECODE_BYTES_MAX);
     uint8_t code[TRAMPOLINE_MAX];
-    uint8_t jump[JUMP_BYTES];
-    const uintptr_t trampoline = segment->free;
-    const uintptr_t room = (-segment->end % PAGE_BYTES) - (trampoline - segment->end);
-    uint8_t *at = mempcpy(code, POINTER(const uint8_t, site - moved), moved);
-    at = emit(at, "\x48\x8d\x0d", site + X86_SYSCALL_BYTES - (trampoline + moved + 7),
-              4);                                         /* lea rcx */
-    at = emit(at, "\x49\xbb", (uintptr_t)patch_entry, 8); /* mov r11 */
-    at = emit(at, "\x41\xff\xe3", 0, 0);                  /* jmp r11 */
-    emit(jump, "\xe9", trampoline - (site - moved + JUMP_BYTES), 4);
-    const long size = at - code;
-    SHM_ASSERT(size <= TRAMPOLINE_MAX && moved >= JUMP_BYTES);
+    uint8_t jump[DECODE_BYTES_MAX];
+    const bool is_near = TRAMPOLINES_ADDRESS - segment->start < REACH_BYTES;
+    const uintptr_t trampoline = is_near ? TRAMPOLINES_ADDRESS + trampolines_used : segment->free;
+    const long size = assemble(code, trampoline, moved.start, site);
+    memset(jump, NOP, sizeof(jump));
+    emit(jump, "\xe9", trampoline - ((uintptr_t)moved.start + JUMP_BYTES), 4);
     const long memory = REAL(SYS_openat, AT_FDCWD, ARG("/proc/self/mem"), O_RDWR);
-    if ((uintptr_t)size <= room && trampoline - site < INT32_MAX / 2 &&
-        is_padding(memory, trampoline, size) &&
+    if (memory >= 0 && segment->end - segment->start < REACH_BYTES &&
+        (is_near ? has_trampoline_room(size) : has_padding(segment, memory, size)) &&
         REAL(SYS_pwrite64, memory, ARG(code), size, (long)trampoline) == size &&
-        REAL(SYS_pwrite64, memory, ARG(jump), JUMP_BYTES, (long)(site - moved)) == JUMP_BYTES) {
-        segment->free += (uintptr_t)size;
+        REAL(SYS_pwrite64, memory, ARG(jump), (long)moved.replaced, ARG(moved.start)) > 0) {
+        *(is_near ? &trampolines_used : &segment->free) += (uintptr_t)size;
     } else {
         *segment = (struct segment){0};
     }
     REAL(SYS_close, memory);
 }
 
-void arch_patch(long number, const ucontext_t *context)
+void arch_patch(const ucontext_t *context)
 {
-    const greg_t *registers = context->uc_mcontext.gregs;
-    const uintptr_t site = (uintptr_t)registers[REG_RIP] - X86_SYSCALL_BYTES;
+    const uintptr_t site = arch_instruction_pointer(&context->uc_mcontext) - X86_SYSCALL_BYTES;
     if ((context->uc_flags & HAS_XSAVE) == 0) {
         return;
     }
     for (struct segment *segment = segments; segment < segments + segment_count; segment++) {
-        if (site >= segment->start + PATTERN_MAX && site < segment->end) {
-            const size_t moved = movable_bytes(POINTER(const uint8_t, site), number, registers);
-            if (moved > 0) {
-                patch(segment, site, moved);
+        const uintptr_t limit = segment->end + -segment->end % PAGE_BYTES;
+        if (site >= segment->start && site < segment->end && site + DECODE_READ_MAX <= limit) {
+            const struct moved moved = find_moved(segment, POINTER(const uint8_t, site));
+            if (moved.start != NULL) {
+                patch(segment, POINTER(const uint8_t, site), moved);
             }
         }
     }

@@ -7,7 +7,8 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#define TRAPS_PER_PATCH 32 /* patching costs about as much as this many traps */
+#define TRAPS_PER_PATCH 16 /* patching costs about as much as this many traps */
+#define SITE_COUNTERS   1021
 #define HISTORY_FACTOR  0x9e3779b97f4a7c15
 
 uint64_t syscall_entries;
@@ -95,7 +96,17 @@ static long run_handler(long number, const long *arg)
         return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
     }
     const uint32_t mark = fd_call_begin();
+    const bool is_linker = linker_is_caller();
+    if (is_linker) {
+        linker_check_exit(number, arg);
+    }
     const long result = trap_guarded(handler, arg);
+    if (is_linker) {
+        linker_observe(number, arg, result);
+    }
+    if (number == SYS_mmap) {
+        entropy_report(arg[4]);
+    }
     fd_call_end(mark);
     if (result != TRAP_FAULT) {
         return result;
@@ -113,6 +124,9 @@ long syscall_run(long number, const struct syscall_args *args)
     own->is_uncounted = false;
     own->unlocks = 0;
     syscall_entries++;
+    if (linker_is_starting) {
+        return run_handler(number, args->arg);
+    }
     const bool is_metered = shm->meter.is_on;
     const bool is_program_time = is_metered && !meter_stop();
     const long result = run_handler(number, args->arg);
@@ -134,6 +148,7 @@ long syscall_run(long number, const struct syscall_args *args)
 static long run_interposed(long number, const struct syscall_args *args)
 {
     private_self()->context = NULL; /* this call has overwritten it */
+    linker_is_starting = false;
     const long result = syscall_run(number, args);
     private_self()->result = result;
     private_self()->has_result = signal_finish_call(result);
@@ -142,9 +157,6 @@ static long run_interposed(long number, const struct syscall_args *args)
 
 long syscall_dispatch(long number, const struct syscall_args *args)
 {
-    if (shm == NULL || syscall_handlers[number] == NULL) {
-        return real_syscall(number, args);
-    }
     const long result = arch_call_on_stack(number, args, run_interposed);
     if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
         return arch_trapped_syscall(number, args);
@@ -153,35 +165,29 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     return result;
 }
 
-/* The handlers of these calls do not use the context of a trap. */
-static bool is_frequent(long number)
+/* False if the handler needs the registers from a trap, or the call has no handler. */
+static bool may_bypass_trap(long number)
 {
     switch (number) {
-    case SYS_read:
-    case SYS_write:
-    case SYS_writev:
-    case SYS_pread64:
-    case SYS_pwrite64:
-    case SYS_lseek:
-    case SYS_fsync:
-    case SYS_fdatasync:
-    case SYS_futex:
-    case SYS_nanosleep:
-    case SYS_clock_nanosleep:
-    case SYS_sched_yield:
-    case SYS_epoll_wait:
-    case SYS_epoll_pwait:
-        return true;
-    default:
+    case SYS_clone:
+    case SYS_clone3:
+    case SYS_fork:
+    case SYS_vfork:
+    case SYS_rt_sigreturn:
+    case SYS_sigaltstack:
         return false;
+    default:
+        return number >= 0 && number < SYSCALL_COUNT && syscall_handlers[number] != NULL;
     }
 }
 
 void syscall_count_trap(long number, const ucontext_t *context)
 {
-    static uint32_t traps;
-    if (is_frequent(number) && ++traps % TRAPS_PER_PATCH == 0) {
-        arch_patch(number, context);
+    static uint8_t traps[SITE_COUNTERS];
+    const uintptr_t site = arch_instruction_pointer(&context->uc_mcontext);
+    linker_is_starting = linker_is_starting && linker_is_caller();
+    if (may_bypass_trap(number) && ++traps[site % SITE_COUNTERS] % TRAPS_PER_PATCH == 0) {
+        arch_patch(context);
     }
 }
 
@@ -189,8 +195,11 @@ void syscall_count_trap(long number, const ucontext_t *context)
 bool syscall_run_patched(long number, const struct syscall_args *args, long *result)
 {
     SHM_ASSERT(arch_call_stack == (uintptr_t)trap_stack(shm->holder).ss_sp + STACK_BYTES);
-    if (!is_frequent(number)) {
+    if (!may_bypass_trap(number)) {
         return false;
+    }
+    if (memory_handle(number, args->arg, result)) {
+        return true;
     }
     *result = run_interposed(number, args);
     if (private_self()->has_result) {

@@ -5,7 +5,7 @@
 #ifndef SQUALL_PRELOAD_KERNEL_H
 #define SQUALL_PRELOAD_KERNEL_H
 
-#include "sim/process/loader/resident.h"
+#include "sim/process/loader/loader.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/preload/core/preload.h"
 
@@ -138,12 +138,35 @@ long memory_map(enum space_part part, const long *arg);
 /* Handles a call that only changes anonymous memory, protects or unmaps. False: it is another call,
  * or a memory fault is active. */
 bool memory_handle(long number, const long *arg, long *result);
+/* Changes a private mapping with this protection, even if it is read-only. The bytes must lie in
+ * one page. False: the host has refused. */
+bool memory_overwrite(void *address, const void *data, size_t size, long protection);
 /* Counts the memory that the loader has committed for a new program. */
 void memory_begin(void);
 /* False: a memory fault leaves no room for a copy of the calling process. */
 bool memory_may_fork(void);
 /* Counts the memory of a new child, which has its thread. */
 void memory_fork(uint32_t child, bool shares_memory);
+
+/* --------------------------------------------------------- entropy.c, interpose.c and linker.c */
+
+/* Replaces the random number instructions in new code. It takes the arguments of an mmap(2) that
+ * has succeeded, with the resulting address and a real descriptor. */
+void entropy_replace(const long *arg);
+/* Warns if entropy_replace has left an instruction. The warning names the file of a descriptor, or
+ * with -1 the program. */
+void entropy_report(long descriptor);
+/* Call it for each library before it is relocated. It faults if the library is damaged. */
+void interpose_library(uintptr_t base);
+/* True while glibc's dynamic linker has made all system calls of the program. These calls depend on
+ * the installed libraries, so they are not counted or traced. */
+extern bool linker_is_starting;
+/* True if glibc's dynamic linker has made the current call. */
+bool linker_is_caller(void);
+/* Call these before and after each of its calls. The first may end the process with a host error.
+ */
+void linker_check_exit(long number, const long *arg);
+void linker_observe(long number, const long *arg, long result);
 
 /* ------------------------------------------------------------------------------------- meter.c */
 
@@ -199,8 +222,6 @@ _Noreturn void container_enter(char **words, char **variables);
 int32_t task_parent_pid(const struct shm_process *process);
 /* True if the process is `ancestor` or one of its descendants. */
 bool task_descends_from(const struct shm_process *process, const struct shm_process *ancestor);
-/* Joins the node, and waits for the turn. False: squall did not start this program. */
-bool preload_join(char **variables, void (*add_libraries)(void));
 /* Prepares the main thread of a new program. */
 void task_begin(void);
 /* Gives the process the state that execve(2) leaves. The new program calls it first. */
@@ -248,9 +269,6 @@ static inline struct timespec time_split(int64_t ns)
 {
     return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
 }
-
-/* True if glibc's dynamic linker has made the current call. */
-bool host_is_linker_call(void);
 
 /* Puts squall's vDSO into the auxiliary vector. */
 void vdso_install(Elf64_auxv_t *vector);

@@ -149,7 +149,25 @@ long memory_map(enum space_part part, const long *arg)
     if ((arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0 && is_own(arg[0], arg[1])) {
         return (arg[3] & MAP_FIXED_NOREPLACE) != 0 ? -EEXIST : -ENOMEM;
     }
-    return end_call(space_map(begin_call(), part, arg));
+    const long address = end_call(space_map(begin_call(), part, arg));
+    if (address >= 0) {
+        entropy_replace((const long[]){address, arg[1], arg[2], arg[3], arg[4], arg[5]});
+    }
+    return address;
+}
+
+bool memory_overwrite(void *address, const void *data, size_t size, long protection)
+{
+    const long page = ARG(address) & -PAGE_BYTES;
+    SHM_ASSERT(ARG(address) + (long)size <= page + PAGE_BYTES);
+    if (REAL(SYS_mprotect, page, PAGE_BYTES, PROT_READ | PROT_WRITE) != 0) {
+        return false;
+    }
+    memcpy(address, data, size);
+    if (REAL(SYS_mprotect, page, PAGE_BYTES, protection) != 0) {
+        shm->host_errno = EACCES; /* the host forbids executing changed code */
+    }
+    return true;
 }
 
 long sys_munmap(const long *arg)

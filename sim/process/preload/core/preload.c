@@ -6,7 +6,6 @@
 
 #include <linux/futex.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 
 #define START_NS_MAX 100000
 
@@ -31,34 +30,16 @@ void shm_assert_failed(const char *condition, const char *file, uint32_t line)
         shm->assertion.line = line;
         shm_give(&shm->squall);
         REAL(SYS_futex, ARG(&shm->squall), FUTEX_WAKE, 1);
+    } else {
+        loader_explain(condition, strlen(condition));
     }
-    for (;;) {
-        REAL(SYS_exit_group, START_BUG);
-    }
-}
-
-/* squall's two variables are the last ones. Their pointers become an AT_IGNORE entry, so that the
- * auxiliary vector still follows the environment directly. Returns the original vector, or NULL if
- * squall did not start this program. */
-static Elf64_auxv_t *hide_variables(char **variables)
-{
-    size_t count = 0;
-    while (variables[count] != NULL) {
-        count++;
-    }
-    if (count < 2 || strcmp(variables[count - 1], RESIDENT_VARIABLE) != 0) {
-        return NULL;
-    }
-    variables[count - 2] = NULL;
-    variables[count - 1] = POINTER(char, AT_IGNORE);
-    return (Elf64_auxv_t *)&variables[count + 1];
+    loader_fail(START_BUG);
 }
 
 static void require(bool condition, enum start_failure cause)
 {
     if (!condition) {
-        REAL(SYS_exit_group, cause);
-        __builtin_trap();
+        loader_fail(cause);
     }
 }
 
@@ -74,23 +55,58 @@ static struct shm *map_shm(void)
     return POINTER(struct shm, address);
 }
 
-bool preload_join(char **variables, void (*add_libraries)(void))
+/* Prepares the code of a file that the loader has mapped, as for a library. */
+static void prepare_code(const struct elf_image *image, long file)
 {
-    siginfo_t info;
-    Elf64_auxv_t *vector = hide_variables(variables);
-    if (vector == NULL) {
-        return false;
+    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, image->segments);
+    for (size_t i = 0; segments != NULL && i < image->segment_count; i++) {
+        const Elf64_Phdr *segment = &segments[i];
+        if (segment->p_type == PT_LOAD) {
+            entropy_replace((const long[]){(long)(image->base + segment->p_vaddr),
+                                           (long)segment->p_filesz, loader_protection(segment),
+                                           MAP_PRIVATE, file,
+                                           (long)(image->offset + segment->p_offset)});
+        }
     }
+    REAL(SYS_close, file);
+}
+
+static long interpose_linker(const long *arg)
+{
+    (void)arg;
+    interpose_library(RESIDENT->linker.base);
+    return 0;
+}
+
+static void prepare_program(void)
+{
+    const struct resident *resident = RESIDENT;
+    const struct elf_image *program = &resident->program;
+    prepare_code(program, resident->handoff.program);
+    prepare_code(&resident->linker, resident->handoff.linker);
+    if (program->segments != 0) {
+        arch_patch_add_object(program->base, POINTER(const Elf64_Phdr, program->segments),
+                              program->segment_count);
+    }
+    linker_is_starting = resident->glibc_linker.end != 0;
+    if (!linker_is_starting && resident->linker.base != 0) { /* musl's dynamic linker is its libc */
+        trap_guarded(interpose_linker, NULL);
+    }
+}
+
+/* Joins the node, and waits for the turn. */
+static void join(void)
+{
     const struct handoff *handoff = &RESIDENT->handoff;
-    require(trap_begin(handoff->slot), START_NO_MEMORY);
-    require(REAL(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) == 0, START_NO_COUNTER);
-    REAL(SYS_close, handoff->program);
-    REAL(SYS_close, handoff->linker);
+    Elf64_auxv_t *vector = RESIDENT->vector;
+    siginfo_t info;
     shm = map_shm();
     if (handoff->is_exec) {
+        prepare_program();
         task_finish_exec();
     } else {
         scheduler_enter(handoff->slot);
+        prepare_program();
         limits_begin();
         fd_begin();
         file_task_ops.begin();
@@ -100,13 +116,7 @@ bool preload_join(char **variables, void (*add_libraries)(void))
     auxv_vector = vector;
     task_begin();
     memory_begin();
-    arch_patch_add_program(vector);
-    if (add_libraries != NULL) {
-        add_libraries();
-    }
-    for (size_t at = 0; at < RESIDENT->paths_size; at += strlen(RESIDENT->paths + at) + 1) {
-        outbox_input(RESIDENT->paths + at, false);
-    }
+    entropy_report(-1);
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
      * randomized timeouts would be equal, and elections would always end in split votes. */
     scheduler_delay((int64_t)(shm_random(&shm->entropy) % START_NS_MAX));
@@ -114,18 +124,21 @@ bool preload_join(char **variables, void (*add_libraries)(void))
         const int fatal = own_process()->fatal_signal;
         task_end(CLD_KILLED, fatal != 0 ? fatal : signal_take(~thread_self()->blocked, &info));
     }
-    return true;
 }
 
-static void preload_start(void)
+void loader_main(long *stack)
 {
-    long *stack = RESIDENT->stack;
-    require(preload_join((char **)stack + stack[0] + 2, NULL), START_BUG);
+    const struct resident *resident = RESIDENT;
+    loader_begin(stack);
+    require(trap_begin(resident->handoff.slot), START_NO_MEMORY);
+    loader_load();
+    join();
     shm->running = (uint32_t)self + 1;
-    if (RESIDENT->handoff.program < 0) {
-        container_enter((char **)stack + 1, (char **)stack + stack[0] + 2);
+    if (resident->handoff.program < 0) {
+        char **words = (char **)resident->stack + 1;
+        container_enter(words, words + resident->stack[0] + 1);
     }
-    arch_enter_program(stack, RESIDENT->entry);
+    const bool is_static = resident->program.interpreter == NULL;
+    arch_enter_program(resident->stack,
+                       is_static ? resident->program.entry : resident->linker.entry);
 }
-
-const struct loader_start_ops loader_start_ops = {preload_start};

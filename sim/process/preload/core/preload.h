@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The library that squall loads into the program of each node (LD_PRELOAD). It handles the
- * system calls that would expose the host, with the kernel's convention: a result or -errno.
- * Frequent calls arrive through interposed libc symbols (libc.c). All others, including those
- * that libc makes internally, arrive through a seccomp trap (trap.c).
+ * The kernel of a node, which the loader brings into each process. It handles the system calls that
+ * would expose the host, with Linux's convention: a result or -errno. Calls arrive through a
+ * seccomp trap (trap.c), a patched `syscall` instruction (arch.h) or the vDSO (vdso.c).
  *
  * Handlers can interrupt any code, so they must not allocate, use thread-local storage, or call a
  * function that makes system calls. An invalid pointer ends a handler, and the call fails with
@@ -25,10 +24,7 @@
 #define NS_PER_S  INT64_C(1000000000)
 #define NS_PER_US INT64_C(1000)
 
-/* Follows a declaration, and exports the function under this symbol. */
-#define AS(name) __asm__(#name) __attribute__((visibility("default")))
-
-/* The memory shared with squall; NULL: squall did not start this program. */
+/* The memory shared with squall; NULL: the loader has not mapped it yet. */
 extern struct shm *shm;
 /* The slot of the calling thread. Only the holder of the turn runs. */
 #define self ((int)shm->holder)
@@ -44,10 +40,8 @@ static inline struct shm_thread *thread_self(void)
 typedef long syscall_handler(const long *arg);
 /* Indexed by system call number; NULL: the kernel handles the call. */
 extern syscall_handler *const syscall_handlers[SYSCALL_COUNT];
-/* Makes a system call for an interposed libc function, without a trap. */
+/* Makes a system call for the vDSO or an interposed function, without a trap. */
 long syscall_dispatch(long number, const struct syscall_args *args);
-/* The same, as a cancellation point of pthread_cancel(3). */
-long syscall_cancellable(long number, const struct syscall_args *args);
 /* Keeps the current call out of the digest and the call count. Handlers call it for files of the
  * host, whose number and results depend on the host. */
 void syscall_uncounted(void);
@@ -58,33 +52,6 @@ long syscall_wrote(const struct iovec *parts, long result);
 #define SIMULATED(name, handler, note)         syscall_handler handler;
 #define REFUSED_BY(name, handler, error, note) syscall_handler handler;
 #include "sim/process/shm/syscalls.def"
-
-/* For interposed libc functions: makes the call, and converts -errno to -1 and errno. */
-#define DISPATCH(number, ...)                                                                      \
-    libc_result(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
-
-#define DISPATCH_BLOCKING(number, ...)                                                             \
-    libc_result(syscall_cancellable(number, &(struct syscall_args){{__VA_ARGS__}}))
-
-static inline long libc_result(long result)
-{
-    if (result < 0 && result > -4096) {
-        errno = (int)-result;
-        return -1;
-    }
-    return result;
-}
-
-/* The next definition of an interposed function (RTLD_NEXT), or NULL. Needs <dlfcn.h>. */
-#define REAL_OF(own, name)                                                                         \
-    __extension__({                                                                                \
-        static __typeof__(&(own)) function;                                                        \
-        if (function == NULL) {                                                                    \
-            void *const symbol = dlsym(RTLD_NEXT, name);                                           \
-            memcpy(&function, &symbol, sizeof(function));                                          \
-        }                                                                                          \
-        function;                                                                                  \
-    })
 
 /* The class of one value of a FLAG_VALUES set. A value without a row is CLASS_REFUSED. */
 enum call_class flag_class(enum flag_set set, long value);

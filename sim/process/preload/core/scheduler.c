@@ -269,7 +269,7 @@ void scheduler_account(bool may_switch)
 /* A loop that polls under a mutex may change other variables, so samples do not reveal it. */
 void scheduler_count_unlock(void)
 {
-    if (shm == NULL || shm->running == 0 || (shm->threads == 1 && shm->timer_ns == SHM_NEVER)) {
+    if (shm->running == 0 || (shm->threads == 1 && shm->timer_ns == SHM_NEVER)) {
         return;
     }
     struct thread_private *own = private_self();

@@ -63,10 +63,6 @@ void task_begin(void)
 {
     struct shm_thread *thread = thread_self();
     SHM_ASSERT(thread->tid == RESIDENT->handoff.tid);
-    if (!RESIDENT->handoff.is_hosted) {
-        thread->clear_tid = RESIDENT->clear_tid;
-        thread->robust_list = RESIDENT->robust_list;
-    }
     REAL(SYS_prctl, PR_GET_NAME, ARG(thread->name));
     memcpy(own_process()->name, thread->name, sizeof(thread->name));
 }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The way into the library and the way out to the host's kernel.
- *
- * The seccomp filter lets every call through that comes from the stub, one `syscall` instruction
- * at a fixed address. It belongs to the loader, which starts every program.
+ * The way into the simulated kernel. The seccomp filter lets every call through that comes from
+ * real_syscall.
  *
  * Other calls raise SIGSYS. Its handler runs on a stack of the library, one for each thread, so it
  * needs nothing from the program's stack. Program code never runs on that stack: a signal handler
@@ -154,14 +152,14 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     }
     struct thread_private *own = private_self();
     long result = 0;
-    SHM_ASSERT(!is_in_trap(context)); /* a handler has called into libc */
-    if (memory_handle(number, args.arg, &result)) {
+    SHM_ASSERT(!is_in_trap(context));
+    own->context = context;
+    syscall_count_trap(number, context);
+    if (!own->has_result && memory_handle(number, args.arg, &result)) {
         arch_set_result(machine, result);
         arch_return_quickly(context);
         return;
     }
-    own->context = context;
-    syscall_count_trap(number, context);
     result = own->has_result ? own->result : syscall_run(number, &args);
     own->has_result = false;
     if (number != SYS_rt_sigreturn) {
@@ -232,6 +230,8 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     shm->running = 0;
     if (is_counter) {
         emulate_counter(&context->uc_mcontext);
+    } else if (arch_reads_entropy(&context->uc_mcontext, info)) {
+        arch_finish_entropy(&context->uc_mcontext, shm_random(&shm->entropy));
     } else {
         signal_fault(context, info);
     }
@@ -253,7 +253,6 @@ bool trap_begin(uint32_t slot)
 {
     static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
     const stack_t stack = trap_stack(slot);
-    arch_stub = (void (*)(void))STUB_ADDRESS;
     arch_patched_call = syscall_run_patched;
     trap_use_stack(slot);
     bool is_fine = prepare_stack(slot) && REAL(SYS_sigaltstack, ARG(&stack)) == 0;

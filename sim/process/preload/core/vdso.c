@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The kernel's vDSO reads the host's clocks without a system call, so the loader hides it. This one
- * replaces it for runtimes that parse the vDSO themselves, such as Go's and a hosted libc. */
+ * The host's vDSO reads the host's clocks without a system call, so the loader hides it. This one
+ * replaces it, so that reading a clock needs no trap. */
 #include "sim/process/preload/core/kernel.h"
 
 #define VERSION_INDEX 2
@@ -18,10 +18,24 @@ ARCH_ALIGNS_STACK static long vdso_gettimeofday(long result, long zone)
     return syscall_dispatch(SYS_gettimeofday, &(struct syscall_args){{result, zone}});
 }
 
+ARCH_ALIGNS_STACK static long vdso_time(long result, long unused)
+{
+    (void)unused;
+    return syscall_dispatch(SYS_time, &(struct syscall_args){{result}});
+}
+
+/* Allocators call it too often to count it as a system call. */
+ARCH_ALIGNS_STACK static long vdso_getcpu(long cpu, long node)
+{
+    return sys_getcpu((const long[]){cpu, node});
+}
+
 enum vdso_symbol {
     SYMBOL_NONE,
     SYMBOL_CLOCK,
     SYMBOL_DAY,
+    SYMBOL_TIME,
+    SYMBOL_CPU,
     SYMBOL_COUNT,
 };
 
@@ -30,7 +44,7 @@ struct vdso {
     Elf64_Ehdr header;
     Elf64_Phdr load;
     Elf64_Phdr dynamic_segment;
-    Elf64_Dyn dynamic[6];
+    Elf64_Dyn dynamic[10];
     Elf64_Sym symbols[SYMBOL_COUNT];
     Elf64_Verdef version;
     Elf64_Verdaux version_name;
@@ -46,10 +60,13 @@ struct vdso {
         char version[sizeof("LINUX_2.6")];
         char clock[sizeof("__vdso_clock_gettime")];
         char day[sizeof("__vdso_gettimeofday")];
+        char time[sizeof("__vdso_time")];
+        char cpu[sizeof("__vdso_getcpu")];
+        char file[sizeof("linux-vdso.so.1")];
     } names;
 };
 
-static struct vdso vdso = {
+static _Alignas(PAGE_BYTES) struct vdso vdso = {
     .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
                .e_type = ET_DYN,
                .e_machine = ARCH_ELF_MACHINE,
@@ -61,10 +78,16 @@ static struct vdso vdso = {
     .load = {.p_type = PT_LOAD, .p_filesz = sizeof(struct vdso), .p_memsz = sizeof(struct vdso)},
     .dynamic_segment = {.p_type = PT_DYNAMIC,
                         .p_offset = offsetof(struct vdso, dynamic),
-                        .p_vaddr = offsetof(struct vdso, dynamic)},
+                        .p_vaddr = offsetof(struct vdso, dynamic),
+                        .p_filesz = sizeof(vdso.dynamic),
+                        .p_memsz = sizeof(vdso.dynamic)},
     .dynamic = {{DT_HASH, {offsetof(struct vdso, hash)}},
                 {DT_SYMTAB, {offsetof(struct vdso, symbols)}},
                 {DT_STRTAB, {offsetof(struct vdso, names)}},
+                {DT_STRSZ, {sizeof(struct vdso_names)}},
+                {DT_SYMENT, {sizeof(Elf64_Sym)}},
+                {DT_SONAME, {offsetof(struct vdso_names, file)}},
+                {DT_VERDEFNUM, {1}},
                 {DT_VERDEF, {offsetof(struct vdso, version)}},
                 {DT_VERSYM, {offsetof(struct vdso, symbol_versions)}}},
     .version = {.vd_version = VER_DEF_CURRENT,
@@ -73,9 +96,10 @@ static struct vdso vdso = {
                 .vd_hash = VERSION_HASH,
                 .vd_aux = sizeof(Elf64_Verdef)},
     .version_name = {.vda_name = offsetof(struct vdso_names, version)},
-    .symbol_versions = {[SYMBOL_CLOCK] = VERSION_INDEX, [SYMBOL_DAY] = VERSION_INDEX},
-    .hash = {1, SYMBOL_COUNT, SYMBOL_CLOCK, {[SYMBOL_CLOCK] = SYMBOL_DAY}},
-    .names = {"", "LINUX_2.6", "__vdso_clock_gettime", "__vdso_gettimeofday"},
+    .symbol_versions = {0, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX, VERSION_INDEX},
+    .hash = {1, SYMBOL_COUNT, SYMBOL_CLOCK, {0, SYMBOL_DAY, SYMBOL_TIME, SYMBOL_CPU}},
+    .names = {"", "LINUX_2.6", "__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time",
+              "__vdso_getcpu", "linux-vdso.so.1"},
 };
 
 static Elf64_Sym symbol_of(size_t name, long (*function)(long, long))
@@ -90,6 +114,8 @@ void vdso_install(Elf64_auxv_t *vector)
 {
     vdso.symbols[SYMBOL_CLOCK] = symbol_of(offsetof(struct vdso_names, clock), vdso_clock_gettime);
     vdso.symbols[SYMBOL_DAY] = symbol_of(offsetof(struct vdso_names, day), vdso_gettimeofday);
+    vdso.symbols[SYMBOL_TIME] = symbol_of(offsetof(struct vdso_names, time), vdso_time);
+    vdso.symbols[SYMBOL_CPU] = symbol_of(offsetof(struct vdso_names, cpu), vdso_getcpu);
     SHM_ASSERT(vector->a_type == AT_SYSINFO_EHDR);
     vector->a_un.a_val = (uintptr_t)&vdso;
 }

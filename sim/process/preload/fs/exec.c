@@ -8,12 +8,10 @@
 #include <sys/resource.h>
 
 #define STRING_MAX 131072 /* bytes of one argument or variable, as in Linux */
-#define STRINGS_MAX                                                                                \
-    (2 << 20) /* of all of them with their pointers, under the usual stack limit                   \
-               */
-#define PRELOAD "LD_PRELOAD="
+/* Of all of them with their pointers, under the usual stack limit. */
+#define STRINGS_MAX (RESIDENT_WORDS * sizeof(char *))
 /* The most that this file adds to them. */
-#define OWN_BYTES (HANDOFF_SIZE + 3 * PROGRAM_PATH + EXEC_SCRIPTS * (EXEC_LINE + 16UL) + 64)
+#define OWN_BYTES (HANDOFF_SIZE + PROGRAM_PATH + EXEC_SCRIPTS * (EXEC_LINE + 16UL) + 64)
 
 struct request {
     const char *name;
@@ -22,24 +20,12 @@ struct request {
     long flags;
 };
 
-/* The argv and envp of the loader. It is not on the heap, because after vfork(2) the memory belongs
- * to the parent. No other thread runs while it is in use. */
+/* The argv and envp of the loader are in RESIDENT->words. They are not on the heap, because after
+ * vfork(2) the memory belongs to the parent. No other thread runs while they are in use. */
 static struct {
-    const char *pointers[STRINGS_MAX / sizeof(char *)];
     uint32_t count;
-    char preload[sizeof(PRELOAD) + 2 * PROGRAM_PATH + STRING_MAX];
     char handoff[HANDOFF_SIZE];
 } lists;
-
-/* The value of the last LD_PRELOAD, which is the one that the dynamic linker uses. */
-static const char *preloads_of(const char *const *variables)
-{
-    const char *value = "";
-    for (; *variables != NULL; variables++) {
-        value = path_begins(*variables, PRELOAD) ? *variables + strlen(PRELOAD) : value;
-    }
-    return value;
-}
 
 static size_t size_of(const char *const *list)
 {
@@ -58,15 +44,13 @@ static bool fits(const struct request *request)
     const uint64_t limit = quarter > STRINGS_MAX  ? STRINGS_MAX
                            : quarter < STRING_MAX ? STRING_MAX
                                                   : quarter;
-    const size_t preloads = strlen(preloads_of(request->variables));
-    return preloads + 2 * PROGRAM_PATH < STRING_MAX &&
-           size_of(request->words) + size_of(request->variables) + preloads + OWN_BYTES <= limit;
+    return size_of(request->words) + size_of(request->variables) + OWN_BYTES <= limit;
 }
 
 static void add(const char *text)
 {
-    SHM_ASSERT(lists.count < sizeof(lists.pointers) / sizeof(lists.pointers[0]));
-    lists.pointers[lists.count++] = text;
+    SHM_ASSERT(lists.count < RESIDENT_WORDS);
+    RESIDENT->words[lists.count++] = text;
 }
 
 static void add_all(const char *const *list)
@@ -89,8 +73,7 @@ static const char *const *build_lists(const struct request *request,
                               .tid = own_process()->pid,
                               .slot = (uint32_t)self,
                               .is_exec = true,
-                              .is_filtered = true,
-                              .is_hosted = shm->has_image};
+                              .is_filtered = true};
     credentials_exec(&target->status, &handoff);
     lists.count = 0;
     random_fill(handoff.random, sizeof(handoff.random));
@@ -102,11 +85,8 @@ static const char *const *build_lists(const struct request *request,
     }
     add_all(request->words + (has_name ? 1 : 0));
     add(NULL);
-    const char *const *variables = lists.pointers + lists.count;
+    const char *const *variables = RESIDENT->words + lists.count;
     add_all(request->variables);
-    stpcpy(stpcpy(stpcpy(stpcpy(lists.preload, PRELOAD), shm->library), ":"),
-           preloads_of(request->variables));
-    add(lists.preload);
     handoff_build(lists.handoff, &handoff, request->name);
     add(lists.handoff);
     add(NULL);
@@ -148,7 +128,7 @@ static long execute(struct request request)
         return -E2BIG;
     }
     const char *const *variables = build_lists(&request, &target);
-    report_command(target.path, lists.pointers);
+    report_command(target.path, RESIDENT->words);
     syscall_trace(SYS_execve, (const long[]){ARG(request.name), ARG(request.words), 0}, 0);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         if (is_own_thread(slot)) {
@@ -162,7 +142,7 @@ static long execute(struct request request)
     REAL(SYS_fcntl, target.file, F_SETFD, 0);
     REAL(SYS_fcntl, target.linker, F_SETFD, 0);
     shm->host_errno =
-        (int32_t)-REAL(SYS_execve, ARG(shm->loader), ARG(lists.pointers), ARG(variables));
+        (int32_t)-REAL(SYS_execve, ARG(shm->loader), ARG(RESIDENT->words), ARG(variables));
     for (;;) { /* squall ends the run, and never returns the turn */
         scheduler_flush_outbox();
     }

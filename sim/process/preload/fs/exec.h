@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * execve(2). The old program finds the file and starts the loader (loader/loader.h). The process
- * keeps its slot and the turn, and the library of the new program finishes the call. */
+ * keeps its slot and the turn, and the kernel in the new program finishes the call. */
 #ifndef SQUALL_PRELOAD_EXEC_H
 #define SQUALL_PRELOAD_EXEC_H
 

@@ -371,23 +371,13 @@ long file_adopt(uint32_t number, uint32_t flags)
     return file;
 }
 
-/* In a hosted program (loader/loader.h), libc.c cannot replace std::random_device. */
-static void check_library(const char *name, long file)
-{
-    if (RESIDENT->handoff.is_hosted && file >= 0 && strstr(name, "/libstdc++.so") != NULL) {
-        outbox_refuse(REFUSAL_ENTROPY, "", 0);
-    }
-}
-
 long sys_openat(const long *arg)
 {
     struct path path;
     const long error = path_at(&path, arg[0], POINTER(const char, arg[1]), 0);
     const struct fs_call call = {
         .op = FS_OPEN, .flags = (uint32_t)arg[2], .mode = path_mode(arg[3])};
-    const long file = error != 0 ? error : path_call(&path, MOUNT_OPEN, &call);
-    check_library(POINTER(const char, arg[1]), file);
-    return file;
+    return error != 0 ? error : path_call(&path, MOUNT_OPEN, &call);
 }
 
 long sys_open(const long *arg)

@@ -57,7 +57,7 @@ long sys_mmap(const long *arg)
     if (description == NULL) {
         syscall_uncounted();
         return memory_map(
-            space_is_linker_cache(arg) && host_is_linker_call() ? SPACE_OWN : SPACE_PROGRAM, arg);
+            space_is_linker_cache(arg) && linker_is_caller() ? SPACE_OWN : SPACE_PROGRAM, arg);
     }
     if (description->kind == FD_ZERO) {
         return memory_map(SPACE_PROGRAM,

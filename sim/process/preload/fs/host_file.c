@@ -139,16 +139,9 @@ static uint64_t number_of(const struct stat *status)
     }
 }
 
-bool host_is_linker_call(void)
-{
-    const ucontext_t *context = private_self()->context;
-    const uint64_t caller = context != NULL ? arch_instruction_pointer(&context->uc_mcontext) : 0;
-    return caller >= RESIDENT->linker.start && caller < RESIDENT->linker.end;
-}
-
 static void normalize(struct stat *status)
 {
-    if (host_is_linker_call()) {
+    if (linker_is_caller()) {
         resident_number_file(status);
     } else {
         status->st_ino = number_of(status);

@@ -446,11 +446,11 @@ static void write_vector(struct system_text *text)
     system_append(text, (const char *)&(Elf64_auxv_t){.a_type = AT_NULL}, sizeof(*entry));
 }
 
-/* The real file ends with squall's two variables (shm_handoff.h). The first pass finds them. */
+/* The real file ends with squall's variable (shm_handoff.h). The first pass finds it. */
 static void write_environment(struct system_text *text)
 {
     char data[512];
-    long ends[3] = {0, 0, 0}; /* of the last three variables */
+    long ends[2] = {0, 0}; /* of the last two variables */
     if (shm->process[text->process].state != PROCESS_LIVE) {
         return;
     }
@@ -463,8 +463,7 @@ static void write_environment(struct system_text *text)
         for (long i = 0; i < size; i++) {
             if (data[i] == '\0') {
                 ends[0] = ends[1];
-                ends[1] = ends[2];
-                ends[2] = at + i + 1;
+                ends[1] = at + i + 1;
             }
         }
     }
@@ -498,7 +497,8 @@ static void put_container_file(struct system_text *text, const struct mapping *m
 static bool put_mapping(const struct mapping *mapping, void *context)
 {
     struct system_text *text = context;
-    if ((mapping->start >= OWN_START && mapping->start < OWN_END) || mapping->name[0] == '[') {
+    if ((mapping->start >= OWN_START && mapping->start < OWN_END) ||
+        mapping->start == TRAMPOLINES_ADDRESS || mapping->name[0] == '[') {
         return true;
     }
     if (shm->has_image && mapping->name[0] == '/') {
