@@ -19,6 +19,7 @@
 #include "sim/process/host/dns.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/root.h"
+#include "sim/process/host/sdk_library.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
@@ -251,6 +252,9 @@ static const char *refuse(const struct sq_value *values)
     missing = missing != NULL ? missing : setup_refuse(values);
     missing = missing != NULL ? missing : protocol_refuse(values);
     missing = missing != NULL ? missing : container_refuse(values);
+    if (missing == NULL && values[OPTION_IMAGE].text[0] != '\0') {
+        (void)sdk_library_pack();
+    }
     return missing != NULL ? missing
                            : executable_refuse(values, "command", &values[OPTION_COMMAND]);
 }
@@ -260,7 +264,8 @@ static uint64_t code(const struct sq_value *values)
     /* The factor keeps two equal commands from cancelling each other. */
     const uint64_t programs = executable_hash(values, &values[OPTION_COMMAND]) ^
                               3 * executable_hash(values, &values[OPTION_UPGRADE]);
-    return images_hash(values, setup_hash(values, programs));
+    const uint64_t hash = images_hash(values, setup_hash(values, programs));
+    return values[OPTION_IMAGE].text[0] != '\0' ? sdk_library_hash(hash) : hash;
 }
 
 const struct sq_model model_process = {

@@ -84,7 +84,9 @@ static void visit_entries(struct sq_env *env, const char *path, entry_visitor *v
         return;
     }
     const int64_t file = fs_call(
-        env, &(struct fs_call){.op = FS_OPEN, .path = path, .flags = O_DIRECTORY, .rest = rest});
+        env,
+        &(struct fs_call){
+            .op = FS_OPEN, .path = path, .flags = O_DIRECTORY, .rest = rest, .is_immediate = true});
     SHM_ASSERT(file >= 0); /* the caller is root, and no fault is active */
     const struct fs_call list = {
         .op = FS_LIST, .file = (uint32_t)file, .data = listing, .size = sizeof(listing)};

@@ -8,6 +8,7 @@
 #include "sim/host/assertions.h"
 #include "sim/host/fs/fs.h"
 #include "sim/process/host/images.h"
+#include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"
 
 #include <errno.h>
@@ -271,6 +272,11 @@ bool root_mount(struct process *process)
                           .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, "/") > 0});
     add_system(&table);
     add_mounts(&table, image);
+    /* A stub of the image would discard all assertions. */
+    add(&table, (struct fs_point){.path = ASSERTIONS_LIBRARY,
+                                  .source = FS_SOURCE_OWN,
+                                  .pack = sdk_library_pack(),
+                                  .is_read_only = true});
     const int error = fs_mount_container(process->env, table.points, table.count, &result);
     if (error != 0) {
         fail(process, table.points[result.failed].path, error);
