@@ -122,6 +122,7 @@ contexts:
   - {keys: system.host.cpu.perByte, values: [10us]}
   - {keys: "system.host.clock.drift faults[].drift", values: [90000ppm]}
   - {keys: "system.host.restart.*", with: {system.host.memory: 1MiB, system.host.restart: {delay: 20ms}}}
+  - {keys: system.host.restart.resetAfter, switch: {system.host.restart.maxDelay: 1s}, values: [1ns]}
   - keys: "system.host.restart.*"
     kinds: programs
     with: {system.host.memory: null, load.*.workload: {type: compare-and-set}}
@@ -781,6 +782,9 @@ contexts:
   - {keys: model.process.requires, values: [{sh: dash}]}
   - {keys: model.process.files, values: [{log: more}]}
   - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}
+  - {keys: model.process.cacheFirstBoot, values: [true]}
+  - {keys: model.process.healthcheck, values: [{test: "true", interval: 100ms}]}
+  - {keys: model.process.oneShot, with: {system.options.command: [sleep, "0.1"]}, values: [true]}
   - {keys: model.process.ready, values: [{command: sleep 1}]}
   - {keys: model.process.readyAfterRestart, values: [{command: echo ready}]}
   - {keys: model.process.readyTimeout, with: {system.options.ready: {command: sleep 1}}, values: [100ms]}
@@ -836,6 +840,9 @@ exceptions:
   - keys: "faults[].{ports,idleTimeout}"
     kinds: anywhere
     reason: They need programs with sockets, which tests/cli/network_faults.sh has.
+  - keys: model.process.after
+    kinds: anywhere
+    reason: It needs several groups of programs, which tests/cli/services.sh has.
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.
