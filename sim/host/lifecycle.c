@@ -24,6 +24,7 @@ struct lifecycle {
     bool has_listened;
     bool is_completing; /* its process is ending */
     bool has_succeeded; /* it has completed at least once */
+    bool has_failed;    /* a workload has failed process.runs */
     const struct lifecycle_failure *failure;
 };
 
@@ -212,10 +213,18 @@ void lifecycle_complete(struct sq_env *env)
     operator_expected_exit(env);
 }
 
+void lifecycle_on_failure(struct sq_env *env)
+{
+    if (is_workload(node_of(env))) {
+        state_of(node_of(env))->has_failed = true;
+    }
+}
+
 bool lifecycle_has_completed(const struct node *node)
 {
-    return node->world->lifecycle != NULL && state_of(node)->has_succeeded &&
-           !node->group->host.restart.is_always;
+    return node->world->lifecycle != NULL &&
+           (state_of(node)->has_failed ||
+            (state_of(node)->has_succeeded && !node->group->host.restart.is_always));
 }
 
 bool lifecycle_can_retry(struct sq_env *env)
@@ -261,9 +270,11 @@ static void end_after_workloads(struct world *world)
 
 void lifecycle_on_exit(struct node *node)
 {
-    if (node->world->lifecycle != NULL && state_of(node)->is_completing) {
+    if (service_of(node).is_completing) {
         state_of(node)->is_completing = false;
         node->env.trace->sometimes(&node->env, "process.completed");
+    }
+    if (is_workload(node)) {
         end_after_workloads(node->world);
     }
 }
@@ -284,7 +295,7 @@ void lifecycle_start(struct world *world)
 
 static bool is_unfinished(const struct node *node)
 {
-    return is_workload(node) && !state_of(node)->has_succeeded;
+    return is_workload(node) && !state_of(node)->has_succeeded && !state_of(node)->has_failed;
 }
 
 bool lifecycle_awaits_workload(const struct world *world)
@@ -301,16 +312,20 @@ bool lifecycle_awaits_workload(const struct world *world)
 void lifecycle_finish(struct world *world)
 {
     bool has_workload = false;
+    const char *hint = "";
     if (world->lifecycle == NULL || world->end != WORLD_TIME_LIMIT) {
         return;
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
         const struct lifecycle_failure *failure = state_of(node)->failure;
+        const char *group = spec_part_of(&world->spec->groups[node->group_index], i)->name;
         has_workload = has_workload || is_workload(node);
+        if (state_of(node)->has_succeeded && state_of(node)->awaited == 0) {
+            hint = arena_printf(&world->arena, " ('%s' completed, but is no workload)", group);
+        }
         if (is_unfinished(node)) {
-            notes_add(&world->notes, interference_note(INTERFERENCE_UNFINISHED_WORKLOAD), i,
-                      spec_part_of(&world->spec->groups[node->group_index], i)->name,
+            notes_add(&world->notes, interference_note(INTERFERENCE_UNFINISHED_WORKLOAD), i, group,
                       arena_printf(&world->arena, "the run ended before %s completed%s%s",
                                    node->env.name, failure != NULL ? ". Earlier, " : "",
                                    failure != NULL ? failure->text : ""));
@@ -318,6 +333,6 @@ void lifecycle_finish(struct world *world)
     }
     if (world->is_unchecked && !has_workload) {
         notes_add(&world->notes, interference_note(INTERFERENCE_NOTHING_CHECKED), SQ_NODE_NONE, "",
-                  "the system ran, but nothing checked its behavior");
+                  arena_printf(&world->arena, "nothing checked the system's behavior%s", hint));
     }
 }

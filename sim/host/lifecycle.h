@@ -43,6 +43,8 @@ void lifecycle_on_listen(struct sq_env *env);
 /* True if an exit with status 0 is a completion. */
 bool lifecycle_can_complete(struct sq_env *env);
 _Noreturn void lifecycle_complete(struct sq_env *env);
+/* Call before an exit fails process.runs. A workload does not run again after that. */
+void lifecycle_on_failure(struct sq_env *env);
 /* True if the restart policy gives the node another try, so that a failed exit is no violation. */
 bool lifecycle_can_retry(struct sq_env *env);
 /* Ends the node's process, and keeps a copy of the failure in case the node never recovers. */
@@ -55,7 +57,7 @@ void lifecycle_begin(struct world *world);
 bool lifecycle_is_service(const struct node *node);
 /* True for a workload that boots at time 0, because nothing in the startup phase needs it. */
 bool lifecycle_starts_late(const struct node *node);
-/* True if the node is down for good, because its one-shot program has completed. */
+/* True if the node is down for good, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
 /* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */
 bool lifecycle_may_start(const struct node *node, const struct node_set *unready);

@@ -107,8 +107,9 @@ system "db: command: [sh, -c, 'mkdir lock && exec port serve 999; sleep 999'], $
 fails 'restarted.* health check' --set 'faults=[{name: db, kind: NodeChaos, action: restart, selector: {group: db}, at: 1s}]'
 
 # ---------------------------------------------------------------------------------------------- exits
-system 'test: oneShot: true, command: [sh, -c, "sleep 1; exit 3"]'
+system 'test: oneShot: true, command: [sh, -c, "sleep 1; mkdir once || exit 4; exit 3"]'
 fails 'exited with status 3'
+json "$json" 'none(claims("interference"))'
 system 'job: oneShot: auto, command: [sleep, "1"]' 'test: oneShot: true, command: [sleep, "4"]'
 expect_outcome 0 'none(claims("runs") | select(.status != 0))' -- run
 system 'db: oneShot: auto, command: [port, serve, "1"]' 'test: oneShot: true, command: [sleep, "4"]'

@@ -282,6 +282,7 @@ void operate_exit(struct process *process)
     } else if (lifecycle_can_retry(env)) {
         lifecycle_retry(env, &(struct lifecycle_failure){text, sign_exit(process)});
     } else {
+        lifecycle_on_failure(env);
         program_fail(env, text, sign_exit(process));
     }
     abort();

@@ -384,12 +384,21 @@ void ready_run_command(struct sq_env *env, void *unused)
 
 /* --------------------------------------------------------------------------------- every start */
 
+/* A job often shares the image of a server, and never passes that image's health check. */
+static bool needs_health(struct process *process)
+{
+    struct sq_env *env = process->env;
+    return health_status(process) != HEALTH_NONE &&
+           (env->options[OPTION_ONE_SHOT].number != SPEC_ONE_SHOT_TRUE ||
+            lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
+}
+
 void ready_begin(struct process *process)
 {
     struct sq_env *env = process->env;
     struct ready ready = {.conditions = &env->options[OPTION_READY],
                           .is_restart = !startup_awaits(env),
-                          .needs_health = health_status(process) != HEALTH_NONE,
+                          .needs_health = needs_health(process),
                           .pause_ns = PAUSE_NS_MIN};
     const bool is_join = env->incarnation == 1 && operator_is_joining(env);
     if (is_join) {
