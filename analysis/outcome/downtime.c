@@ -287,6 +287,14 @@ static bool follows_count(const char *set)
     return false;
 }
 
+/* Other Compose files can put another service first. A cluster `db` of one node is named `db1`. */
+static bool counts_same_group(const struct run_spec *one, const struct run_spec *other)
+{
+    const char *names[] = {one->groups[0].name, other->groups[0].name};
+    return strncmp(names[0], names[1], strlen(names[0])) == 0 ||
+           strncmp(names[0], names[1], strlen(names[1])) == 0;
+}
+
 /* Does this axis of the sweep change more than the replica count? */
 static bool is_variant_axis(const struct asked *asked, uint32_t axis)
 {
@@ -295,6 +303,10 @@ static bool is_variant_axis(const struct asked *asked, uint32_t axis)
         const struct asked_cell *cell = &asked->cells[i];
         if (!has_downtime(cell) || axis >= cell->set_count) {
             continue;
+        }
+        if (text_glob("system.compose*", cell->sets[axis]) &&
+            !counts_same_group(cell->spec, asked->cells[0].spec)) {
+            return true;
         }
         const char **known =
             &first[follows_count(cell->sets[axis]) ? cell->spec->fleet.machines : 0];

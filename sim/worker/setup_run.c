@@ -436,7 +436,7 @@ int setup_run(struct node *node)
         const bool has_text = WIFEXITED(status) && pread(file, text, sizeof(text) - 1, 0) > 0;
         const bool is_trial = setup_run_is_trial(node);
         machine_refused("%s '%s': %s", is_trial ? "first boot of node" : "setup of group",
-                        is_trial ? node->env.name : node->group->name,
+                        is_trial ? node->env.name : spec_part_of(node->group, node->index)->name,
                         has_text ? text : "its process ended unexpectedly");
     }
     return file;

@@ -61,10 +61,6 @@ static void check_keys(struct build *build, struct view view, const struct spec_
                        "only the last group of a cluster can have spares: list '%s' last",
                        part->name);
     }
-    if (spec_program_option(part, "setup").number > 0) {
-        build_complain(build, view, "options", MISTAKE_CONFLICTING_KEYS,
-                       "a group in a cluster cannot have 'setup': move the step to 'command'");
-    }
     if (part->model != NULL && !spec_runs_programs(part)) {
         build_complain(build, view, "cluster", MISTAKE_UNSUPPORTED_BY_MODEL,
                        "'cluster' needs 'model: process': give the model '%s' one group with "
