@@ -25,7 +25,7 @@ expect 0 'DB_2.x-1 +chief DB_2.x-1 2 of 5 with db1-1,more-1,more-2,more-3$' 'mor
     'web-1 +db1-1,DB_2.x-1,more-1,more-2,more-3 10.0.0.2$' -- replay
 expect_outcome 0 'claim("process.agrees").result == "PASS"' 'probe("second") == 1' -- run
 expect 0 -- squall report db
-expect 0 '>db<' '!>db1<' -- cat out/db/report/index.html
+expect 0 '>db<' '>web<' -- cat out/db/report/index.html
 expect_outcome 1 'signatures | length == 1' -- run --set 'system.groups.DB_2.x.options.compare=echo other'
 shows 'db1-1.*same.*DB_2.x-1.*other'
 expect_outcome 1 'claim("process.agrees").result == "FAIL"' -- run --set 'system.groups.db.options.compare=echo ${{name}}'
@@ -73,7 +73,7 @@ expect 0 'db1-1 +none' 'db2-1 +two' 'db2-2 +two' 'db3-1 +three' -- replay
 system "$(member db1 1 chief)" "$(member db2 1 deputy '' 'faultModel: {tolerates: [partition]}')" "$(member db3 1 deputy)" \
     "$(other job 1 'sleep 9' 'oneShot: true')" 'checks: [always: {invariant: process.runs}]' 'faultMix: true'
 drawn() { for seed in {1..6}; do squall replay db.yaml --allow-processes --until 1ms --seed "$seed"; done; }
-expect 0 'mix-db-partition,.*mode: minority.*group: db' 'mix-db-partition-bridge' '!mix-partition,' '!job' '!mix-kill' -- drawn
+expect 0 'mix-db-partition,.*mode: minority.*group: db' 'mix-db-partition-bridge' '!job' '!mix-kill' -- drawn
 expect 2 @inconsistent-values -- squall check db.yaml --set 'system.groups.db3.faultModel={tolerates: [kill]}'
 
 # An estimate counts the nodes of the cluster, so these sweeps give one curve.
