@@ -140,7 +140,7 @@ static void print_rights(void)
 
 static void walk(void)
 {
-    static const char *const programs[] = {"./plain", "./as-root", "./as-7", "./in-8"};
+    static const char *const programs[] = {"./plain", "./as-root", "./as-7", "./in-9"};
     for (unsigned steps = 1 + pick(8); steps > 0; steps--) {
         printf("=%d", outcome(change()));
     }
@@ -150,6 +150,10 @@ static void walk(void)
     const char *program = programs[pick(4)];
     printf(" %s", program);
     fflush(stdout);
+    /* Versions of Linux disagree on an execve with other effective ids than the real ones. */
+    if (setegid(getgid()) != 0 || seteuid(getuid()) != 0) {
+        return;
+    }
     execl(program, program, "report", NULL);
 }
 
@@ -189,7 +193,7 @@ int main(int count, char **words)
     create("plain", 0, 0, 0755, words[0]);
     create("as-root", 0, 0, 04755, words[0]);
     create("as-7", 7, 0, 04755, words[0]);
-    create("in-8", 0, 8, 02755, words[0]);
+    create("in-9", 0, 9, 02755, words[0]);
     segment = shmget(IPC_PRIVATE, 1, 0640);
     for (int i = 0; i < atoi(words[1]); i++) {
         create("file", 7, 8, 0640, "/dev/null");

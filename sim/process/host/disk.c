@@ -5,6 +5,8 @@
 #include "sim/host/fs/fs.h"
 #include "sim/process/host/process.h"
 
+#include <fcntl.h>
+#include <linux/securebits.h>
 #include <stdio.h>
 #include <sys/inotify.h>
 #include <sys/stat.h>
@@ -62,6 +64,17 @@ static void stage(struct process *process, const struct shm_record *record, cons
     memcpy(process->staged[part->thread] + part->offset, data, record->size);
 }
 
+/* access(2) checks with the real ids. Those give root all its permitted capabilities. */
+static struct privileges use_real_ids(const struct shm_user *user, struct fs_call *call)
+{
+    struct privileges real = user->privileges;
+    call->caller = (struct credentials){user->users.real, user->groups.real};
+    if ((user->secure_bits & SECBIT_NO_SETUID_FIXUP) == 0) {
+        real.capabilities = user->users.real == 0 ? user->permitted : 0;
+    }
+    return real;
+}
+
 static void serve(struct process *process, uint32_t thread)
 {
     struct shm_disk *disk = &process->shm->files.disk[thread];
@@ -76,7 +89,13 @@ static void serve(struct process *process, uint32_t thread)
     call.path = call.path != NULL ? disk->path : NULL;
     call.other_path = call.other_path != NULL ? disk->other_path : NULL;
     call.rest = disk->rest;
-    call.privileges = &process->shm->process[process->shm->thread[thread].process].user.privileges;
+    const struct shm_user *user = &process->shm->process[process->shm->thread[thread].process].user;
+    struct privileges real;
+    call.privileges = &user->privileges;
+    if (call.op == FS_ACCESS && (call.flags & AT_EACCESS) == 0) {
+        real = use_real_ids(user, &call);
+        call.privileges = &real;
+    }
     call.data = is_staged ? process->staged[thread] : disk->data;
     disk->result = fs_call(process->env, &call);
     drop_stage(process, thread);

@@ -123,6 +123,9 @@ static long set_three_ids(struct shm_ids *ids, const long *arg)
                                 or_else(arg[2], ids->saved), 0};
     const bool are_own =
         is_one_of(ids, new.real) && is_one_of(ids, new.effective) && is_one_of(ids, new.saved);
+    if (new.real == ids->real &&new.saved == ids->saved && (uint32_t)arg[1] == UNCHANGED) {
+        return 0; /* the file system id stays too */
+    }
     return are_own || may_change(ids) ? commit(ids, new) : -EPERM;
 }
 
@@ -414,11 +417,12 @@ void credentials_exec(const struct stat *program, struct handoff *handoff)
     struct shm_user *user = own_user();
     struct shm_ids *users = &user->users;
     struct shm_ids *groups = &user->groups;
-    if (!user->has_no_new_privileges && (program->st_mode & S_ISUID) != 0) {
-        users->effective = program->st_uid;
-    }
-    if (!user->has_no_new_privileges && (~program->st_mode & (S_ISGID | S_IXGRP)) == 0) {
-        groups->effective = program->st_gid;
+    const uint32_t mode = program->st_mode;
+    users->effective = (mode & S_ISUID) != 0 ? program->st_uid : users->effective;
+    groups->effective = (~mode & (S_ISGID | S_IXGRP)) == 0 ? program->st_gid : groups->effective;
+    if (user->has_no_new_privileges) {
+        users->effective = users->real;
+        groups->effective = groups->real;
     }
     users->saved = users->file = users->effective;
     groups->saved = groups->file = groups->effective;

@@ -338,8 +338,11 @@ static void run_init(void)
     }
 }
 
-void container_enter(char **words, char **variables)
+/* It starts on the program's stack, whose addresses do not depend on the host. */
+ARCH_ALIGNS_STACK void container_enter(void)
 {
+    char **words = (char **)RESIDENT->stack + 1;
+    char **variables = words + RESIDENT->stack[0] + 1;
     struct account account = {.name = ""};
     SHM_ASSERT(shm->has_image && words[0] != NULL);
     is_required = own_process()->is_required;

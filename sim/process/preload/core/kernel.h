@@ -217,7 +217,7 @@ void credentials_exec(const struct stat *program, struct handoff *handoff);
 /* -------------------------------------------------------------------------------------- others */
 
 /* Runs instead of a program if squall has started the process in an image (enter.c). */
-_Noreturn void container_enter(char **words, char **variables);
+_Noreturn void container_enter(void);
 /* The result of getppid(2). */
 int32_t task_parent_pid(const struct shm_process *process);
 /* True if the process is `ancestor` or one of its descendants. */

@@ -11,6 +11,12 @@
 
 #define NICE_MAX 19
 
+/* Entrypoints raise RLIMIT_NOFILE, and servers refuse to start with a low one. In an image, it can
+ * therefore exceed SHM_FILE_LIMIT, which still applies. The initial hard limit is lower than in
+ * Docker, because some programs allocate tables of that size. */
+#define IMAGE_FILES     65536
+#define IMAGE_FILES_MAX 1048576
+
 /* The first version of struct sched_attr. The kernel's header conflicts with that of libc. */
 struct scheduling {
     uint32_t size;
@@ -33,7 +39,8 @@ void limits_begin(void)
     }
     limit[RLIMIT_STACK].soft = SHM_STACK_LIMIT;
     limit[RLIMIT_CORE].soft = 0;
-    limit[RLIMIT_NOFILE] = (struct shm_limit){SHM_FILE_LIMIT, SHM_FILE_LIMIT};
+    limit[RLIMIT_NOFILE] =
+        (struct shm_limit){SHM_FILE_LIMIT, shm->has_image ? IMAGE_FILES : SHM_FILE_LIMIT};
     limit[RLIMIT_SIGPENDING] = (struct shm_limit){SHM_SIGNAL_QUEUE, SHM_SIGNAL_QUEUE};
     limit[RLIMIT_NICE] = limit[RLIMIT_RTPRIO] = (struct shm_limit){0, 0};
 }
@@ -54,7 +61,8 @@ long limits_open(const char *path, int flags)
     if (file == -EMFILE) {
         enforce(own_process(), RLIMIT_NOFILE, RLIM_INFINITY);
         file = REAL(SYS_openat, AT_FDCWD, ARG(path), flags);
-        enforce(own_process(), RLIMIT_NOFILE, own_process()->limit[RLIMIT_NOFILE].soft);
+        const uint64_t soft = own_process()->limit[RLIMIT_NOFILE].soft;
+        enforce(own_process(), RLIMIT_NOFILE, soft < SHM_FILE_LIMIT ? soft : SHM_FILE_LIMIT);
     }
     return file;
 }
@@ -66,11 +74,13 @@ static long set_limit(struct shm_process *process, int resource, struct shm_limi
     if (new.soft > new.hard) {
         return -EINVAL;
     }
-    if (new.hard > limit->hard) {
+    const bool is_files = resource == RLIMIT_NOFILE;
+    if (new.hard > (is_files && shm->has_image ? IMAGE_FILES_MAX : limit->hard)) {
         return -EPERM;
     }
     if (flag_class(FLAGS_RLIMIT, resource) == CLASS_PASSED) {
-        enforce(process, resource, new.soft);
+        enforce(process, resource,
+                is_files && new.soft > SHM_FILE_LIMIT ? SHM_FILE_LIMIT : new.soft);
     } else if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
         outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
     }

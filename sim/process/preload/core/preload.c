@@ -135,8 +135,7 @@ void loader_main(long *stack)
     join();
     shm->running = (uint32_t)self + 1;
     if (resident->handoff.program < 0) {
-        char **words = (char **)resident->stack + 1;
-        container_enter(words, words + resident->stack[0] + 1);
+        arch_enter_program(resident->stack, (uintptr_t)container_enter);
     }
     const bool is_static = resident->program.interpreter == NULL;
     arch_enter_program(resident->stack,

@@ -16,7 +16,8 @@ static long open_program(const char *name, long flags, struct stat *status)
     if (error == 0 && !S_ISREG(status->st_mode)) {
         return S_ISLNK(status->st_mode) ? -ELOOP : -EACCES;
     }
-    error = error != 0 ? error : sys_faccessat2((const long[]){AT_FDCWD, ARG(name), X_OK, 0});
+    error =
+        error != 0 ? error : sys_faccessat2((const long[]){AT_FDCWD, ARG(name), X_OK, AT_EACCESS});
     return error != 0 ? error
                       : sys_openat((const long[]){AT_FDCWD, ARG(name), O_RDONLY | O_CLOEXEC, 0});
 }

@@ -138,8 +138,9 @@ long sys_fstatfs(const long *arg)
 long sys_faccessat2(const long *arg)
 {
     struct path path;
-    const struct fs_call call = {
-        .op = FS_ACCESS, .mode = (uint32_t)arg[2], .flags = (uint32_t)arg[3] & LOOKUP_FLAGS};
+    const struct fs_call call = {.op = FS_ACCESS,
+                                 .mode = (uint32_t)arg[2],
+                                 .flags = (uint32_t)arg[3] & (LOOKUP_FLAGS | AT_EACCESS)};
     long error = ((uint32_t)arg[3] & ~(uint32_t)(LOOKUP_FLAGS | AT_EACCESS)) != 0
                      ? -EINVAL
                      : path_at(&path, arg[0], POINTER(const char, arg[1]), arg[3]);

@@ -175,7 +175,8 @@ static long stat_host(struct path *path, const struct fs_call *call)
 static long access_host(struct path *path, const struct fs_call *call)
 {
     struct stat status = {0};
-    const long error = stat_host(path, &(struct fs_call){.flags = call->flags, .data = &status});
+    const uint32_t flags = call->flags & ~(uint32_t)AT_EACCESS;
+    const long error = stat_host(path, &(struct fs_call){.flags = flags, .data = &status});
     if (error != 0 || ((call->mode & W_OK) != 0 && !S_ISCHR(status.st_mode))) {
         return error != 0 ? error : -EACCES;
     }

@@ -67,7 +67,7 @@ static struct shm_segment *segment_of(long id)
 static bool may_access(const struct shm_segment *segment, uint32_t wanted)
 {
     const struct shm_user *user = &own_process()->user;
-    const bool is_member = user->groups.effective == segment->owner.group ||
+    const bool is_member = user->groups.file == segment->owner.group ||
                            privileges_have_group(&user->privileges, segment->owner.group);
     const uint32_t shift = user->users.effective == segment->owner.user ? 0 : is_member ? 3 : 6;
     return (wanted & ~(segment->mode << shift)) == 0;
