@@ -392,6 +392,15 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
             return weakness;
         }
     }
+    for (uint32_t i = 0; i < reach->command_count; i++) {
+        if (reach->commands[i].runs == 0 && !reach->commands[i].is_ignored) {
+            judging->reach->weakness = "unused-command";
+            return arena_printf(&outcome->arena,
+                                "the test command %s never ran. Run more seeds. A finally_ command "
+                                "also needs a run in which no command is killed.",
+                                reach->commands[i].name);
+        }
+    }
     const long long split = runs_of(reach, "leader.several-at-end");
     if (split > 0) {
         judging->reach->weakness = "several-leaders";
@@ -417,7 +426,8 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
 void judge_weak_pass(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
-    const bool has_checks = judging->asked->cells[0].spec->check_count > 0;
+    const bool has_checks = judging->asked->cells[0].spec->check_count > 0 ||
+                            (judging->reach != NULL && judging->reach->command_count > 0);
     if (judging->reach == NULL || outcome->status != EXIT_HELD || outcome->failing > 0) {
         return;
     }

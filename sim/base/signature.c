@@ -182,6 +182,21 @@ struct signature signature_of_program(const struct signature_program *program)
     return finish(&draft);
 }
 
+struct signature signature_of_command(const char *check, const struct signature_command *command)
+{
+    struct draft draft = {.length = 0};
+    add(&draft, check);
+    add(&draft, " ");
+    add(&draft, command->name);
+    add(&draft, " ");
+    add(&draft, command->ending);
+    if (command->error[0] != '\0') {
+        add(&draft, ": ");
+        add_normalized(&draft, skip_timestamp(command->error));
+    }
+    return finish(&draft);
+}
+
 struct signature signature_of_name(const char *check, const char *name, size_t length)
 {
     struct draft draft = {.length = 0};

@@ -8,6 +8,7 @@
  *     a crash          crash:SIGABRT assertion index > N in termOf (libraft.so) from replicate
  *     a program        process.runs exited with status 2: panic: index N is out of range
  *     an SDK assertion antithesis balances add up
+ *     a test command   antithesis.commands main/anytime_read exited with status 1: KeyError in get
  *
  * Words with digits become N, so times, addresses and node names do not split a cause. A function
  * without a symbol is named by letters derived from its offset in its file. That name is stable for
@@ -49,8 +50,16 @@ struct signature_program {
     const char *last_line; /* of the log, or NULL */
 };
 
+/* A test command that has failed. */
+struct signature_command {
+    const char *name;
+    const char *ending; /* from signature_phrases.h */
+    const char *error;  /* its panic or exception, or "" */
+};
+
 struct signature signature_of_crash(const struct signature_crash *crash);
 struct signature signature_of_program(const struct signature_program *program);
+struct signature signature_of_command(const char *check, const struct signature_command *command);
 /* The check's name, followed by a name whose digits stay. An empty name is omitted. */
 struct signature signature_of_name(const char *check, const char *name, size_t length);
 

@@ -278,11 +278,18 @@ static void start_job(struct templates *all, const struct command *command)
               (struct item){.kind = ITEM_POST, .run = all->ops->start, .argument = job});
 }
 
-/* Starts the waiting command, if its node allows that. */
+/* Starts the waiting command, if its node or another node with that command allows it. */
 static void start_next(struct templates *all)
 {
     const struct command *command = all->next;
-    if (command != NULL && can_start(command)) {
+    if (command != NULL && !can_start(command)) {
+        command = all->commands;
+        while (command != NULL &&
+               (strcmp(command->name, all->next->name) != 0 || !can_start(command))) {
+            command = command->next;
+        }
+    }
+    if (command != NULL) {
         all->next = NULL;
         start_job(all, command);
     }
@@ -304,9 +311,8 @@ static void report_failure(const struct command *command, const struct template_
 {
     struct node *node = command->node;
     struct arena *arena = &node->world->arena;
-    const char *cause = arena_printf(arena, "%s %s", command->name, result->ending);
-    const struct signature signature =
-        signature_of_name(SPEC_TEMPLATES_CHECK, cause, strlen(cause));
+    const struct signature_command cause = {command->name, result->ending, result->error};
+    const struct signature signature = signature_of_command(SPEC_TEMPLATES_CHECK, &cause);
     const char *text =
         arena_printf(arena, "%s on %s %s%s%s", command->name, node->env.name, result->ending,
                      result->tail[0] != '\0' ? PHRASE_OUTPUT : "", result->tail);

@@ -32,6 +32,7 @@ struct template_result {
     enum template_end end;
     const char *ending; /* such as "exited with status 1" */
     const char *tail;   /* the last lines of output, each after a line break */
+    const char *error;  /* the panic or exception in the output, or "" */
 };
 
 /* Both are called on the node's main fiber, with a struct template_job. */

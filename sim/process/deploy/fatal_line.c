@@ -183,3 +183,18 @@ const char *fatal_line_of(const struct fatal_line *fatal, sq_time now)
 {
     return fatal->rank > 0 && now - fatal->time <= RECENT_NS ? fatal->text : NULL;
 }
+
+void fatal_line_explain(const struct fatal_line *fatal, const char *last_line, sq_time now,
+                        char text[FATAL_LINE_SIZE])
+{
+    const char *line = fatal_line_of(fatal, now);
+    const size_t length = strcspn(last_line, ": ");
+    const char *name = memrchr(last_line, '.', length);
+    name = name != NULL ? name + 1 : last_line;
+    if (line == NULL && fatal->frame[0] != '\0' && last_line[length] != ' ' && *name >= 'A' &&
+        *name <= 'Z') {
+        (void)snprintf(text, FATAL_LINE_SIZE, "%.*s in %s", (int)length, last_line, fatal->frame);
+    } else {
+        (void)snprintf(text, FATAL_LINE_SIZE, "%s", line != NULL ? line : "");
+    }
+}

@@ -7,9 +7,11 @@
 
 #include "squall.h"
 
+#define FATAL_LINE_SIZE 200
+
 /* Zeroed at first. */
 struct fatal_line {
-    char text[200];
+    char text[FATAL_LINE_SIZE];
     uint32_t rank; /* 0: there is none */
     sq_time time;
     uint32_t awaited; /* the later line that completes `text`; 0: none */
@@ -20,5 +22,9 @@ struct fatal_line {
 void fatal_line_read(struct fatal_line *fatal, const char *line, sq_time now);
 /* NULL if the program has written no such line shortly before `now`. */
 const char *fatal_line_of(const struct fatal_line *fatal, sq_time now);
+/* For a program that has ended now: writes that line, or else the class and function of the Python
+ * exception in `last_line`, or else "". An exception's message is left out, because it varies. */
+void fatal_line_explain(const struct fatal_line *fatal, const char *last_line, sq_time now,
+                        char text[FATAL_LINE_SIZE]);
 
 #endif

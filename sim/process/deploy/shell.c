@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/shell.h"
+#include "sim/process/deploy/fatal_line.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/scripts.h"
@@ -26,6 +27,7 @@ struct shell {
     bool has_overflowed;
     struct log_splitter out;
     struct log_splitter errors;
+    struct fatal_line fatal;
     char last_line[200];
     char tail[TAIL_SIZE];
     char *output;
@@ -65,6 +67,7 @@ static void on_line(struct process *process, void *context, const char *line)
     struct shell *shell = context;
     if (line[0] != '\0') {
         keep_line(shell, line);
+        fatal_line_read(&shell->fatal, line, program_now(process->env));
     }
     if (shell->options.label != NULL) {
         print_line(process, shell, line);
@@ -125,6 +128,8 @@ static void on_exit_status(struct process *process, void *context, int status)
     }
     (void)snprintf(failure, sizeof(failure), "%s%s%s", how, shell->last_line[0] != '\0' ? ": " : "",
                    shell->last_line);
+    char error[FATAL_LINE_SIZE];
+    fatal_line_explain(&shell->fatal, shell->last_line, program_now(env), error);
     const bool has_failed = status != 0 || shell->has_timed_out || shell->has_overflowed;
     const struct shell_result result = {.failure = has_failed ? failure : NULL,
                                         .output = shell->output,
@@ -134,7 +139,8 @@ static void on_exit_status(struct process *process, void *context, int status)
                                         .is_unstarted = status == W_EXITCODE(CANNOT_EXECUTE, 0) ||
                                                         status == W_EXITCODE(NOT_FOUND, 0),
                                         .ending = how,
-                                        .tail = shell->tail};
+                                        .tail = shell->tail,
+                                        .error = error};
     shell->options.on_done(process, shell->options.context, &result);
     env->mem->free(env, shell->output);
     env->mem->free(env, shell);

@@ -18,6 +18,7 @@ struct shell_result {
     bool is_unstarted;  /* the shell or the command cannot be executed */
     const char *ending; /* unless is_unstarted: `failure` without the last line */
     const char *tail;   /* likewise: the last uncollected lines, each after a line break */
+    const char *error;  /* likewise: the panic or exception among those lines, or "" */
 };
 
 struct shell_options {

@@ -27,11 +27,11 @@ static void print_event(struct process *process, const struct template_job *job,
 static void on_done(struct process *process, void *context, const struct shell_result *result)
 {
     struct template_job *job = context;
-    struct template_result end = {TEMPLATE_FAILED, result->ending, result->tail};
+    struct template_result end = {TEMPLATE_FAILED, result->ending, result->tail, result->error};
     if (result->failure == NULL) {
         end.end = TEMPLATE_SUCCEEDED;
     } else if (result->is_unstarted) {
-        end = (struct template_result){TEMPLATE_UNSTARTED, result->failure, ""};
+        end = (struct template_result){TEMPLATE_UNSTARTED, result->failure, "", ""};
     } else if (memory_explains_exit(process, result->status)) {
         end.end = TEMPLATE_INTERRUPTED;
     }

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Uses libvoidstar.so as the Antithesis SDKs do. With an argument, it reports setup_complete.
+ * Otherwise it prints a random number, and asserts that the variable BROKEN is unset. */
+#include <dlfcn.h>
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void (*find(const char *name))(void)
+{
+    void *library = dlopen("/usr/lib/libvoidstar.so", RTLD_NOW);
+    void *symbol = library != NULL ? dlsym(library, name) : NULL;
+    void (*function)(void) = NULL;
+    if (symbol == NULL) {
+        (void)fprintf(stderr, "%s\n", dlerror());
+        exit(1);
+    }
+    memcpy((void *)&function, (const void *)&symbol, sizeof(function));
+    return function;
+}
+
+static void emit(const char *message)
+{
+    ((void (*)(const char *, size_t))find("fuzz_json_data"))(message, strlen(message));
+    find("fuzz_flush")();
+}
+
+int main(int count, char **words)
+{
+    char message[4096];
+    uint32_t guards[2] = {1, 1};
+    (void)words;
+    if (count > 1) {
+        emit("{\"antithesis_setup\": {\"status\": \"complete\", \"details\": null}}");
+        return 0;
+    }
+    size_t (*add_module)(size_t, const char *) =
+        (size_t(*)(size_t, const char *))find("init_coverage_module");
+    const size_t first = add_module(10, "first.sym.tsv");
+    const size_t second = add_module(5, "second.sym.tsv");
+    ((void (*)(uint32_t *, uint32_t *))find("__sanitizer_cov_trace_pc_guard_init"))(guards,
+                                                                                    guards + 2);
+    ((void (*)(uint32_t *))find("__sanitizer_cov_trace_pc_guard"))(guards);
+    if (second != first + 10 || ((bool (*)(size_t))find("notify_coverage"))(second)) {
+        return 1;
+    }
+    printf("drew %" PRIu64 "\n", ((uint64_t(*)(void))find("fuzz_get_random"))());
+    /* The message has a line break, and is longer than the library's buffer. */
+    (void)snprintf(message, sizeof(message),
+                   "{\"antithesis_assert\": {\n%3000s\"message\": \"intact\", \"hit\": true, "
+                   "\"must_hit\": true, \"assert_type\": \"always\", \"condition\": %s}}",
+                   "", getenv("BROKEN") == NULL ? "true" : "false");
+    emit(message);
+    return 0;
+}
