@@ -25,6 +25,7 @@
 #include "sim/debug/replay_path.h"
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
+#include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/crash.h"
@@ -60,6 +61,24 @@ static void tell_episode(const struct run_spec *spec, const struct episode *epis
                               : "NOT RECOVERED");
 }
 
+/* The note that makes `squall run` doubt a pass, because the run has tested nothing; or NULL. */
+static const char *find_untested(const struct run_spec *spec, const struct run_result *result)
+{
+    static const enum interference_kind kinds[] = {INTERFERENCE_NOTHING_CHECKED,
+                                                   INTERFERENCE_UNFINISHED_WORKLOAD};
+    for (uint32_t i = 0; result->verdict == VERDICT_PASS && i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        for (uint32_t k = 0; k < ARRAY_COUNT(kinds); k++) {
+            const char *word = interference_row_of(kinds[k])->word;
+            if (note->kind == interference_note(kinds[k]) &&
+                !spec_accepts(spec, word, note->subject)) {
+                return word;
+            }
+        }
+    }
+    return NULL;
+}
+
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
                 const struct run_result *result, bool is_whole, uint64_t whole_digest)
 {
@@ -68,11 +87,14 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     snprintf(hex, sizeof(hex), "%016llx", (unsigned long long)result->digest);
     bool is_arm = arguments->has_arm;
     const char *verdict = is_whole ? verdict_name(result->verdict) : "stopped";
-    const bool has_reason = result->reason[0] != '\0' && strcmp(result->reason, verdict) != 0;
+    const char *untested = find_untested(&opened->plan.cells[arguments->cell].spec, result);
+    const char *reason = untested != NULL ? untested : result->reason;
+    const bool has_reason = reason[0] != '\0' && strcmp(reason, verdict) != 0;
     printf("%s seed 0x%016llx%s%s: %s%s%s\n", opened->plan.name,
            (unsigned long long)arguments->seed, is_arm ? ", arm " : "",
-           is_arm ? arm_name(arguments->arm) : "", verdict, has_reason ? ", " : "",
-           has_reason ? result->reason : "");
+           is_arm ? arm_name(arguments->arm) : "",
+           untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict, has_reason ? ", " : "",
+           has_reason ? reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
         printf(", ended at %s of simulated time, %llu request%s, of which %llu succeeded",
@@ -85,9 +107,10 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
     }
     print_violations(&result->violations);
-    const int status = !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
-                       : result->verdict == VERDICT_UNKNOWN         ? EXIT_UNKNOWN
-                                                                    : EXIT_CHECK_FAILED;
+    const int status = untested != NULL                               ? EXIT_UNKNOWN
+                       : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
+                       : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
+                                                                      : EXIT_CHECK_FAILED;
     return replay_compare(arguments, &opened->plan,
                           &(struct replayed){verdict, result->reason, result->digest, status,
                                              is_whole, whole_digest, result});

@@ -66,4 +66,43 @@ boots 'exec port serve 999; else exit 1'
 expect_outcome 3 "$declined" -- run
 expect 2 @invalid-option cacheFirstBoot -- squall check s.yaml --set 'system.groups.db.options.setup=["true"]'
 
+# ---------------------------------------------------------------------------------------------- images
+mkdir -p layer/bin
+ln -s /usr/local/bin/sh layer/bin/sh
+image()
+{
+    PATH=$work/programs:$PATH "$root/scenarios/compose/make-image.sh" -d layer -c "$2" images "$1" sh sleep mkdir head port || exit 2
+}
+image server '"ExposedPorts": {"7000/tcp": {}}, "Healthcheck": {"Test": ["CMD", "port", "localhost"], "Interval": 3000000000}'
+image plain '"Cmd": ["sleep", "999"]'
+# serves SCRIPT: as `boots`, with the default of cacheFirstBoot. Process 1 of `idle` has no signal handler.
+serves()
+{
+    local common='model: process, nodes: 1, options: {protocol: none'
+    cat >s.yaml <<END
+squall: 2
+name: s
+time: {warmup: 0s, limit: 10s}
+seeds: 1
+system:
+  groups:
+    - {name: db, $common, image: './images:server', command: [sh, -c, 'if mkdir /data; then echo initializing; $1; fi; exec port serve 999']}}
+    - {name: idle, $common, image: './images:plain'}}
+    - {name: test, $common, image: './images:plain', after: {db: ready}, oneShot: true, command: [sh, -c, 'port db-1 && sleep 4']}}
+END
+}
+# Only a first boot that writes much and is slow is cached. The image's health check applies, and the option overrides its keys.
+serves 'head -c 2000000 /dev/urandom >/data/large; else head -c 2000000 /data/large >/dev/null'
+expect 0 'db-1 +initializing' ' 3\.0[0-9]*s;' -- replay
+expect 0 ' 5\.0[0-9]*s;' -- replay --set 'system.groups.db.options.healthcheck={interval: 5s}'
+# shellcheck disable=SC2016 # the node's shell expands it
+slow='for i in 1 2 3 4 5 6 7 8 9 10 11 12; do mkdir /data/$i; done'
+serves "$slow"
+expect 0 'db-1 +initializing' -- replay
+serves "$slow; head -c 2000000 /dev/urandom >/data/large"
+expect 0 '!db-1 +initializing' -- replay
+expect_outcome 0 'probe("process.stop-timed-out") == 1' -- \
+    run --set 'faults=[{name: stop, kind: NodeChaos, action: restart, selector: {group: idle}, at: 1s, gracePeriod: 1s}]'
+expect 2 healthcheck -- run --set 'system.groups.test.options.after={idle: ready}'
+
 finish

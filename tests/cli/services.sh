@@ -143,6 +143,7 @@ expect_outcome 3 '.claims[.answer.claim] | is({kind: "fault", name: "job"})' -- 
 
 # ---------------------------------------------------------------------------------------------- runs without load
 unknown nothing-checked
+expect 3 nothing-checked -- replay
 unknown nothing-checked --set 'checks=[always: process.runs]'
 expect 0 -- run --set 'system.groups.app.options.forbiddenLog={no-panic: PANIC}'
 # The run ends with its workload, so a later fault tests nothing.
