@@ -173,6 +173,11 @@ void lifecycle_allow(struct sq_env *env, int64_t ns)
     }
 }
 
+void lifecycle_on_health(struct sq_env *env, bool is_healthy)
+{
+    env->trace->sometimes(env, is_healthy ? "process.healthy" : "process.unhealthy");
+}
+
 /* A program that exits until its dependency is up must not end the startup phase between tries. */
 int64_t lifecycle_settle_ns(struct sq_env *env)
 {

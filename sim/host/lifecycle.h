@@ -32,6 +32,8 @@ struct lifecycle_failure {
 int64_t lifecycle_ready_timeout_ns(struct sq_env *env);
 /* The node's health check may need this long. Raises the default of `readyTimeout` to it. */
 void lifecycle_allow(struct sq_env *env, int64_t ns);
+/* The node's health has changed. */
+void lifecycle_on_health(struct sq_env *env, bool is_healthy);
 /* How long a node without readiness conditions must run before it counts as started. */
 int64_t lifecycle_settle_ns(struct sq_env *env);
 /* The name of a group that has not started, and awaits this condition of the node; NULL: none. */
@@ -57,7 +59,7 @@ void lifecycle_begin(struct world *world);
 bool lifecycle_is_service(const struct node *node);
 /* True for a workload that boots at time 0, because nothing in the startup phase needs it. */
 bool lifecycle_starts_late(const struct node *node);
-/* True if the node is down for good, because it has completed, or has failed as a workload. */
+/* True if the node is permanently down, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
 /* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */
 bool lifecycle_may_start(const struct node *node, const struct node_set *unready);

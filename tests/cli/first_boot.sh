@@ -40,7 +40,7 @@ run()
 }
 digest()
 {
-    replay "$@" | grep -Eo 'digest [0-9a-f]{16}' | head -1
+    squall replay s.yaml --allow-processes --seed 1 | grep -Eo 'digest [0-9a-f]{16}' | head -1
 }
 declined='claim("failed-command: cacheFirstBoot").status == 3'
 

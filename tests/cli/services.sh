@@ -152,7 +152,7 @@ kill='{name: crash, kind: NodeChaos, action: kill, selector: {group: db}, durati
 expect_outcome 3 '.claims[.answer.claim] | is({kind: "fault", name: "crash"})' -- run --set "faults=[$kill]"
 echo "faults: [${kill/5s/1s}, {name: nap, kind: NodeChaos, action: pause, selector: {group: db}, at: 100ms, duration: 10ms}]" >>s.yaml
 fails 'exited with status 1'
-expect 0 'action: kill' '!name: nap' -- squall shrink s.yaml --allow-processes --seed 1 -j1 --max-runs 12
+expect 0 'action: kill' '!name: nap' -- squall shrink s.yaml --allow-processes --seed 1 -j1 --max-runs 12 # not squall's wording
 # A workload may finish shortly after the time limit.
 system 'test: oneShot: true, command: [sh, -c, "sleep 15; exit 3"]'
 fails 'exited with status 3'

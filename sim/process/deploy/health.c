@@ -204,8 +204,7 @@ static void set_status(struct process *process, enum health_status status)
                    is_healthy ? "healthy" : "unhealthy: the check ",
                    is_healthy ? "" : health->failure);
     program_print(process->env, line);
-    process->env->trace->sometimes(process->env,
-                                   is_healthy ? "process.healthy" : "process.unhealthy");
+    lifecycle_on_health(process->env, is_healthy);
 }
 
 static void on_done(struct process *process, void *context, const struct shell_result *result)
