@@ -8,7 +8,6 @@
 #include "sim/base/base.h"
 
 #include <sha2.h>
-#include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
 #if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
@@ -33,30 +32,5 @@ struct sha256 sha256_of(const void *data, size_t size)
     struct sha256 result;
     _Static_assert(sizeof(result.hex) == SHA256_DIGEST_STRING_LENGTH, "libmd fills all of hex");
     SHA256Data(data, size, result.hex);
-    return result;
-}
-
-struct sha256_stream {
-    SHA2_CTX context;
-};
-
-struct sha256_stream *sha256_begin(void)
-{
-    struct sha256_stream *stream = malloc(sizeof(*stream));
-    ASSERT(stream != NULL);
-    SHA256Init(&stream->context);
-    return stream;
-}
-
-void sha256_add(struct sha256_stream *stream, const void *data, size_t size)
-{
-    SHA256Update(&stream->context, data, size);
-}
-
-struct sha256 sha256_finish(struct sha256_stream *stream)
-{
-    struct sha256 result;
-    SHA256End(&stream->context, result.hex);
-    free(stream);
     return result;
 }

@@ -25,9 +25,5 @@ struct sha256 {
 };
 /* FIPS 180-4. */
 struct sha256 sha256_of(const void *data, size_t size);
-/* The same for data that arrives in pieces. sha256_finish frees the stream. */
-struct sha256_stream *sha256_begin(void);
-void sha256_add(struct sha256_stream *stream, const void *data, size_t size);
-struct sha256 sha256_finish(struct sha256_stream *stream);
 
 #endif

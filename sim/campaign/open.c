@@ -308,6 +308,7 @@ static int open_scenario(struct opened *opened, const struct plan_options *optio
             status = EXIT_HELD;
         } else {
             if (is_built) {
+                status = catalog_take_host_failure() ? EXIT_INTERNAL : status;
                 plan_release(&opened->plan);
             }
             scenario_free(opened->scenario);

@@ -6,8 +6,9 @@
  * The walk recurses, at most HOST_FILES_DEPTH_MAX deep. */
 #include "sim/image/host_files.h"
 
-#include "sim/base/hash.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
+#include "sim/image/digest.h"
 #include "sim/image/meter.h"
 
 #include <dirent.h>
@@ -26,7 +27,7 @@
 
 struct walk {
     struct tree *tree;
-    struct sha256_stream *hash;
+    struct image_digest hash;
     struct import_meter meter;
     struct text path;
     struct err *err;
@@ -50,8 +51,8 @@ static void hash_entry(struct walk *walk, uint32_t depth, const char *name, uint
 {
     const struct pack_inode *attributes = tree_inode(walk->tree, inode);
     const uint64_t numbers[] = {depth, attributes->mode, attributes->size, strlen(name)};
-    sha256_add(walk->hash, name, strlen(name));
-    sha256_add(walk->hash, numbers, sizeof(numbers));
+    image_digest_add(&walk->hash, name, strlen(name));
+    image_digest_add(&walk->hash, numbers, sizeof(numbers));
 }
 
 static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *inode)
@@ -67,7 +68,7 @@ static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *in
         is_fine =
             size >= 0 ? tree_append(walk->tree, walk->chunk, (size_t)size, walk->err) : fail(walk);
         if (is_fine) {
-            sha256_add(walk->hash, walk->chunk, (size_t)size);
+            image_digest_add(&walk->hash, walk->chunk, (size_t)size);
             import_meter_add(&walk->meter, (uint64_t)size);
         }
     }
@@ -82,7 +83,7 @@ static bool copy_link(struct walk *walk, uint32_t *inode)
         return fail(walk);
     }
     walk->chunk[length] = '\0';
-    sha256_add(walk->hash, walk->chunk, (size_t)length);
+    image_digest_add(&walk->hash, walk->chunk, (size_t)length);
     *inode = create(walk, S_IFLNK | 0777, walk->chunk);
     return true;
 }
@@ -178,12 +179,17 @@ bool host_files_pack(const char *path, struct tree *tree, struct err *err)
     bool is_results = false;
     ASSERT(walk != NULL);
     walk->tree = tree;
-    walk->hash = sha256_begin();
+    image_digest_init(&walk->hash);
     walk->meter = (struct import_meter){.action = "copying", .name = path};
     walk->err = err;
     text_init(&walk->path);
     text_add(&walk->path, path);
-    bool is_fine = copy(walk, 0, &root, &is_results);
+    if (access(path, F_OK) != 0 && errno == ENOENT) {
+        diagnostics_warn(MISTAKE_UNREADABLE_FILE,
+                         "mounts: '%s' does not exist, so the node gets an empty directory", path);
+        root = create(walk, S_IFDIR | 0755, NULL);
+    }
+    bool is_fine = root != PACK_NONE || copy(walk, 0, &root, &is_results);
     if (is_fine && root == PACK_NONE) {
         is_fine = err_input(err, MISTAKE_INVALID_OPTION,
                             "'%.700s' is a socket, pipe or device. Only files and directories "
@@ -194,7 +200,7 @@ bool host_files_pack(const char *path, struct tree *tree, struct err *err)
         hash_entry(walk, 0, "", root);
     }
     (void)snprintf(tree->header.digest, PACK_DIGEST_SIZE, "sha256:%s",
-                   sha256_finish(walk->hash).hex);
+                   image_digest_finish(&walk->hash).hex);
     text_release(&walk->path);
     free(walk);
     return is_fine && tree_finish(tree, root, err);

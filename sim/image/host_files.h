@@ -10,7 +10,8 @@
 #define HOST_FILES_DEPTH_MAX 100
 
 /* Fills a new tree, sets its digest, and finishes it. Sockets, devices and directories with
- * squall's results are left out. */
+ * squall's results are left out. A missing path gives an empty directory, as in Docker, and a
+ * warning. */
 bool host_files_pack(const char *path, struct tree *tree, struct err *err);
 
 #endif

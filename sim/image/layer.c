@@ -4,8 +4,8 @@
  * An uncompressed layer is hashed once. */
 #include "sim/image/layer.h"
 
-#include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
+#include "sim/image/digest.h"
 #include "sim/image/libarchive.h"
 #include "sim/image/path.h"
 
@@ -29,8 +29,8 @@ struct reading {
     const char *failure; /* of reading or decompressing */
     bool is_padded;
     uint64_t plain_bytes;
-    struct sha256_stream *stored_hash;
-    struct sha256_stream *plain_hash;
+    struct image_digest stored_hash;
+    struct image_digest plain_hash;
     char stored[CHUNK_BYTES];
     char plain[CHUNK_BYTES];
     char content[CHUNK_BYTES];
@@ -51,7 +51,7 @@ static la_ssize_t read_stored(struct archive *reader, void *context, const void 
     }
     rest->offset += size;
     rest->size -= size;
-    sha256_add(reading->stored_hash, reading->stored, size);
+    image_digest_add(&reading->stored_hash, reading->stored, size);
     import_meter_add(reading->meter, size);
     return (la_ssize_t)size;
 }
@@ -72,7 +72,7 @@ static la_ssize_t read_plain(struct archive *reader, void *context, const void *
             reading->failure = libarchive_error(reading->decompressor);
             return -1;
         }
-        sha256_add(reading->plain_hash, reading->plain, (size_t)size);
+        image_digest_add(&reading->plain_hash, reading->plain, (size_t)size);
     }
     reading->plain_bytes += size > 0 ? (uint64_t)size : 0;
     if (reading->plain_bytes > TREE_BYTES_MAX) {
@@ -338,8 +338,8 @@ static bool verify(struct reading *reading, const struct layer *layer, bool is_a
     }
     while (!is_hopeless && read_stored(NULL, reading, &data) > 0) {
     }
-    const struct sha256 stored = sha256_finish(reading->stored_hash);
-    const struct sha256 plain = sha256_finish(reading->plain_hash);
+    const struct sha256 stored = image_digest_finish(&reading->stored_hash);
+    const struct sha256 plain = image_digest_finish(&reading->plain_hash);
     if (is_hopeless ||
         (layer->digest != NULL && !check_digest("file", &stored, layer->digest, err))) {
         return false;
@@ -364,8 +364,8 @@ bool layer_apply(const struct layer *layer, struct bundle *bundle, struct tree *
     reading->tree = tree;
     reading->meter = meter;
     reading->rest = member;
-    reading->stored_hash = sha256_begin();
-    reading->plain_hash = sha256_begin();
+    image_digest_init(&reading->stored_hash);
+    image_digest_init(&reading->plain_hash);
     reading->tar = libarchive_new_tar();
     if (bundle_is_compressed(member.file, member.offset)) {
         open_decompressor(reading);

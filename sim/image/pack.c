@@ -223,6 +223,7 @@ uint32_t pack_resolve(const struct pack *pack, const char *path)
     uint32_t current = PACK_ROOT;
     while (*path != '\0' || depth > 0) {
         if (*path == '\0') {
+            ASSERT(depth > 0);
             path = pending[--depth];
             continue;
         }

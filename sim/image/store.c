@@ -148,7 +148,7 @@ static bool take_from_engine(struct lookup *lookup, const char *tool, const char
 static bool find_in_engines(struct lookup *lookup, const struct store_request *request)
 {
     static const char *const tools[] = {"docker", "podman"};
-    const char *installed = NULL;
+    const char *working = NULL; /* the first tool that has reached its store */
     char answers[700] = "";
     char pull[600];
     for (uint32_t i = 0; i < ARRAY_COUNT(tools); i++) {
@@ -159,18 +159,20 @@ static bool find_in_engines(struct lookup *lookup, const struct store_request *r
             return take_from_engine(lookup, tools[i], id);
         }
         if (answer == ENGINE_NOT_FOUND) {
-            installed = installed != NULL ? installed : tools[i];
+            if (working == NULL && strstr(lookup->err->text, "connect") == NULL) {
+                working = tools[i];
+            }
             (void)snprintf(answers + used, sizeof(answers) - used, "%s%s: %.250s",
                            used > 0 ? "; " : "", tools[i], lookup->err->text);
         }
     }
-    (void)snprintf(pull, sizeof(pull), "%s pull %s", installed != NULL ? installed : tools[0],
+    (void)snprintf(pull, sizeof(pull), "%s pull %s", working != NULL ? working : tools[0],
                    request->image);
     return err_input(lookup->err, MISTAKE_MISSING_IMAGE,
                      "it is not in %sa local store (%s). squall never pulls or builds images. Run "
                      "`%s`, or %s",
                      request->paths.count > 0 ? "'imagePath' or " : "",
-                     installed != NULL ? answers : "neither docker nor podman is installed",
+                     answers[0] != '\0' ? answers : "neither docker nor podman is installed",
                      request->hint[0] != '\0' ? request->hint : pull,
                      text_glob("*.tar*", request->image) || text_glob("*.tgz*", request->image)
                          ? "begin the path of a file with './'"

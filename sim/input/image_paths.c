@@ -58,17 +58,17 @@ static const struct yaml_node *move_paths(const struct yaml_node *options, const
     static const char *const names[] = {"image", "imagePath", "mounts"};
     for (uint32_t i = 0; i < ARRAY_COUNT(names) && options->kind == YAML_MAPPING; i++) {
         const struct yaml_node *old = yaml_find(options, names[i]);
-        const struct yaml_node *value = old != NULL ? move_path(old, how) : NULL;
-        for (uint32_t k = 0; value != NULL && value->kind != YAML_SCALAR && k < value->count; k++) {
-            const struct yaml_node *item = move_path(value->items[k], how);
-            if (item != value->items[k]) {
-                value = value->kind == YAML_MAPPING
-                            ? yaml_with(how->arena, value, value->keys[k], item)
-                            : yaml_with_item(how->arena, value, k, item);
+        const struct yaml_node *moved = old != NULL ? move_path(old, how) : NULL;
+        for (uint32_t k = 0; moved != NULL && moved->kind != YAML_SCALAR && k < moved->count; k++) {
+            const struct yaml_node *item = move_path(moved->items[k], how);
+            if (item != moved->items[k]) {
+                moved = moved->kind == YAML_MAPPING
+                            ? yaml_with(how->arena, moved, moved->keys[k], item)
+                            : yaml_with_item(how->arena, moved, k, item);
             }
         }
-        if (value != old) {
-            options = yaml_with(how->arena, options, yaml_find_key(options, names[i]), value);
+        if (moved != old) {
+            options = yaml_with(how->arena, options, yaml_find_key(options, names[i]), moved);
         }
     }
     return options;

@@ -23,6 +23,7 @@ static const char *model_names[64];
 static bool is_refusing;
 static bool may_run_programs;
 static bool runs_nothing;
+static bool has_host_failed;
 
 static bool is_path(const char *name)
 {
@@ -164,11 +165,19 @@ static bool load_images(const struct run_spec *spec, struct diag *diag)
     struct err err = {0};
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         if (is_program(at.part->model) && !models_load_images(at.part->options, &err)) {
+            has_host_failed = err.code == ERR_SYSTEM;
             return diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1,
                               err_kind_or(&err, MISTAKE_INVALID_IMAGE), "%s", err.text);
         }
     }
     return true;
+}
+
+bool catalog_take_host_failure(void)
+{
+    const bool has_failed = has_host_failed;
+    has_host_failed = false;
+    return has_failed;
 }
 
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)

@@ -28,5 +28,8 @@ void catalog_run_nothing(void);
 bool catalog_runs_nothing(void);
 /* Checks that these nodes are able and permitted to run here. */
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag);
+/* True if that check has failed because of the host, for example for lack of disk space. The
+ * call resets this. */
+bool catalog_take_host_failure(void);
 
 #endif

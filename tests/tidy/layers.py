@@ -62,6 +62,7 @@ LIBRARIES = {
     'sha2.h': ['sim/base/'],
     'http_parser.h': ['sim/process/protocol/http.c'],
     'archive': ['sim/image/'],
+    'nettle/': ['sim/image/digest.'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c', 'sim/image/libarchive.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
