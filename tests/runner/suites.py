@@ -83,6 +83,7 @@ def check_items(build, squall):
     yield script('compose/read', 'tests/compose/read.py', f'{build}/compose-print', tier='quick',
                  targets=(f'{build}/compose-print',))
     yield script('compose-keys', 'tests/import/compose_keys.py', squall)
+    yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('excerpt', 'tests/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
@@ -107,6 +108,7 @@ def extra_items(build, squall):
                  'build/debug/squall', source='', targets=('build-clang', 'build-debug'))
     yield script('fuzz', 'build/debug/fuzz', '600', '1', 'scenarios', source='tests/fuzz/fuzz_scenario.c',
                  targets=('build-debug',), reports_cases=False)
+    yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/machines.sh', squall)
@@ -128,6 +130,8 @@ def soak_items(build, squall):
     # linearizability checker with a search of every order.
     for name in ('coverage', 'judged-linear'):
         yield script(f'soak/{name}', f'{build}/bench', name, targets=(f'{build}/bench',), reports_cases=False)
+    yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
+    yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
