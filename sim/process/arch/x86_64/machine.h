@@ -9,6 +9,7 @@
 #include <elf.h>
 #include <linux/audit.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <ucontext.h>
 
 #define ARCH_NAME         "x86_64" /* as in uname(2) */
@@ -21,6 +22,9 @@
 #define ARCH_ALIGNS_STACK __attribute__((force_align_arg_pointer))
 
 #define X86_SYSCALL_BYTES 2
+
+/* True once a call is patched. The CPU then has xsave. */
+extern bool x86_has_patched_calls;
 
 struct arch_bases {
     long fs;

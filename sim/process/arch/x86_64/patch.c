@@ -24,6 +24,7 @@
 #define REACH_BYTES       (1UL << 30) /* of a jump, less the size of any library */
 #define BREAKPOINT        0xcc
 #define NOP               0x90
+#define SSE_REGISTERS     "0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
 #define HAS_XSAVE         1 /* UC_FP_XSTATE */
 
 /* Code that is mapped for the life of the process. Its last page is unused from `end` on. */
@@ -51,17 +52,17 @@ void patch_entry(void);
 void patch_call(struct entry_frame *frame);
 
 /* Like `syscall`, it changes only rax, rcx and r11. rcx holds the address after the `syscall`. The
- * mask 0xe7 selects the x87, SSE, AVX and AVX-512 registers, which need less than a page. */
+ * kernel's code uses no vector state except that of SSE, and arch_switch saves the rest. */
 __asm__(".pushsection .text\n"
         ".globl patch_entry; .hidden patch_entry; .type patch_entry, @function\n"
         "patch_entry:\n"
         "    mov %rsp, %r11; mov arch_call_stack(%rip), %rsp; push %r11; pushfq; cld\n"
         "    .irp name, rcx, rbp, rax, r9, r8, r10, rdx, rsi, rdi; push %\\name; .endr\n"
-        "    mov %rsp, %rbp; sub $4096, %rsp; and $-64, %rsp; xor %edx, %edx\n"
-        "    .irp word, 0, 1, 2, 3, 4, 5, 6, 7; mov %rdx, 512+8*\\word(%rsp); .endr\n"
-        "    mov $0xe7, %eax; xsave64 (%rsp)\n"
+        "    mov %rsp, %rbp; sub $256, %rsp; and $-16, %rsp\n"
+        "    .irp n, " SSE_REGISTERS "; movaps %xmm\\n, 16*\\n(%rsp); .endr\n"
         "    mov %rbp, %rdi; call patch_call\n"
-        "    mov $0xe7, %eax; xor %edx, %edx; xrstor64 (%rsp); mov %rbp, %rsp\n"
+        "    .irp n, " SSE_REGISTERS "; movaps 16*\\n(%rsp), %xmm\\n; .endr\n"
+        "    mov %rbp, %rsp\n"
         "    .irp name, rdi, rsi, rdx, r10, r8, r9, rax, rbp, rcx; pop %\\name; .endr\n"
         "    mov (%rsp), %r11; popfq; pop %rsp; jmp *%rcx\n"
         ".popsection");
@@ -218,6 +219,7 @@ static void patch(struct segment *segment, const uint8_t *site, struct moved mov
         (is_near ? has_trampoline_room(size) : has_padding(segment, memory, size)) &&
         REAL(SYS_pwrite64, memory, ARG(code), size, (long)trampoline) == size &&
         REAL(SYS_pwrite64, memory, ARG(jump), (long)moved.replaced, ARG(moved.start)) > 0) {
+        x86_has_patched_calls = true;
         *(is_near ? &trampolines_used : &segment->free) += (uintptr_t)size;
     } else {
         *segment = (struct segment){0};

@@ -8,6 +8,10 @@
 #include <asm/prctl.h>
 
 #define SAVED_REGISTERS 6
+#define VECTOR_STATE    0xe7 /* the x87, SSE, AVX and AVX-512 registers */
+#define VECTOR_BYTES    4096
+#define HEADER_AT       512
+#define HEADER_BYTES    64
 
 /* The state that a function call preserves, apart from the integer registers. */
 struct environment {
@@ -28,6 +32,7 @@ __asm__(".pushsection .text\n"
         ".popsection");
 
 static bool has_base_instructions;
+bool x86_has_patched_calls;
 
 void arch_begin(const Elf64_auxv_t *vector)
 {
@@ -71,10 +76,24 @@ void *arch_prepare(struct arch_start *start)
     return (uint64_t *)start - SAVED_REGISTERS;
 }
 
+/* A patched call has not saved these registers, and the next thread may change them. */
+__attribute__((noinline)) static uint32_t switch_vectors(void **own, void *other, uint32_t value)
+{
+    _Alignas(64) uint8_t saved[VECTOR_BYTES];
+    memset(saved + HEADER_AT, 0, HEADER_BYTES);
+    __asm__ volatile("xsave64 %0" : "+m"(saved) : "a"(VECTOR_STATE), "d"(0));
+    value = context_swap(own, other, value);
+    __asm__ volatile("xrstor64 %0" : : "m"(saved), "a"(VECTOR_STATE), "d"(0));
+    return value;
+}
+
 uint32_t arch_switch(void **own, void *other, uint32_t value)
 {
     struct environment saved;
     SHM_ASSERT(other != NULL);
+    if (x86_has_patched_calls) {
+        return switch_vectors(own, other, value);
+    }
     __asm__ volatile("stmxcsr %0; fnstenv %1" : "=m"(saved.sse), "=m"(saved.x87));
     value = context_swap(own, other, value);
     __asm__ volatile("ldmxcsr %0; fldenv %1" : : "m"(saved.sse), "m"(saved.x87));
