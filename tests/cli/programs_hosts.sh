@@ -89,7 +89,7 @@ for words in './dynamic, addresses' './static, addresses' './dynamic, leftovers'
     setarch -LR true 2>/dev/null &&
         holds "$words: the same digest with the legacy layout" [ "$(digest "$words" setarch -LR)" = "$first" ]
 done
-# The size of ld.so.cache depends on all installed libraries. A library on the node's disk makes the program start in another way.
+# The size of ld.so.cache depends on all installed libraries.
 with_larger_cache()
 {
     unshare --mount sh -c 'mount --bind cache /etc/ld.so.cache && exec "$@"' sh "$@"
@@ -120,19 +120,9 @@ for how in sendmsg pipe file log; do
 done
 
 # ------------------------------------------------------------------------------------- the CPU's random numbers
-# squall replaces std::random_device, unless the program has a library on the node's disk.
-compile -shared -o libstdc++.so.6 -xc /dev/null
-warnings()
-{
-    squall run node.yaml --allow-processes -q --out "$1" --set "system.options.command=[sh, -c, '$2', ./dynamic]" >/dev/null
-    rows "$1/results.sqlite" "SELECT count(*) FROM note WHERE subject = 'std::random_device'"
-}
-holds 'no warning if it is replaced' [ "$(warnings replaced "LD_PRELOAD=$work/libstdc++.so.6 exec \$0 title")" = 0 ]
-holds 'a warning if it is not' \
-    [ "$(warnings kept "cp $work/libstdc++.so.6 .; LD_PRELOAD=./libstdc++.so.6 exec \$0 title")" = 1 ]
+# programs_start.sh tests the instructions that squall replaces.
 if grep -qw rdrand /proc/cpuinfo; then
-    printf '%s\n' '#include <stdio.h>' 'int main(void) { unsigned x; __builtin_ia32_rdrand32_step(&x); printf("%08x\n", x); }' |
-        compile -mrdrnd -o random -xc -
+    compile -DUNTESTED -o random "$root/tests/process/entropy.c"
     expect 4 ' DIFFERS' -- \
         squall doctor node.yaml --allow-processes --set 'system.options.command=[./random]'
     holds 'doctor stops at the first variant, which changes nothing' [ "$(grep -c ' DIFFERS' "$log")" = 1 ]

@@ -16,10 +16,10 @@ checks: [{always: process.runs}]
 seeds: 1..2
 END
 expect 0 'as on Linux, 0 sites' -- ./patched
-expect 0 'as on Linux, 3 sites' -- squall replay patched.yaml --allow-processes --program-log \
+expect 0 'as on Linux, 5 sites' -- squall replay patched.yaml --allow-processes --program-log \
     --set 'system.options.command=[./static, stay]'
 squall replay patched.yaml --allow-processes --program-log >printed
-expect 0 'as on Linux, 3 sites' -- cat printed
+expect 0 'as on Linux, 5 sites' -- cat printed
 
 # squall prints each line at the time that the program has read, and the pause stops the program on time.
 # shellcheck disable=SC2016

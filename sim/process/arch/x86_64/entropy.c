@@ -16,7 +16,9 @@
 #define MOVES_MAX    3     /* between the instruction and the test of its carry flag */
 #define STATUS_FLAGS 0x8d5 /* overflow, sign, zero, adjust, parity and carry */
 #define CARRY_FLAG   1
-#define FOLLOWED_BY  ((MOVES_MAX + 1) * DECODE_BYTES_MAX + DECODE_READ_MAX)
+#define TYPICAL_MIN  6   /* moves among the instructions before it that identify compiled code */
+#define AFTER_BYTES  64  /* that are examined after it */
+#define MARGIN_BYTES 256 /* more than classify reads on either side */
 
 /* The start of the next 0f c7 f0..ff before `end`, or `end`. It reads 17 bytes beyond `end`. */
 static const uint8_t *find_opcode(const uint8_t *at, const uint8_t *end)
@@ -76,44 +78,60 @@ static size_t prefix_bytes(const uint8_t *code)
     return size + ((code[size] & 0xf0) == 0x40);
 }
 
-/* Executable segments also contain constants, so a change needs two kinds of evidence: the
- * instructions before the opcode, and those after it. */
+static bool is_valid_code(const uint8_t *code)
+{
+    uint32_t size = 1;
+    for (uint32_t at = 0; at < AFTER_BYTES && size != 0; at += size) {
+        size = decode_instruction(code + at).size;
+    }
+    return size != 0;
+}
+
+/* Executable segments also contain constants, which must not change. Valid instructions must
+ * therefore lead to the opcode. They must also be typical, or the carry flag must be tested. */
 static enum arch_entropy_kind classify(const uint8_t *floor, const uint8_t *opcode)
 {
     const bool is_tested = tests_carry(opcode + 3);
-    const uint8_t *at = decode_find_start(floor, opcode);
-    while (at != NULL) {
-        const uint32_t size = decode_instruction(at).size;
-        if (at + size > opcode) {
-            return at + prefix_bytes(at) != opcode ? ENTROPY_NONE
-                   : is_tested                     ? ENTROPY_CERTAIN
-                                                   : ENTROPY_POSSIBLE;
+    uint32_t typical = 0;
+    for (const uint8_t *at = decode_find_start(floor, opcode); at != NULL;) {
+        const struct instruction instruction = decode_instruction(at);
+        if (at + instruction.size > opcode) {
+            return at + prefix_bytes(at) != opcode       ? ENTROPY_NONE
+                   : is_tested || typical >= TYPICAL_MIN ? ENTROPY_CERTAIN
+                                                         : ENTROPY_POSSIBLE;
         }
-        at = size != 0 ? at + size : NULL;
+        typical += instruction.opcode >= 0x89 && instruction.opcode <= 0x8d;
+        at = instruction.size != 0 ? at + instruction.size : NULL;
     }
-    return is_tested ? ENTROPY_POSSIBLE : ENTROPY_NONE;
+    return is_tested && is_valid_code(opcode + 3) ? ENTROPY_POSSIBLE : ENTROPY_NONE;
 }
 
-struct arch_entropy arch_find_entropy(const uint8_t *code, size_t size, size_t from, size_t to)
+/* Searches [from, to), after which MARGIN_BYTES are readable. `code` lies at `offset`. */
+static struct arch_entropy search(const uint8_t *code, size_t offset, size_t from, size_t to)
 {
-    uint8_t tail[2 * FOLLOWED_BY + 256] = {0};
-    const size_t safe = size > FOLLOWED_BY ? size - FOLLOWED_BY : 0;
-    size_t skipped = 0;
-    while (from < to) {
-        if (from >= safe && code != tail) { /* the copy can be read beyond its end */
-            skipped = safe > 256 ? safe - 256 : 0;
-            code = memcpy(tail, code + skipped, size - skipped);
-        }
-        const size_t limit = code != tail && safe < to ? safe : to;
-        const uint8_t *opcode = find_opcode(code + (from - skipped), code + (limit - skipped));
-        const size_t at = (size_t)(opcode - code) + skipped;
-        const enum arch_entropy_kind kind = at < limit ? classify(code, opcode) : ENTROPY_NONE;
+    for (; from < to; from++) {
+        const uint8_t *opcode = find_opcode(code + (from - offset), code + (to - offset));
+        from = (size_t)(opcode - code) + offset;
+        const enum arch_entropy_kind kind = from < to ? classify(code, opcode) : ENTROPY_NONE;
         if (kind != ENTROPY_NONE) {
-            return (struct arch_entropy){.kind = kind, .at = at, .changed_at = at + 1, .byte = UD1};
+            return (struct arch_entropy){kind, .at = from, .changed_at = from + 1, .byte = UD1};
         }
-        from = at < limit ? at + 1 : limit;
     }
     return (struct arch_entropy){.kind = ENTROPY_NONE};
+}
+
+/* The end of the code is searched in a copy that has a margin. */
+struct arch_entropy arch_find_entropy(const uint8_t *code, size_t size, size_t from, size_t to)
+{
+    const size_t safe = size > MARGIN_BYTES ? size - MARGIN_BYTES : 0;
+    const struct arch_entropy found = search(code, 0, from, to < safe ? to : safe);
+    if (found.kind != ENTROPY_NONE || to <= safe) {
+        return found;
+    }
+    uint8_t tail[3 * MARGIN_BYTES] = {0};
+    const size_t offset = safe > MARGIN_BYTES ? safe - MARGIN_BYTES : 0;
+    memcpy(tail, code + offset, size - offset);
+    return search(tail, offset, from > safe ? from : safe, to);
 }
 
 bool arch_reads_entropy(const mcontext_t *machine, const siginfo_t *info)
