@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The CPU costs of real programs, and the readings from which `squall calibrate` derives them. The
- * library that is preloaded into programs includes this file too. */
+ * kernel that runs inside programs includes this file too. */
 #ifndef SQUALL_SPEC_PROGRAM_COST_H
 #define SQUALL_SPEC_PROGRAM_COST_H
 

@@ -15,15 +15,16 @@ echo 'int draw(void); int main(void) { return draw(); }' >caller.c
 compile -o linked caller.c -L. -lrandom -Wl,-rpath,"$work"
 compile -o untested caller.c -L. -luntested -Wl,-rpath,"$work"
 compile -o patched -pthread "$root/tests/process/patched.c" -Wl,--no-as-needed -lgcc_s # pthread_cancel loads it
-"$root/scenarios/compose/make-image.sh" oci test ./random ./linked ./untested ./patched env || exit 2
+mv random linked untested patched bin/
+"$root/scenarios/compose/make-image.sh" oci test random linked untested patched env || exit 2
 cat >host.yaml <<'END'
 squall: 2
 name: start
 time: {warmup: 0s, limit: 2s}
-system: {model: process, nodes: 1, options: {command: [env], programPath: [./], protocol: none, oneShot: true}}
+system: {model: process, nodes: 1, options: {command: [env], protocol: none, oneShot: true}}
 seeds: 1
 END
-sed 's|programPath: \[./\]|image: ./oci:test|' host.yaml >image.yaml
+sed 's|protocol: none|&, image: ./oci:test|' host.yaml >image.yaml
 
 # replay SCENARIO PROGRAM SEED
 replay()

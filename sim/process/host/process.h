@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Declarations that the files of the model share. The program of a node runs in its own
- * processes, which share memory (shm.h) with squall. It sees only what the library in preload/
- * simulates. */
+ * processes, which share memory (shm.h) with squall. It sees only what the node's kernel in
+ * preload/ simulates. */
 #ifndef SQUALL_PROCESS_PROCESS_H
 #define SQUALL_PROCESS_PROCESS_H
 

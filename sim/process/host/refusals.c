@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reports what the library saw a program do outside the simulation: refused calls and input
+ * Reports what the node's kernel saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
 #include "sim/base/bug.h"
 #include "sim/process/arch/arch.h"

@@ -55,7 +55,7 @@ static void set_status(struct process *process, int status)
     spawn_describe_status(status, process->end, sizeof(process->end));
 }
 
-/* The library reports every end of a process, so only the host can cause another one. */
+/* The node's kernel reports every end of a process, so only the host can cause another one. */
 static void check_alive(struct process *process, const struct shm_process *holder)
 {
     siginfo_t info = {.si_pid = 0};
@@ -68,7 +68,8 @@ static void check_alive(struct process *process, const struct shm_process *holde
     if (info.si_code == CLD_EXITED) {
         start_failure_report(process, holder, info.si_status);
     }
-    /* The kernel sends these if the program has broken the library's stack or signal frame. */
+    /* The kernel sends these if the program has broken the node's kernel's stack or signal frame.
+     */
     if (info.si_status == SIGSEGV || info.si_status == SIGBUS || info.si_status == SIGSYS) {
         set_status(process, W_EXITCODE(0, info.si_status));
         return;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The used addresses of a process (shm_layout.h). The loader and the library make every mapping
- * through these functions, and always tell the kernel the address.
+ * The used addresses of a process (shm_layout.h). The loader and the node's kernel make every
+ * mapping through these functions, and always tell the kernel the address.
  *
  * The space also counts committed memory by the rules of Linux with vm.overcommit_memory=2. A
  * private mapping counts from the time that it is writable until it is unmapped or replaced. Shared

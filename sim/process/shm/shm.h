@@ -57,7 +57,7 @@
  * appends a RECORD_STEP. squall stops reading at that record, and continues at the step's timer.
  * The run has the same events and digest as without lookahead. */
 
-/* An assertion that failed in the library. */
+/* An assertion that failed in the node's kernel. */
 struct shm_assertion {
     uint32_t line; /* 0: none has failed */
     char file[64];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Internet addresses and endpoints, for squall and for the library.
+ * Internet addresses and endpoints, for squall and for the node's kernel.
  *
  * The IPv6 address of a node is fd00::/96 followed by its IPv4 address, and ::1 corresponds to
  * 127.0.0.1. Routing therefore needs only IPv4 addresses. An IPv4-mapped address (::ffff:0:0/96)

@@ -15,9 +15,9 @@
 #define SHM_NAME      256
 #define SHM_NEVER     INT64_MAX
 
-/* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
- * squall exits with status 5 and prints the file and line. Never assert a condition that a program
- * can violate. */
+/* An invariant of the model or the node's kernel. A failure is a bug in squall: it voids the run,
+ * and squall exits with status 5 and prints the file and line. Never assert a condition that a
+ * program can violate. */
 #define SHM_ASSERT(condition)                                                                      \
     (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
                                         : shm_assert_failed(#condition, __FILE__, __LINE__))

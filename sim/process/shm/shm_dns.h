@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The address of the name server, and the settings from which the library generates /etc/hosts and
- * /etc/resolv.conf. squall answers the queries (host/dns.c). */
+ * The address of the name server, and the settings from which the node's kernel generates
+ * /etc/hosts and /etc/resolv.conf. squall answers the queries (host/dns.c). */
 #ifndef SQUALL_PROCESS_SHM_DNS_H
 #define SQUALL_PROCESS_SHM_DNS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The event queues of inotify(7). This file is compiled into both the model and the library. */
+ * The event queues of inotify(7). This file is compiled into both the model and the node's kernel.
+ */
 #include "sim/process/shm/shm_socket.h"
 
 #include <sys/inotify.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * inotify(7) instances and their watches in the shared memory (shm.h). The library adds and removes
- * watches, and reads events. squall queues the events of the node's file systems. */
+ * inotify(7) instances and their watches in the shared memory (shm.h). The node's kernel adds and
+ * removes watches, and reads events. squall queues the events of the node's file systems. */
 #ifndef SQUALL_PROCESS_SHM_INOTIFY_H
 #define SQUALL_PROCESS_SHM_INOTIFY_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The committed memory of a node, and the out-of-memory killer. Both squall and the library link
- * this module, and the holder of the turn may call it.
+ * The committed memory of a node, and the out-of-memory killer. Both squall and the node's kernel
+ * link this module, and the holder of the turn may call it.
  *
  * The host decides which pages are resident, so squall counts the pages that a program may write
  * instead, as Linux does with vm.overcommit_memory=2. loader/space.h counts them for one process.

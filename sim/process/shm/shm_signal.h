@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Signal generation and timers, as in signal(7). Both squall and the library link this module, and
- * the holder of the turn may call it. The library delivers the signals (core/signal.c). */
+ * Signal generation and timers, as in signal(7). Both squall and the node's kernel link this
+ * module, and the holder of the turn may call it. The node's kernel delivers the signals
+ * (core/signal.c). */
 #ifndef SQUALL_PROCESS_SHM_SIGNAL_H
 #define SQUALL_PROCESS_SHM_SIGNAL_H
 

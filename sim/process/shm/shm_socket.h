@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Operations on descriptions, queues and sockets in the shared memory. shm_socket.c is compiled
- * into both the model and the library. */
+ * into both the model and the node's kernel. */
 #ifndef SQUALL_PROCESS_SHM_SOCKET_H
 #define SQUALL_PROCESS_SHM_SOCKET_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Delivery of UDP datagrams and ICMP errors to the sockets of a node. squall delivers those from
- * other nodes, and the library delivers local ones. */
+ * other nodes, and the node's kernel delivers local ones. */
 #ifndef SQUALL_PROCESS_SHM_UDP_H
 #define SQUALL_PROCESS_SHM_UDP_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Programs run with PR_TSC_SIGSEGV, so that the library can emulate rdtsc. Whenever the kernel
- * switches between tasks that differ in this setting, it writes a control register. In a virtual
- * machine, that write exits to the hypervisor and makes passing the turn about 40% slower. squall
- * therefore uses the same setting while it has programs.
+ * Programs run with PR_TSC_SIGSEGV, so that the node's kernel can emulate rdtsc. Whenever the
+ * kernel switches between tasks that differ in this setting, it writes a control register. In a
+ * virtual machine, that write exits to the hypervisor and makes passing the turn about 40% slower.
+ * squall therefore uses the same setting while it has programs.
  *
  * squall reads its clocks with system calls (sim/host/plugin/interpose.c). A plugin or library may
  * still execute rdtsc. The first SIGSEGV therefore enables the counter and restores the previous

@@ -2,7 +2,7 @@
  *
  * Switches between the threads of one process. They never run in parallel, so they share one real
  * thread, and a switch needs no help from the host's scheduler. A thread is always suspended inside
- * the library: a trap has saved all of its registers, or it has made a function call. */
+ * the node's kernel: a trap has saved all of its registers, or it has made a function call. */
 #include "sim/process/preload/core/kernel.h"
 
 void context_mask_samples(int how)

@@ -140,8 +140,8 @@ void fd_exec(void);
  * and a second call has no effect. It does not block. */
 void fd_exit(uint32_t process);
 
-/* The state that a process has in a part of the library that core/ must not call by name. Each
- * function is called after the one above with the same name, under the same rules. */
+/* The state that a process has in a part of the node's kernel that core/ must not call by name.
+ * Each function is called after the one above with the same name, under the same rules. */
 struct task_ops {
     void (*begin)(void);
     void (*fork)(uint32_t parent, uint32_t child);

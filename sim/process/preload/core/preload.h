@@ -101,8 +101,8 @@ void outbox_input(const char *path, bool is_listed);
 /* Returns the result of a real call. If the host lacked a resource for it, squall ends the run
  * with a host error before it looks at anything else that the program did. */
 long host_checked(long result);
-/* Opens a file that the library closes before the call ends. The program's RLIMIT_NOFILE does not
- * apply. Returns a real descriptor or -errno. */
+/* Opens a file that the node's kernel closes before the call ends. The program's RLIMIT_NOFILE does
+ * not apply. Returns a real descriptor or -errno. */
 long limits_open(const char *path, int flags);
 
 /* ----------------------------------------------------------------------------------- CPU costs */

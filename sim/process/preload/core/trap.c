@@ -3,11 +3,11 @@
  * The way into the simulated kernel. The seccomp filter lets every call through that comes from
  * real_syscall.
  *
- * Other calls raise SIGSYS. Its handler runs on a stack of the library, one for each thread, so it
- * needs nothing from the program's stack. Program code never runs on that stack: a signal handler
- * of the program starts when the trap returns (signal_stack.c). The real signal mask stays empty,
- * and the real handlers never change. The library uses no thread-local storage, because the current
- * thread is always the holder of the turn. */
+ * Other calls raise SIGSYS. Its handler runs on a stack of the node's kernel, one for each thread,
+ * so it needs nothing from the program's stack. Program code never runs on that stack: a signal
+ * handler of the program starts when the trap returns (signal_stack.c). The real signal mask stays
+ * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
+ * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/kernel.h"
 
 #include <sched.h>
@@ -199,7 +199,7 @@ static void emulate_counter(mcontext_t *machine)
     arch_finish_counter(machine, (uint64_t)time_add(0, &now));
 }
 
-/* A handler's access to an invalid address is the program's EFAULT, unless the library has
+/* A handler's access to an invalid address is the program's EFAULT, unless the node's kernel has
  * overflowed its own stack. */
 static bool is_bad_pointer(const siginfo_t *info)
 {

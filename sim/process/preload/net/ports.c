@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Port allocation. It searches the sockets, so a port is free as soon as squall or the library
- * changes the state of its socket. */
+ * Port allocation. It searches the sockets, so a port is free as soon as squall or the node's
+ * kernel changes the state of its socket. */
 #include "sim/process/preload/net/ports.h"
 
 #include "sim/process/shm/shm_socket.h"
