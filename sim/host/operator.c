@@ -7,6 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/membership.h"
+#include "sim/host/disk_image.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator_check.h"
@@ -22,8 +23,7 @@ struct operator_node {
     const struct spec_fault *stopping_fault;
     bool is_upgraded;
     bool is_swapped; /* its options are those of an upgraded node */
-    uint32_t command_option;
-    uint32_t upgrade_option;
+    const struct operator_swap *swaps;
     const struct sq_value *boot_options;     /* env->options at its latest boot */
     const struct sq_value *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
@@ -52,29 +52,43 @@ static struct operator_node *state_of(struct node *node)
     return &world->operator_state->nodes[node->index];
 }
 
-static void swap_commands(struct node *node)
+static void swap_options(struct node *node)
 {
-    const struct operator_node *own = state_of(node);
+    const struct operator_swap *swaps = state_of(node)->swaps;
     const struct sq_value *before = node->env.options;
     struct sq_value *values =
         arena_memdup(&node->world->arena, before, node->model->option_count * sizeof(*values));
-    values[own->command_option] = before[own->upgrade_option];
-    values[own->upgrade_option] = before[own->command_option];
+    for (const struct operator_swap *swap = swaps; swap < swaps + OPERATOR_SWAPS; swap++) {
+        const struct sq_value *written = &node->group->options[swap->upgrade];
+        if (written->number != 0 || written->text[0] != '\0') {
+            values[swap->option] = before[swap->upgrade];
+            values[swap->upgrade] = before[swap->option];
+        }
+    }
     node->env.options = values;
 }
 
+bool operator_is_upgraded(struct sq_env *env)
+{
+    return state_of(node_of(env))->is_swapped;
+}
+
 struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
-                                        uint32_t command_option, uint32_t upgrade_option)
+                                        const struct operator_swap swaps[OPERATOR_SWAPS])
 {
     struct node *node = node_of(env);
     struct operator_node *own = state_of(node);
     own->ops = ops;
-    own->command_option = command_option;
-    own->upgrade_option = upgrade_option;
+    own->swaps = swaps;
     own->previous_options = own->boot_options;
     own->boot_options = env->options;
+    /* A wiped disk may get the cached files of the first image. */
+    if (spec_program_option(node->group, "upgradeImage").text[0] != '\0' &&
+        (own->is_swapped != own->is_upgraded || (own->is_upgraded && disk_image_is_blank(env)))) {
+        disk_discard_layer(node->disk);
+    }
     if (own->is_swapped != own->is_upgraded) {
-        swap_commands(node);
+        swap_options(node);
         own->is_swapped = own->is_upgraded;
         own->watch.is_new_version = true;
     }
@@ -94,7 +108,7 @@ void operator_refresh(struct world *world)
         }
         node->env.options = program_options_current(&node->env);
         if (own->is_swapped) {
-            swap_commands(node);
+            swap_options(node);
         }
         if (node->state != NODE_DOWN) {
             own->ops->refresh(&node->env);

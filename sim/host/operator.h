@@ -76,10 +76,18 @@ struct operator_stalls {
 
 /* ------------------------------------------------------------------------------- for the model */
 
-/* Call at each boot. Swaps the values of the two options while the node is upgraded. Returns the
- * node's stall settings, which faults change between events. */
+/* An option, and the one that replaces it after an upgrade unless that is empty. */
+struct operator_swap {
+    uint32_t option;
+    uint32_t upgrade;
+};
+#define OPERATOR_SWAPS 2
+
+/* Call at each boot. Swaps the values of the options while the node is upgraded. It keeps both
+ * pointers. Returns the node's stall settings, which faults change between events. */
 struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
-                                        uint32_t command_option, uint32_t upgrade_option);
+                                        const struct operator_swap swaps[OPERATOR_SWAPS]);
+bool operator_is_upgraded(struct sq_env *env);
 /* The options with which the node booted before this boot; NULL: this is its first. */
 const struct sq_value *operator_previous_options(struct sq_env *env);
 struct program_memory *operator_memory_of(struct sq_env *env);

@@ -55,7 +55,7 @@ static const struct yaml_node *move_path(const struct yaml_node *node, const str
 
 static const struct yaml_node *move_paths(const struct yaml_node *options, const struct moving *how)
 {
-    static const char *const names[] = {"image", "imagePath", "mounts"};
+    static const char *const names[] = {"image", "upgradeImage", "imagePath", "mounts"};
     for (uint32_t i = 0; i < ARRAY_COUNT(names) && options->kind == YAML_MAPPING; i++) {
         const struct yaml_node *old = yaml_find(options, names[i]);
         const struct yaml_node *moved = old != NULL ? move_path(old, how) : NULL;

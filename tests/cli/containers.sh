@@ -71,6 +71,21 @@ expect 0 'n1 +by app$' -- replay app 'setup: [touch, /tmp/made], ready: {command
 expect 0 'words: first second;' 'words: first newer;' -- \
     replay app 'upgrade: [newer]' 'faults: [{name: up, kind: NodeChaos, action: upgrade, at: 1s, gracePeriod: 10ms}]'
 
+# An upgrade to another image keeps the volume, including the first image's file in it, and nothing else.
+for version in 1 2; do
+    mkdir -p v$version/data
+    echo "v$version" | tee v$version/version >v$version/data/seed
+    printf 'echo "%s: $(cat /version /data/* /tmp/* 2>/dev/null | xargs)"; echo +%s | tee -a /data/written >/tmp/layer; sleep 99' \
+        $version $version >v$version/run$version
+    image -d v$version -c '"Cmd": ["sh", "/run'$version'"], "Volumes": {"/data": {}}' oci v$version busybox
+done
+upgrade='{name: up, kind: NodeChaos, action: upgrade, at: 500ms, gracePeriod: 10ms}'
+expect 0 ' 1: v1 v1$' ' 2: v2 v1 \+1$' ' 2: v2 v1 \+1 \+2 \+2$' ' 1: v1 v1 \+1 \+2 \+2$' -- replay v1 'upgradeImage: v2' "faults: [$upgrade,
+    {name: again, kind: NodeChaos, action: kill, at: 1s, duration: 10ms},
+    {name: down, kind: NodeChaos, action: downgrade, at: 2s, gracePeriod: 10ms}]"
+expect 0 ' 1: v1 v1 set up$' ' 2: v2 v1 set up$' -- replay v1 'upgradeImage: v2, setup: [sh, -c, "echo set up >/data/setup"]' \
+    "faults: [$upgrade, {name: wipe, kind: NodeChaos, action: wipe, at: 1s, duration: 10ms}]"
+
 # ------------------------------------------------------------------------------------------------------------- mistakes
 expect 5 "'absent'.*/opt/bin:/bin" -- replay app 'entrypoint: [absent]'
 expect 5 "'/bin/absent'" -- replay app 'entrypoint: [/bin/absent], init: true'
@@ -81,10 +96,11 @@ expect 5 "'/etc/passwd'" -- replay app 'workingDirectory: /etc/passwd'
 expect 0 -- replay no-shell ''
 expect 5 "'/bin/sh'" -- replay no-shell 'ready: {command: "true"}'
 expect 2 @invalid-option -- replay plain ''
+expect 2 @invalid-option upgradeImage -- replay app 'upgradeImage: plain' "faults: [$upgrade]"
 expect 2 @invalid-option -- replay app 'entrypoint: [""]'
 expect 2 @invalid-option -- replay app 'workingDirectory: relative'
 expect 2 @invalid-option -- replay app 'requires: {sh: dash}'
-for option in 'entrypoint: [a]' 'user: a' 'extraGroups: [a]' 'workingDirectory: /a' 'init: true'; do
+for option in 'entrypoint: [a]' 'user: a' 'extraGroups: [a]' 'workingDirectory: /a' 'init: true' 'upgradeImage: a'; do
     node '""' "command: [sh], $option"
     expect 2 @invalid-option "${option%%:*}" -- squall check node.yaml
 done
@@ -123,7 +139,7 @@ fi
 # ------------------------------------------------------------------------------------------------- one digest on any host
 mkdir -p installed/bin installed/lib/squall elsewhere
 cp "$squall_path" installed/bin/
-cp "${squall_path%/*}"/squall-load "${squall_path%/*}"/*.so installed/lib/squall/
+cp "${squall_path%/*}"/{squall-load,libvoidstar.so} installed/lib/squall/
 ${CC:-cc} -D_GNU_SOURCE -iquote "$root" -o installed/bin/like-docker "$root/tests/process/like_docker.c" \
     "$root/sim/cli/container_filter.c" || exit 2
 image -d layer oci dynamic busybox bash

@@ -846,6 +846,9 @@ exceptions:
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.
+  - keys: "model.process.{entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
+    kinds: anywhere
+    reason: They need an image, which tests/cli/containers.sh has.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.

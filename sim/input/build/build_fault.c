@@ -584,11 +584,16 @@ static void read_program_fault(struct build *build, struct view view, struct spe
                            "'%s: %s' needs real programs, but the model is '%s': write "
                            "'model: process'%s",
                            key, view_text(view, key), group->model_name, advice);
-        } else if (is_upgrade && spec_program_option(group, "upgrade").number == 0) {
+        } else if (is_upgrade && spec_program_option(group, "upgrade").number == 0 &&
+                   spec_program_option(group, "upgradeImage").text[0] == '\0') {
             build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
                            "the group '%s' has no second command: write the option 'upgrade: "
-                           "[PROGRAM, ARGUMENT]'%s",
-                           group->name, advice);
+                           "[PROGRAM, ARGUMENT]'%s%s",
+                           group->name,
+                           spec_program_option(group, "image").text[0] != '\0'
+                               ? " or 'upgradeImage: IMAGE'"
+                               : "",
+                           advice);
         }
     }
 }

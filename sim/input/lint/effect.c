@@ -318,7 +318,7 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
         has_kill |= fault->action == SPEC_ACTION_KILL || spec_is_restart(fault->action);
         has_grace_period |= fault->grace_ns > 0;
     }
-    if (strcmp(key, "upgrade") == 0 && !has_upgrade) {
+    if ((strcmp(key, "upgrade") == 0 || strcmp(key, "upgradeImage") == 0) && !has_upgrade) {
         return " unless a fault has 'action: upgrade'";
     }
     return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period

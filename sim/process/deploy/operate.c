@@ -304,6 +304,8 @@ static void refresh(struct sq_env *env)
 void operate_begin(struct process *process)
 {
     SHM_ASSERT(process->stalls == NULL);
+    static const struct operator_swap swaps[OPERATOR_SWAPS] = {
+        {OPTION_COMMAND, OPTION_UPGRADE}, {OPTION_IMAGE, OPTION_UPGRADE_IMAGE}};
     static const struct operator_ops ops = {.stop = operate_stop,
                                             .run = run_job,
                                             .finish = operate_end,
@@ -315,5 +317,5 @@ void operate_begin(struct process *process)
                                             .oom_kill = memory_oom_kill};
     process->memory = operator_memory_of(process->env);
     log_checks_begin(process);
-    process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
+    process->stalls = operator_attach(process->env, &ops, swaps);
 }

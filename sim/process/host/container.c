@@ -85,6 +85,7 @@ static const char *check_without_image(const struct sq_value *options)
 {
     static char reason[128];
     const char *name = options[OPTION_ENTRYPOINT].number > 0               ? "entrypoint"
+                       : options[OPTION_UPGRADE_IMAGE].text[0] != '\0'     ? "upgradeImage"
                        : options[OPTION_USER].text[0] != '\0'              ? "user"
                        : options[OPTION_EXTRA_GROUPS].number > 0           ? "extraGroups"
                        : options[OPTION_WORKING_DIRECTORY].text[0] != '\0' ? "workingDirectory"
@@ -123,22 +124,37 @@ const char *container_check_options(const struct sq_value *options)
     return NULL;
 }
 
+static const char *refuse_image(const struct sq_value *options, const char *option)
+{
+    static char reason[128];
+    const struct container_command line = container_command(options);
+    const bool is_empty = line.entrypoint.count + line.command.count == 0;
+    if (is_empty && options[OPTION_ENTRYPOINT].number > 0) {
+        return "entrypoint: it discards the image's CMD, so no program is left. Set 'command'";
+    }
+    (void)snprintf(reason, sizeof(reason), "%s: %s", option,
+                   is_empty ? "it has neither an ENTRYPOINT nor a CMD. Set 'command'"
+                            : "its STOPSIGNAL is not a signal. Set 'stopSignal'");
+    return is_empty || container_stop_signal(options) == 0 ? reason : NULL;
+}
+
 const char *container_refuse(const struct sq_value *options)
 {
-    const struct pack *image = images_root(options);
+    struct sq_value upgraded[OPTION_COUNT];
     const char *wrong = container_check_options(options);
-    if (wrong != NULL || image == NULL) {
+    if (wrong != NULL || !container_has_image(options)) {
         return wrong;
     }
-    const struct container_command line = container_command(options);
-    if (line.entrypoint.count + line.command.count == 0) {
-        return options[OPTION_ENTRYPOINT].number > 0
-                   ? "entrypoint: it discards the image's CMD, so no program is left. Set 'command'"
-                   : "image: it has neither an ENTRYPOINT nor a CMD. Set 'command'";
+    wrong = refuse_image(options, "image");
+    if (wrong != NULL || images_upgrade(options) == NULL) {
+        return wrong;
     }
-    return container_stop_signal(options) == 0
-               ? "image: its STOPSIGNAL is not a signal. Set 'stopSignal'"
-               : NULL;
+    memcpy(upgraded, options, sizeof(upgraded));
+    upgraded[OPTION_IMAGE] = options[OPTION_UPGRADE_IMAGE];
+    if (options[OPTION_UPGRADE].number > 0) {
+        upgraded[OPTION_COMMAND] = options[OPTION_UPGRADE];
+    }
+    return refuse_image(upgraded, "upgradeImage");
 }
 
 /* ---------------------------------------------------------------------------------------- boot */

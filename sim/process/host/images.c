@@ -23,18 +23,32 @@ static bool has_image(const struct sq_value *options)
     return options[OPTION_IMAGE].text[0] != '\0';
 }
 
-static struct store_request request_of(const struct sq_value *options)
+static struct store_request request_of(const struct sq_value *options, enum process_option option)
 {
     const struct sq_value *paths = &options[OPTION_IMAGE_PATH];
-    return (struct store_request){options[OPTION_IMAGE].text,
+    return (struct store_request){options[option].text,
                                   {(uint32_t)paths->number, paths->text},
                                   options[OPTION_IMAGE_HINT].text};
 }
 
-static const struct pack *find_image(const struct sq_value *options, struct err *err)
+/* Leaves `pack` NULL if the option is empty. False: the image is not available. */
+static bool find_image(const struct sq_value *options, enum process_option option,
+                       const struct pack **pack, struct err *err)
 {
-    const struct store_request request = request_of(options);
-    return store_image(&request, err);
+    const struct store_request request = request_of(options, option);
+    const bool is_set = has_image(options) && request.image[0] != '\0';
+    *pack = is_set ? store_image(&request, err) : NULL;
+    return !is_set || *pack != NULL;
+}
+
+static const struct pack *require_image(const struct sq_value *options, enum process_option option)
+{
+    struct err err;
+    const struct pack *pack = NULL;
+    if (!find_image(options, option, &pack, &err)) {
+        machine_refused("%s", err.text);
+    }
+    return pack;
 }
 
 /* NULL: the value in `mounts` names no host path. */
@@ -47,7 +61,9 @@ static const char *host_path(const char *source)
 bool models_load_images(const struct sq_value *values, struct err *err)
 {
     const char *target = values[OPTION_MOUNTS].text;
-    if (has_image(values) && find_image(values, err) == NULL) {
+    const struct pack *pack = NULL;
+    if (!find_image(values, OPTION_IMAGE, &pack, err) ||
+        !find_image(values, OPTION_UPGRADE_IMAGE, &pack, err)) {
         return false;
     }
     for (int64_t i = 0; i < values[OPTION_MOUNTS].number && has_image(values); i += 2) {
@@ -62,12 +78,12 @@ bool models_load_images(const struct sq_value *values, struct err *err)
 
 const struct pack *images_root(const struct sq_value *options)
 {
-    struct err err;
-    const struct pack *pack = has_image(options) ? find_image(options, &err) : NULL;
-    if (pack == NULL && has_image(options)) {
-        machine_refused("%s", err.text);
-    }
-    return pack;
+    return require_image(options, OPTION_IMAGE);
+}
+
+const struct pack *images_upgrade(const struct sq_value *options)
+{
+    return require_image(options, OPTION_UPGRADE_IMAGE);
 }
 
 const struct pack *images_mount(const char *source)
@@ -86,12 +102,17 @@ void models_list_images(const struct sq_value *values,
                         void *context)
 {
     const char *target = values[OPTION_MOUNTS].text;
-    const struct store_request request = request_of(values);
+    const struct store_request request = request_of(values, OPTION_IMAGE);
+    const struct store_request upgrade = request_of(values, OPTION_UPGRADE_IMAGE);
     const struct pack *root = store_opened_image(&request);
     if (root == NULL) {
         return;
     }
     on_image(context, &(struct models_image){request.image, root->digest, false});
+    const struct pack *next = upgrade.image[0] != '\0' ? store_opened_image(&upgrade) : NULL;
+    if (next != NULL) {
+        on_image(context, &(struct models_image){upgrade.image, next->digest, false});
+    }
     for (int64_t i = 0; i < values[OPTION_MOUNTS].number; i += 2) {
         const char *path = host_path(next_string(target));
         const struct pack *pack = path != NULL ? store_opened_host_files(path) : NULL;

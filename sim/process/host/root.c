@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/host/assertions.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/operator.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"
@@ -271,7 +272,9 @@ bool root_mount(struct process *process)
                           .pack = image,
                           .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, "/") > 0});
     add_system(&table);
-    add_mounts(&table, image);
+    /* Unchanged files of a volume stay in the pack of the first image. */
+    const bool is_upgraded = images_upgrade(options) != NULL && operator_is_upgraded(process->env);
+    add_mounts(&table, is_upgraded ? images_upgrade(options) : image);
     /* A stub of the image would discard all assertions. */
     add(&table, (struct fs_point){.path = ASSERTIONS_LIBRARY,
                                   .source = FS_SOURCE_OWN,
