@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The scenario parser replaces ./NAME in a shell command with an expression that falls back to the
- * file beside the scenario (sim/input/shell_scripts.h). */
+ * file next to the scenario (sim/input/shell_scripts.h). */
 #ifndef SQUALL_BASE_SCRIPT_MARK_H
 #define SQUALL_BASE_SCRIPT_MARK_H
 

@@ -54,7 +54,7 @@ expect 0 'words: first x y; 70 29 9 50; /x /tmp n1 image own; ' -- \
         environment: {B: own, HOME: /x}'
 expect 0 'words: ; 1234 0; / ' -- replay app 'entrypoint: [/opt/bin/show], user: "1234"'
 expect 0 'words: x; 0 0; /root .*; 7 1$' -- replay app 'entrypoint: [""], command: [show, x], user: root, init: true'
-# A file beside the scenario does not replace the container's.
+# A file next to the scenario does not replace the container's.
 printf '#!/bin/sh\necho "script $1 as $(id -u) in $PWD"\n' >show
 chmod +x show
 expect 0 'words: ./show; ' -- replay app 'entrypoint: [./show, ./show], workingDirectory: /opt/real'
@@ -100,8 +100,9 @@ expect 2 @invalid-option upgradeImage -- replay app 'upgradeImage: plain' "fault
 expect 2 @invalid-option -- replay app 'entrypoint: [""]'
 expect 2 @invalid-option -- replay app 'workingDirectory: relative'
 expect 2 @invalid-option -- replay app 'requires: {sh: dash}'
-for option in 'entrypoint: [a]' 'user: a' 'extraGroups: [a]' 'workingDirectory: /a' 'init: true' 'upgradeImage: a'; do
+for option in 'entrypoint: [a]' 'user: a' 'extraGroups: [a]' 'workingDirectory: /a' 'init: true' 'upgradeImage: a' 'imageHint: a'; do
     node '""' "command: [sh], $option"
+    sed -i 's|imagePath: [^ ]*||' node.yaml
     expect 2 @invalid-option "${option%%:*}" -- squall check node.yaml
 done
 
@@ -111,10 +112,10 @@ script()
     replay plain "command: [sh, -c, '$1'], ${2:-}" "${3:-}"
 }
 stop='faults: [{name: stop, kind: NodeChaos, action: kill, gracePeriod: 1s, at: 1s, duration: 100ms}]'
-expect 0 'alive$' 'to the log$' -- script 'kill 1; kill -9 1; kill -STOP 1; echo alive; echo to the log >/proc/1/fd/1; sleep 99'
+expect 0 'alive$' 'via-proc$' -- script 'kill 1; kill -9 1; kill -STOP 1; echo alive; echo via-proc >/proc/1/fd/1; sleep 99'
 expect 0 'parent 1$' -- script '(sh -c "sleep 1; echo parent \$(cut -d\" \" -f4 /proc/\$\$/stat)" &); sleep 99'
 expect 1 'process.runs.*SIGKILL' -- script 'sleep 99' 'commands: {run: kill -9 $MAINPID}' "$run_command"
-expect 0 'sending SIGTERM' '!the program (exited|was killed by signal 15)' -- script 'exec sleep 99' '' "$stop"
+expect 0 'SIGTERM' '^ +1\.5[0-9]+ +n1 +survived$' -- script 'sleep 1.5; echo survived; sleep 99' '' "$stop"
 expect 0 'status 143' -- script 'exec sleep 99' 'init: true' "$stop"
 expect 1 'process.runs.*status 3' -- script 'exit 3' 'init: true'
 expect 0 'zombies 0$' -- script '(true &); sleep 1; echo zombies $(cat /proc/[0-9]*/stat | grep -c ") Z"); sleep 99' 'init: true'

@@ -813,6 +813,7 @@ contexts:
       system.options.command: [sh, -c, "trap '' TERM; while read -r line; do :; done"]
       "faults[].action": kill
       "faults[].gracePeriod": 50ms
+  - {keys: model.process.image, values: [./absent]}
   - keys: model.process.upgrade
     with: {system.options.upgrade: [./node], faults: [{name: up, kind: NodeChaos, action: upgrade, mode: all, at: 250ms}]}
     values: [[./node, more]]
@@ -846,9 +847,9 @@ exceptions:
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.
-  - keys: "model.process.{entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
+  - keys: "model.process.{image,imagePath,imageHint,entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
     kinds: anywhere
-    reason: They need an image, which tests/cli/containers.sh has.
+    reason: They need an image, which tests/cli/containers.sh and tests/image/sources.py have.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Copies scripts from beside the scenario into a container, which sees no file of the host. */
+ * Copies scripts from the scenario's directory into a container, which sees no file of the host. */
 #ifndef SQUALL_PROCESS_SCRIPTS_H
 #define SQUALL_PROCESS_SCRIPTS_H
 

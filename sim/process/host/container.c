@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/container.h"
 
+#include "sim/base/base.h"
 #include "sim/process/host/images.h"
 
 #include <stdio.h>
@@ -84,18 +85,26 @@ int container_stop_signal(const struct sq_value *options)
 static const char *check_without_image(const struct sq_value *options)
 {
     static char reason[128];
-    const char *name = options[OPTION_ENTRYPOINT].number > 0               ? "entrypoint"
-                       : options[OPTION_UPGRADE_IMAGE].text[0] != '\0'     ? "upgradeImage"
-                       : options[OPTION_USER].text[0] != '\0'              ? "user"
-                       : options[OPTION_EXTRA_GROUPS].number > 0           ? "extraGroups"
-                       : options[OPTION_WORKING_DIRECTORY].text[0] != '\0' ? "workingDirectory"
-                       : options[OPTION_INIT].number != 0                  ? "init"
-                                                                           : NULL;
-    if (name != NULL) {
-        (void)snprintf(reason, sizeof(reason),
-                       "%s: this option applies only to a container. Set 'image', or remove it",
-                       name);
-        return reason;
+    static const struct {
+        enum process_option option;
+        const char *name;
+    } only_for_images[] = {{OPTION_UPGRADE_IMAGE, "upgradeImage"},
+                           {OPTION_IMAGE_PATH, "imagePath"},
+                           {OPTION_IMAGE_HINT, "imageHint"},
+                           {OPTION_ENTRYPOINT, "entrypoint"},
+                           {OPTION_USER, "user"},
+                           {OPTION_EXTRA_GROUPS, "extraGroups"},
+                           {OPTION_WORKING_DIRECTORY, "workingDirectory"},
+                           {OPTION_INIT, "init"}};
+    for (size_t i = 0; i < ARRAY_COUNT(only_for_images); i++) {
+        const enum process_option option = only_for_images[i].option;
+        if (options[option].number != 0 ||
+            (option != OPTION_INIT && options[option].text[0] != '\0')) {
+            (void)snprintf(reason, sizeof(reason),
+                           "%s: this option applies only to a container. Set 'image', or remove it",
+                           only_for_images[i].name);
+            return reason;
+        }
     }
     return options[OPTION_COMMAND].number == 0
                ? "command: no program is given; for example, write 'command: [redis-server]'"
