@@ -12,7 +12,7 @@
 static bool is_in_cluster(struct view system, uint32_t item, const char *cluster)
 {
     const char *own = view_text(view_item(system, "groups", item), "cluster");
-    return own != NULL && strcmp(own, cluster) == 0;
+    return own != NULL && cluster != NULL && strcmp(own, cluster) == 0;
 }
 
 bool cluster_find_items(struct build *build, uint32_t item, struct build_entry *entry)
