@@ -361,7 +361,11 @@ contexts:
         options: &members {protocol: none, command: [sh, -c, "echo ${{address}}; exec sleep 9"], commands: {add-member: "true"}}
   - {keys: "system.groups[].spares", with: {system: {groups: [{name: db, model: process, nodes: 3, options: *members}]}}}
   - keys: "system.groups[].cluster"
-    with: {system: {groups: [{name: db, model: process, nodes: 1, options: {protocol: none, command: [sh, -c, "echo ${{name}}; exec sleep 9"]}}]}}
+    with:
+      system:
+        groups:
+          - {name: db, model: process, nodes: 1, options: &named {protocol: none, command: [sh, -c, "echo ${{size}}; exec sleep 9"]}}
+          - {name: more, cluster: all, model: process, nodes: 2, options: *named}
     values: [all]
   - {keys: "system.spares system.groups[].spares", values: [1]}
   - {keys: "faults[].newAddress", values: [true]}
