@@ -112,7 +112,9 @@ static void print_sockets(void)
     socketpair(AF_UNIX, SOCK_DGRAM, 0, pair);
     getsockopt(pair[0], SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof(peer)});
     printf(" peer %u:%u", peer.uid, peer.gid);
-    setsockopt(pair[0], SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int));
+    if (setsockopt(pair[0], SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int)) != 0) {
+        exit(1);
+    }
     sendmsg(pair[1], &message, 0);
     message.msg_control = control;
     message.msg_controllen = sizeof(control);
@@ -195,7 +197,7 @@ int main(int count, char **words)
     create("as-7", 7, 0, 04755, words[0]);
     create("in-9", 0, 9, 02755, words[0]);
     segment = shmget(IPC_PRIVATE, 1, 0640);
-    for (int i = 0; i < atoi(words[1]); i++) {
+    for (int i = 0; i < strtol(words[1], NULL, 10); i++) {
         create("file", 7, 8, 0640, "/dev/null");
         if (fork() == 0) {
             state = (uint64_t)i * 0x9e3779b97f4a7c15;

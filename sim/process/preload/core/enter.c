@@ -89,7 +89,9 @@ static const char *read_table(const char *path, char table[TABLE_SIZE])
     }
     table[size] = '\0';
     for (long i = 0; i < size; i++) {
-        table[i] = table[i] == '\n' ? '\0' : table[i];
+        if (table[i] == '\n') {
+            table[i] = '\0';
+        }
     }
     return table + size;
 }
