@@ -160,6 +160,7 @@ static void write_tape(const char *path)
 #define WRAP(name)                                                                                 \
     __typeof__(name) __real_##name, __wrap_##name __attribute__((visibility("default")))
 
+/* NOLINTBEGIN(*-reserved-identifier) */
 WRAP(sqlite3_open_v2);
 WRAP(sqlite3_exec);
 WRAP(sqlite3_prepare_v2);
@@ -177,6 +178,7 @@ WRAP(sqlite3_column_text);
 WRAP(sqlite3_get_autocommit);
 WRAP(sqlite3_close);
 WRAP(sqlite3_vfs_register);
+/* NOLINTEND(*-reserved-identifier) */
 
 /* A statement's number; a new one's is the next. */
 static int64_t number_of(struct stream *stream, const sqlite3_stmt *statement)
@@ -461,6 +463,7 @@ int __wrap_sqlite3_vfs_register(sqlite3_vfs *vfs, int is_default)
 
 /* ----------------------------------------------------------------------------------- libraft */
 
+/* NOLINTBEGIN(*-reserved-identifier) */
 WRAP(raft_init);
 WRAP(raft_set_election_timeout);
 WRAP(raft_set_heartbeat_timeout);
@@ -474,6 +477,7 @@ WRAP(raft_bootstrap);
 WRAP(raft_start);
 WRAP(raft_apply);
 WRAP(raft_barrier);
+/* NOLINTEND(*-reserved-identifier) */
 
 /* The same for all nodes: a run has one model of them. */
 static struct raft_io io_before;
