@@ -20,7 +20,7 @@ if "$squall" list models | grep -q '^process '; then
     demo scenarios/servers/redis-resync-loop.yaml --seed 1 --allow-processes
     mkdir -p out/compose-example
     cp -R scenarios/compose/. out/compose-example
-    out/compose-example/shop/build.sh
+    PATH=$(dirname "$(realpath "$squall")")/../servers/bin:$PATH out/compose-example/shop/build.sh
     demo out/compose-example/shop/shop.yaml --allow-processes
 fi
 demo scenarios/metastable/retry-presets-small.yaml --seed 1

@@ -3,7 +3,7 @@ name: shop
 services:
   db:
     image: shop-redis
-    command: --appendonly yes --appendfsync ${FSYNC:-everysec}
+    command: --appendonly ${AOF:-no} --appendfsync always
     volumes: [data:/data]
     healthcheck: {test: [CMD, redis-cli, ping], interval: 1s}
     restart: always
