@@ -51,7 +51,8 @@ class Result:
 def environment():
     inherited = {name: value for name, value in os.environ.items() if INHERITED.fullmatch(name)}
     return {**inherited, 'PATH': f'{SYSTEM_PATH}:{ROOT}/build/servers/bin', 'LC_ALL': 'C.UTF-8', 'TZ': 'UTC',
-            'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONNOUSERSITE': '1'}
+            'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONNOUSERSITE': '1',
+            'DOCKER_HOST': 'unix:///dev/null'}  # an unknown image name must not reach the developer's daemon
 
 
 def session_members(session):
