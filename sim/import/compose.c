@@ -134,7 +134,9 @@ static bool move_messages(struct import *import, const struct diag *from, uint32
         const struct diag_entry *entry =
             is_error ? &from->entries[i] : &from->warnings[i - from->kept];
         if (strcmp(entry->kind.id, MISTAKE_UNSUPPORTED_COMPOSE_KEY.id) == 0) {
-            import_note(import, "%s:%u: %s.", entry->place.file, entry->place.line, entry->text);
+            const char *slash = strrchr(entry->place.file, '/');
+            import_note(import, "%s:%u: %s.", slash != NULL ? slash + 1 : entry->place.file,
+                        entry->place.line, entry->text);
             ++*missed;
         } else {
             (is_error ? diag_error : diag_warn)(import->diag, entry->place, entry->width,

@@ -8,6 +8,7 @@
 #include "sim/input/compose/compose.h"
 #include "sim/input/compose/map.h"
 #include "sim/input/language.h"
+#include "sim/spec/program.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -276,6 +277,32 @@ static const struct yaml_node *groups_of(struct compose_map *map, const struct y
     return groups;
 }
 
+/* Puts the scenario's own programs on all networks of the services, unless they name their own. */
+static const struct yaml_node *with_networks(struct compose_map *map,
+                                             const struct yaml_node *groups)
+{
+    const struct yaml_node *none = yaml_sequence_new(map->arena, groups->place, NULL, 0);
+    const struct yaml_node *all = NULL;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *own = compose_at(groups->items[i], "options.networks");
+        for (uint32_t k = 0; own != NULL && own->kind == YAML_MAPPING && k < own->count; k++) {
+            all = compose_with(map, all, own->keys[k]->text, none);
+        }
+    }
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const struct yaml_node *options = compose_at(group, "options");
+        if (options != NULL && options->kind == YAML_MAPPING &&
+            spec_is_process_model(compose_text(group, "model")) &&
+            compose_at(options, "networks") == NULL) {
+            options = compose_with(map, options, "networks", all);
+            groups =
+                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
+        }
+    }
+    return groups;
+}
+
 /* 0 for a group that clients can call, 1 for a replicated one, and 2 for the others. */
 static uint32_t rank_of(const struct yaml_node *group)
 {
@@ -290,9 +317,8 @@ static uint32_t rank_of(const struct yaml_node *group)
 
 /* Puts the servers first, because the first group is the default target of loads and estimates. */
 static const struct yaml_node *with_servers_first(struct compose_map *map,
-                                                  const struct yaml_node *system)
+                                                  const struct yaml_node *groups)
 {
-    const struct yaml_node *groups = yaml_find(system, "groups");
     const struct yaml_node *sorted = NULL;
     for (uint32_t rank = 0; rank <= 2; rank++) {
         for (uint32_t i = 0; i < groups->count; i++) {
@@ -301,7 +327,7 @@ static const struct yaml_node *with_servers_first(struct compose_map *map,
             }
         }
     }
-    return compose_with(map, system, "groups", sorted);
+    return sorted;
 }
 
 const struct yaml_node *compose_expand(const struct yaml_node *tree, const char *folder,
@@ -326,5 +352,8 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
     tree = base_groups_merge(compose_with(&map, NULL, "system", base),
                              yaml_with(arena, tree, yaml_find_key(tree, "system"), system),
                              "the Compose project", arena, diag);
-    return compose_with(&map, tree, "system", with_servers_first(&map, yaml_find(tree, "system")));
+    system = yaml_find(tree, "system");
+    const struct yaml_node *groups = with_networks(&map, yaml_find(system, "groups"));
+    return compose_with(&map, tree, "system",
+                        compose_with(&map, system, "groups", with_servers_first(&map, groups)));
 }
