@@ -21,7 +21,8 @@ LAYERS = {
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
-    'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
+    'sim/run.': ['sim/spec/cluster.h',
+                 'sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
     'sim/cache/': ['sim/base/', 'sim/cache/'],
     'sim/image/': ['sim/base/', 'sim/cache/', 'sim/image/'],
     'sim/process/': [],  # see PARTS
