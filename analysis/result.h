@@ -11,6 +11,7 @@
 #include "sim/base/signature.h"
 #include "sim/base/vec.h"
 #include "sim/spec/fault.h"
+#include "sim/spec/traffic.h"
 #include "squall.h"
 
 #include <stdbool.h>
@@ -219,6 +220,25 @@ struct result_call {
     uint64_t ok; /* answered with SQ_OK before their time-out */
 };
 
+/* The traffic from a load or a group to one port of a group of real programs, after the warm-up. */
+struct result_hop {
+    bool is_load;
+    char caller[RESULT_NAME_SIZE];
+    char callee[RESULT_NAME_SIZE];
+    uint32_t port;
+    char protocol[RESULT_NAME_SIZE]; /* "http", "redis", "postgresql" or "mysql"; "": unknown */
+    int64_t duration_ns;
+    struct traffic_counts counts;
+};
+
+/* The traffic of hop number `hop` in one window. The windows include the warm-up. */
+struct result_hop_window {
+    uint32_t hop;
+    int64_t t_ns;
+    int64_t duration_ns;
+    struct traffic_counts counts;
+};
+
 /* How often a node reported one kind of note about one subject (sq_trace_ops.note). */
 struct result_note {
     uint32_t kind; /* enum sq_note, or interference_note() */
@@ -385,6 +405,8 @@ struct run_result {
     struct vec estimates;     /* struct estimate_sums, of a run that is an estimate of a fleet */
     struct vec episodes;      /* struct result_episode, in the order in which they were run */
     struct vec calls;         /* struct result_call, in order of the spec */
+    struct vec hops;          /* struct result_hop, by caller, callee and port; loads first */
+    struct vec hop_windows;   /* struct result_hop_window, by hop and time; empty unless kept */
     struct vec moments; /* struct result_moment: what led to the first violation, when asked for */
     struct vec regions; /* struct result_region, those with clients, in order of the spec */
     struct vec notes;   /* struct result_note, in order of appearance */

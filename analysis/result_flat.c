@@ -21,7 +21,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       15
+#define VERSION       16
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -156,6 +156,24 @@ static const struct field episodes_fields[] = {
 #define RECORD struct result_call
 static const struct field calls_fields[] = {
     FIELD(is_load), FIELD(caller), FIELD(callee), FIELD(measured_ns), FIELD(sent), FIELD(ok), {0}};
+#undef RECORD
+
+#define TRAFFIC_FIELDS                                                                             \
+    FIELD(counts.connections), FIELD(counts.failed_connections), FIELD(counts.bytes_sent),         \
+    FIELD(counts.bytes_received), FIELD(counts.unparsed_bytes), FIELD(counts.requests),            \
+    FIELD(counts.responses), FIELD(counts.failures), FIELD(counts.errors),                         \
+    FIELD(counts.abandoned), FIELD(counts.in_flight), FIELD(counts.in_flight_max),                 \
+    FIELD(counts.latency_ns_mean), FIELD(counts.latency_ns_p50), FIELD(counts.latency_ns_p99)
+
+#define RECORD struct result_hop
+static const struct field hops_fields[] = {
+    FIELD(is_load), FIELD(caller), FIELD(callee), FIELD(port), FIELD(protocol), FIELD(duration_ns),
+    TRAFFIC_FIELDS, {0}};
+#undef RECORD
+
+#define RECORD struct result_hop_window
+static const struct field hop_windows_fields[] = {
+    BELOW(hop, TRAFFIC_HOPS_MAX), FIELD(t_ns), FIELD(duration_ns), TRAFFIC_FIELDS, {0}};
 #undef RECORD
 
 #define RECORD struct result_moment

@@ -302,8 +302,8 @@ static const char *const digest_queries_arms[] = {
 };
 
 /* Likewise, each by itself. */
-static const char *const digest_tables[] = {"gauge",   "estimate", "fleet_service",
-                                            "episode", "doubt",    "region"};
+static const char *const digest_tables[] = {"gauge", "estimate", "fleet_service", "episode",
+                                            "doubt", "region",   "hop",           "hop_window"};
 static const char *const digest_table_queries[] = {
     "SELECT * FROM gauge ORDER BY run_id,name,node,kind,t_ns",
     "SELECT * FROM estimate ORDER BY run_id,service,method",
@@ -311,6 +311,8 @@ static const char *const digest_table_queries[] = {
     "SELECT * FROM episode ORDER BY run_id,ord",
     "SELECT * FROM doubt ORDER BY run_id,ord",
     "SELECT * FROM region ORDER BY run_id,ord",
+    "SELECT * FROM hop ORDER BY run_id,ord",
+    "SELECT * FROM hop_window ORDER BY run_id,ord,t_ns",
 };
 
 /* Numbers are not made into texts: a large file has a hundred million. */

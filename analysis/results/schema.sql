@@ -279,6 +279,26 @@ CREATE TABLE IF NOT EXISTS region(
   -- of the answers, {"from ns": how many, ...}; bins as in hist
   latency TEXT NOT NULL CHECK(json_valid(latency)),
   PRIMARY KEY(run_id,ord)) STRICT, WITHOUT ROWID;
+-- The TCP traffic from a load or group to one port of a group of real programs, in the dur_ns after the warm-up.
+-- docs/reference/traffic.md defines the columns. NULL: not measured.
+CREATE TABLE IF NOT EXISTS hop(
+  run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL,
+  is_load INTEGER NOT NULL CHECK(is_load IN(0,1)), caller TEXT NOT NULL, callee TEXT NOT NULL, port INTEGER NOT NULL,
+  protocol TEXT, dur_ns INTEGER NOT NULL,
+  connections INTEGER NOT NULL, failed_connections INTEGER NOT NULL,
+  bytes_sent INTEGER NOT NULL, bytes_received INTEGER NOT NULL, unparsed_bytes INTEGER NOT NULL,
+  requests INTEGER, responses INTEGER, failures INTEGER, errors INTEGER, abandoned INTEGER,
+  in_flight INTEGER, in_flight_max INTEGER, mean_ns INTEGER, p50_ns INTEGER, p99_ns INTEGER,
+  PRIMARY KEY(run_id,ord)) STRICT, WITHOUT ROWID;
+-- The same per time window, including the warm-up, for the runs that keep time series. ord is that of the hop.
+CREATE TABLE IF NOT EXISTS hop_window(
+  run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL,
+  t_ns INTEGER NOT NULL, dur_ns INTEGER NOT NULL,
+  connections INTEGER NOT NULL, failed_connections INTEGER NOT NULL,
+  bytes_sent INTEGER NOT NULL, bytes_received INTEGER NOT NULL, unparsed_bytes INTEGER NOT NULL,
+  requests INTEGER, responses INTEGER, failures INTEGER, errors INTEGER, abandoned INTEGER,
+  in_flight INTEGER, in_flight_max INTEGER, mean_ns INTEGER, p50_ns INTEGER, p99_ns INTEGER,
+  PRIMARY KEY(run_id,ord,t_ns)) STRICT, WITHOUT ROWID;
 -- what led to the first violation of some failing runs, as a diagram shows it: who did what, or sent it to whom, and
 -- until when; marked: it was lost. First a row of the kind 'lane' for each column; never hashed
 CREATE TABLE IF NOT EXISTS story(

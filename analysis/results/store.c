@@ -215,6 +215,10 @@ bool store_walk(struct results *results, const char *sql, int64_t parameter,
     return is_fine;
 }
 
+#define HOP_COLUMNS                                                                                \
+    "connections, failed_connections, bytes_sent, bytes_received, unparsed_bytes, requests, "      \
+    "responses, failures, errors, abandoned, in_flight, in_flight_max, mean_ns, p50_ns, p99_ns"
+
 bool store_stand_in(struct results *results, struct err *err)
 {
     static const struct {
@@ -234,10 +238,12 @@ bool store_stand_in(struct results *results, struct err *err)
         {"cell_program", "cell_id, ord, name, named, real_path, package, version, other"},
         {"cell_image", "cell_id, ord, group_name, kind, name, digest"},
         {"shard_host", "shard_id, name, version"},
+        {"hop", "run_id, ord, is_load, caller, callee, port, protocol, dur_ns, " HOP_COLUMNS},
+        {"hop_window", "run_id, ord, t_ns, dur_ns, " HOP_COLUMNS},
     };
     bool is_fine = true;
     for (uint32_t i = 0; i < ARRAY_COUNT(younger) && is_fine; i++) {
-        char sql[160];
+        char sql[320];
         snprintf(sql, sizeof(sql), "CREATE TEMP TABLE %s(%s)", younger[i].table,
                  younger[i].columns);
         is_fine =

@@ -105,6 +105,20 @@ SELECT c.label, u.status, sum(u.n) operations, count(*) runs, 1.0*sum(u.n)/o.off
 FROM unanswered u JOIN run r USING(run_id) JOIN cell c USING(cell_id)
 JOIN (SELECT cell_id, sum(offered) offered FROM run GROUP BY cell_id) o USING(cell_id)
 GROUP BY c.cell_id, u.status ORDER BY c.cell_id, operations DESC;
+  -- The traffic of each hop, summed over the runs of a cell that have it. A figure is NULL if any run lacks it.
+CREATE VIEW IF NOT EXISTS v_hop AS
+SELECT c.label, c.cell_id, h.is_load, h.caller, h.callee, h.port, max(h.protocol) protocol, count(*) runs,
+  sum(h.dur_ns)/1e9 seconds, sum(h.connections) connections, sum(h.failed_connections) failed_connections,
+  sum(h.bytes_sent) bytes_sent, sum(h.bytes_received) bytes_received, sum(h.unparsed_bytes) unparsed_bytes,
+  iif(count(h.requests)=count(*), sum(h.requests), NULL) requests,
+  iif(count(h.requests)=count(*), sum(h.failures), NULL) failures,
+  iif(count(h.requests)=count(*), sum(h.errors), NULL) errors,
+  iif(count(h.requests)=count(*), sum(h.abandoned), NULL) abandoned,
+  iif(count(h.requests)=count(*), max(h.in_flight_max), NULL) in_flight_max,
+  iif(count(h.requests)=count(*), total(1.0*h.mean_ns*h.responses)/nullif(sum(h.responses),0)/1e6, NULL) mean_ms,
+  iif(count(h.requests)=count(*), max(h.p99_ns)/1e6, NULL) worst_p99_ms
+FROM hop h JOIN run r USING(run_id) JOIN cell c USING(cell_id)
+GROUP BY c.cell_id, h.is_load, h.caller, h.callee, h.port ORDER BY c.cell_id, h.is_load DESC, h.caller, h.callee, h.port;
   -- what clients in each region saw, over all runs of a cell; latency is the lower end of a bin
 CREATE VIEW IF NOT EXISTS v_region AS
 WITH bin AS (SELECT r.cell_id, g.name, CAST(j.key AS INTEGER) lo, sum(j.value) n

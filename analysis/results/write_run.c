@@ -494,7 +494,7 @@ bool results_add_run(struct results *results, int64_t cell_id, const struct run_
         !input_rows_add(results, run_id, result, err) ||
         !add_regions(results, run_id, result, err) || !add_windows(results, run_id, result, err) ||
         !add_faults(results, run_id, result, err) || !add_effects(results, run_id, result, err) ||
-        !add_gauges(results, run_id, result, err) ||
+        !add_gauges(results, run_id, result, err) || !write_hops(results, run_id, result, err) ||
         !write_estimates(results, run_id, result, err) ||
         !write_episodes(results, run_id, result, err) ||
         !write_verdict(results, run_id, result, err) || !write_metrics(results, run_id, err) ||

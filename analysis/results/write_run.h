@@ -16,5 +16,8 @@ bool write_estimates(struct results *results, int64_t run_id, const struct run_r
                      struct err *err);
 bool write_episodes(struct results *results, int64_t run_id, const struct run_result *result,
                     struct err *err);
+/* The tables `hop` and `hop_window` (write_hops.c). */
+bool write_hops(struct results *results, int64_t run_id, const struct run_result *result,
+                struct err *err);
 
 #endif
