@@ -12,6 +12,8 @@
 #include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/base/time.h"
+#include "sim/base/order.h"
+#include "sim/host/fs/fs_shared.h"
 #include "sim/host/node.h"
 
 #include <string.h>
@@ -111,7 +113,8 @@ bool fault_is_its_turn(struct fault_process *process)
 {
     struct world *world = process->set->world;
     const struct node *node = &world->nodes[process->source];
-    const uint64_t states = disk_states(node->disk, world_now(world));
+    const uint64_t states =
+        max_u64(disk_states(node->disk, world_now(world)), fs_shared_states(node));
     if (process->state < states) {
         process->only = process->source;
         return true;

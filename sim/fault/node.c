@@ -10,6 +10,7 @@
 
 #include "sim/base/base.h"
 #include "sim/fault/membership.h"
+#include "sim/host/fs/fs_shared.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
@@ -44,7 +45,7 @@ struct node_set fault_whole_hosts(const struct world *world, const struct node_s
     return all;
 }
 
-static void power_off(struct node *node, bool is_wiped, enum spec_survival survival, uint64_t state)
+static void power_off(struct node *node, struct fs_shared_outage *outage)
 {
     bool was_down = node->state == NODE_DOWN;
     node_crash(node, SQ_LIFE_POWER);
@@ -52,11 +53,12 @@ static void power_off(struct node *node, bool is_wiped, enum spec_survival survi
         world_life(node->world, &node->env, SQ_LIFE_POWER); /* the page cache is still lost */
     }
     node->host->is_off = true;
-    if (is_wiped) {
+    fs_shared_power_off(node, outage);
+    if (outage->is_wipe) {
         disk_wipe(node->disk);
         world_life(node->world, &node->env, SQ_LIFE_WIPE);
     } else {
-        disk_power_loss_of(node->disk, world_now(node->world), survival, state);
+        disk_power_loss_of(node->disk, world_now(node->world), outage->survival, outage->state);
     }
 }
 
@@ -136,7 +138,8 @@ void fault_take_away(struct fault_set *set, const struct node_set *nodes)
     }
     for (sq_node i = 0; i < set->world->node_count; i++) {
         if (node_set_has(&lit, i)) {
-            power_off(&set->world->nodes[i], false, SPEC_SURVIVAL_DRAWN, 0);
+            power_off(&set->world->nodes[i],
+                      &(struct fs_shared_outage){.nodes = &lit, .survival = SPEC_SURVIVAL_DRAWN});
         }
     }
     world_trace(set->world, TRACE_FAULT, TRACE_NOBODY, node_set_word(&all), 0);
@@ -299,15 +302,19 @@ void strike_power_loss(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
     plan_address(process, node);
-    power_off(node, false, process->fault->survival, process->state);
+    struct fs_shared_outage outage = {
+        .nodes = &process->struck, .survival = process->fault->survival, .state = process->state};
+    power_off(node, &outage);
     /* An injection counts once, however many disks it affects. */
     const uint64_t injection = process->count->began + 1;
     struct power_count *count = &process->set->powers[process->index];
-    if (disk_had_unsynced(node->disk) && process->counted.unsynced != injection) {
+    if ((disk_had_unsynced(node->disk) || outage.had_unsynced) &&
+        process->counted.unsynced != injection) {
         process->counted.unsynced = injection;
         count->unsynced++;
     }
-    if (disk_has_discarded(node->disk) && process->counted.discarded != injection) {
+    if ((disk_has_discarded(node->disk) || outage.has_discarded) &&
+        process->counted.discarded != injection) {
         process->counted.discarded = injection;
         count->discarded++;
     }
@@ -322,7 +329,9 @@ void strike_wipe(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
     plan_address(process, node);
-    power_off(node, true, SPEC_SURVIVAL_DRAWN, 0);
+    power_off(node, &(struct fs_shared_outage){.nodes = &process->struck,
+                                               .survival = SPEC_SURVIVAL_DRAWN,
+                                               .is_wipe = true});
 }
 
 void revert_power(struct fault_process *process, struct node *node)

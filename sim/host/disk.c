@@ -159,10 +159,15 @@ void disk_reset(struct disk *disk, const struct spec_disk *spec, struct rng rng)
     make_empty(disk);
     vec_clear(&disk->handles);
     disk->handle_free = LIST_END;
-    disk->spec = spec;
     disk->rng = rng;
     disk->filters = NULL;
     disk->syncs = 0;
+    disk_use_spec(disk, spec);
+}
+
+void disk_use_spec(struct disk *disk, const struct spec_disk *spec)
+{
+    disk->spec = spec;
     disk->directory.is_replaced_whole =
         spec->is_replaced_whole && spec->directory != SPEC_DIRECTORY_STRICT;
     disk->operation_ns_min = spec->iops == 0 ? 0 : (NS_PER_S + spec->iops - 1) / spec->iops;
@@ -733,8 +738,7 @@ void disk_crash(struct disk *disk)
     disk->life++;
 }
 
-/* Settles what is old enough to have been written without a sync. */
-static void write_back(struct disk *disk, int64_t now_ns)
+void disk_write_back(struct disk *disk, int64_t now_ns)
 {
     int64_t until_ns = disk_written_until(disk, now_ns);
     for (uint32_t i = 0; i < disk->inodes.slot_count; i++) {
@@ -755,8 +759,15 @@ void disk_power_loss(struct disk *disk, int64_t now_ns)
 
 uint64_t disk_states(struct disk *disk, int64_t now_ns)
 {
-    write_back(disk, now_ns);
+    disk_write_back(disk, now_ns);
     return disk_power_states(&disk->inodes, &disk->directory, disk->spec);
+}
+
+void disk_lose_unsynced(struct disk *disk, enum spec_survival survival, uint64_t state)
+{
+    disk->power.state = state;
+    disk_power_lose(&disk->power, &disk->inodes, &disk->directory, disk->spec, survival,
+                    &disk->rng);
 }
 
 void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival survival,
@@ -765,10 +776,8 @@ void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival su
     ASSERT(disk->spec != NULL);
     disk_crash(disk);
     lose_memories(disk);
-    write_back(disk, now_ns);
-    disk->power.state = state;
-    disk_power_lose(&disk->power, &disk->inodes, &disk->directory, disk->spec, survival,
-                    &disk->rng);
+    disk_write_back(disk, now_ns);
+    disk_lose_unsynced(disk, survival, state);
     disk->booked_ns = disk_busy_ns(disk, now_ns);
     disk->free_at_ns = 0;
 }

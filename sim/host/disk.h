@@ -98,6 +98,8 @@ void disk_free(struct disk *disk);
 /* Empty disk for a new run. Keeps memory warm: cost is proportional to what the last run
  * touched. */
 void disk_reset(struct disk *disk, const struct spec_disk *spec, struct rng rng);
+/* Changes the device and the file system's rules for the next calls. The contents stay. */
+void disk_use_spec(struct disk *disk, const struct spec_disk *spec);
 void disk_renew_chance(struct disk *disk, uint64_t chance); /* rng_renew */
 
 void disk_begin(struct disk *disk, int64_t now_ns, struct disk_call *call);
@@ -127,6 +129,10 @@ void disk_power_loss(struct disk *disk, int64_t now_ns);
 /* The same where how much survives is not left to chance. `state`: of SPEC_SURVIVAL_CHOSEN. */
 void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival survival,
                         uint64_t state);
+/* Two steps of a power loss, for a disk whose other users keep running. The first settles what is
+ * old enough to have been written without a sync. */
+void disk_write_back(struct disk *disk, int64_t now_ns);
+void disk_lose_unsynced(struct disk *disk, enum spec_survival survival, uint64_t state);
 /* How many states there are to choose from (disk_power.c says which), at least 1. */
 uint64_t disk_states(struct disk *disk, int64_t now_ns);
 /* Of the last power loss: was anything unsynced, and was some of it discarded? */

@@ -136,6 +136,8 @@ void disk_directory_write_back(struct disk_directory *directory, int64_t until_n
  * entries of a directory and, with `has_own_names`, the names of the inode and of its ancestors. */
 void disk_directory_settle_own(struct disk_directory *directory, const struct disk_inode *inode,
                                uint64_t frontier, bool has_own_names);
+/* The same for the changes that the caller has marked. */
+void disk_directory_settle_marked(struct disk_directory *directory);
 /* True if `later` cannot be durable without `earlier`, although they may have no name in common. */
 bool disk_directory_depends(const struct disk_change *later, const struct disk_change *earlier);
 /* Changes that are not durable, and the index-th of them. */

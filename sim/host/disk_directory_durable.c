@@ -129,11 +129,19 @@ static void mark_dependencies(const struct disk_directory *directory, uint32_t i
 void disk_directory_settle_own(struct disk_directory *directory, const struct disk_inode *inode,
                                uint64_t frontier, bool has_own_names)
 {
+    for (uint32_t i = 0; i < disk_directory_pending(directory); i++) {
+        struct disk_change *change = disk_directory_change(directory, i);
+        const bool is_covered = is_in(change, inode) || (has_own_names && leads_to(change, inode));
+        change->is_marked = change->is_marked || (is_covered && change->number < frontier);
+    }
+    disk_directory_settle_marked(directory);
+}
+
+void disk_directory_settle_marked(struct disk_directory *directory)
+{
     uint32_t pending = disk_directory_pending(directory);
     for (uint32_t i = pending; i > 0; i--) {
         struct disk_change *change = disk_directory_change(directory, i - 1);
-        const bool is_covered = is_in(change, inode) || (has_own_names && leads_to(change, inode));
-        change->is_marked = change->is_marked || (is_covered && change->number < frontier);
         change->is_marked = change->is_marked || change->name->is_marked;
         change->is_marked = change->is_marked || (change->to != NULL && change->to->is_marked);
         mark(change, change->is_marked);

@@ -80,6 +80,16 @@ struct disk_origin {
     bool is_pinned; /* it has a reference, so that all its names in the pack lead to it */
 };
 
+/* The nodes that have changed an inode of a shared volume (fs/fs_shared.h), each as its index plus
+ * one. It is zero elsewhere. */
+struct disk_authors {
+    uint32_t creator;
+    uint32_t latest;
+    uint64_t handover; /* earlier authors made the operations before this number */
+    uint64_t sequence; /* of the inode after the latest change */
+    bool is_spared;    /* the next power loss leaves its content alone */
+};
+
 struct disk_inode {
     uint64_t size; /* bytes; everything behind it in the last page is zero */
     struct disk_block pages;
@@ -105,6 +115,7 @@ struct disk_inode {
     uint64_t serial; /* the inode number that programs see; never reused in a run */
     struct disk_attributes attributes;
     struct disk_origin origin;
+    struct disk_authors authors;
     /* The cached names, kept by disk_directory. */
     uint32_t links;
     uint32_t subdirectories;

@@ -275,13 +275,18 @@ static void lose_some(struct loss *loss, struct rng *rng)
     inode->size = size;
 }
 
+static bool is_exposed(const struct disk_inode *inode)
+{
+    return inode->is_live && !inode->authors.is_spared;
+}
+
 static void lose_contents(struct disk_power *power, struct disk_inode_table *inodes,
                           const struct spec_disk *spec, enum spec_survival survival,
                           struct rng *rng)
 {
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
         struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
-        if (!inode->is_live) {
+        if (!is_exposed(inode)) {
             continue;
         }
         inode->dirty_bytes = 0;
@@ -376,7 +381,7 @@ static uint64_t count_operations(const struct disk_inode_table *inodes)
     uint64_t count = 0;
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
         const struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
-        count += inode->is_live ? inode->undo_count : 0;
+        count += is_exposed(inode) ? inode->undo_count : 0;
     }
     return count;
 }
@@ -418,7 +423,7 @@ static void number_all(struct numbering *numbering, const struct disk_inode_tabl
     struct disk_choice choice = {.names = names};
     for (uint32_t i = 0; i < inodes->slot_count; i++) {
         struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
-        if (inode->is_live) {
+        if (is_exposed(inode)) {
             number_inode(numbering, inode, choice, operations == 1, spec->sector_bytes);
             choice.operation += inode->undo_count;
         }

@@ -6,33 +6,37 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/host/disk_state.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/node.h"
 
-__attribute__((always_inline)) static inline uint64_t begin(struct node *node,
-                                                            struct disk_call *call)
+__attribute__((always_inline)) static inline uint64_t
+begin(struct node *node, struct fs *fs, struct disk *disk, struct disk_call *call)
 {
     const int64_t now = world_now(node->world);
     ASSERT(node->running != NULL);
     env_step(&node->env);
     const uint64_t content = call->method == DISK_WRITE ? hash_bytes(call->source, call->size) : 0;
-    if (node->fs != NULL) {
-        fs_map_before_call(node->fs, call);
+    if (fs != NULL) {
+        fs_map_before_call(fs, call);
     }
-    disk_begin(node->disk, now, call);
-    if (node->fs != NULL) {
-        fs_map_after_call(node->fs, call);
+    disk_begin(disk, now, call);
+    if (fs != NULL) {
+        fs_map_after_call(fs, call);
     }
     ASSERT(call->done_ns >= now);
     return content;
 }
 
 __attribute__((always_inline)) static inline enum sq_status
-end(struct node *node, struct disk_call *call, uint64_t content)
+end(struct node *node, struct disk *disk, struct disk_call *call, uint64_t content)
 {
     struct world *world = node->world;
     task_sleep(node->running, call->done_ns - call->began_ns, TRACE_DISK);
-    disk_end(node->disk, call);
+    if (disk != node->disk) { /* another node may have used it meanwhile */
+        disk_use_spec(disk, node->disk->spec);
+    }
+    disk_end(disk, call);
     if (call->method == DISK_READ && call->status == SQ_OK) {
         content = hash_bytes(call->data, call->got);
     }
@@ -43,20 +47,23 @@ end(struct node *node, struct disk_call *call, uint64_t content)
     return call->status;
 }
 
-uint64_t env_disk_begin(struct sq_env *env, struct disk_call *call)
+uint64_t env_disk_begin(struct sq_env *env, struct fs *fs, struct disk *disk,
+                        struct disk_call *call)
 {
-    return begin(node_of(env), call);
+    return begin(node_of(env), fs, disk, call);
 }
 
-enum sq_status env_disk_end(struct sq_env *env, struct disk_call *call, uint64_t content)
+enum sq_status env_disk_end(struct sq_env *env, struct disk *disk, struct disk_call *call,
+                            uint64_t content)
 {
-    return end(node_of(env), call, content);
+    return end(node_of(env), disk, call, content);
 }
 
 enum sq_status env_disk_do(struct sq_env *env, struct disk_call *call)
 {
-    const uint64_t content = begin(node_of(env), call);
-    return end(node_of(env), call, content);
+    struct node *node = node_of(env);
+    const uint64_t content = begin(node, node->fs, node->disk, call);
+    return end(node, node->disk, call, content);
 }
 
 /* ------------------------------------------------------------------------------------- flat API */

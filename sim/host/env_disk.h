@@ -8,13 +8,18 @@
 #include "sim/host/disk.h"
 #include "squall.h"
 
+struct fs;
+
 extern const struct sq_disk_ops env_disk_ops;
 
-/* Starts a call without blocking. Pass the result, a hash of the data, to env_disk_end. */
-uint64_t env_disk_begin(struct sq_env *env, struct disk_call *call);
+/* Starts a call of a file system on its disk, without blocking. Pass the result, a hash of the
+ * data, to env_disk_end. */
+uint64_t env_disk_begin(struct sq_env *env, struct fs *fs, struct disk *disk,
+                        struct disk_call *call);
 /* Blocks until the call is done, and returns its status. */
-enum sq_status env_disk_end(struct sq_env *env, struct disk_call *call, uint64_t content);
-/* Combines the two steps above. */
+enum sq_status env_disk_end(struct sq_env *env, struct disk *disk, struct disk_call *call,
+                            uint64_t content);
+/* Combines the two steps above, on the node's own disk. */
 enum sq_status env_disk_do(struct sq_env *env, struct disk_call *call);
 
 #endif

@@ -215,6 +215,8 @@ static void timer(struct sq_env *env, uint64_t tag)
     } else if (tag == TIMER_SHELL) {
         shell_expire(process);
         run_until_idle(process);
+    } else if (tag == TIMER_SHARED) {
+        run_until_idle(process);
     } else if (tag == TIMER_DNS) {
         dns_expire(process);
         run_until_idle(process);

@@ -16,6 +16,9 @@ struct disk_call;
 struct fs;
 struct pack;
 
+/* A mask of struct fs_event: another node has released a lock in a shared volume. */
+#define FS_EVENT_UNLOCK 0
+
 /* An event of inotify(7) for the watches of one inode. */
 struct fs_event {
     uint64_t inode;
@@ -23,6 +26,7 @@ struct fs_event {
     uint32_t cookie;
     const char *name; /* of an entry of that directory, or "" */
     bool is_unlinked; /* IN_EXCL_UNLINK hides it */
+    bool is_remote;   /* another node has caused it, so the observer's node is not running */
 };
 
 enum fs_source {
@@ -32,6 +36,8 @@ enum fs_source {
     FS_SOURCE_OWN,         /* the same for a file of squall, which belongs to root */
     FS_SOURCE_MEMORY,      /* tmpfs */
     FS_SOURCE_SHM,         /* the tmpfs with the number FS_MOUNT_SHM */
+    FS_SOURCE_SHARED,      /* a volume that several nodes see (fs_shared.h) */
+    FS_SOURCE_SHARED_BIND, /* the same, but its initial files belong to a container's user */
     FS_SOURCE_SYSTEM,      /* a directory that the caller serves (FS_OUTSIDE) */
     FS_SOURCE_SYSTEM_FILE, /* the same for a file */
 };
@@ -43,6 +49,11 @@ struct fs_point {
     const struct pack *pack; /* NULL: it starts empty */
     bool is_read_only;
     uint32_t mode; /* permissions of the root directory of a tmpfs */
+    /* A shared volume has a name, and starts as a copy of an inode of `seed` unless that is NULL.
+     */
+    const char *shared_name;
+    const struct pack *seed;
+    uint32_t seed_inode;
 };
 
 #define FS_POINTS_MAX 250
@@ -64,7 +75,8 @@ struct fs_container_result {
 };
 
 /* Makes the mounted disk the root directory of a container. A later mount covers an earlier one at
- * the same path. At most FS_MOUNTS_MAX - FS_MOUNTS are FS_SOURCE_MEMORY. Returns 0 or -errno. */
+ * the same path. At most FS_MOUNTS_MAX - FS_MOUNTS are FS_SOURCE_MEMORY or shared. Returns 0 or
+ * -errno. */
 int fs_mount_container(struct sq_env *env, const struct fs_point *points, uint32_t count,
                        struct fs_container_result *result);
 /* Gives the files of bind mounts to the container's user. Only the first call of a start counts. */

@@ -18,7 +18,7 @@ static void mark_uncached(const struct fs *fs, const struct disk_inode *inode, u
 void fs_evict(struct fs *fs, struct disk_inode *inode, uint64_t offset, uint64_t end)
 {
     struct disk_inode_table *inodes = fs->tree->inodes;
-    if (fs->mount != FS_MOUNT_DISK || inode->window != NULL) {
+    if (fs_is_in_memory(fs) || inode->window != NULL) {
         return;
     }
     if (inode->stale != NULL && inode->undo_count == 0) { /* Linux may drop any clean page */

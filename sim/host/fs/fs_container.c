@@ -9,7 +9,7 @@
  *
  * Each start detaches all mounts and attaches them again, as Docker does. The stamp tells whether a
  * stored volume still belongs to its mount. The disk of `setup` may have those of another node. */
-#include "sim/host/fs/fs_state.h"
+#include "sim/host/fs/fs_volume.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -25,6 +25,16 @@
 static bool is_in_memory(const struct fs_point *point)
 {
     return point->source == FS_SOURCE_MEMORY || point->source == FS_SOURCE_SHM;
+}
+
+static bool is_shared(const struct fs_point *point)
+{
+    return point->source == FS_SOURCE_SHARED || point->source == FS_SOURCE_SHARED_BIND;
+}
+
+bool fs_point_is_shared_file(const struct fs_point *point)
+{
+    return point->seed != NULL && !S_ISDIR(pack_inode(point->seed, point->seed_inode)->mode);
 }
 
 static bool is_system(const struct fs_point *point)
@@ -124,8 +134,8 @@ static struct disk_inode *new_root(struct fs *disk, uint32_t index)
         number = number != PACK_NONE && S_ISDIR(pack_inode(point->pack, number)->mode) ? number
                                                                                        : PACK_NONE;
     }
-    struct disk_inode *root =
-        new_point(disk, index, point->source == FS_SOURCE_SYSTEM_FILE ? S_IFREG : S_IFDIR);
+    const bool is_file = point->source == FS_SOURCE_SYSTEM_FILE || fs_point_is_shared_file(point);
+    struct disk_inode *root = new_point(disk, index, is_file ? S_IFREG : S_IFDIR);
     if (number != PACK_NONE) {
         fs_pack_fill(disk, root, number);
     }
@@ -184,7 +194,22 @@ static int find_point(struct fs *disk, struct fs_attached *mount, struct fs_plac
     return 0;
 }
 
-/* `memory` is the number of its file system, if it is a tmpfs. */
+/* Other nodes see an ordinary file or directory at the mount point. */
+static void cover_shared(struct fs_attached *mount, const struct fs_place *place)
+{
+    struct disk_inode *inode = place->inode;
+    if (inode == NULL) {
+        const int64_t now = fs_now(place->fs);
+        const uint32_t mode = (mount->root->attributes.mode & S_IFMT) | 0755;
+        inode = disk_inode_new(place->fs->tree->inodes, "");
+        inode->attributes = (struct disk_attributes){mode, 0, 0, now, now, now};
+        disk_directory_install(place->fs->tree, fs_disk_place(place), inode);
+    }
+    mount->covered_fs = place->fs;
+    mount->covered_serial = inode->serial;
+}
+
+/* `memory` is the number of its file system, if it is a tmpfs or a shared volume. */
 static int attach(struct fs *disk, uint32_t index, uint32_t memory)
 {
     struct fs_attached *mount = &disk->container->mounts[index];
@@ -195,11 +220,14 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
     if (error != 0) {
         return error;
     }
-    if (place.inode != NULL) {
+    if (place.inode != NULL && place.fs->volume == NULL) {
         disk_directory_erase(place.fs->tree, place.entry);
     }
     if (place.fs == disk) {
         disk_directory_install(disk->tree, fs_disk_place(&place), mount->root);
+    } else if (place.fs->volume != NULL) {
+        cover_shared(mount, &place);
+        install_covered(disk, mount->path, mount->root);
     } else {
         disk_directory_install(place.fs->tree, fs_disk_place(&place),
                                new_point(place.fs, index, mount->root->attributes.mode & S_IFMT));
@@ -211,6 +239,11 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
         mount->root = mount->fs->tree->root;
         mount->root->attributes.mode = S_IFDIR | mount->point.mode;
         stamp(mount->root, disk->container, index);
+        disk_inode_reference(mount->root);
+    } else if (is_shared(&mount->point)) {
+        disk_inode_unreference(disk->tree->inodes, mount->root);
+        mount->fs = fs_in_volume(disk, memory, mount);
+        mount->root = mount->fs->volume->top;
         disk_inode_reference(mount->root);
     }
     return 0;
@@ -237,7 +270,9 @@ static int attach_all(struct fs *disk, uint32_t *failed)
                 continue;
             }
             const int error =
-                attach(disk, i, point->source == FS_SOURCE_MEMORY ? next_memory++ : FS_MOUNT_SHM);
+                attach(disk, i,
+                       point->source == FS_SOURCE_MEMORY || is_shared(point) ? next_memory++
+                                                                             : FS_MOUNT_SHM);
             if (error != 0) {
                 *failed = i;
                 return error;
@@ -314,6 +349,21 @@ void fs_container_free(struct fs_container *container)
 
 /* ---------------------------------------------------------------------------------------- calls */
 
+const struct fs_attached *fs_mount_at(const struct fs *fs, const struct disk_inode *inode)
+{
+    if (fs->volume == NULL) {
+        return inode->origin.stamp != 0 ? &fs->container->mounts[inode->origin.mount] : NULL;
+    }
+    ASSERT(fs->container != NULL && fs->attached != NULL);
+    for (uint32_t i = fs->container->count; i-- > 0;) {
+        const struct fs_attached *mount = &fs->container->mounts[i];
+        if (mount->covered_fs == fs && mount->covered_serial == inode->serial) {
+            return mount;
+        }
+    }
+    return inode == fs->tree->root ? fs->attached : NULL;
+}
+
 uint64_t fs_device_of(const struct fs *fs, const struct disk_inode *inode)
 {
     return fs->mount != FS_MOUNT_DISK ? MEMORY_DEVICE + fs->mount
@@ -322,10 +372,13 @@ uint64_t fs_device_of(const struct fs *fs, const struct disk_inode *inode)
 
 bool fs_is_busy(const struct fs *fs, const struct disk_inode *inode)
 {
-    if (fs->container == NULL || !disk_inode_is_directory(inode) || inode->origin.stamp != 0) {
-        return inode->origin.stamp != 0;
+    if (fs->container == NULL || !disk_inode_is_directory(inode) ||
+        fs_mount_at(fs, inode) != NULL) {
+        return fs_mount_at(fs, inode) != NULL;
     }
-    const char *path = fs_path_of_inode(fs->container->mounts[inode->origin.mount].fs, inode);
+    const char *path = fs_path_of_inode(
+        fs->volume != NULL ? fs->attached->fs : fs->container->mounts[inode->origin.mount].fs,
+        inode);
     for (uint32_t i = 1; path != NULL && i < fs->container->count; i++) {
         const char *point = fs->container->mounts[i].path;
         if (strncmp(point, path, strlen(path)) == 0 && point[strlen(path)] == '/') {
@@ -346,6 +399,11 @@ void fs_own_binds(struct sq_env *env, struct credentials user)
     }
     container->has_user = true;
     container->user = user;
+    for (uint32_t i = 0; i < container->count; i++) {
+        if (container->mounts[i].fs->volume != NULL) {
+            fs_volume_own(container->mounts[i].fs->volume, user);
+        }
+    }
     for (uint32_t i = 0; i < fs->tree->inodes->slot_count; i++) {
         struct disk_inode *inode = slot_at(fs, i);
         const struct fs_attached *mount =

@@ -3,15 +3,24 @@
  * Reports accesses and changes to the observer (fs.h), in the order of Linux's fsnotify. An event
  * on an open file also goes to the directory in which it was opened, so each description follows
  * its name through renames. */
-#include "sim/host/fs/fs_state.h"
+#include "sim/host/fs/fs_volume.h"
 
 #include "sim/base/base.h"
 
 #include <string.h>
 
-static bool is_watched(const struct fs *fs)
+static bool has_observer(const struct fs *fs)
 {
     return fs->node->fs != NULL && fs->node->fs->is_watched;
+}
+
+static bool is_watched(const struct fs *fs)
+{
+    const struct fs *peer = fs_first_peer(fs);
+    while (peer != NULL && !has_observer(peer)) {
+        peer = peer->next_peer;
+    }
+    return peer != NULL;
 }
 
 static uint32_t type_of(const struct disk_inode *inode)
@@ -21,8 +30,11 @@ static uint32_t type_of(const struct disk_inode *inode)
 
 static void report(const struct fs *fs, struct fs_event event)
 {
-    if (is_watched(fs)) {
-        fs->options.observer(fs->env, &event);
+    for (const struct fs *peer = fs_first_peer(fs); peer != NULL; peer = peer->next_peer) {
+        event.is_remote = peer->node != fs->node;
+        if (has_observer(peer) && (event.is_remote || peer == fs)) {
+            peer->options.observer(peer->env, &event);
+        }
     }
 }
 

@@ -3,13 +3,26 @@
  * Advisory locks: flock(2), and the record locks of fcntl(2), which belong to a process or to an
  * open file description. The two families do not see each other. All locks of a node are in one
  * list, oldest first. The ranges of one owner never overlap, and adjacent ones of the same type are
- * merged. Waiting is left to the front ends. */
-#include "sim/host/fs/fs_state.h"
+ * merged. Waiting is left to the front ends. In a shared volume, each mount has its own list, and a
+ * request also meets those of the other mounts. */
+#include "sim/host/fs/fs_volume.h"
 
 #include <sys/file.h>
 
 #define OWNER_IS_FILE  (UINT64_C(1) << 32)
 #define DEADLOCK_STEPS 10 /* as in Linux */
+#define OWNER_NODE_SHIFT 33
+
+static uint64_t process_owner(const struct fs *fs, int32_t process)
+{
+    return (uint64_t)fs->node->index << OWNER_NODE_SHIFT | (uint32_t)process;
+}
+
+static uint64_t file_owner(const struct fs *fs, const struct fs_file *file)
+{
+    return (uint64_t)fs->node->index << OWNER_NODE_SHIFT | OWNER_IS_FILE | fs_root_of(fs->mount) |
+           file->number;
+}
 
 static struct fs_lock *lock_at(const struct vec *locks, uint32_t index)
 {
@@ -24,12 +37,14 @@ static void remove_at(struct vec *locks, uint32_t index)
 }
 
 /* A NULL `inode` stands for all. */
-static void remove_owner(struct vec *locks, uint64_t owner, const struct disk_inode *inode)
+static void remove_owner(const struct fs *fs, struct vec *locks, uint64_t owner,
+                         const struct disk_inode *inode)
 {
     for (uint32_t i = locks->count; i > 0; i--) {
         const struct fs_lock *lock = lock_at(locks, i - 1);
         if (lock->owner == owner && (inode == NULL || lock->inode == inode)) {
             remove_at(locks, i - 1);
+            fs_volume_on_unlock(fs);
         }
     }
 }
@@ -48,12 +63,14 @@ static bool is_same_family(const struct fs_lock *left, const struct fs_lock *rig
 static const struct fs_lock *find_conflict(const struct fs *fs, const struct fs_lock *wanted)
 {
     const struct fs_lock *found = NULL;
-    for (uint32_t i = 0; i < fs->locks.count; i++) {
-        const struct fs_lock *lock = lock_at(&fs->locks, i);
-        if (is_same_family(lock, wanted) && lock->owner != wanted->owner &&
-            overlaps(lock, wanted) && (lock->is_exclusive || wanted->is_exclusive) &&
-            (found == NULL || lock->first < found->first)) {
-            found = lock;
+    for (const struct fs *peer = fs_first_peer(fs); peer != NULL; peer = peer->next_peer) {
+        for (uint32_t i = 0; i < peer->locks.count; i++) {
+            const struct fs_lock *lock = lock_at(&peer->locks, i);
+            if (is_same_family(lock, wanted) && lock->owner != wanted->owner &&
+                overlaps(lock, wanted) && (lock->is_exclusive || wanted->is_exclusive) &&
+                (found == NULL || lock->first < found->first)) {
+                found = lock;
+            }
         }
     }
     return found;
@@ -68,6 +85,7 @@ static void release_range(struct fs *fs, const struct fs_lock *range)
         if (!is_same_family(&old, range) || old.owner != range->owner || !overlaps(&old, range)) {
             continue;
         }
+        fs_volume_on_unlock(fs);
         if (old.first < range->first) {
             lock_at(&fs->locks, i - 1)->last = range->first - 1;
         } else {
@@ -104,7 +122,7 @@ int64_t fs_flock(struct fs *fs, const struct fs_request *request)
 {
     const uint32_t operation = request->call->flags & ~(uint32_t)LOCK_NB;
     const struct fs_lock wanted = {.inode = request->file->inode,
-                                   .owner = OWNER_IS_FILE | request->file->number,
+                                   .owner = file_owner(fs, request->file),
                                    .last = INT64_MAX,
                                    .is_exclusive = operation == LOCK_EX,
                                    .is_flock = true};
@@ -119,6 +137,7 @@ int64_t fs_flock(struct fs *fs, const struct fs_request *request)
         return 0;
     }
     if (find_conflict(fs, &wanted) != NULL) {
+        fs->has_met_lock = true;
         return -EAGAIN;
     }
     acquire(fs, wanted);
@@ -151,7 +170,8 @@ static int read_range(const struct fs_file *file, const struct flock *range, str
     return lock->first >= 0 && is_type ? 0 : -EINVAL;
 }
 
-static void describe(const struct fs_lock *conflict, struct flock *range)
+/* A process of another node has the pid 0, as one outside the caller's PID namespace has. */
+static void describe(const struct fs *fs, const struct fs_lock *conflict, struct flock *range)
 {
     range->l_type = F_UNLCK;
     if (conflict != NULL) {
@@ -159,8 +179,23 @@ static void describe(const struct fs_lock *conflict, struct flock *range)
         range->l_whence = SEEK_SET;
         range->l_start = conflict->first;
         range->l_len = conflict->last == INT64_MAX ? 0 : conflict->last - conflict->first + 1;
-        range->l_pid = conflict->owner >= OWNER_IS_FILE ? -1 : (pid_t)conflict->owner;
+        const bool is_remote = conflict->owner >> OWNER_NODE_SHIFT != fs->node->index;
+        range->l_pid = (conflict->owner & OWNER_IS_FILE) != 0 ? -1
+                       : is_remote                            ? 0
+                                                              : (pid_t)conflict->owner;
     }
+}
+
+static const struct fs_lock *find_waiter(const struct fs *fs, uint64_t owner)
+{
+    for (const struct fs *peer = fs_first_peer(fs); peer != NULL; peer = peer->next_peer) {
+        for (uint32_t i = 0; i < peer->waiters.count; i++) {
+            if (lock_at(&peer->waiters, i)->owner == owner) {
+                return lock_at(&peer->waiters, i);
+            }
+        }
+    }
+    return NULL;
 }
 
 /* True if the holder of `conflict` waits, directly or through others, for a lock of `owner`. */
@@ -171,11 +206,8 @@ static bool is_deadlock(const struct fs *fs, uint64_t owner, const struct fs_loc
         if (conflict->owner == owner) {
             return true;
         }
-        uint32_t i = 0;
-        while (i < fs->waiters.count && lock_at(&fs->waiters, i)->owner != conflict->owner) {
-            i++;
-        }
-        conflict = i < fs->waiters.count ? find_conflict(fs, lock_at(&fs->waiters, i)) : NULL;
+        const struct fs_lock *awaited = find_waiter(fs, conflict->owner);
+        conflict = awaited != NULL ? find_conflict(fs, awaited) : NULL;
     }
     return false;
 }
@@ -190,6 +222,7 @@ static int set_lock(struct fs *fs, const struct fs_request *request, const struc
         acquire(fs, *wanted);
         return 0;
     }
+    fs->has_met_lock = true;
     if (request->call->flags == F_SETLKW) {
         if (is_deadlock(fs, wanted->owner, conflict)) {
             return -EDEADLK;
@@ -211,8 +244,8 @@ int64_t fs_lock(struct fs *fs, const struct fs_request *request)
         return range == NULL ? -EFAULT : -EBADF;
     }
     struct fs_lock wanted = {.inode = request->file->inode,
-                             .owner = is_of_file ? OWNER_IS_FILE | request->file->number
-                                                 : (uint32_t)call->process,
+                             .owner = is_of_file ? file_owner(fs, request->file)
+                                                 : process_owner(fs, call->process),
                              .thread = call->thread,
                              .is_exclusive = range->l_type == F_WRLCK};
     const int error = read_range(request->file, range, &wanted);
@@ -220,7 +253,7 @@ int64_t fs_lock(struct fs *fs, const struct fs_request *request)
         return error != 0 ? error : -EINVAL;
     }
     if (is_query) {
-        describe(find_conflict(fs, &wanted), range);
+        describe(fs, find_conflict(fs, &wanted), range);
         return 0;
     }
     if (range->l_type == F_UNLCK) {
@@ -243,19 +276,20 @@ int64_t fs_stop_waiting(struct fs *fs, const struct fs_request *request)
 int64_t fs_unlock(struct fs *fs, const struct fs_request *request)
 {
     if (!fs_is_path_only(request->file)) {
-        remove_owner(&fs->locks, (uint32_t)request->call->process, request->file->inode);
+        remove_owner(fs, &fs->locks, process_owner(fs, request->call->process),
+                     request->file->inode);
     }
     return 0;
 }
 
 int64_t fs_exit(struct fs *fs, const struct fs_request *request)
 {
-    remove_owner(&fs->locks, (uint32_t)request->call->process, NULL);
-    remove_owner(&fs->waiters, (uint32_t)request->call->process, NULL);
+    remove_owner(fs, &fs->locks, process_owner(fs, request->call->process), NULL);
+    remove_owner(fs, &fs->waiters, process_owner(fs, request->call->process), NULL);
     return 0;
 }
 
 void fs_lock_close(struct fs *fs, const struct fs_file *file)
 {
-    remove_owner(&fs->locks, OWNER_IS_FILE | file->number, NULL);
+    remove_owner(fs, &fs->locks, file_owner(fs, file), NULL);
 }

@@ -3,7 +3,7 @@
  * The storage below a file system. The node's disk takes time, meets faults and is traced. An
  * in-memory file system uses a separate disk without latency or faults, which a power loss
  * empties. */
-#include "sim/host/fs/fs_state.h"
+#include "sim/host/fs/fs_volume.h"
 
 #include "sim/host/disk_state.h"
 
@@ -17,7 +17,7 @@ static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
 
 const struct spec_disk *fs_spec(const struct fs *fs)
 {
-    return fs->disk->spec;
+    return fs->volume != NULL ? fs->node->disk->spec : fs->disk->spec;
 }
 
 struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
@@ -40,8 +40,11 @@ uint64_t fs_boot_id(struct sq_env *env, uint64_t fresh)
 
 uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
 {
-    if (fs->mount == FS_MOUNT_DISK) {
-        return env_disk_begin(fs->env, call);
+    if (fs->volume != NULL) {
+        fs_volume_enter(fs);
+    }
+    if (!fs_is_in_memory(fs)) {
+        return env_disk_begin(fs->env, fs, fs->disk, call);
     }
     fs_map_before_call(fs, call);
     disk_begin(fs->disk, world_now(fs->node->world), call);
@@ -51,8 +54,8 @@ uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
 
 enum sq_status fs_disk_end(struct fs *fs, struct disk_call *call, uint64_t content)
 {
-    if (fs->mount == FS_MOUNT_DISK) {
-        return env_disk_end(fs->env, call, content);
+    if (!fs_is_in_memory(fs)) {
+        return env_disk_end(fs->env, fs->disk, call, content);
     }
     disk_end(fs->disk, call);
     /* Nothing is ever rolled back, so the old contents and names need not be kept. */

@@ -203,8 +203,8 @@ static int64_t name_window(struct fs *disk, const struct fs_call *call, uint64_t
 {
     for (uint32_t mount = 0; mount < FS_MOUNTS_MAX; mount++) {
         struct fs *fs = disk->mounts[mount];
-        for (uint32_t i = 0; fs != NULL && i < fs->windows.count; i++) {
-            const struct disk_inode *inode = (*(struct fs_window **)vec_at(&fs->windows, i))->inode;
+        for (uint32_t i = 0; fs != NULL && i < fs->windows->count; i++) {
+            const struct disk_inode *inode = (*(struct fs_window **)vec_at(fs->windows, i))->inode;
             if (inode->serial == serial) {
                 return report_name(fs, inode, call, 0);
             }

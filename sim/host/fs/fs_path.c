@@ -72,7 +72,7 @@ static int follow(struct walk *walk, const struct disk_inode *link)
 /* The place is a mount point. */
 static int enter_mount(struct walk *walk, struct fs_place *place)
 {
-    const struct fs_attached *mount = &walk->fs->container->mounts[place->inode->origin.mount];
+    const struct fs_attached *mount = fs_mount_at(walk->fs, place->inode);
     ASSERT(mount->path != NULL);
     if (mount->point.source != FS_SOURCE_SYSTEM && mount->point.source != FS_SOURCE_SYSTEM_FILE) {
         walk->fs = mount->fs;
@@ -93,7 +93,7 @@ static int enter_mount(struct walk *walk, struct fs_place *place)
 /* `..` of a mount's root is the directory that has the mount point. Its path has no links. */
 static int leave_mount(struct walk *walk)
 {
-    const char *point = walk->fs->container->mounts[walk->directory->origin.mount].path;
+    const char *point = fs_mount_at(walk->fs, walk->directory)->path;
     const size_t length = (size_t)(strrchr(point, '/') + 1 - point);
     if (!make_room(walk, length + 1)) {
         return -ENAMETOOLONG;
@@ -185,11 +185,12 @@ static int walk_all(struct walk *walk, struct fs_place *place)
         const bool is_link = place->inode != NULL && S_ISLNK(place->inode->attributes.mode);
         const bool follows_last = place->has_slash ? (walk->flags & FS_WALK_ENTRY) == 0
                                                    : (walk->flags & FS_WALK_FOLLOW) != 0;
-        if (place->entry != NULL && place->inode->origin.stamp != 0 &&
+        if (place->entry != NULL && fs_mount_at(walk->fs, place->inode) != NULL &&
             !(is_last && (walk->flags & FS_WALK_COVERED) != 0)) {
             error = enter_mount(walk, place);
         }
-        if (error == 0 && place->last == FS_LAST_DOT_DOT && walk->directory->origin.stamp != 0) {
+        if (error == 0 && place->last == FS_LAST_DOT_DOT &&
+            fs_mount_at(walk->fs, walk->directory) != NULL) {
             error = leave_mount(walk);
         } else if (is_link && (!is_last || follows_last)) {
             error = follow(walk, place->inode);
@@ -269,12 +270,14 @@ const char *fs_path_of_inode(struct fs *fs, const struct disk_inode *inode)
     size_t start = FS_PATH_SIZE - 1;
     bool fits = !is_removed(fs, inode);
     fs->path[start] = '\0';
+    if (fs->volume != NULL && inode == fs->attached->root) {
+        return fs->attached->path;
+    }
     for (const struct disk_name *name = inode->entry; name != NULL; name = name->parent->entry) {
         fits = fits && prepend(fs, &start, name->text) && prepend(fs, &start, "/");
     }
     if (fs->container != NULL && fs->mount != FS_MOUNT_DISK) {
-        fits =
-            fits && prepend(fs, &start, fs->container->mounts[fs->tree->root->origin.mount].path);
+        fits = fits && prepend(fs, &start, fs_mount_at(fs, fs->tree->root)->path);
     }
     return !fits ? NULL : fs->path[start] == '\0' ? "/" : fs->path + start;
 }

@@ -11,10 +11,32 @@
 #include <sys/inotify.h>
 #include <sys/stat.h>
 
+/* The program cannot run inside another node's call, so a timer starts it. */
+static void wake(struct sq_env *env)
+{
+    env->clock->start(env, 0, TIMER_SHARED);
+}
+
+static void wake_lock_waiters(struct sq_env *env, struct shm *shm)
+{
+    for (uint32_t i = 1; i <= shm->net.fd.description_end; i++) {
+        if (shm->net.fd.description[i].kind == FD_DISK) {
+            shm_notify(shm, i, 0);
+        }
+    }
+    wake(env);
+}
+
 /* Gives an event to the inotify watches of its inode. */
 static void observe(struct sq_env *env, const struct fs_event *event)
 {
     struct shm *shm = process_of(env)->shm;
+    if (event->mask == FS_EVENT_UNLOCK) {
+        if (shm != NULL && shm->files.has_lock_waiters != 0) {
+            wake_lock_waiters(env, shm);
+        }
+        return;
+    }
     for (uint32_t i = 0; shm != NULL && i < shm->inotify.watch_end; i++) {
         struct shm_watch *watch = &shm->inotify.watch[i];
         if (watch->id == 0 || watch->device != 0 || watch->inode != event->inode) {
@@ -26,6 +48,9 @@ static void observe(struct sq_env *env, const struct fs_event *event)
             struct shm_inotify_event queued = {.mask = event->mask, .cookie = event->cookie};
             (void)snprintf(queued.name, sizeof(queued.name), "%s", event->name);
             shm_inotify_queue(shm, watch, queued);
+        }
+        if (event->is_remote && (is_wanted || event->mask == IN_DELETE_SELF)) {
+            wake(env);
         }
         if (event->mask == IN_DELETE_SELF || (is_wanted && (watch->mask & IN_ONESHOT) != 0)) {
             shm_inotify_remove(shm, watch);

@@ -58,6 +58,11 @@ static const char *host_path(const char *source)
     return store_is_path(source) ? source : NULL;
 }
 
+bool images_is_host_path(const char *source)
+{
+    return host_path(source) != NULL;
+}
+
 bool models_load_images(const struct sq_value *values, struct err *err)
 {
     const char *target = values[OPTION_MOUNTS].text;

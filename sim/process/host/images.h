@@ -13,6 +13,8 @@
 const struct pack *images_root(const struct sq_value *options);
 /* The same for `upgradeImage`. While a node is upgraded, the two options are swapped. */
 const struct pack *images_upgrade(const struct sq_value *options);
+/* True if a value in `mounts` names a path of the host. */
+bool images_is_host_path(const char *source);
 /* The pack for a value in `mounts`, such as "/host/path" or "shared:/host/path". NULL: the value
  * names no host path. The pack's files belong to 0:0 and have one fixed time. Directories and
  * executable files have the mode 0755, and other files 0644. */

@@ -19,6 +19,7 @@
 #define TIMER_ROLE    (UINT64_MAX - 1) /* the option `roleCommand` is due */
 #define TIMER_DNS     (UINT64_MAX - 2) /* a delayed DNS response is due */
 #define TIMER_HEALTH  (UINT64_MAX - 3) /* the health check is due */
+#define TIMER_SHARED  (UINT64_MAX - 4) /* another node has changed a shared volume */
 #define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
 
 enum process_option {

@@ -8,6 +8,7 @@
 #include "sim/host/assertions.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/operator.h"
+#include "sim/host/program.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"
@@ -15,6 +16,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 
 #define MOUNTS_MAX 128 /* in the option `mounts` */
@@ -90,22 +92,32 @@ static const char *check_path(const char *option, const char *path)
     return NULL;
 }
 
+static bool is_shared(const char *source)
+{
+    return strncmp(source, SHARED, strlen(SHARED)) == 0;
+}
+
 static const char *check_source(const char *target, const char *source)
 {
-    if (strncmp(source, SHARED, strlen(SHARED)) == 0) {
-        return message("mounts: '%.200s' is a shared volume, which squall does not support",
-                       target);
+    if (is_shared(source)) {
+        const char *name = source + strlen(SHARED);
+        return images_is_host_path(source) || (name[0] != '\0' && strchr(name, '/') == NULL)
+                   ? NULL
+                   : message("mounts: '%.200s' has the source '%.100s'; after 'shared:', write a "
+                             "name, or a host path that begins with '/' or './'",
+                             target, source);
     }
     if (strcmp(source, "volume") == 0 || strcmp(source, "tmpfs") == 0 || source[0] == '/' ||
         strncmp(source, "./", 2) == 0 || strncmp(source, "../", 3) == 0) {
         return NULL;
     }
-    return message("mounts: '%.200s' has the source '%.100s'; write 'volume', 'tmpfs', or a host "
+    return message("mounts: '%.200s' has the source '%.100s'; write 'volume', 'tmpfs', "
+                   "'shared:NAME', or a host "
                    "path that begins with '/' or './'",
                    target, source);
 }
 
-static const char *check_mounts(const struct sq_value *mounts)
+static const char *check_mounts(const struct sq_value *mounts, bool has_setup)
 {
     const char *target = mounts->text;
     uint32_t in_memory = 0;
@@ -121,10 +133,16 @@ static const char *check_mounts(const struct sq_value *mounts)
         if (count_path(mounts, 2, target) > 1) {
             return message("mounts: '%.200s' has more than one source; keep one", target);
         }
-        in_memory += strcmp(next_text(target), "tmpfs") == 0;
+        if (has_setup && is_shared(next_text(target))) {
+            return message("mounts: 'setup' cannot prepare the shared volume '%.200s'; prepare it "
+                           "in a group with 'oneShot: true'",
+                           target);
+        }
+        in_memory += strcmp(next_text(target), "tmpfs") == 0 || is_shared(next_text(target));
     }
     return in_memory > TMPFS_MAX
-               ? message("mounts: a container can have at most %d tmpfs mounts", TMPFS_MAX)
+               ? message("mounts: a container can have at most %d tmpfs mounts and shared volumes",
+                         TMPFS_MAX)
                : NULL;
 }
 
@@ -138,7 +156,7 @@ const char *root_check_options(const struct sq_value *options)
                    : message("%s: only a container has mounts; add 'image', or remove the option",
                              mounts->number > 0 ? "mounts" : "readOnly");
     }
-    const char *wrong = check_mounts(mounts);
+    const char *wrong = check_mounts(mounts, options[OPTION_SETUP].number > 0);
     const char *path = read_only->text;
     for (int64_t i = 0; wrong == NULL && i < read_only->number; i++, path = next_text(path)) {
         if (path[0] != '/' || (!is_same_path(path, "/") && count_path(mounts, 2, path) == 0)) {
@@ -188,6 +206,57 @@ static void add_system(struct table *table)
     }
 }
 
+/* Docker copies an image's files into a volume that is still empty, when it creates a container. */
+static void offer_seed(struct fs_point *point, const struct pack *image, const char *path)
+{
+    const uint32_t found = pack_resolve(image, path);
+    const bool is_empty =
+        point->seed == NULL || pack_inode(point->seed, point->seed_inode)->size == 0;
+    if (is_empty && found != PACK_NONE && S_ISDIR(pack_inode(image, found)->mode)) {
+        point->seed = image;
+        point->seed_inode = found;
+    }
+}
+
+/* Compose creates all containers before it starts one, so every node offers its image. */
+static void find_seed(const struct sq_env *env, struct fs_point *point)
+{
+    for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
+        struct sq_value options[OPTION_COUNT];
+        if (program_other_model(env, node) != NULL) {
+            continue;
+        }
+        for (uint32_t i = 0; i < OPTION_COUNT; i++) {
+            options[i] = node == env->self ? env->options[i] : program_node_option(env, node, i);
+        }
+        const char *path = options[OPTION_MOUNTS].text;
+        for (int64_t i = 0; i < options[OPTION_MOUNTS].number; i += 2) {
+            if (strcmp(next_text(path), point->shared_name) == 0) {
+                offer_seed(point, images_root(options), path);
+            }
+            path = next_text(next_text(path));
+        }
+    }
+}
+
+static void describe_shared(struct sq_env *env, const char *source, struct fs_point *point)
+{
+    point->shared_name = source;
+    point->seed = images_mount(source);
+    if (point->seed == NULL) {
+        point->source = FS_SOURCE_SHARED;
+        find_seed(env, point);
+        return;
+    }
+    point->source = FS_SOURCE_SHARED_BIND;
+    point->seed_inode = PACK_ROOT;
+    /* Two spellings of one path name the same volume. The node's heap lasts until it crashes. */
+    char *path = env->mem->alloc(env, PATH_SIZE);
+    if (realpath(source + strlen(SHARED), path) != NULL) {
+        point->shared_name = path;
+    }
+}
+
 static void add_mounts(struct table *table, const struct pack *image)
 {
     const struct sq_value *options = table->process->env->options;
@@ -207,6 +276,8 @@ static void add_mounts(struct table *table, const struct pack *image)
         } else if (strcmp(source, "volume") == 0) {
             point.source = FS_SOURCE_VOLUME;
             point.pack = image;
+        } else if (is_shared(source)) {
+            describe_shared(table->process->env, source, &point);
         } else {
             point.source = FS_SOURCE_BIND;
             point.pack = images_mount(source);
