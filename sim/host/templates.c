@@ -319,17 +319,17 @@ static void report_failure(const struct command *command, const struct template_
     node_violate(node, (struct node_death){SPEC_TEMPLATES_CHECK, text, &signature});
 }
 
-void templates_job_done(struct sq_env *env, struct template_job *shared,
+void templates_job_done(struct sq_env *env, struct template_job *job,
                         const struct template_result *result)
 {
     struct templates *all = node_of(env)->world->templates;
-    struct job *job = (struct job *)shared;
-    const struct command *command = job->command;
+    struct job *slot = (struct job *)job;
+    const struct command *command = slot->command;
     ASSERT(command != NULL && command->node == node_of(env));
-    job->command = NULL;
+    slot->command = NULL;
     /* An orderly stop takes away the server in the command's own container. */
     const bool is_excused = result->end != TEMPLATE_SUCCEEDED && operator_is_stopping(node_of(env));
-    if (job->is_killed || is_excused || result->end == TEMPLATE_INTERRUPTED) {
+    if (slot->is_killed || is_excused || result->end == TEMPLATE_INTERRUPTED) {
         all->has_interrupted = true;
     } else if (result->end == TEMPLATE_UNSTARTED) {
         note_command(command,

@@ -1,5 +1,6 @@
 #!/bin/bash
 # Antithesis test templates: the rule of each prefix, setup_complete, verdicts, and libvoidstar.so.
+# shellcheck disable=SC2016 # the scripts expand their variables in the containers
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -134,7 +135,7 @@ pause='{name: pause, kind: NodeChaos, action: pause, selector: {group: client}, 
 expect_outcome 1 'signatures == ["antithesis.commands bug/anytime_read exited with status 7"]' \
     'claim("antithesis.commands").message | contains("boots: 2")' -- run --set "faults=[$pause, $restart]" --out bug
 expect 0 -- squall shrink bug --allow-processes --jobs 1 --output small.yaml
-expect 0 'name: restart' '!name: pause' -- cat small.yaml
+expect 0 '^name: restart$' -- sh -c 'grep -Eo "name: (pause|restart)" small.yaml | xargs'
 
 # An exception is part of the signature, without its message.
 add client python/singleton_driver_get "printf '%s\n' '  File \"db.py\", line 7, in get' \"KeyError: \$\$\"; exit 1"
