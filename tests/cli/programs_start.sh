@@ -44,8 +44,13 @@ warnings()
     rows "$1-$2/results.sqlite" "SELECT count(*) FROM note WHERE subject LIKE 'rdrand % /%/lib%.so'"
 }
 
+if ! grep -qw rdseed /proc/cpuinfo; then
+    skip "$topic" 'the CPU has no rdseed'
+    finish
+    exit
+fi
 for scenario in host.yaml image.yaml; do
-    expect 0 'PATH=' '!LD_PRELOAD|SQUALL' -- replay $scenario env 1
+    expect 0 'PATH=' '!LD_PRELOAD|SQUALL' -- replay $scenario env 1 # not squall's wording
     expect 0 'as on Linux, 5 sites' 'libc: 1 patched' -- replay $scenario patched 1 # not squall's wording
     expect 0 'widths 0{8}[0-9a-f]{8} f{12}[0-9a-f]{4} 3' -- replay $scenario random 1
     first=$(drawn $scenario linked 1)

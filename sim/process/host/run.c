@@ -68,7 +68,7 @@ static void check_alive(struct process *process, const struct shm_process *holde
     if (info.si_code == CLD_EXITED) {
         start_failure_report(process, holder, info.si_status);
     }
-    /* The kernel sends these if the program has broken the node's kernel's stack or signal frame.
+    /* Linux sends these if the program has broken the stack for traps, or a signal frame.
      */
     if (info.si_status == SIGSEGV || info.si_status == SIGBUS || info.si_status == SIGSYS) {
         set_status(process, W_EXITCODE(0, info.si_status));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The node's kernel is installed in the directory of the loader. */
+ * The library is installed in the directory of the loader. */
 #include "sim/process/host/sdk_library.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The used addresses of a process (shm_layout.h). The loader and the node's kernel make every
+ * The used addresses of a process (shm_layout.h). The loader and the kernel make every
  * mapping through these functions, and always tell the kernel the address.
  *
  * The space also counts committed memory by the rules of Linux with vm.overcommit_memory=2. A

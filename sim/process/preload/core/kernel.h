@@ -46,8 +46,9 @@ static inline struct shm_process *own_process(void)
 
 /* --------------------------------------------------------------------------------------- trap.c */
 
-/* Installs the signal handlers of the node's kernel for the thread in this slot. False: it failed.
- */
+/* Installs the real signal handlers, which also catch a crash of the loader. False: it failed. */
+bool trap_install(void);
+/* Gives them a stack for the thread in this slot. False: it failed. */
 bool trap_begin(uint32_t slot);
 /* The stack on which they run for a thread. */
 static inline stack_t trap_stack(uint32_t slot)

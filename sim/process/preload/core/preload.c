@@ -129,6 +129,7 @@ static void join(void)
 void loader_main(long *stack)
 {
     const struct resident *resident = RESIDENT;
+    require(trap_install(), START_BUG);
     loader_begin(stack);
     require(trap_begin(resident->handoff.slot), START_NO_MEMORY);
     loader_load();

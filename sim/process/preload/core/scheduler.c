@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The node's kernel's side of the scheduler, which shm.h explains. Threads block here for futexes,
+ * The programs' side of the scheduler, which shm.h explains. Threads block here for futexes,
  * deadlines, signals, descriptors and the disk. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"

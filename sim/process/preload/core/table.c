@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The node's kernel's view of syscalls.def: the handler of each call, and the classes of flags. */
+ * The tables from syscalls.def: the handler of each call, and the classes of flags. */
 #include "sim/process/preload/core/fd.h"
 
 #include <fcntl.h>

@@ -251,11 +251,16 @@ static bool install(int signal, void (*handler)(int, siginfo_t *, void *))
 
 bool trap_begin(uint32_t slot)
 {
-    static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
     const stack_t stack = trap_stack(slot);
     arch_patched_call = syscall_run_patched;
     trap_use_stack(slot);
-    bool is_fine = prepare_stack(slot) && REAL(SYS_sigaltstack, ARG(&stack)) == 0;
+    return prepare_stack(slot) && REAL(SYS_sigaltstack, ARG(&stack)) == 0;
+}
+
+bool trap_install(void)
+{
+    static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
+    bool is_fine = true;
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
         is_fine = is_fine && install(faults[i], on_fault);
     }
