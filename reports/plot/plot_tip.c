@@ -241,6 +241,11 @@ static void add_curves(struct tip_figure *tip, struct figure *figure)
              "'#0072B2' notitle\n");
 }
 
+static bool is_load_search(const struct tip_figure *tip)
+{
+    return strcmp(tip->sizes->name, "load") == 0;
+}
+
 static const char *caption_of(struct tip_figure *tip)
 {
     const struct report_axis *sizes = tip->sizes;
@@ -252,8 +257,10 @@ static const char *caption_of(struct tip_figure *tip)
         "interval of the median uses order statistics.%s",
         sizes->values[0], sizes->values[sizes->count - 1], sizes->count - 1, tip->found_count,
         tip->seed_count,
-        plot_theory_text(tip->context->data, tip->experiment.theory,
-                         report_experiment_has_values(&tip->experiment, "predicted-tipping")));
+        is_load_search(tip) ? " A load that fails even without the trigger counts as too high."
+                            : plot_theory_text(tip->context->data, tip->experiment.theory,
+                                               report_experiment_has_values(&tip->experiment,
+                                                                            "predicted-tipping")));
 }
 
 static bool draw(struct tip_figure *tip, struct err *err)
@@ -268,15 +275,17 @@ static bool draw(struct tip_figure *tip, struct err *err)
         struct plot_panel panel = {LEFT, TOP, RIGHT, BOTTOM};
         plot_panel_add(&figure, &panel);
         plot_label_add(&figure, LEFT, 22, 15, "left",
-                       arena_printf(&data->arena, "%s: smallest trigger that prevents recovery",
-                                    data->scenario));
-        plot_label_add(&figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
-                       tip->loads != NULL
-                           ? arena_printf(&data->arena, "%lld seed%s per load",
-                                          (long long)tip->experiment.seeds,
-                                          tip->experiment.seeds == 1 ? "" : "s")
-                           : arena_printf(&data->arena, "%u seed%s at one load", tip->seed_count,
-                                          tip->seed_count == 1 ? "" : "s"));
+                       arena_printf(&data->arena, "%s: smallest %s that prevents recovery",
+                                    data->scenario, tip->sizes->name));
+        plot_label_add(
+            &figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
+            tip->loads != NULL
+                ? arena_printf(&data->arena, "%lld seed%s per load",
+                               (long long)tip->experiment.seeds,
+                               tip->experiment.seeds == 1 ? "" : "s")
+                : arena_printf(&data->arena, "%u seed%s %s", tip->seed_count,
+                               tip->seed_count == 1 ? "" : "s",
+                               is_load_search(tip) ? "with one trigger" : "at one load"));
         plot_axis_label(&figure, &panel,
                         tip->loads != NULL ? report_axis_title(data, tip->sizes)
                                            : "runs that do not recover");
@@ -287,8 +296,10 @@ static bool draw(struct tip_figure *tip, struct err *err)
         } else {
             add_steps(tip, &figure);
         }
-        struct plot_figure about = {.title = "Smallest trigger that prevents recovery",
-                                    .caption = caption_of(tip)};
+        struct plot_figure about = {
+            .title =
+                arena_printf(&data->arena, "Smallest %s that prevents recovery", tip->sizes->name),
+            .caption = caption_of(tip)};
         is_fine = plot_finish(tip->context, &figure, &about, err);
     }
     figure_release(&figure);

@@ -28,8 +28,12 @@ static const char doc[] =
     "SCENARIO needs a 'metastability' block. The trigger size is the duration of the first "
     "trigger, unless PATH names another key. The system must recover at FROM but not at TO. The "
     "theory supplies the default range. With --load, the search is repeated at each load.\n\n"
+    "--search load keeps the scenario's trigger, and finds the load in the range of --load above "
+    "which the system does not recover. A load that overloads the system even without the trigger "
+    "counts as too high.\n\n"
     "Examples:\n"
     "  squall tip mm30-retries --trigger 0.5s..2s\n"
+    "  squall tip mm30-retries --search load --load 100/s..300/s\n"
     "  squall tip hotos-retries --set client.retry.maxAttempts=2 \\\n"
     "       --set time.limit=60s --load 156/s..285/s/10 \\\n"
     "       --trigger 0.9s..1.6s --tolerance 2ms --seeds 1\n\n"
@@ -38,11 +42,12 @@ static const char doc[] =
     "Exit status: 0 done, 2 usage or scenario error, 3 no tipping point was found for some seeds, "
     "4 nondeterminism, 5 internal error, 130 interrupted.";
 
-enum { KEY_TOLERANCE = EXPERIMENT_KEY_OWN };
+enum { KEY_TOLERANCE = EXPERIMENT_KEY_OWN, KEY_SEARCH };
 
 static const struct argp_option options[] = {
     EXPERIMENT_LOAD("loads (default: the scenario's)"),
     EXPERIMENT_TRIGGER("[PATH=]FROM..TO", "trigger sizes to search, such as 0.5s..5s"),
+    {"search", KEY_SEARCH, "trigger|load", 0, "the quantity to search (default trigger)", 0},
     {"tolerance", KEY_TOLERANCE, "PERCENT|SIZE", 0,
      "resolution of the search: a percentage of the range (default 1%) or a size, such as 5ms", 0},
     EXPERIMENT_ARMS,
@@ -52,6 +57,7 @@ static const struct argp_option options[] = {
 struct arguments {
     struct experiment_options options;
     const char *tolerance;
+    bool is_load_search;
 };
 
 /* The search in one seed at one load. */
@@ -66,7 +72,8 @@ struct search {
 struct tip {
     struct experiment *experiment;
     const struct experiment_axis *loads; /* NULL: only that of the scenario */
-    const struct experiment_axis *sizes;
+    const struct experiment_axis *sizes; /* the searched axis */
+    bool is_load_search;
     uint32_t load_count;
     struct search *searches; /* of a load, all seeds; then of the next */
     uint64_t search_count;
@@ -78,11 +85,20 @@ struct tip {
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
-    if (key != KEY_TOLERANCE) {
+    switch (key) {
+    case KEY_TOLERANCE:
+        arguments->tolerance = argument;
+        return 0;
+    case KEY_SEARCH:
+        arguments->is_load_search = strcmp(argument, "load") == 0;
+        if (!arguments->is_load_search && strcmp(argument, "trigger") != 0) {
+            usage_error(state, MISTAKE_UNKNOWN_VALUE,
+                        "--search takes 'trigger' or 'load', not '%s'", argument);
+        }
+        return 0;
+    default:
         return experiment_parse(key, argument, state);
     }
-    arguments->tolerance = argument;
-    return 0;
 }
 
 /* -------------------------------------------------------------------------------------- search */
@@ -120,12 +136,13 @@ static void on_verdict(void *context, uint32_t cell, uint64_t seed_index,
     struct search *search = &tip->searches[(uint64_t)load * tip->seed_count + seed_index];
     ASSERT(search->is_running);
     search->is_running = false;
-    search->is_unstable |= verdict == METASTABILITY_UNSTABLE;
+    search->is_unstable |= !tip->is_load_search && verdict == METASTABILITY_UNSTABLE;
     enum bisection_answer answer = BISECTION_TELLS_NOTHING;
     if (verdict == METASTABILITY_STABLE) {
         answer = BISECTION_RECOVERS;
-    } else if (verdict != METASTABILITY_UNSTABLE &&
-               (doubled == ARM_STUCK || doubled == ARM_DEGRADED)) {
+    } else if (verdict == METASTABILITY_UNSTABLE) {
+        answer = tip->is_load_search ? BISECTION_STICKS : BISECTION_TELLS_NOTHING;
+    } else if (doubled == ARM_STUCK || doubled == ARM_DEGRADED) {
         answer = BISECTION_STICKS;
     }
     bisection_tell(&search->bisection, answer);
@@ -169,13 +186,17 @@ static const char *note_of(const struct search *search)
 }
 
 /* For the terminal. The notes of note_of() are stored in the results, so they cannot change. */
-static const char *explanation_of(const struct search *search)
+static const char *explanation_of(const struct tip *tip, const struct search *search)
 {
     if (search->bisection.end == BISECTION_BELOW) {
-        return "does not recover even from the smallest trigger";
+        return tip->is_load_search ? "does not recover even at the lowest load"
+                                   : "does not recover even from the smallest trigger";
     }
-    return search->bisection.end == BISECTION_ABOVE ? "recovers even from the largest trigger"
-                                                    : note_of(search);
+    if (search->bisection.end == BISECTION_ABOVE) {
+        return tip->is_load_search ? "recovers even at the highest load"
+                                   : "recovers even from the largest trigger";
+    }
+    return note_of(search);
 }
 
 /* What all seeds of a load say. */
@@ -231,7 +252,26 @@ static const char *unit_of(const struct experiment_axis *axis)
     return axis->unit == AXIS_PERCENT ? "%" : experiment_unit(axis);
 }
 
-/* "1.459s", "23.5000%", "< 0.5s", "-". */
+/* Half a step of the search, in the unit that is shown. */
+static double accuracy_of(const struct experiment_axis *axis)
+{
+    const double range = axis->numbers[axis->count - 1] - axis->numbers[0];
+    return scale_of(axis) * range / (axis->count - 1) / 2;
+}
+
+/* Enough decimals to show the first digit of the accuracy, and at least one. */
+static int decimals_of(const struct experiment_axis *axis)
+{
+    int decimals = 1;
+    double scaled = 10 * accuracy_of(axis);
+    while (scaled < 1 && decimals < 9) {
+        scaled *= 10;
+        decimals++;
+    }
+    return decimals;
+}
+
+/* "1.459s", "23.5%", "< 0.5s", "-". */
 static const char *format_size(const struct tip *tip, double size, char *out, size_t room)
 {
     const char *unit = unit_of(tip->sizes);
@@ -244,7 +284,7 @@ static const char *format_size(const struct tip *tip, double size, char *out, si
     } else if (size > sizes[tip->sizes->count - 1]) {
         snprintf(out, room, "> %.4g%s", scale * sizes[tip->sizes->count - 1], unit);
     } else {
-        snprintf(out, room, "%.4f%s", scale * size, unit);
+        snprintf(out, room, "%.*f%s", decimals_of(tip->sizes), scale * size, unit);
     }
     return out;
 }
@@ -296,9 +336,11 @@ static void print_summary(const struct tip *tip, uint32_t load, const struct sum
     double value = summary->told > 0 ? summary->median.mean : __builtin_inf();
     print_theory(summary->predicted, value, unit);
     print_theory(summary->with_service, value, unit);
-    printf("%s\n", summary->contradicted > 0
-                       ? "\n    not monotonic: some seeds recovered from a larger trigger"
-                       : "");
+    if (summary->contradicted > 0) {
+        printf("\n    not monotonic: some seeds recovered %s",
+               tip->is_load_search ? "at a higher load" : "from a larger trigger");
+    }
+    printf("\n");
 }
 
 static void print_seeds(const struct tip *tip)
@@ -308,7 +350,8 @@ static void print_seeds(const struct tip *tip)
     for (uint64_t i = 0; i < tip->search_count && i < SHOWN_MAX; i++) {
         const struct search *search = &tip->searches[i];
         printf("  seed %-20llu %-10s %s\n", (unsigned long long)plan_seed(plan, search->seed_index),
-               format_size(tip, size_of(tip, search), size, sizeof(size)), explanation_of(search));
+               format_size(tip, size_of(tip, search), size, sizeof(size)),
+               explanation_of(tip, search));
     }
     if (tip->search_count > SHOWN_MAX) {
         printf("  ... and %llu more, in report/data/tip.csv\n",
@@ -352,15 +395,11 @@ static int show(const struct tip *tip)
 {
     const struct experiment *experiment = tip->experiment;
     const struct plan *plan = &experiment->opened.plan;
-    bool has_theory = experiment->has_theory;
+    bool has_theory = experiment->has_theory && !tip->is_load_search;
     printf("%s: smallest %s that prevents recovery\n"
            "searched from %s to %s, accurate to %.4g%s\n\n",
            plan->name, tip->sizes->path, tip->sizes->values[0],
-           tip->sizes->values[tip->sizes->count - 1],
-           scale_of(tip->sizes) *
-               (tip->sizes->numbers[tip->sizes->count - 1] - tip->sizes->numbers[0]) /
-               (tip->sizes->count - 1) / 2,
-           unit_of(tip->sizes));
+           tip->sizes->values[tip->sizes->count - 1], accuracy_of(tip->sizes), unit_of(tip->sizes));
     if (tip->loads == NULL) {
         print_seeds(tip);
     }
@@ -375,7 +414,7 @@ static int show(const struct tip *tip)
         add_points(tip, i, &summary);
         silent += tip->seed_count - summary.found;
     }
-    if (experiment->theory.length > 0) {
+    if (experiment->theory.length > 0 && !tip->is_load_search) {
         printf("\n  %s:\n%s", has_theory ? "assumptions of the theory" : "no prediction",
                text_of(&experiment->theory));
     }
@@ -384,6 +423,25 @@ static int show(const struct tip *tip)
 }
 
 /* -------------------------------------------------------------------------------------- command */
+
+/* The name of the searched axis, and of its option. */
+static const char *searched_name(const struct arguments *arguments)
+{
+    return arguments->is_load_search ? "load" : "trigger";
+}
+
+/* NULL: the option was not given. */
+static const char *searched_range(const struct arguments *arguments)
+{
+    return arguments->is_load_search ? arguments->options.load : arguments->options.trigger;
+}
+
+static struct experiment_default searched_default(struct experiment *experiment,
+                                                  const struct arguments *arguments, uint32_t count)
+{
+    return arguments->is_load_search ? experiment_load_default(experiment, count)
+                                     : experiment_search_default(experiment, count);
+}
 
 /* How many sizes: so that two neighbours are no further apart than the tolerance. */
 static bool count_sizes(struct experiment *experiment, const struct arguments *arguments,
@@ -404,19 +462,19 @@ static bool count_sizes(struct experiment *experiment, const struct arguments *a
     }
     int64_t range = 1000000;
     if (tolerance.unit != AXIS_PERCENT) {
-        struct experiment_default otherwise = experiment_search_default(experiment, 2);
+        struct experiment_default otherwise = searched_default(experiment, arguments, 2);
         struct axis axis = {.unit = otherwise.unit};
         range = otherwise.to - otherwise.from;
-        if (arguments->options.trigger != NULL) {
-            if (!axis_parse(arguments->options.trigger, 2, &experiment->arena, &axis, err)) {
-                return err_wrap(err, "--trigger");
+        if (searched_range(arguments) != NULL) {
+            if (!axis_parse(searched_range(arguments), 2, &experiment->arena, &axis, err)) {
+                return err_wrap(err, "--%s", searched_name(arguments));
             }
             range = axis.steps[axis.count - 1] - axis.steps[0];
         }
         if (axis.unit != tolerance.unit) {
             return err_input(err, MISTAKE_INCONSISTENT_VALUES,
-                             "--tolerance: '%s' must have the same unit as the trigger",
-                             arguments->tolerance);
+                             "--tolerance: '%s' must have the same unit as the %s",
+                             arguments->tolerance, searched_name(arguments));
         }
     }
     int64_t steps = (range + tolerance.steps[0] - 1) / tolerance.steps[0];
@@ -434,19 +492,24 @@ static bool add_axes(struct experiment *experiment, const struct arguments *argu
 {
     struct experiment_default loads = experiment_load_default(experiment, 10);
     uint32_t count;
-    if (arguments->options.load != NULL &&
+    if (arguments->is_load_search && arguments->options.trigger != NULL) {
+        return err_input(err, MISTAKE_CONFLICTING_OPTIONS,
+                         "--search load uses the scenario's trigger; replace --trigger with --set");
+    }
+    if (!arguments->is_load_search && arguments->options.load != NULL &&
         !experiment_add_axis(experiment, "load", arguments->options.load, &loads, err)) {
         return false;
     }
     if (!count_sizes(experiment, arguments, &count, err)) {
         return false;
     }
-    struct experiment_default sizes = experiment_search_default(experiment, count);
-    if (!experiment_add_axis(experiment, "trigger", arguments->options.trigger, &sizes, err)) {
+    struct experiment_default sizes = searched_default(experiment, arguments, count);
+    const char *name = searched_name(arguments);
+    if (!experiment_add_axis(experiment, name, searched_range(arguments), &sizes, err)) {
         return false;
     }
     return experiment->axes[experiment->axis_count - 1].count >= 2 ||
-           err_input(err, MISTAKE_INVALID_AXIS, "--trigger: a search needs a range, FROM..TO");
+           err_input(err, MISTAKE_INVALID_AXIS, "--%s: a search needs a range, FROM..TO", name);
 }
 
 static void prepare(struct tip *tip)
@@ -467,10 +530,11 @@ static void prepare(struct tip *tip)
     }
 }
 
-static int run(struct experiment *experiment, void *arguments)
+static int run(struct experiment *experiment, void *context)
 {
+    const struct arguments *arguments = context;
     struct err err = {0};
-    struct tip tip = {.experiment = experiment};
+    struct tip tip = {.experiment = experiment, .is_load_search = arguments->is_load_search};
     if (!add_axes(experiment, arguments, &err)) {
         return fail(&err);
     }

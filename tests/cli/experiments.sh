@@ -29,6 +29,15 @@ expect 3 -- squall tip clock.yaml --trigger 0.5s..2s --set load.web.rate=320/s -
 snapshot tip-unstable
 stored tip3 'SELECT sum(unstable) = sum(runs) FROM v_metastability'
 
+# With 2 attempts, a server of 300/s cannot sustain a storm below 150/s. The upper end overloads it without any trigger.
+expect 0 -- squall tip clock.yaml --search load --load 100/s..400/s --tolerance 20/s --seeds 1 --out tip-load
+stored tip-load 'SELECT sum(unstable) > 0 FROM v_metastability'
+# shellcheck disable=SC2016
+holds 'tip: the highest load that recovers' awk -F, 'NR == 2 { found = $3 >= 140 && $4 <= 180 } END { exit !found }' \
+    tip-load/report/data/tip.csv
+expect 2 @conflicting-options -- squall tip clock.yaml --search load --trigger 1s..2s
+expect 2 @unknown-value -- squall tip clock.yaml --search rate
+
 expect 0 '^ +60/s +2s +1 [a-z]+ 1' '^ +60/s +4s +1 [a-z]+ 1' -- squall recovery clock.yaml --load 60/s --trigger 2s,4s --seeds 1 --out recovery2
 expect 0 '^ +320/s .* unstable ' -- squall recovery clock.yaml --load 320/s --seeds 1 --out recovery3
 expect 2 @missing-recovery-test -- squall recovery tiny.yaml
