@@ -190,15 +190,19 @@ static bool is_stopped(const struct fault_set *set, const struct node *node)
     return is_stopped;
 }
 
-/* Call before the process ends. An overlapping fault without `newAddress` does not undo it. */
-static void plan_address(const struct fault_process *process, struct node *node)
+/* Call before the process ends. An overlapping fault without `newAddress` or `recreate` does not
+ * undo them. */
+static void plan_return(const struct fault_process *process, struct node *node)
 {
     node->needs_new_address |= process->fault->has_new_address != 0;
+    if (process->fault->is_recreated != 0) {
+        disk_discard_layer(node->disk);
+    }
 }
 
 void strike_kill(struct fault_process *process, struct node *node)
 {
-    plan_address(process, node);
+    plan_return(process, node);
     fault_pass(process, node->state != NODE_DOWN);
     if (process->fault->grace_ns > 0) {
         operator_stop(node, process->fault);
@@ -218,7 +222,7 @@ void strike_restart(struct fault_process *process, struct node *node)
         fault_pass(process, false);
         return;
     }
-    plan_address(process, node);
+    plan_return(process, node);
     fault_pass(process, true);
     if (process->fault->grace_ns > 0) {
         operator_stop(node, process->fault);
@@ -301,7 +305,7 @@ void revert_suspend(struct fault_process *process, struct node *node)
 void strike_power_loss(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
-    plan_address(process, node);
+    plan_return(process, node);
     struct fs_shared_outage outage = {
         .nodes = &process->struck, .survival = process->fault->survival, .state = process->state};
     power_off(node, &outage);
@@ -328,7 +332,7 @@ const struct power_count *fault_power_counts(const struct fault_set *set)
 void strike_wipe(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
-    plan_address(process, node);
+    plan_return(process, node);
     power_off(node, &(struct fs_shared_outage){.nodes = &process->struck,
                                                .survival = SPEC_SURVIVAL_DRAWN,
                                                .is_wipe = true});

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Reads and checks the keys that change a cluster: `spares`, the actions join and leave, and
- * `newAddress`. They need real programs that use sockets. */
+ * `newAddress`. They need real programs that use sockets. The key `recreate` needs containers. */
 #include "sim/input/build/build.h"
 
 #include "sim/base/units.h"
@@ -84,6 +84,21 @@ static void select_spares(struct build *build, struct view view, struct spec_fau
     }
 }
 
+static void check_recreate(struct build *build, struct view view, const struct spec_fault *fault)
+{
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        const struct spec_group *group = at.part;
+        if (group->model != NULL && build_is_selected(&fault->selector, group) &&
+            spec_program_option(group, "image").text[0] == '\0') {
+            build_complain(build, view, "recreate", MISTAKE_MISSING_PREREQUISITE,
+                           "'recreate' needs containers, but the group '%s' has no option 'image': "
+                           "remove it, or select only containers with 'selector'",
+                           group->name);
+            return;
+        }
+    }
+}
+
 void build_membership_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const bool is_change = spec_changes_members(fault->action);
@@ -91,6 +106,9 @@ void build_membership_fault(struct build *build, struct view view, struct spec_f
         select_spares(build, view, fault);
     } else if (fault->action == SPEC_ACTION_LEAVE && !view_has(view, "gracePeriod")) {
         fault->grace_ns = LEAVE_GRACE_NS;
+    }
+    if (fault->is_recreated != 0) {
+        check_recreate(build, view, fault);
     }
     if (is_change) {
         fault->command = view_text(view, "command");
