@@ -18,6 +18,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define DISK_DEVICE   0x801 /* /dev/sda1 */
 #define MEMORY_DEVICE 0x20
@@ -65,12 +66,12 @@ static void detach_all(struct fs *fs, bool is_stale[FS_POINTS_MAX])
         if (inode->origin.stamp == 0) {
             continue;
         }
-        if (index < container->count && container->mounts[index].stamp == inode->origin.stamp) {
+        if (index >= container->count || container->mounts[index].stamp != inode->origin.stamp) {
+            is_stale[index] = true;
+        } else if (!is_system(&container->mounts[index].point)) {
             ASSERT(container->mounts[index].root == NULL);
             container->mounts[index].root = inode;
             disk_inode_reference(inode);
-        } else {
-            is_stale[index] = true;
         }
         disk_directory_erase(fs->tree, name);
     }
@@ -119,7 +120,8 @@ static struct disk_inode *new_point(struct fs *fs, uint32_t index, uint32_t type
 {
     struct disk_inode *inode = disk_inode_new(fs->tree->inodes, "");
     const int64_t now = fs_now(fs);
-    inode->attributes = (struct disk_attributes){type | 0755, 0, 0, now, now, now};
+    inode->attributes =
+        (struct disk_attributes){type | (type == S_IFDIR ? 0755 : 0644), 0, 0, now, now, now};
     inode->origin.is_packed = type == S_IFREG; /* it is no file that a program has written */
     stamp(inode, fs->container, index);
     return inode;
@@ -413,6 +415,27 @@ void fs_own_binds(struct sq_env *env, struct credentials user)
             inode->attributes.group = container->user.group;
         }
     }
+}
+
+int64_t fs_take_over(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    struct fs_attached *mount = fs->container->mounts;
+    while (mount->point.source != FS_SOURCE_SYSTEM_FILE ||
+           strcmp(mount->point.path, call->path) != 0) {
+        mount++;
+        ASSERT(mount < fs->container->mounts + fs->container->count);
+    }
+    const int error = fs_permit(fs, call, mount->root, W_OK);
+    if (error != 0) {
+        return error;
+    }
+    mount->point.source = FS_SOURCE_OWN;
+    mount->root->origin.is_packed = false;
+    if (call->size > 0) {
+        disk_inode_write(fs->tree->inodes, mount->root, call->data, (size_t)call->size, 0);
+    }
+    return 0;
 }
 
 int64_t fs_mount_row(struct fs *fs, const struct fs_request *request)

@@ -202,7 +202,9 @@ static void add_system(struct table *table)
     /* System V segments need it, even if another mount covers it. */
     add(table, (struct fs_point){.path = "/dev/shm", .source = FS_SOURCE_SHM, .mode = 01777});
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
-        add_default(table, (struct fs_point){.path = files[i], .source = FS_SOURCE_SYSTEM_FILE});
+        add_default(table, (struct fs_point){.path = files[i],
+                                             .source = FS_SOURCE_SYSTEM_FILE,
+                                             .is_read_only = table->points[0].is_read_only});
     }
 }
 
@@ -358,6 +360,14 @@ bool root_mount(struct process *process)
     fill_devices(process);
     if (result.is_new) {
         install(process, (struct fs_content){.path = "/.dockerenv", .mode = S_IFREG | 0755});
+    }
+    /* Docker creates the working directory even on a read-only root. enter.c reports a failure. */
+    const char *directory = options[OPTION_WORKING_DIRECTORY].text[0] != '\0'
+                                ? options[OPTION_WORKING_DIRECTORY].text
+                                : image->config.working_directory;
+    if (table.points[0].is_read_only) {
+        (void)fs_install(process->env,
+                         &(struct fs_content){.path = directory, .mode = S_IFDIR | 0755});
     }
     return result.is_new;
 }

@@ -31,10 +31,17 @@ static bool is_directory(const struct entry *entry)
     return system_rows[entry->row].path[entry->length] != '\0';
 }
 
-/* Only the names of threads are writable. */
+/* The names of threads are writable. */
 static bool is_thread_name(const struct entry *entry)
 {
     return !is_directory(entry) && strcmp(strrchr(system_rows[entry->row].path, '/'), "/comm") == 0;
+}
+
+/* As in Docker, root may change a container's /etc/hosts, /etc/hostname and /etc/resolv.conf. */
+static bool is_container_setting(const struct entry *entry)
+{
+    const char *path = system_rows[entry->row].path;
+    return shm->has_image && path_begins(path, "/etc/") && strcmp(path, "/etc/mtab") != 0;
 }
 
 static bool is_wildcard(char character)
@@ -327,9 +334,10 @@ static void fill_status(const struct entry *entry, struct stat *status)
     *status = (struct stat){.st_dev = SYSTEM_DEVICE,
                             .st_ino = inode_of(entry),
                             .st_nlink = 1,
-                            .st_mode = is_directory(entry)     ? S_IFDIR | 0555
-                                       : is_thread_name(entry) ? S_IFREG | 0644
-                                                               : S_IFREG | 0444,
+                            .st_mode = is_directory(entry) ? S_IFDIR | 0555
+                                       : is_thread_name(entry) || is_container_setting(entry)
+                                           ? S_IFREG | 0644
+                                           : S_IFREG | 0444,
                             .st_uid = owner.user,
                             .st_gid = owner.group,
                             .st_size = has_size ? generate(entry, -1) : 0,
@@ -365,6 +373,22 @@ const struct fd_ops system_file_ops = {
 
 /* ------------------------------------------------------------------------------------ the mount */
 
+/* Turns the file into an ordinary one with its current content, and opens that. */
+static long open_to_change(struct path *path, const struct entry *entry, const struct fs_call *call)
+{
+    const long copy = host_checked(REAL(SYS_memfd_create, ARG("system"), MFD_CLOEXEC));
+    const long size = copy < 0 ? copy : generate(entry, copy);
+    const char *name = system_rows[entry->row].path;
+    long error = size < 0 ? size : size > SHM_CHUNK ? -EFBIG : 0;
+    if (error == 0) {
+        REAL(SYS_pread64, copy, ARG(file_data()), size, 0);
+        error = file_call(&(struct fs_call){.op = FS_TAKE_OVER, .path = name, .size = size});
+    }
+    REAL(SYS_close, copy);
+    error = error != 0 ? error : path_at(path, AT_FDCWD, name, 0);
+    return error != 0 ? error : path_call(path, MOUNT_OPEN, call);
+}
+
 static long open_system(struct path *path, const struct fs_call *call)
 {
     struct entry entry;
@@ -379,6 +403,9 @@ static long open_system(struct path *path, const struct fs_call *call)
     }
     if (error != 0 || ((flags & O_DIRECTORY) != 0 && !is_directory(&entry))) {
         return error != 0 ? error : -ENOTDIR;
+    }
+    if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && is_container_setting(&entry)) {
+        return open_to_change(path, &entry, call);
     }
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
         return is_directory(&entry) ? -EISDIR : outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
@@ -431,7 +458,9 @@ static long access_system(struct path *path, const struct fs_call *call)
     if (error != 0) {
         return error == NOT_MINE ? path_call_below(path, MOUNT_ACCESS, call) : error;
     }
-    return (call->mode & ~(status.st_mode >> 6)) != 0 ? -EACCES : 0;
+    const uint32_t user = credentials_self().user;
+    const uint32_t allowed = status.st_mode >> (user == 0 || user == status.st_uid ? 6 : 0);
+    return (call->mode & ~allowed) != 0 ? -EACCES : 0;
 }
 
 /* Writes the target to the buffer of the path, and returns its length. */
