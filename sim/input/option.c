@@ -397,7 +397,7 @@ static void check_effect(const struct subject *subject)
 
 /* -------------------------------------------------------------------------------- files */
 
-/* The names of the option `files` are relative to the node's directory, and must stay in it. */
+/* Without an image, the names of the option `files` are relative to the node's directory. */
 static void check_file_names(const struct subject *subject)
 {
     struct build *build = subject->build;
@@ -414,7 +414,7 @@ static void check_file_names(const struct subject *subject)
                 build->diag, name->place, 1, MISTAKE_INVALID_OPTION,
                 "files: '%s' could point outside the node's directory; write a name without '..'",
                 name->text);
-        } else if (name->text[0] == '/') {
+        } else if (name->text[0] == '/' && !option_has_image(subject->view.node)) {
             diag_warn(build->diag, name->place, 1, MISTAKE_INVALID_OPTION,
                       "files: the program cannot read '%s', because files are created in the "
                       "node's directory; write a relative name",

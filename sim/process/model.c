@@ -248,7 +248,7 @@ const char *models_check_program_options(const struct sq_value *values)
 
 static const char *refuse(const struct sq_value *values)
 {
-    const char *missing = root_check_options(values);
+    const char *missing = root_refuse(values);
     missing = missing != NULL ? missing : operate_refuse(values);
     missing = missing != NULL ? missing : health_refuse_image(values);
     missing = missing != NULL ? missing : setup_refuse(values);

@@ -4,9 +4,8 @@
 # shellcheck disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs || ! command -v busybox >/dev/null; then
-    has_programs && reason='busybox is not installed' || reason='the build omits the model process'
-    skip "$topic" "$reason"
+if ! has_programs; then
+    skip "$topic" 'the build omits the model process'
     finish
 fi
 
@@ -94,6 +93,6 @@ expect 2 @invalid-option "mounts: .*'image'" -- squall check s.yaml
 sed -i 's|mounts: {/a: volume}, ||; $a faults: [{name: f, kind: NodeChaos, action: restart, recreate: true, at: 1s}]' s.yaml
 expect 2 @missing-prerequisite "'recreate'" -- squall check s.yaml
 scenario 'oneShot: true, command: ["true"], mounts: {/app: ./secret}'
-expect 4 'mount /app' -- replay
+expect 2 @invalid-option "'/app'" -- replay
 
 finish

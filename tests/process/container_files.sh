@@ -33,7 +33,7 @@ image() {
 }
 
 system() {
-    is 'fd full null random shm stderr stdin stdout tty urandom zero' 'ls /dev'
+    is 'fd full null random sdk.jsonl shm stderr stdin stdout tty urandom zero' 'ls /dev'
     is '1:3 4' 'stat -c %t:%T /dev/null; head -c 4 /dev/urandom | wc -c'
     fails 'No space' 'cat /app/conf >/dev/full'
     is tmpfs 'stat -f -c %T /dev/shm'

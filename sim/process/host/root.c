@@ -64,7 +64,7 @@ static uint32_t count_path(const struct sq_value *option, int64_t step, const ch
 
 __attribute__((format(printf, 1, 2))) static const char *message(const char *format, ...)
 {
-    static char text[512];
+    static char text[640];
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
@@ -166,6 +166,40 @@ const char *root_check_options(const struct sq_value *options)
     path = options[OPTION_FILES].text;
     for (int64_t i = 0; wrong == NULL && i < options[OPTION_FILES].number; i += 2) {
         wrong = check_path("files", path);
+        path = next_text(next_text(path));
+    }
+    return wrong;
+}
+
+/* True if another mount may hide the image's file at this path. */
+static bool is_nested(const struct sq_value *mounts, const char *path)
+{
+    const char *other = mounts->text;
+    for (int64_t i = 0; i < mounts->number; i += 2, other = next_text(next_text(other))) {
+        if (other != path && strncmp(path, other, strlen(other)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *root_refuse(const struct sq_value *options)
+{
+    const struct sq_value *mounts = &options[OPTION_MOUNTS];
+    const char *wrong = root_check_options(options);
+    const char *path = mounts->text;
+    for (int64_t i = 0; wrong == NULL && i < mounts->number; i += 2) {
+        const struct pack *image = images_root(options);
+        const struct pack *source = images_mount(next_text(path));
+        const uint32_t covered = is_nested(mounts, path) ? PACK_NONE : pack_resolve(image, path);
+        const bool is_directory = source == NULL || S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
+        if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
+            wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
+                                           "is a directory or does not exist; mount a file"
+                                         : "mounts: '%.200s' is a directory in the image, but "
+                                           "'%.200s' is a file; add its name to the mount point",
+                            path, next_text(path));
+        }
         path = next_text(next_text(path));
     }
     return wrong;
@@ -316,13 +350,10 @@ static void fill_devices(struct process *process)
                                            {"/dev/stdin", "/proc/self/fd/0"},
                                            {"/dev/stdout", "/proc/self/fd/1"},
                                            {"/dev/stderr", "/proc/self/fd/2"}};
-    const bool has_assertions = assertions_variables(process->env)[0] != NULL;
     for (size_t i = 0; i < ARRAY_COUNT(shm_devices); i++) {
-        if (shm_devices[i].number != SHM_DEVICE_ASSERTIONS || has_assertions) {
-            install(process, (struct fs_content){.path = shm_devices[i].path,
-                                                 .mode = S_IFCHR | 0666,
-                                                 .device = shm_devices[i].number});
-        }
+        install(process, (struct fs_content){.path = shm_devices[i].path,
+                                             .mode = S_IFCHR | 0666,
+                                             .device = shm_devices[i].number});
     }
     for (size_t i = 0; i < ARRAY_COUNT(links); i++) {
         install(process, (struct fs_content){.path = links[i][0],
