@@ -68,7 +68,8 @@ static const struct sq_option options[OPTION_COUNT] = {
          "number also limits how many threads can compute at once. The simulated host then gets at "
          "least this many cores"},
     [OPTION_FILES] = {"files", SQ_OPTION_MAP, "{}", NULL,
-                      "names and contents of the initial files on each node's disk"},
+                      "names and contents of the initial files on each node's disk. With an "
+                      "'image', the names are absolute paths, and the files have the mode 0444"},
     [OPTION_REQUIRES] = {"requires", SQ_OPTION_MAP, "{}", NULL,
                          "programs and absolute paths that must be installed, each with the "
                          "package that provides it, such as {postgres: postgresql}. The "

@@ -42,8 +42,8 @@ system() {
     done
     is '/proc/sys image' 'cd /proc/sys; /bin/pwd; cat ../../app/conf'
     is /app 'cd /app; readlink /proc/self/cwd'
-    is 1 'grep -c "^00.* 00000000 .* $(readlink /proc/self/exe)$\|^5.* 00000000 .* $(readlink /proc/self/exe)$" /proc/self/maps'
-    is /bin 'dirname "$(readlink /proc/1/exe | sed s,/usr/local,,)"'
+    is '/bin/sh /bin/readlink' 'readlink /proc/1/exe; /bin/readlink /proc/self/exe'
+    is '/bin /tmp' 'cp /bin/cat /tmp; for cat in /bin/cat /tmp/cat; do $cat /proc/self/maps | grep " 00000000 .*/" | cut -d / -f 2; done | sed s,^,/,'
     is 'n1 1' 'cat /etc/hostname; grep -c n1 /etc/hosts'
     fails 'Permission denied' 'as_nobody "echo >>/etc/hosts"'
     is '1 1' 'echo 10.9.9.9 other >>/etc/hosts; grep -c n1 /etc/hosts; grep -c other /etc/hosts'

@@ -265,21 +265,41 @@ static bool prepend(struct fs *fs, size_t *start, const char *text)
     return true;
 }
 
-const char *fs_path_of_inode(struct fs *fs, const struct disk_inode *inode)
+/* `name` is NULL for the root directory. */
+static const char *path_of_name(struct fs *fs, const struct disk_name *name)
 {
     size_t start = FS_PATH_SIZE - 1;
-    bool fits = !is_removed(fs, inode);
+    bool fits = true;
     fs->path[start] = '\0';
-    if (fs->volume != NULL && inode == fs->attached->root) {
-        return fs->attached->path;
-    }
-    for (const struct disk_name *name = inode->entry; name != NULL; name = name->parent->entry) {
+    for (; name != NULL; name = name->parent->entry) {
         fits = fits && prepend(fs, &start, name->text) && prepend(fs, &start, "/");
     }
     if (fs->container != NULL && fs->mount != FS_MOUNT_DISK) {
         fits = fits && prepend(fs, &start, fs_mount_at(fs, fs->tree->root)->path);
     }
     return !fits ? NULL : fs->path[start] == '\0' ? "/" : fs->path + start;
+}
+
+const char *fs_path_of_inode(struct fs *fs, const struct disk_inode *inode)
+{
+    if (fs->volume != NULL && inode == fs->attached->root) {
+        return fs->attached->path;
+    }
+    return is_removed(fs, inode) ? NULL : path_of_name(fs, inode->entry);
+}
+
+/* Of several hard links, the one through which the file was opened, if it still exists. Programs
+ * find their libraries and their mode of operation from /proc/self/exe. */
+static const struct disk_name *name_of_file(const struct fs *fs, const struct fs_file *file)
+{
+    for (uint32_t i = fs->tree->listing.count; i-- > 0;) {
+        const struct disk_name *name = *(struct disk_name **)vec_at(&fs->tree->listing, i);
+        if (name->cached == file->inode && name->parent->serial == file->name.directory &&
+            strcmp(name->text, file->name.text) == 0) {
+            return name;
+        }
+    }
+    return file->inode->entry;
 }
 
 int64_t fs_path_of(struct fs *fs, const struct fs_request *request)
@@ -289,7 +309,9 @@ int64_t fs_path_of(struct fs *fs, const struct fs_request *request)
     if (error != 0 || is_removed(fs, inode)) {
         return error != 0 ? error : -ENOENT;
     }
-    const char *path = fs_path_of_inode(fs, inode);
+    const char *path = request->call->path == NULL && inode->links > 1
+                           ? path_of_name(fs, name_of_file(fs, request->file))
+                           : fs_path_of_inode(fs, inode);
     if (path == NULL) {
         return -ENAMETOOLONG;
     }
