@@ -24,7 +24,7 @@ echo host | tee host/file secret >/dev/null
 scenario()
 {
     printf '%s\n' 'squall: 2' 'name: s' 'seeds: 1' 'time: {warmup: 0s, limit: 20s}' \
-        "system: {model: process, nodes: ${nodes:-1}, options: {protocol: none, image: ./oci, $1}}" "${@:2}" >s.yaml
+        "system: {model: process, nodes: 1, options: {protocol: none, image: ./oci, $1}}" "${@:2}" >s.yaml
 }
 replay()
 {
@@ -44,7 +44,7 @@ passes image
 passes system
 shows ' via-stdout$' ' via-stderr$' ' via-link$' ' via-process-1$'
 passes mounts "$mounts, readOnly: [/frozen, /var/run/secrets/key], files: {/app/conf: inline, /run/new/conf: memory}"
-holds 'a bind mount leaves the host unchanged' [ "$(cat host/file secret; ls host)" = $'host\nhost\nfile\nsub' -a ! -e none ]
+holds 'a bind mount leaves the host unchanged' [ "$(cat host/file secret; ls host; ls -d none 2>/dev/null)" = $'host\nhost\nfile\nsub' ]
 passes read_only "$mounts, readOnly: [/], workingDirectory: /made/here"
 passes owner "$mounts, user: '1000:1001', extraGroups: [7]"
 passes permissions
@@ -53,6 +53,19 @@ passes capacity '' 'disk: {default: {capacity: 1MiB}}'
 # Unchanged files take no time and meet no fault, and a written file does.
 passes faults '' 'disk: {default: {read: 1s}}' 'faults: [{name: f, kind: IOChaos, action: fault, methods: [read], mode: all, at: 0s, duration: 9s}]'
 shows '^ *0\.0[0-9]* .* done faults$'
+
+# A mount of the host that is not simulated matters only if a program uses it.
+outside='mounts: {/var/run/host.sock: outside, /app/old: outside, /sys/fs/cgroup: outside}'
+run()
+{
+    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
+}
+scenario "oneShot: true, command: [cat, /app/conf], $outside"
+expect 0 -- run
+scenario "oneShot: true, command: [sh, -c, '! cat /app/old/file'], $outside"
+expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/app/old"))] != []' -- run
+scenario "oneShot: true, command: [stat, /run/host.sock], $outside"
+expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/var/run/host.sock"))] != []' -- run
 
 # ---------------------------------------------------------------------------------------------- what survives
 # survives FAULT EXPECTED [OPTIONS]: what the second start finds of the first one's changes.
@@ -71,7 +84,7 @@ survives 'action: wipe, duration: 1s' 'layer=image removed=no link=image volume=
 # `wipe` returns to the result of `setup`, and a new container keeps only its volumes.
 setup='setup: [sh, /app/test.sh, prepare]'
 survives 'action: wipe, duration: 1s' 'layer=setup removed=no link=setup volume=setup bind=setup tmpfs=none shm=none unsynced=image' "$setup"
-holds 'the cached disk has no unchanged files' [ "$(du -sk --exclude=images cache | cut -f1)" -lt 200 ]
+holds 'the cached disk has no unchanged files' [ "$(find cache/squall/setup -type f -size -100k | wc -l) $(find cache/squall/setup -type f | wc -l)" = '1 1' ]
 survives 'action: kill, gracePeriod: 1ms, recreate: true, duration: 1s' \
     'layer=image removed=no link=image volume=kept bind=kept tmpfs=none shm=none unsynced=kept' "$setup"
 

@@ -40,6 +40,7 @@ enum fs_source {
     FS_SOURCE_SHARED_BIND, /* the same, but its initial files belong to a container's user */
     FS_SOURCE_SYSTEM,      /* a directory that the caller serves (FS_OUTSIDE) */
     FS_SOURCE_SYSTEM_FILE, /* the same for a file */
+    FS_SOURCE_OUTSIDE,     /* not simulated: a lookup fails, and calls fs_options.on_outside */
 };
 
 /* A mount of a container. */
@@ -60,6 +61,7 @@ struct fs_point {
 
 struct fs_options {
     void (*observer)(struct sq_env *env, const struct fs_event *event); /* after FS_WATCH */
+    void (*on_outside)(struct sq_env *env, const char *point);          /* see FS_SOURCE_OUTSIDE */
     struct credentials owner; /* of the root directory of an empty disk, and of installed files */
     uint32_t root_mode;       /* permissions of the root directory of an empty disk */
     bool is_below_root; /* absolute paths, and `..` of its root, lead out of it (FS_OUTSIDE) */

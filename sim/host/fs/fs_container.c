@@ -38,9 +38,11 @@ bool fs_point_is_shared_file(const struct fs_point *point)
     return point->seed != NULL && !S_ISDIR(pack_inode(point->seed, point->seed_inode)->mode);
 }
 
+/* True if the mount has no files here. */
 static bool is_system(const struct fs_point *point)
 {
-    return point->source == FS_SOURCE_SYSTEM || point->source == FS_SOURCE_SYSTEM_FILE;
+    return point->source == FS_SOURCE_SYSTEM || point->source == FS_SOURCE_SYSTEM_FILE ||
+           point->source == FS_SOURCE_OUTSIDE;
 }
 
 static struct disk_inode *slot_at(const struct fs *fs, uint32_t index)

@@ -74,6 +74,10 @@ static int enter_mount(struct walk *walk, struct fs_place *place)
 {
     const struct fs_attached *mount = fs_mount_at(walk->fs, place->inode);
     ASSERT(mount->path != NULL);
+    if (mount->point.source == FS_SOURCE_OUTSIDE) {
+        mount->fs->options.on_outside(mount->fs->env, mount->point.path);
+        return -ENOENT;
+    }
     if (mount->point.source != FS_SOURCE_SYSTEM && mount->point.source != FS_SOURCE_SYSTEM_FILE) {
         walk->fs = mount->fs;
         place->fs = mount->fs;

@@ -3,6 +3,7 @@
  * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
  * runs on its own fiber, so one thread can block while the others run. */
 #include "sim/host/fs/fs.h"
+#include "sim/host/program.h"
 #include "sim/process/host/process.h"
 
 #include <fcntl.h>
@@ -58,9 +59,20 @@ static void observe(struct sq_env *env, const struct fs_event *event)
     }
 }
 
+/* The run cannot pass, because the program may need what the host has there. */
+static void note_outside(struct sq_env *env, const char *point)
+{
+    char text[SHM_NAME + 80];
+    (void)snprintf(text, sizeof(text), "the mount `%.200s` belongs to the host", point);
+    env->trace->log(env, PROGRAM_REFUSED "to use the mount %s", point);
+    env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
+    env->trace->note(env, SQ_NOTE_REFUSED_CONNECTION, point, text);
+}
+
 void disk_mount(struct process *process)
 {
-    struct fs_options options = {.observer = observe, .root_mode = 0700};
+    struct fs_options options = {
+        .observer = observe, .on_outside = note_outside, .root_mode = 0700};
     if (process->env->options[OPTION_IMAGE].text[0] == '\0') {
         options.owner = SHM_NOBODY;
         options.is_below_root = true;

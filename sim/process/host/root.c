@@ -79,13 +79,24 @@ static bool is_below(const char *path, const char *directory)
            strncmp(path, directory, strlen(directory)) == 0;
 }
 
+static bool is_of_kernel(const char *path)
+{
+    return is_below(path, "proc") || is_below(path, "sys");
+}
+
+/* The simulated /proc and /sys take the place of the host's. */
+static bool is_dropped(const char *target)
+{
+    return target[0] == '/' && is_of_kernel(target) && strcmp(next_text(target), "outside") == 0;
+}
+
 static const char *check_path(const char *option, const char *path)
 {
     if (path[0] != '/' || is_same_path(path, "/")) {
         return message("%s: '%.200s' must be an absolute path in the container, other than '/'",
                        option, path);
     }
-    if (is_below(path, "proc") || is_below(path, "sys")) {
+    if (is_of_kernel(path)) {
         return message("%s: '%.200s' is in /proc or /sys, which squall simulates; remove it",
                        option, path);
     }
@@ -107,13 +118,13 @@ static const char *check_source(const char *target, const char *source)
                              "name, or a host path that begins with '/' or './'",
                              target, source);
     }
-    if (strcmp(source, "volume") == 0 || strcmp(source, "tmpfs") == 0 || source[0] == '/' ||
-        strncmp(source, "./", 2) == 0 || strncmp(source, "../", 3) == 0) {
+    if (strcmp(source, "volume") == 0 || strcmp(source, "tmpfs") == 0 ||
+        strcmp(source, "outside") == 0 || source[0] == '/' || strncmp(source, "./", 2) == 0 ||
+        strncmp(source, "../", 3) == 0) {
         return NULL;
     }
     return message("mounts: '%.200s' has the source '%.100s'; write 'volume', 'tmpfs', "
-                   "'shared:NAME', or a host "
-                   "path that begins with '/' or './'",
+                   "'shared:NAME', 'outside', or a host path that begins with '/' or './'",
                    target, source);
 }
 
@@ -125,7 +136,7 @@ static const char *check_mounts(const struct sq_value *mounts, bool has_setup)
         return message("mounts: a container can have at most %d mounts", MOUNTS_MAX);
     }
     for (int64_t i = 0; i < mounts->number; i += 2, target = next_text(next_text(target))) {
-        const char *wrong = check_path("mounts", target);
+        const char *wrong = is_dropped(target) ? NULL : check_path("mounts", target);
         wrong = wrong != NULL ? wrong : check_source(target, next_text(target));
         if (wrong != NULL) {
             return wrong;
@@ -191,7 +202,9 @@ const char *root_refuse(const struct sq_value *options)
     for (int64_t i = 0; wrong == NULL && i < mounts->number; i += 2) {
         const struct pack *image = images_root(options);
         const struct pack *source = images_mount(next_text(path));
-        const uint32_t covered = is_nested(mounts, path) ? PACK_NONE : pack_resolve(image, path);
+        const uint32_t covered = is_nested(mounts, path) || strcmp(next_text(path), "outside") == 0
+                                     ? PACK_NONE
+                                     : pack_resolve(image, path);
         const bool is_directory = source == NULL || S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
         if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
             wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
@@ -314,11 +327,15 @@ static void add_mounts(struct table *table, const struct pack *image)
             point.pack = image;
         } else if (is_shared(source)) {
             describe_shared(table->process->env, source, &point);
+        } else if (strcmp(source, "outside") == 0) {
+            point.source = FS_SOURCE_OUTSIDE;
         } else {
             point.source = FS_SOURCE_BIND;
             point.pack = images_mount(source);
         }
-        add(table, point);
+        if (!is_dropped(path)) {
+            add(table, point);
+        }
         path = next_text(source);
     }
 }
