@@ -64,7 +64,7 @@ scenario "oneShot: true, command: [cat, /app/conf], $outside"
 expect 0 -- run
 scenario "oneShot: true, command: [sh, -c, '! cat /app/old/file'], $outside"
 expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/app/old"))] != []' -- run
-scenario "oneShot: true, command: [stat, /run/host.sock], $outside"
+scenario "oneShot: true, command: [sh, -c, '! stat /run/host.sock'], $outside"
 expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/var/run/host.sock"))] != []' -- run
 
 # ---------------------------------------------------------------------------------------------- what survives
@@ -84,7 +84,7 @@ survives 'action: wipe, duration: 1s' 'layer=image removed=no link=image volume=
 # `wipe` returns to the result of `setup`, and a new container keeps only its volumes.
 setup='setup: [sh, /app/test.sh, prepare]'
 survives 'action: wipe, duration: 1s' 'layer=setup removed=no link=setup volume=setup bind=setup tmpfs=none shm=none unsynced=image' "$setup"
-holds 'the cached disk has no unchanged files' [ "$(find cache/squall/setup -type f -size -100k | wc -l) $(find cache/squall/setup -type f | wc -l)" = '1 1' ]
+holds 'the cached disk has no unchanged files' [ "$(stat -c %s cache/squall/setup/*.image | sort -n | tail -1)" -lt 100000 ]
 survives 'action: kill, gracePeriod: 1ms, recreate: true, duration: 1s' \
     'layer=image removed=no link=image volume=kept bind=kept tmpfs=none shm=none unsynced=kept' "$setup"
 

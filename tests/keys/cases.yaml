@@ -854,6 +854,9 @@ exceptions:
   - keys: "model.process.{image,imagePath,imageHint,entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
     kinds: anywhere
     reason: They need an image, which tests/cli/containers.sh and tests/image/sources.py have.
+  - keys: "model.process.{mounts,readOnly} faults[].recreate"
+    kinds: anywhere
+    reason: They need an image, which tests/cli/container_files.sh has.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.
