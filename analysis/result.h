@@ -13,6 +13,7 @@
 #include "sim/spec/fault.h"
 #include "sim/spec/traffic.h"
 #include "squall.h"
+#include "sim/spec/status.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -372,7 +373,7 @@ struct run_result {
     uint64_t ok;
     uint64_t failed;
     uint64_t info;
-    uint64_t unanswered[SQ_STATUS_COUNT]; /* those that are not ok, see status_failure_name */
+    uint64_t unanswered[STATUS_FAILURE_COUNT]; /* those that are not ok, see status_failure_name */
     uint64_t cut_off;
     uint64_t dropped;  /* for which their clients had no room; not among those offered */
     uint64_t timeouts; /* attempts that timed out, and good answers that nobody waited for, after */

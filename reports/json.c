@@ -140,7 +140,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     add_integer(out, "attempts", cell->attempts);
     begin(out, "unanswered");
     text_add(out, "{");
-    for (uint32_t i = 0; i < SQ_STATUS_COUNT; i++) {
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
         if (cell->unanswered[i] > 0) {
             add_integer(out, status_failure_name(i), cell->unanswered[i]);
         }

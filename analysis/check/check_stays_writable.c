@@ -17,8 +17,8 @@ struct stays_writable {
     sq_time acknowledged;         /* the latest invocation of an acknowledged update; -1: none */
     sq_time failed[FAILURES_MIN]; /* the invocations of the latest failed ones */
     uint64_t failure_count;
-    enum sq_status status; /* of the latest failed update */
-    sq_time last;          /* the latest invocation of any update */
+    uint32_t status; /* status_failure_of the latest failed update */
+    sq_time last;    /* the latest invocation of any update */
 };
 
 static void begin(struct check *check)
@@ -41,7 +41,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
         state->acknowledged = max_i64(state->acknowledged, operation->invoked);
     } else {
         state->failed[state->failure_count++ % FAILURES_MIN] = operation->invoked;
-        state->status = operation->status;
+        state->status = status_failure_of(operation);
     }
 }
 
@@ -75,7 +75,7 @@ static void finish(struct check *check)
             .time = state->last, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE},
         "every update since %s failed (last error: %s), although no fault was active after %s",
         units_format_instant(max_i64(state->acknowledged, 0), since, sizeof(since)),
-        status_failure_name(state->status), units_format_instant(calm, ended, sizeof(ended)));
+        status_failure_label(state->status), units_format_instant(calm, ended, sizeof(ended)));
 }
 
 const struct check_ops check_stays_writable = {

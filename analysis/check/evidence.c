@@ -71,12 +71,12 @@ void evidence_on_leader(struct evidence *evidence)
     evidence->has_leader = true;
 }
 
-static void count(struct evidence_tally *tally, bool has_succeeded, enum sq_status status)
+static void count(struct evidence_tally *tally, bool has_succeeded, uint32_t failure)
 {
     tally->attempted++;
     tally->succeeded += has_succeeded ? 1 : 0;
     if (!has_succeeded && tally->failure == SQ_OK) {
-        tally->failure = status;
+        tally->failure = failure;
     }
 }
 
@@ -92,7 +92,8 @@ static void count_operation(struct evidence *evidence, const struct sq_operation
 {
     const struct run_spec *spec = evidence->spec;
     const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
-    bool is_read = operation->kind == SQ_KV_READ;
+    const bool is_unmapped = load->request_count > 0 && operation->key >= SPEC_HTTP_UNUSED_KEYS / 2;
+    bool is_read = operation->kind == SQ_KV_READ && !is_unmapped;
     uint32_t updates = 0;
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct sq_step *step = &operation->steps[i];
@@ -103,17 +104,18 @@ static void count_operation(struct evidence *evidence, const struct sq_operation
         is_read = is_read || reads;
         if ((!reads || step->kind == SQ_STEP_ID) && (updates >> step->kind & 1) == 0) {
             updates |= 1U << step->kind;
-            count(&evidence->steps[step->kind], sq_is_answered(operation), operation->status);
+            count(&evidence->steps[step->kind], sq_is_answered(operation),
+                  status_failure_of(operation));
         }
     }
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
     if (is_read) {
-        count(&evidence->reads, is_ok, operation->status);
+        count(&evidence->reads, is_ok, status_failure_of(operation));
         evidence->malformed += is_ok && !record_is_whole(operation) ? 1 : 0;
     }
     if (operation->kind == SQ_KV_UPDATE ||
         ((updates & ~auxiliary_steps) != 0 && !is_empty_take(operation))) {
-        count(&evidence->updates, is_ok, operation->status);
+        count(&evidence->updates, is_ok, status_failure_of(operation));
     }
 }
 
@@ -306,7 +308,7 @@ static bool has_only_failures(const struct evidence_tally *tally, const char *no
         return false;
     }
     (void)snprintf(why, size, "0 of %" PRIu64 " %s succeeded (first error: %s)", tally->attempted,
-                   noun, status_failure_name(tally->failure));
+                   noun, status_failure_label(tally->failure));
     return true;
 }
 

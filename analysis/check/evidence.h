@@ -81,7 +81,7 @@ enum {
 struct evidence_tally {
     uint64_t attempted;
     uint64_t succeeded;
-    enum sq_status failure; /* status of the first failure; SQ_OK: none failed */
+    uint32_t failure; /* status of the first failure; SQ_OK: none failed */
 };
 
 /* A crash is any event that can lose data: the death of a process, a power loss or a wipe. */

@@ -329,9 +329,9 @@ static void complete_info(struct metrics *metrics, const struct sq_operation *op
 }
 
 /* Why it was not answered, as status_failure_name has it. */
-static uint32_t failure_of(uint32_t attempts, enum sq_status status)
+static uint32_t failure_of(uint32_t attempts, uint32_t failure)
 {
-    return attempts == 0 ? SQ_OK : status;
+    return attempts == 0 ? SQ_OK : failure;
 }
 
 void metrics_on_complete(struct metrics *metrics, const struct sq_operation *operation)
@@ -348,12 +348,12 @@ void metrics_on_complete(struct metrics *metrics, const struct sq_operation *ope
     case SQ_OUTCOME_FAIL:
         last_window(metrics)->failed++;
         metrics->failed += is_counted(metrics, operation);
-        metrics->unanswered[failure_of(operation->attempts, operation->status)] +=
+        metrics->unanswered[failure_of(operation->attempts, status_failure_of(operation))] +=
             is_counted(metrics, operation);
         break;
     case SQ_OUTCOME_INFO:
         complete_info(metrics, operation);
-        metrics->unanswered[failure_of(operation->attempts, operation->status)] +=
+        metrics->unanswered[failure_of(operation->attempts, status_failure_of(operation))] +=
             is_counted(metrics, operation);
         break;
     case SQ_OUTCOME_OPEN:

@@ -23,6 +23,7 @@
 #include "analysis/result.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
+#include "sim/spec/status.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -59,7 +60,7 @@ struct metrics {
     uint64_t timeouts;
     uint64_t unwanted;
     uint64_t dropped;
-    uint64_t unanswered[SQ_STATUS_COUNT]; /* of those offered, see status_failure_name */
+    uint64_t unanswered[STATUS_FAILURE_COUNT]; /* of those offered, see status_failure_name */
     struct cut_off cut_off;
 };
 

@@ -206,7 +206,7 @@ static struct outcome_range rest_of(const struct share *missing)
 
 static void take_unanswered(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    for (uint32_t i = 0; i < SQ_STATUS_COUNT; i++) {
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
         if (strcmp(row->values[1].text, status_failure_name(i)) == 0) {
             judging->outcome->cells[cell].unanswered[i] = row->values[2].integer;
         }
@@ -224,20 +224,20 @@ static void take_uncounted(struct judging *judging, uint32_t cell, const struct 
 /* All cells in a line, the most frequent error first. */
 static const char *describe_unanswered(struct outcome *outcome)
 {
-    int64_t sums[SQ_STATUS_COUNT] = {0};
+    int64_t sums[STATUS_FAILURE_COUNT] = {0};
     int64_t offered = 0;
     int64_t all = 0;
     const char *list = "";
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         offered += outcome->cells[i].offered;
-        for (uint32_t k = 0; k < SQ_STATUS_COUNT; k++) {
+        for (uint32_t k = 0; k < STATUS_FAILURE_COUNT; k++) {
             sums[k] += outcome->cells[i].unanswered[k];
             all += outcome->cells[i].unanswered[k];
         }
     }
     for (;;) {
         uint32_t most = 0;
-        for (uint32_t k = 1; k < SQ_STATUS_COUNT; k++) {
+        for (uint32_t k = 1; k < STATUS_FAILURE_COUNT; k++) {
             most = sums[k] > sums[most] ? k : most;
         }
         if (sums[most] == 0) {
@@ -246,7 +246,7 @@ static const char *describe_unanswered(struct outcome *outcome)
                                            (long long)all, (long long)offered, list);
         }
         list = arena_printf(&outcome->arena, "%s%s%lld %s", list, *list == '\0' ? "" : ", ",
-                            (long long)sums[most], status_failure_name(most));
+                            (long long)sums[most], status_failure_label(most));
         sums[most] = 0;
     }
 }

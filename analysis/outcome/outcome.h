@@ -123,10 +123,10 @@ struct outcome_cell {
     int64_t fail;
     int64_t unknown;
     int64_t error;
-    int64_t offered;                     /* operations */
-    int64_t ok;                          /* of these, successful */
-    int64_t attempts;                    /* attempts for them */
-    int64_t unanswered[SQ_STATUS_COUNT]; /* failed operations, by their last error */
+    int64_t offered;                          /* operations */
+    int64_t ok;                               /* of these, successful */
+    int64_t attempts;                         /* attempts for them */
+    int64_t unanswered[STATUS_FAILURE_COUNT]; /* failed operations, by their last error */
     int64_t dropped;              /* clients had no capacity for them; in none of these numbers */
     int64_t cut_off;              /* in flight when their runs ended; in none of these numbers */
     int64_t conflicts;            /* conflicts in merges between replicas */

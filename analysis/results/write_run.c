@@ -223,7 +223,7 @@ static bool add_unanswered(struct results *results, int64_t run_id, const struct
                            struct err *err)
 {
     bool is_fine = true;
-    for (uint32_t i = 0; i < SQ_STATUS_COUNT && is_fine; i++) {
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT && is_fine; i++) {
         if (result->unanswered[i] == 0) {
             continue;
         }

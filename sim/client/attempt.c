@@ -224,8 +224,16 @@ void attempt_end(struct call *call, uint32_t index, enum sq_status status)
 void attempt_refuse(struct call *call, enum sq_status status)
 {
     call->phase = CALL_REFUSED;
+    call->http_status = status == call->status ? call->http_status : 0;
     call->status = status;
     attempt_arm(call, world_now(call->stub->world));
+}
+
+bool attempt_is_retried(const struct call *call, enum sq_status status)
+{
+    const struct spec_client *policy = call->stub->policy;
+    return call->http_status != 0 ? spec_http_has(&policy->retry_on_http, call->http_status)
+                                  : has_status(policy->retry_on, status);
 }
 
 bool attempt_may_repeat(const struct call *call, enum sq_status status)
@@ -234,7 +242,7 @@ bool attempt_may_repeat(const struct call *call, enum sq_status status)
     if (attempt_are_retries_off(call->stub) || (call->is_unrepeatable && call->is_tainted)) {
         return false;
     }
-    return has_status(policy->retry_on, status) && !call->is_hedged &&
+    return attempt_is_retried(call, status) && !call->is_hedged &&
            (uint64_t)call->attempts - call->is_resent - call->reconnects + call->refusals <
                policy->attempts_max;
 }
@@ -267,6 +275,7 @@ static void handle_refusal(struct call *call)
         attempt_refuse(call, call->status);
         return;
     }
+    call->http_status = 0;
     if (stub->policy->breaker.ends_calls || stub->policy->backoff == SPEC_BACKOFF_NONE ||
         !attempt_may_repeat(call, SQ_E_UNAVAILABLE) ||
         !attempt_take_budget(call, SQ_E_UNAVAILABLE)) {

@@ -98,6 +98,8 @@ void attempt_give_up(struct call *call, uint32_t index);
 /* Ends the call with this status, but never from inside stub_call. */
 void attempt_refuse(struct call *call, enum sq_status status);
 
+/* Does the policy list this status, or the HTTP status that caused it? */
+bool attempt_is_retried(const struct call *call, enum sq_status status);
 /* Do the policy and the attempt limit allow a retry after this status? */
 bool attempt_may_repeat(const struct call *call, enum sq_status status);
 /* Charges the retry budget for a retry (or hedge) after `status`. */

@@ -321,6 +321,7 @@ static void init_load(struct audit *audit, uint32_t index)
     policy->timeout_ns = TIMEOUT_NS;
     policy->attempts_max = UINT32_MAX;
     policy->retry_on = UINT64_MAX;
+    spec_http_add(&policy->retry_on_http, SPEC_HTTP_STATUS_MIN, SPEC_HTTP_STATUS_END - 1);
     /* Each attempt costs a real client CPU time, and its server may never return. */
     policy->backoff = SPEC_BACKOFF_EXPONENTIAL;
     policy->backoff_initial_ns = 50 * NS_PER_MS;

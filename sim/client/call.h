@@ -67,6 +67,7 @@ struct call {
     int64_t hedge_at_ns;   /* hedged: when the next one leaves; INT64_MAX = never */
     uint64_t cost_milli;   /* tokens that its last retry took */
     enum sq_status status; /* of the last attempt that ended */
+    uint32_t http_status;  /* that caused it; 0: none did */
     enum sq_priority priority;
     uint32_t size;
     uint32_t capacity;

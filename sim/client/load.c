@@ -213,7 +213,8 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
     operation->process = load->index << load->identity_bits | identity->number;
     const struct request_sender sender = {.session = (uint64_t)operation->process + 1,
                                           .sequence = identity->sequence,
-                                          .value_bytes = identity->value_bytes};
+                                          .value_bytes = identity->value_bytes,
+                                          .http = &load->workload.http};
     const size_t size = request_write(load->payload, operation, &sender);
     const uint64_t place = history_invoke(&load->world->history, operation, now);
     stub_call(stub, &(struct stub_call_options){

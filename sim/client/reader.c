@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/client/request.h"
+#include "sim/client/workload.h"
 #include "sim/core/world.h"
 
 #define ORDINAL_BITS 40 /* as in workload.c */
@@ -94,8 +95,11 @@ void reader_send(struct reader *reader, struct sq_operation operation,
     if (operation.kind == SQ_KV_STEPS) { /* its value is new in the run as well */
         operation.argument = (uint64_t)operation.load << ORDINAL_BITS | operation.process;
     }
-    const struct request_sender sender = {
-        .session = (uint64_t)(reader->load + 1) << 48 | operation.process, .sequence = 1};
+    const struct spec_http_wire http = workload_http_read(world->spec, reader->load, operation.key);
+    const struct request_sender sender = {.session = (uint64_t)(reader->load + 1) << 48 |
+                                                     operation.process,
+                                          .sequence = 1,
+                                          .http = &http};
     options.word |= history_invoke(&world->history, &operation, world_now(world));
     options.data = payload;
     options.size = request_write(payload, &operation, &sender);

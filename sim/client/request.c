@@ -12,7 +12,8 @@
 size_t request_size_max(uint32_t value_bytes)
 {
     const size_t steps_bytes = SQ_STEPS_MAX * sizeof(struct sq_step);
-    return sizeof(struct sq_kv_request) + (value_bytes > steps_bytes ? value_bytes : steps_bytes);
+    return sizeof(struct sq_kv_request) + sizeof(struct spec_http_wire) +
+           (value_bytes > steps_bytes ? value_bytes : steps_bytes);
 }
 
 /* A padding that depends on the value, so that bytes under the wrong value differ. */
@@ -69,7 +70,10 @@ size_t request_write(unsigned char *data, const struct sq_operation *operation,
                      const struct request_sender *sender)
 {
     const uint32_t steps_bytes = operation->step_count * (uint32_t)sizeof(struct sq_step);
-    const uint32_t padding = operation->kind == SQ_KV_UPDATE ? sender->value_bytes : steps_bytes;
+    const bool is_http = sender->http != NULL && sender->http->magic != 0;
+    const uint32_t padding = is_http ? (uint32_t)sizeof(*sender->http) + sender->value_bytes
+                             : operation->kind == SQ_KV_UPDATE ? sender->value_bytes
+                                                               : steps_bytes;
     const struct sq_kv_request request = {
         .kind = operation->kind,
         .padding = padding,
@@ -83,6 +87,9 @@ size_t request_write(unsigned char *data, const struct sq_operation *operation,
         memcpy(data + sizeof(request), operation->steps, steps_bytes);
     } else {
         fill_padding(data + sizeof(request), padding, operation->argument);
+    }
+    if (is_http) {
+        memcpy(data + sizeof(request), sender->http, sizeof(*sender->http));
     }
     return sizeof(request) + padding;
 }
@@ -134,6 +141,9 @@ void request_complete(struct history *history, uint64_t id, const struct stub_re
     if (status == SQ_E_PRECONDITION && operation->kind == SQ_KV_STEPS &&
         !has_condition(operation)) {
         status = SQ_E_ABORT; /* otherwise it would count as a success (sq_is_answered) */
+    }
+    if (result->status != SQ_OK) {
+        reply.value = result->http_status;
     }
     enum sq_outcome outcome = SQ_OUTCOME_INFO;
     if (status == SQ_OK) {

@@ -14,7 +14,8 @@
 struct request_sender {
     uint64_t session;
     uint64_t sequence;
-    uint32_t value_bytes; /* value size of an update */
+    uint32_t value_bytes;              /* value size of an update, or the size of an HTTP request */
+    const struct spec_http_wire *http; /* NULL or zeroed: the operation is no HTTP request */
 };
 
 /* A buffer size that fits any request. */

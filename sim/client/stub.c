@@ -38,9 +38,9 @@
  * that is still out when the call ends. A call whose deadline had passed before it started sends
  * nothing and is definite, and so is one that was refused before it sent anything.
  *
- * The user's client (`protocol: client`) and etcd cannot recognize a repeated request. An update
- * for them is therefore never hedged, and is not retried once it is tainted. This also holds for a
- * call to a proxy in front of them.
+ * The user's client (`protocol: client`), HTTP servers and etcd cannot recognize a repeated
+ * request. An update for them is therefore never hedged, and is not retried once it is tainted.
+ * This also holds for a call to a proxy in front of them.
  *
  * Hedging (gRPC A6). The next attempt leaves hedgingDelay after the one before, without waiting for
  * its answer, or as soon as a non-fatal answer (or time-out) has come; SQ_OK or a fatal answer to
@@ -228,6 +228,7 @@ static void finish(struct call *call, enum sq_status status, const struct packet
         .status = status,
         .is_definite = status == SQ_OK || (!call->is_tainted && call->out_count == 0),
         .attempts = call->attempts,
+        .http_status = status == call->status ? call->http_status : 0,
         .replied_by = packet != NULL ? packet->from : SQ_NODE_NONE,
         .data = packet != NULL ? packet->data : NULL,
         .size = packet != NULL ? packet->size : 0,
@@ -347,6 +348,7 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
     const bool is_unconnected = status == SQ_E_REFUSED || (status == SQ_E_UNAVAILABLE && !has_left);
     call->is_tainted |= has_left && !status_is_definite[status];
     call->status = status;
+    call->http_status = packet != NULL ? spec_http_failure_code(packet->data, packet->size) : 0;
     if (status == SQ_E_NOT_LEADER && follow(call, index, packet)) {
         return;
     }
@@ -380,7 +382,7 @@ static void fail_attempt(struct call *call, uint32_t index, enum sq_status statu
     if (is_last) {
         attempt_tell(stub, "client.pushed-back");
     }
-    if (is_last || has_status(policy->retry_on, counted)) {
+    if (is_last || attempt_is_retried(call, counted)) {
         budget_failed(&stub->budget, policy);
     } else if (packet != NULL) {
         budget_passed(&stub->budget, policy, world_now(stub->world));
@@ -561,6 +563,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         .caller = *caller,
         .count = &caller->counts[index],
         .applies_repeats = spec_reaches_protocol(world->spec, group, "client") ||
+                           spec_reaches_protocol(world->spec, group, "http") ||
                            spec_reaches_protocol(world->spec, group, "etcd"),
         .jitter = rng_stream(world->seed, caller->name, caller->incarnation, "jitter"),
     };
@@ -653,6 +656,7 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;
     call->status = SQ_E_TIMEOUT;
+    call->http_status = 0;
     call->on_attempt = options->on_attempt;
     call->on_done = options->on_done;
     call->context = options->context;

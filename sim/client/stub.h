@@ -28,8 +28,9 @@ struct stub_result {
     bool is_definite; /* false when any attempt may have taken effect (indefinite error or lost
                          answer) and the status is not SQ_OK */
     uint32_t attempts;
-    sq_node replied_by; /* or SQ_NODE_NONE */
-    const void *data;   /* of the answer; good during the call-back only */
+    uint32_t http_status; /* that caused `status`; 0: none did */
+    sq_node replied_by;   /* or SQ_NODE_NONE */
+    const void *data;     /* of the answer; good during the call-back only */
     size_t size;
 };
 

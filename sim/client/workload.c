@@ -84,6 +84,9 @@ uint32_t workload_bytes_max(const struct spec_load *spec)
         const uint32_t size = spec->accesses[i].size;
         bytes = size != SPEC_ACCESS_ANY && size > bytes ? size : bytes;
     }
+    for (uint32_t i = 0; i < spec->request_count; i++) {
+        bytes = spec->requests[i].bytes > bytes ? spec->requests[i].bytes : bytes;
+    }
     return bytes;
 }
 
@@ -161,6 +164,54 @@ static void draw_request(struct workload *workload, struct workload_source *sour
     case ASKED_READ:
         break;
     }
+}
+
+/* ------------------------------------------------------------------------------- HTTP requests */
+
+static uint32_t draw_http_index(const struct spec_load *spec, struct rng *rng)
+{
+    uint32_t low = 0;
+    uint32_t high = spec->request_count - 1;
+    const uint64_t drawn = rng_below(rng, spec->requests[high].weight_end);
+    while (low < high) {
+        const uint32_t middle = low + (high - low) / 2;
+        if (drawn < spec->requests[middle].weight_end) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+/* Turns the operation, whose key is drawn, into the load's request with this index. */
+static void make_http(struct workload *workload, uint32_t index, struct sq_operation *operation)
+{
+    ASSERT(index < workload->spec->request_count);
+    const struct spec_http_request *request = &workload->spec->requests[index];
+    const uint64_t value = value_of(workload, workload->count);
+    const uint64_t copies = spec_copies(&workload->spec->client);
+    workload->http = (struct spec_http_wire){.magic = SPEC_HTTP_MAGIC,
+                                             .load = workload->load,
+                                             .request = index,
+                                             .key = operation->key,
+                                             .value = value};
+    workload->value_bytes = request->bytes;
+    operation->kind = request->operation == SPEC_HTTP_WRITE ? SQ_KV_UPDATE : SQ_KV_READ;
+    operation->argument = request->operation == SPEC_HTTP_WRITE ? value : 0;
+    if (request->operation == SPEC_HTTP_OTHER) { /* the key stays in its shard */
+        operation->key += SPEC_HTTP_UNUSED_KEYS / copies * copies;
+    }
+}
+
+struct spec_http_wire workload_http_read(const struct run_spec *spec, uint32_t load, uint64_t key)
+{
+    for (uint32_t i = 0; i < spec->loads[load].request_count; i++) {
+        if (spec->loads[load].requests[i].operation == SPEC_HTTP_READ) {
+            return (struct spec_http_wire){SPEC_HTTP_MAGIC, load, i, key, 0};
+        }
+    }
+    return (struct spec_http_wire){0};
 }
 
 /* --------------------------------------------------------------------------------------- steps */
@@ -265,6 +316,9 @@ void workload_draw(struct workload *workload, struct workload_source *source,
         draw_request(workload, source, operation);
         if (workload->spec->access_count > 0) {
             follow_log(workload, source->count, operation);
+        }
+        if (workload->spec->request_count > 0) {
+            make_http(workload, draw_http_index(workload->spec, &source->amounts), operation);
         }
     } else {
         operation->step_count = draw_steps(workload, source);

@@ -45,6 +45,7 @@ struct workload {
     /* If the last generated operation is a read: the value to write to its key after the response.
      * 0: none. */
     uint64_t next_value;
+    struct spec_http_wire http; /* the HTTP request of the last generated operation */
 };
 
 #define WORKLOAD_NO_ACTOR UINT32_MAX
@@ -68,6 +69,8 @@ uint32_t workload_bytes_max(const struct spec_load *spec);
  * rest. The steps are valid until the next call. */
 void workload_draw(struct workload *workload, struct workload_source *source,
                    struct sq_operation *operation);
+/* The HTTP request that reads a key, for squall's own reads. It is zeroed if the load has none. */
+struct spec_http_wire workload_http_read(const struct run_spec *spec, uint32_t load, uint64_t key);
 /* A value or ID that is unique in the run. */
 uint64_t workload_new_value(struct workload *workload);
 /* A call without steps. */

@@ -21,6 +21,21 @@ const char *program_workload(struct sq_env *env, const struct sq_request *reques
     return spec_workload_row_of(workload, key)->word;
 }
 
+const struct spec_http_request *program_http_request(struct sq_env *env,
+                                                     const struct sq_request *request,
+                                                     struct spec_http_wire *wire)
+{
+    const struct run_spec *spec = node_of(env)->world->spec;
+    struct sq_kv_request head;
+    if (!sq_kv_decode(request->data, request->size, &head) || head.padding < sizeof(*wire)) {
+        return NULL;
+    }
+    memcpy(wire, (const char *)request->data + sizeof(head), sizeof(*wire));
+    const bool is_valid = wire->magic == SPEC_HTTP_MAGIC && wire->load < spec->load_count &&
+                          wire->request < spec->loads[wire->load].request_count;
+    return is_valid ? &spec->loads[wire->load].requests[wire->request] : NULL;
+}
+
 bool program_needs_sessions(struct sq_env *env)
 {
     static const char *const prefixes[] = {"causal",           "monotonic-", "pram",

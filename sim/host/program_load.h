@@ -4,11 +4,16 @@
 #ifndef SQUALL_SIM_PROGRAM_LOAD_H
 #define SQUALL_SIM_PROGRAM_LOAD_H
 
+#include "sim/spec/http.h"
 #include "sim/spec/interference.h"
 #include "squall.h"
 
 /* The name of the workload that a request's key belongs to. It is never "mixed". */
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key);
+/* The HTTP request that an operation stands for. Also sets `wire`. NULL: it stands for none. */
+const struct spec_http_request *program_http_request(struct sq_env *env,
+                                                     const struct sq_request *request,
+                                                     struct spec_http_wire *wire);
 /* True if a check of the run depends on the order of each client's own operations. */
 bool program_needs_sessions(struct sq_env *env);
 /* True for a request of squall's own, such as a final read, which is repeated until it succeeds. */

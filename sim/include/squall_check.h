@@ -30,7 +30,7 @@ struct sq_operation {
     uint32_t attempts; /* sends so far */
     uint64_t key;
     uint64_t argument; /* UPDATE: value written; STEPS: that of the request */
-    uint64_t result;   /* READ that is OK: value seen, 0 = none */
+    uint64_t result;   /* READ that is OK: value seen, 0 = none. Not OK: HTTP status, or 0 */
     sq_time intended;  /* when the load wanted to start it (latency counts from here) */
     sq_time invoked;   /* when its first attempt left */
     sq_time completed; /* INT64_MAX while OPEN; for INFO when the client gave up */

@@ -286,7 +286,7 @@ static bool read_status(struct arena *arena, const char *text, const char *tags,
                         struct spec_threshold *threshold, struct err *err)
 {
     static const char head[] = "{status:";
-    const char *names[SQ_STATUS_COUNT];
+    const char *names[STATUS_FAILURE_COUNT];
     const size_t length = strlen(tags);
     if (*tags == '\0') {
         return true;

@@ -319,6 +319,29 @@ const struct preset *preset_find(const char *name)
     return NULL;
 }
 
+const char *preset_http_statuses(const struct preset *preset)
+{
+    /* The first row whose prefix matches applies. gRPC maps its four statuses to UNAVAILABLE
+     * (doc/http-grpc-status-mapping.md). The AWS SDKs also retry throttling errors. Finagle retries
+     * only responses with its own nack header. */
+    static const char *const rows[][2] = {
+        {"grpc", "429 502 503 504"},
+        {"aws", "429 500 502 503 504"},
+        {"envoy", "5xx"},
+        {"istio-503", "503"},
+        {"istio", ""},
+        {"linkerd", "5xx"},
+        {"finagle", ""},
+        {"dotnet", "408 429 5xx"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        if (strncmp(preset->name, rows[i][0], strlen(rows[i][0])) == 0) {
+            return rows[i][1];
+        }
+    }
+    return NULL;
+}
+
 const char *preset_keys(const struct preset *preset, bool is_first)
 {
     return is_first && preset->first != NULL ? preset->first : preset->keys;

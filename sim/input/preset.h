@@ -36,5 +36,8 @@ const struct yaml_node *preset_tree(const struct yaml_node *root, const struct y
                                     struct arena *arena);
 /* `squall explain preset` (name NULL: all of them, a line each) and `preset.NAME`. */
 bool preset_explain(const char *name, FILE *out, struct err *err);
+/* The HTTP statuses that the real client retries, separated by spaces, such as "429 5xx". NULL:
+ * they follow from the preset's `retryOn`. */
+const char *preset_http_statuses(const struct preset *preset);
 
 #endif

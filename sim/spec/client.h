@@ -4,6 +4,7 @@
 #ifndef SQUALL_SPEC_CLIENT_H
 #define SQUALL_SPEC_CLIENT_H
 
+#include "sim/spec/http.h"
 #include "sim/spec/place.h"
 #include "squall.h"
 
@@ -165,6 +166,7 @@ struct spec_client {
         redirects_max; /* not-leader responses followed immediately per operation, before backoff */
     uint64_t retry_on; /* bit (1 << enum sq_status): statuses that are retried, and
                           SPEC_REFUSED_STREAM */
+    struct spec_http_statuses retry_on_http; /* replaces retry_on for errors with an HTTP status */
     enum spec_budget budget;
     uint32_t budget_capacity;   /* TOKENS: whole tokens (AWS: 500; costs 5 and 10, credit 1) */
     uint32_t budget_retry_cost; /* cost of a retry, by the preceding error: */

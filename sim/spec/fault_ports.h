@@ -34,6 +34,7 @@ static inline uint16_t spec_client_port(const struct spec_group *group)
     const uint16_t port = (uint16_t)spec_program_option(group, "port").number;
     const uint16_t usual = strcmp(protocol, "redis") == 0  ? SPEC_REDIS_PORT
                            : strcmp(protocol, "etcd") == 0 ? SPEC_ETCD_PORT
+                           : strcmp(protocol, "http") == 0 ? SPEC_HTTP_PORT
                                                            : 0;
     return port != 0 && usual != 0 ? port : usual;
 }

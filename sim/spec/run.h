@@ -211,6 +211,8 @@ struct spec_load {
     uint32_t operation_count;           /* BURST */
     const struct spec_access *accesses; /* REPLAY */
     uint32_t access_count;
+    const struct spec_http_request *requests; /* NULL: the target does not speak HTTP */
+    uint32_t request_count;
     struct dist think;
     enum spec_workload workload;
     uint32_t record_count;      /* keys */
@@ -309,7 +311,7 @@ struct run_spec {
     struct spec_link link_clients;     /* between loads and nodes, if no rule has both */
     struct spec_link_rule *link_rules; /* the last one that matches wins */
     uint32_t link_rule_count;
-    const struct spec_dns *dns; /* NULL: the scenario lacks the key */
+    const struct spec_dns *dns;             /* NULL: the scenario lacks the key */
     const struct spec_templates *templates; /* NULL: no image is searched for test templates */
     struct spec_disk disk;
     struct spec_disk_rule *disk_rules; /* the last one that has the node wins */

@@ -8,6 +8,7 @@
 
 #include "sim/input/table/access_log.h"
 #include "sim/input/build/build_coordination.h"
+#include "sim/input/build/build_http.h"
 #include "sim/input/language.h"
 #include "sim/input/lint/no_effect.h"
 #include "sim/spec/client_group.h"
@@ -338,6 +339,12 @@ static const struct schema_key load_keys[] = {
                     "'regions'. If a load has no region, its clients reach every node over the "
                     "link that 'network.clients' defines",
      .example = "ireland"},
+    {.name = "requests",
+     .form = SCHEMA_LIST,
+     .object = &http_request_object,
+     .description = "HTTP requests, for a target with 'protocol: http'. Each operation is one of "
+                    "them, chosen at random by weight. Default: GET /",
+     .example = "[{path: /items, weight: 9}, {method: POST, path: /orders}]"},
     {.name = "workload",
      .form = SCHEMA_OBJECT,
      .object = &workload_object,
@@ -794,6 +801,7 @@ static void build_load(struct build *build, struct view view, const char *name,
                        "'target' belongs to the load, not to its client");
     }
     read_target(build, view, load);
+    build_http_requests(build, view, load);
     check_steps(build, view_at(view, "workload"), load);
     build_coordination(build, view_at(view, "workload"), load);
     load->region = build_find_region(build, view, "region") + 1;

@@ -3,6 +3,7 @@
  * Reads a client's `retry` and its retry budget. */
 #include "sim/input/build/build.h"
 
+#include "sim/input/build/build_http.h"
 #include "sim/input/language.h"
 #include "sim/input/preset.h"
 
@@ -253,6 +254,13 @@ static const struct schema_key retry_keys[] = {
                     "because its queue is full (host.queue.onFull: reject), regardless of the "
                     "error code",
      .example = "[timeout, temporarily-unavailable]"},
+    {.name = "retryOnStatus",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "HTTP statuses that are retried, such as 503 or 5xx. The default is the list "
+                    "of the preset's real client. If you set 'retryOn', the default follows from "
+                    "it: 'overloaded' stands for 429 and 503, and 'crash' for other 5xx statuses",
+     .example = "[502, 503, 504]"},
     {.name = "elsewhere",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
@@ -360,6 +368,7 @@ void build_retry(struct build *build, struct view retry, struct spec_client *cli
     client->avoids_tried = view_number(retry, "elsewhere", 0) == 1;
     client->redirects_max = (uint32_t)view_number(retry, "redirects", 0);
     client->retry_on = build_statuses(retry, "retryOn");
+    build_http_retries(build, retry, client);
     if (client->pushback_max_ns != PUSHBACK_MAX_NS_USUAL && view_has(retry, "pushbackMax")) {
         client->pushback_max_place = view_node(retry, "pushbackMax")->place;
     }

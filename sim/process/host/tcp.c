@@ -320,12 +320,25 @@ static uint32_t add_accepted(struct process *process, struct shm_socket *listene
     return index;
 }
 
+static struct shm_inet client_ends(const struct process *process, uint32_t port,
+                                   struct shm_address source)
+{
+    SHM_ASSERT(port < SHM_PORTS);
+    return (struct shm_inet){.own = {shm_own_address(process->shm), (uint16_t)port},
+                             .peer = {source, CLIENT_PORT}};
+}
+
+bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct shm_address source)
+{
+    const struct shm_inet ends = client_ends(process, port, source);
+    const struct shm_socket *listener = find_listener(process, &ends, true);
+    return listener != NULL && listener->backlog_count > listener->backlog_max;
+}
+
 uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_address source,
                          struct connection *client)
 {
-    SHM_ASSERT(port < SHM_PORTS);
-    struct shm_inet ends = {.own = {shm_own_address(process->shm), (uint16_t)port},
-                            .peer = {source, CLIENT_PORT}};
+    struct shm_inet ends = client_ends(process, port, source);
     struct shm_socket *listener = find_listener(process, &ends, true);
     if (listener != NULL && listener->inet.own.address.family == AF_INET6) {
         ends.own.address = shm_address_ipv6_of(ends.own.address);
@@ -352,6 +365,23 @@ void tcp_reset_client(struct process *process, uint32_t socket)
 {
     SHM_ASSERT(tcp_stream(process, socket)->kind == STREAM_CLIENT);
     fail(process, socket, ECONNRESET);
+}
+
+static void receive_fin(struct process *process, struct shm_socket *own)
+{
+    own->tcp.has_fin = own->is_ended = true;
+    own->state = own->is_shut ? SOCKET_IDLE : own->state;
+    shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
+}
+
+void tcp_close_client(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_CLIENT && stream->client != NULL);
+    stream->client = NULL;
+    if (socket_at(process, socket)->state == SOCKET_OPEN) {
+        receive_fin(process, socket_at(process, socket));
+    }
 }
 
 void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading)
@@ -443,9 +473,7 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
         open_window(process, own, message->word);
         stream->is_full = false;
     } else if (message->kind == MESSAGE_END) {
-        own->tcp.has_fin = own->is_ended = true;
-        own->state = own->is_shut ? SOCKET_IDLE : own->state;
-        shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
+        receive_fin(process, own);
     }
 }
 
@@ -522,7 +550,7 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
         kernel_close(old.tcp);
     }
     stream->kind = STREAM_NONE;
-    if (old.kind == STREAM_CLIENT) {
+    if (old.kind == STREAM_CLIENT && old.client != NULL) {
         process->hooks->on_client_close(process, old.client);
     }
 }
@@ -549,7 +577,9 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
     struct stream *stream = tcp_stream(process, socket);
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
-    if (stream->kind == STREAM_CLIENT) {
+    if (stream->kind == STREAM_CLIENT && stream->client == NULL) {
+        fail(process, socket, ECONNRESET);
+    } else if (stream->kind == STREAM_CLIENT) {
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         process->hooks->on_client_data(process, stream->client, data.data, data.size);
     } else if (stream->kind == STREAM_NODE) {
@@ -604,6 +634,10 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
     case RECORD_END:
         if (stream->kind == STREAM_NODE) {
             send_kind(process, stream, MESSAGE_END);
+        } else if (stream->kind == STREAM_CLIENT && stream->ends_at_fin && stream->client != NULL) {
+            struct connection *client = stream->client;
+            tcp_close_client(process, socket);
+            process->hooks->on_client_close(process, client);
         }
         break;
     case RECORD_OPTIONS:

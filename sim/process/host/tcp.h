@@ -28,11 +28,12 @@ struct stream {
     uint32_t probes;      /* unanswered probes, or retries of the connection request */
     bool is_full;         /* the peer's receive buffer is */
     bool is_unread;       /* the simulated client has stopped reading */
+    bool ends_at_fin;     /* the simulated client closes its socket when it reads the end */
     int64_t active_ns;    /* the last message of the peer, data of this end, or the connect call */
     int64_t probe_ns;     /* the last probe or connection request */
     int64_t full_ns;      /* since when is_full is set */
     struct tcp *tcp;      /* NULL: the peer is this node, or the link carries datagrams */
-    struct connection *client;
+    struct connection *client; /* NULL: the simulated client has closed its socket */
 };
 
 /* The stream of a socket. */
@@ -48,6 +49,10 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets);
 
 /* The simulated client resets its connection. connection_closed is not called. */
 void tcp_reset_client(struct process *process, uint32_t socket);
+/* The same with a FIN. Data that the program sends afterwards causes a reset. */
+void tcp_close_client(struct process *process, uint32_t socket);
+/* True if the listener that this client would reach has a full accept queue. */
+bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct shm_address source);
 /* The simulated client stops or resumes reading. While it does not read, it still receives the data
  * that the window allows. It may resume only while the program is idle. */
 void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading);

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parser's callbacks only collect the body. Events are raised after the parser has returned,
- * because their handlers may reuse the connection. */
+ * The parser's callbacks only collect the body and Retry-After. Events are raised after the parser
+ * has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
 #include "sim/process/host/tcp.h"
 
 #include <http_parser.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define SHOWN_MAX 160 /* bytes of a response in a message */
 #define ADDRESSES (1U << 20)
@@ -19,6 +20,10 @@ struct http_link {
     struct http_call *call; /* NULL: the link is idle or closed */
     http_parser parser;
     struct http_buffer body;
+    char header[32]; /* the start of the current header, as "name:value" in lower case */
+    uint32_t header_size;
+    bool is_in_value;
+    bool is_generic; /* as its client */
     bool is_complete;
     bool is_in_event; /* a handler is reading `body`, so the link is not available */
 };
@@ -65,7 +70,8 @@ static bool is_open(const struct http_link *link)
 static void disconnect(struct http_link *link)
 {
     if (link->connection.socket != SHM_SOCKETS) {
-        tcp_reset_client(link->process, link->connection.socket);
+        (link->is_generic ? tcp_close_client : tcp_reset_client)(link->process,
+                                                                 link->connection.socket);
         link->connection.socket = SHM_SOCKETS;
     }
 }
@@ -135,6 +141,7 @@ static struct http_link *take_link(struct process *process, struct http_client *
             .connection = {.protocol = process->protocol, .socket = SHM_SOCKETS},
             .next = client->links,
             .process = process,
+            .is_generic = client->is_generic,
         };
         client->links = unused;
     }
@@ -142,7 +149,20 @@ static struct http_link *take_link(struct process *process, struct http_client *
     unused->connection.socket =
         tcp_open_client(process, client->port, shm_client_address(client->opened++ % ADDRESSES),
                         &unused->connection);
-    return unused->connection.socket == SHM_SOCKETS ? NULL : unused;
+    if (unused->connection.socket == SHM_SOCKETS) {
+        return NULL;
+    }
+    tcp_stream(process, unused->connection.socket)->ends_at_fin = client->is_generic;
+    return unused;
+}
+
+bool http_is_connected(const struct http_client *client)
+{
+    const struct http_link *link = client->links;
+    while (link != NULL && !is_open(link)) {
+        link = link->next;
+    }
+    return link != NULL;
 }
 
 /* ------------------------------------------------------------------------------------ requests */
@@ -153,6 +173,37 @@ static void put(const struct http_link *link, const char *data, size_t size)
     if (is_open(link)) {
         shm_put_part(link->process->shm, link->connection.socket, data, (uint32_t)size);
     }
+}
+
+static void begin_call(struct http_link *link, struct http_call *call)
+{
+    http_parser_init(&link->parser, HTTP_RESPONSE);
+    link->parser.data = link;
+    link->body.size = 0;
+    link->is_complete = false;
+    link->call = call;
+    call->link = link;
+    call->retry_after = -1;
+    link->header_size = 0;
+    link->is_in_value = false;
+}
+
+enum sq_status http_send(struct process *process, struct http_client *client,
+                         struct http_call *call, const struct http_buffer *message)
+{
+    SHM_ASSERT(call->link == NULL && client->is_generic && !call->is_stream);
+    if (!http_is_connected(client) &&
+        tcp_is_backlog_full(process, client->port,
+                            shm_client_address(client->opened % ADDRESSES))) {
+        return SQ_E_OVERLOADED;
+    }
+    struct http_link *link = take_link(process, client);
+    if (link == NULL) {
+        return SQ_E_REFUSED;
+    }
+    begin_call(link, call);
+    shm_put(process->shm, link->connection.socket, message->data, (uint32_t)message->size);
+    return SQ_OK;
 }
 
 enum sq_status http_post(struct process *process, struct http_client *client,
@@ -166,12 +217,7 @@ enum sq_status http_post(struct process *process, struct http_client *client,
     if (link == NULL) {
         return SQ_E_REFUSED;
     }
-    http_parser_init(&link->parser, HTTP_RESPONSE);
-    link->parser.data = link;
-    link->body.size = 0;
-    link->is_complete = false;
-    link->call = call;
-    call->link = link;
+    begin_call(link, call);
     /* Before Go's server responds, it discards the request body unless it will close the
      * connection afterwards. */
     char framing[64] = "Connection: close\r\nTransfer-Encoding: chunked";
@@ -234,9 +280,63 @@ void http_report(struct process *process, const char *problem, const char *data,
     env->trace->always(env, false, "process.replies", text);
 }
 
+static void add_to_header(struct http_link *link, const char *data, size_t size)
+{
+    for (size_t i = 0; i < size && link->header_size + 1 < sizeof(link->header); i++) {
+        const bool is_capital = data[i] >= 'A' && data[i] <= 'Z';
+        link->header[link->header_size++] = (char)(data[i] + (is_capital ? 'a' - 'A' : 0));
+    }
+}
+
+static void end_header(struct http_link *link)
+{
+    static const char name[] = "retry-after:";
+    link->header[link->header_size] = '\0';
+    if (strncmp(link->header, name, strlen(name)) == 0) {
+        const char *value = link->header + strlen(name);
+        const size_t digits = strspn(value, "0123456789");
+        if (digits > 0 && digits < 10 && (value[digits] == '\0' || value[digits] == ' ')) {
+            link->call->retry_after = strtoll(value, NULL, 10) * 1000000000;
+        }
+    }
+    link->header_size = 0;
+    link->is_in_value = false;
+}
+
+static int on_header_name(http_parser *parser, const char *data, size_t size)
+{
+    struct http_link *link = parser->data;
+    if (link->is_in_value) {
+        end_header(link);
+    }
+    add_to_header(link, data, size);
+    return 0;
+}
+
+static int on_header_value(http_parser *parser, const char *data, size_t size)
+{
+    struct http_link *link = parser->data;
+    add_to_header(link, ":", link->is_in_value ? 0 : 1);
+    add_to_header(link, data, size);
+    link->is_in_value = true;
+    return 0;
+}
+
+/* Returns 1 if no body follows, whatever the headers say (RFC 9112, 6.3). */
+static int on_headers(http_parser *parser)
+{
+    struct http_link *link = parser->data;
+    const uint32_t status = parser->status_code;
+    end_header(link);
+    return link->call->is_head || status < 200 || status == 204 || status == 304;
+}
+
 static int on_body(http_parser *parser, const char *data, size_t size)
 {
     struct http_link *link = parser->data;
+    if (link->is_generic && size > link->call->body_max - link->body.size) {
+        size = link->call->body_max - link->body.size;
+    }
     http_buffer_add(link->process->env, &link->body, data, size);
     return 0;
 }
@@ -245,12 +345,18 @@ static int on_complete(http_parser *parser)
 {
     struct http_link *link = parser->data;
     SHM_ASSERT(!link->is_complete);
+    if (parser->status_code / 100 == 1 && parser->status_code != 101) {
+        return 0; /* the final response follows */
+    }
     link->is_complete = true;
     http_parser_pause(parser, 1);
     return 0;
 }
 
-static const http_parser_settings settings = {.on_body = on_body,
+static const http_parser_settings settings = {.on_header_field = on_header_name,
+                                              .on_header_value = on_header_value,
+                                              .on_headers_complete = on_headers,
+                                              .on_body = on_body,
                                               .on_message_complete = on_complete};
 
 static void raise_lines(struct http_link *link)
@@ -281,6 +387,10 @@ size_t http_receive(struct process *process, struct connection *connection, cons
         char problem[128];
         snprintf(problem, sizeof(problem), "it is not HTTP (%s)", http_errno_description(error));
         http_report(process, problem, data, size);
+    } else if (used < size && link->is_generic) { /* such as a 408 on an idle connection */
+        disconnect(link);
+        end_call(link, link->is_complete ? HTTP_EVENT_RESPONSE : HTTP_EVENT_CLOSED);
+        return size;
     } else if (used < size) {
         http_report(process, "no request is waiting for it", data + used, size - used);
     }
@@ -291,7 +401,8 @@ size_t http_receive(struct process *process, struct connection *connection, cons
     }
     raise_lines(link);
     if (link->is_complete && link->call != NULL) {
-        if (link->call->is_stream || !http_should_keep_alive(&link->parser)) {
+        if (link->call->is_stream || link->parser.status_code == 101 ||
+            !http_should_keep_alive(&link->parser)) {
             disconnect(link);
         }
         end_call(link, HTTP_EVENT_RESPONSE);

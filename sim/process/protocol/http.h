@@ -20,9 +20,12 @@ void http_buffer_add(struct sq_env *env, struct http_buffer *buffer, const void 
 /* Removes the first `size` bytes. */
 void http_buffer_drop(struct http_buffer *buffer, size_t size);
 
-/* The connections of a node. The caller sets `port` and zeroes the rest. */
+/* The connections of a node. The caller sets the first two members and zeroes the rest. */
 struct http_client {
     uint32_t port;
+    /* The server is arbitrary. The client then closes connections with FIN, ignores data that no
+     * request waits for, and finds the accept queue limited. */
+    bool is_generic;
     struct http_link *links;
     uint32_t opened; /* connections so far; each has its own source address */
 };
@@ -33,7 +36,7 @@ enum http_event {
     HTTP_EVENT_CLOSED,   /* the connection ended without a complete response; ends the call */
 };
 
-/* One request and its response. The caller owns it, and sets the first three members. */
+/* One request and its response. The caller owns it, and sets the members up to `body_max`. */
 struct http_call {
     /* May start or cancel calls, and may free this one once it has ended. */
     void (*on_event)(struct http_call *call, enum http_event event, const char *text);
@@ -41,6 +44,9 @@ struct http_call {
     bool is_stream;
     /* After this monotonic time, the call is closed if another one needs its connection. */
     sq_time deadline;
+    bool is_head;           /* the response has no body */
+    uint32_t body_max;      /* with http_send: further bytes of the response body are discarded */
+    sq_time retry_after;    /* the response's Retry-After, if it gives seconds; otherwise -1 */
     uint32_t status;        /* the status code of the response */
     struct http_link *link; /* NULL: the call is not in flight */
 };
@@ -49,6 +55,12 @@ struct http_call {
  * `connections` allows are in flight; streams do not count. */
 enum sq_status http_post(struct process *process, struct http_client *client,
                          struct http_call *call, const char *path, const struct http_buffer *body);
+/* Sends a complete request for a generic client. SQ_E_REFUSED: nothing listens. SQ_E_OVERLOADED: a
+ * connection is needed, and the server's accept queue is full. */
+enum sq_status http_send(struct process *process, struct http_client *client,
+                         struct http_call *call, const struct http_buffer *message);
+/* True if one of the client's connections is open. */
+bool http_is_connected(const struct http_client *client);
 /* Adds to the request body of a stream that is in flight. */
 void http_continue(struct http_call *call, const char *data, size_t size);
 /* Stops or resumes reading a stream, so that the server's writes block. The program must be idle

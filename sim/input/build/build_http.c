@@ -1,0 +1,346 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads the HTTP requests of a load. Every request that passes is valid HTTP/1.1, whatever numbers
+ * replace its placeholders. */
+#include "sim/input/build/build_http.h"
+
+#include "sim/input/language.h"
+#include "sim/input/preset.h"
+#include "sim/spec/client_group.h"
+
+#include <string.h>
+
+#define REQUEST_BYTES_MAX (1U << 20)
+#define DIGITS            "0123456789"
+#define TOKEN             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz!#$%&'*+-.^_`|~" DIGITS
+
+/* -------------------------------------------------------------------------------------- schema */
+
+static const struct schema_key request_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .description = "Name by which a sweep or an override refers to the request",
+     .example = "checkout"},
+    {.name = "weight",
+     .type = SCHEMA_COUNT,
+     .initial = "1",
+     .max = 1000000000,
+     .description = "Frequency of the request, relative to the load's other requests. A read with "
+                    "the weight 0 is used only when squall verifies writes",
+     .example = "9"},
+    {.name = "method",
+     .type = SCHEMA_TEXT,
+     .initial = "GET",
+     .description = "HTTP method",
+     .example = "POST"},
+    {.name = "path",
+     .type = SCHEMA_TEXT,
+     .is_required = true,
+     .description = "Path and query. In the path, the headers and the body, squall replaces {key} "
+                    "with a data key from the load's 'workload', and {value} with a number that is "
+                    "unique in the run",
+     .example = "/items"},
+    {.name = "headers",
+     .form = SCHEMA_MAP,
+     .type = SCHEMA_TEXT,
+     .description = "Request headers. squall adds Content-Length, and 'Host: localhost' unless you "
+                    "set Host",
+     .example = "{Content-Type: application/json}"},
+    {.name = "body",
+     .type = SCHEMA_TEXT,
+     .description = "Request body, as text",
+     .example = "quantity=1"},
+    {.name = "success",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "HTTP statuses that count as success, such as 200 or 2xx. The default is 2xx "
+                    "and 3xx, or only 2xx with 'operation'. Any other status is counted as an "
+                    "error such as http-503",
+     .example = "[2xx, 404]"},
+    {.name = "operation",
+     .type = SCHEMA_CHOICE,
+     .choices = "read|write",
+     .description = "Meaning of the request for durability and consistency checks. A write stores "
+                    "{value} under {key}. A read returns the value of {key} in its response body, "
+                    "or the status 404 if the key is missing",
+     .example = "read"},
+    {.name = "valueField",
+     .type = SCHEMA_TEXT,
+     .description = "Member of the JSON response that holds the value, for 'operation: read'. Dots "
+                    "separate nested members. Default: the whole body is the value",
+     .example = "item.price"},
+};
+const struct schema_object http_request_object = OBJECT("request", request_keys);
+
+/* ------------------------------------------------------------------------------------ statuses */
+
+/* Adds the status or class in the first 3 characters, such as "503" or "5xx". */
+static bool add_statuses(struct spec_http_statuses *set, const char *text)
+{
+    if (text[0] < '2' || text[0] > '5') {
+        return false;
+    }
+    const uint32_t hundreds = (uint32_t)(text[0] - '0') * 100;
+    if (strncmp(text + 1, "xx", 2) == 0) {
+        spec_http_add(set, hundreds, hundreds + 99);
+        return true;
+    }
+    if (strspn(text, DIGITS) != 3) {
+        return false;
+    }
+    const uint32_t code = hundreds + (uint32_t)((text[1] - '0') * 10 + text[2] - '0');
+    spec_http_add(set, code, code);
+    return true;
+}
+
+static void read_statuses(struct build *build, struct view view, const char *key,
+                          struct spec_http_statuses *set)
+{
+    for (uint32_t i = 0; i < view_count(view, key); i++) {
+        const char *text = view_item_text(view, key, i);
+        if (strlen(text) != 3 || !add_statuses(set, text)) {
+            build_complain(build, view, key, MISTAKE_INVALID_VALUE,
+                           "'%s' is not a final HTTP status: write a number from 200 to 599, or a "
+                           "class such as 2xx",
+                           text);
+        }
+    }
+}
+
+/* NULL: the preset has no list, or the scenario has changed the preset's `retryOn`. */
+static const char *preset_statuses(struct build *build, struct view retry)
+{
+    const char *name = view_text(retry, "preset");
+    const struct preset *preset = name != NULL ? preset_find(name) : NULL;
+    const char *list = preset != NULL ? preset_http_statuses(preset) : NULL;
+    if (list == NULL || !view_has(retry, "retryOn")) {
+        return NULL;
+    }
+    const struct yaml_node *keys = preset_tree(build->root.node, retry.node, build->arena);
+    const struct yaml_node *usual = yaml_find(yaml_find(keys, "retry"), "retryOn");
+    return usual != NULL && yaml_is_same(usual, view_node(retry, "retryOn")) ? list : NULL;
+}
+
+void build_http_retries(struct build *build, struct view retry, struct spec_client *client)
+{
+    client->retry_on_http = (struct spec_http_statuses){{0}};
+    if (view_has(retry, "retryOnStatus")) {
+        read_statuses(build, retry, "retryOnStatus", &client->retry_on_http);
+        return;
+    }
+    const char *list = preset_statuses(build, retry);
+    for (size_t at = 0; list != NULL && at < strlen(list); at += sizeof("5xx")) {
+        const bool is_valid = add_statuses(&client->retry_on_http, list + at);
+        ASSERT(is_valid);
+    }
+    for (uint32_t code = SPEC_HTTP_STATUS_MIN; list == NULL && code < SPEC_HTTP_STATUS_END;
+         code++) {
+        if ((client->retry_on >> spec_http_error(code) & 1) != 0) {
+            spec_http_add(&client->retry_on_http, code, code);
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+static bool is_token(const char *text)
+{
+    return text[0] != '\0' && text[strspn(text, TOKEN)] == '\0';
+}
+
+static bool has_control(const char *text)
+{
+    while (*text == '\t' || ((unsigned char)*text >= ' ' && *text != 0x7f)) {
+        text++;
+    }
+    return *text != '\0';
+}
+
+static void check_path(struct build *build, struct view view, const char *path)
+{
+    if (path[0] != '/' || has_control(path) || strpbrk(path, " \t") != NULL) {
+        build_complain(build, view, "path", MISTAKE_INVALID_VALUE,
+                       "a path must start with '/', and must not contain spaces or control "
+                       "characters: write %%20 for a space");
+        return;
+    }
+    for (const char *at = strchr(path, '{'); at != NULL; at = strchr(at + 1, '{')) {
+        if (strncmp(at, "{key}", strlen("{key}")) != 0 &&
+            strncmp(at, "{value}", strlen("{value}")) != 0) {
+            build_complain(build, view, "path", MISTAKE_INVALID_VALUE,
+                           "the path has an unknown placeholder: write {key} or {value}, or %%7B "
+                           "for a brace");
+            return;
+        }
+    }
+}
+
+static const char *read_headers(struct build *build, struct view view)
+{
+    const struct yaml_node *headers = view_node(view, "headers");
+    bool has_host = false;
+    struct text lines;
+    text_init(&lines);
+    for (uint32_t i = 0; i < view_count(view, "headers"); i++) {
+        const char *name = headers->keys[i]->text;
+        const char *value = headers->items[i]->text != NULL ? headers->items[i]->text : "";
+        if (!is_token(name) || has_control(value)) {
+            build_complain(build, view, "headers", MISTAKE_INVALID_VALUE,
+                           "the header '%s' is invalid: its name must be one word, and its value "
+                           "one line",
+                           name);
+        } else if (text_is_same_word(name, "content-length") ||
+                   text_is_same_word(name, "transfer-encoding")) {
+            build_complain(build, view, "headers", MISTAKE_INVALID_VALUE,
+                           "squall sets the length of the body: remove the header '%s'", name);
+        }
+        has_host = has_host || text_is_same_word(name, "host");
+        text_printf(&lines, "%s: %s\r\n", name, value);
+    }
+    const char *all =
+        arena_printf(build->arena, "%s%s", has_host ? "" : "Host: localhost\r\n", text_of(&lines));
+    text_release(&lines);
+    return all;
+}
+
+static bool mentions(const struct spec_http_request *request, const char *placeholder)
+{
+    return strstr(request->path, placeholder) != NULL ||
+           strstr(request->headers, placeholder) != NULL ||
+           (request->body != NULL && strstr(request->body, placeholder) != NULL);
+}
+
+static void check_operation(struct build *build, struct view view,
+                            const struct spec_http_request *request)
+{
+    const bool is_read = request->operation == SPEC_HTTP_READ;
+    if (request->operation != SPEC_HTTP_OTHER &&
+        (!mentions(request, "{key}") || (!is_read && !mentions(request, "{value}")))) {
+        build_complain(build, view, "operation", MISTAKE_MISSING_PREREQUISITE,
+                       "a %s needs %s in its path, headers or body", is_read ? "read" : "write",
+                       is_read ? "{key}" : "{key} and {value}");
+    }
+    if (is_read && strcmp(request->method, "HEAD") == 0) {
+        build_complain(build, view, "method", MISTAKE_INCONSISTENT_VALUES,
+                       "the response to HEAD has no body, so it cannot return a value: use GET");
+    }
+    if (!is_read && request->value_field != NULL) {
+        build_complain(build, view, "valueField", MISTAKE_MISSING_PREREQUISITE,
+                       "'valueField' requires 'operation: read'");
+    }
+}
+
+static struct spec_http_request read_request(struct build *build, struct view view)
+{
+    struct spec_http_request request = {
+        .name = view_text(view, "name"),
+        .method = view_has(view, "method") ? view_text(view, "method") : "GET",
+        .path = view_text(view, "path"),
+        .headers = read_headers(build, view),
+        .body = view_text(view, "body"),
+        .value_field = view_text(view, "valueField"),
+        .operation = (enum spec_http_operation)(view_number(view, "operation", -1) + 1),
+    };
+    if (!is_token(request.method) ||
+        strpbrk(request.method, "abcdefghijklmnopqrstuvwxyz") != NULL ||
+        strcmp(request.method, "CONNECT") == 0) {
+        build_complain(build, view, "method", MISTAKE_INVALID_VALUE,
+                       "the method '%s' is not supported: write one in capitals, such as POST",
+                       request.method);
+    }
+    if (view_has(view, "path")) {
+        check_path(build, view, request.path);
+    }
+    check_operation(build, view, &request);
+    read_statuses(build, view, "success", &request.success);
+    if (!view_has(view, "success")) {
+        spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);
+    } else if (view_count(view, "success") == 0) {
+        build_complain(build, view, "success", MISTAKE_TOO_SMALL,
+                       "no status counts as success: list one, such as 200");
+    }
+    if (request.operation == SPEC_HTTP_READ) {
+        spec_http_add(&request.success, 404, 404);
+    }
+    const size_t bytes = strlen(request.method) + strlen(request.path) + strlen(request.headers) +
+                         (request.body != NULL ? strlen(request.body) : 0);
+    if (bytes > REQUEST_BYTES_MAX) {
+        build_complain(build, view, NULL, MISTAKE_TOO_LARGE, "a request can have at most 1MiB");
+    }
+    request.bytes = (uint32_t)bytes;
+    return request;
+}
+
+/* The requests replace the workload's mix and values. Only its keys remain. */
+static void check_workload(struct build *build, struct view workload, const struct spec_load *load)
+{
+    const char *updates = view_text(workload, "updateProportion");
+    const char *key = load->workload != SPEC_WORKLOAD_REGISTER         ? "type"
+                      : load->insert_proportion > 0                    ? "insertProportion"
+                      : load->scan_proportion > 0                      ? "scanProportion"
+                      : load->modify_proportion > 0                    ? "readModifyWriteProportion"
+                      : updates != NULL && strcmp(updates, "50%") != 0 ? "updateProportion"
+                      : load->is_paired                                ? "order"
+                      : load->value_bytes != 100                       ? "valueSize"
+                                                                       : NULL;
+    if (key != NULL) {
+        build_complain(build, workload, key, MISTAKE_INAPPLICABLE_KEY,
+                       "'%s' is not valid with 'protocol: http': describe the operations and their "
+                       "weights in the load's 'requests'",
+                       key);
+    }
+}
+
+static void read_list(struct build *build, struct view view, struct spec_load *load)
+{
+    const uint32_t count = view_count(view, "requests");
+    struct spec_http_request *requests = arena_alloc_array(build->arena, count, sizeof(*requests));
+    uint32_t operations = 0;
+    uint64_t total = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct view item = view_item(view, "requests", i);
+        requests[i] = read_request(build, item);
+        total += (uint64_t)view_number(item, "weight", 1);
+        requests[i].weight_end = total;
+        operations |= 1U << requests[i].operation;
+    }
+    if (total == 0) {
+        build_complain(build, view, "requests", MISTAKE_TOO_SMALL,
+                       "every request has the weight 0: raise one");
+    }
+    if ((operations >> SPEC_HTTP_WRITE & 1) != 0 && (operations >> SPEC_HTTP_READ & 1) == 0) {
+        build_complain(build, view, "requests", MISTAKE_MISSING_PREREQUISITE,
+                       "squall cannot verify writes without a read: add a request with "
+                       "'operation: read', which may have 'weight: 0'");
+    }
+    load->requests = requests;
+    load->request_count = count;
+}
+
+void build_http_requests(struct build *build, struct view view, struct spec_load *load)
+{
+    static const struct spec_http_request root = {
+        .method = "GET", .path = "/", .headers = "Host: localhost\r\n", .weight_end = 1};
+    const struct run_spec *spec = build->spec;
+    const uint32_t target = load->client.target_group;
+    if (target >= spec->group_count || spec->groups[target].model == NULL) {
+        return;
+    }
+    if (!spec_reaches_protocol(spec, &spec->groups[target], "http")) {
+        if (view_has(view, "requests") && spec->groups[target].model->abi_version != 0) {
+            build_complain(build, view, "requests", MISTAKE_MISSING_PREREQUISITE,
+                           "'requests' requires a target with the option 'protocol: http'");
+        }
+        return;
+    }
+    check_workload(build, view_at(view, "workload"), load);
+    if (view_count(view, "requests") > 0) {
+        read_list(build, view, load);
+        return;
+    }
+    struct spec_http_request *request = arena_alloc(build->arena, sizeof(*request));
+    *request = root;
+    spec_http_add(&request->success, 200, 399);
+    load->requests = request;
+    load->request_count = 1;
+}

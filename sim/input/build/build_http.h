@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads the HTTP requests of a load, and lists of HTTP statuses. */
+#ifndef SQUALL_INPUT_BUILD_HTTP_H
+#define SQUALL_INPUT_BUILD_HTTP_H
+
+#include "sim/input/build/build.h"
+
+extern const struct schema_object http_request_object;
+
+/* Reads `requests`. The load's target and workload must have been read. */
+void build_http_requests(struct build *build, struct view view, struct spec_load *load);
+/* Sets the HTTP statuses that a client retries. client->retry_on must have been read. */
+void build_http_retries(struct build *build, struct view retry, struct spec_client *client);
+
+#endif

@@ -1,0 +1,342 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * `protocol: http`: sends the requests of the loads (sim/spec/http.h) to any HTTP/1.1 server.
+ *
+ * Each attempt occupies one slot, which has one connection. It takes the most recently used idle
+ * connection, or opens a new one. At the caller's timeout it closes the connection, so the server
+ * can see that its caller has given up. A full accept queue drops the connection request, which is
+ * repeated as in Linux. */
+#include "sim/base/json.h"
+#include "sim/host/program_load.h"
+#include "sim/process/host/tcp.h"
+#include "sim/process/protocol/http.h"
+#include "sim/spec/http.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define NEVER          INT64_MAX
+#define SECOND         INT64_C(1000000000)
+#define SYN_LINEAR     4  /* net.ipv4.tcp_syn_linear_timeouts */
+#define SYN_RETRIES    10 /* with net.ipv4.tcp_syn_retries */
+#define SLOT_BITS      24 /* of a timer's tag; the serial number is above them */
+#define READ_BYTES_MAX (1U << 24)
+#define FIELD_SIZE     128
+
+struct slot {
+    struct http_call call; /* first, so that the two pointers convert */
+    struct http_client client;
+    struct process *process;
+    struct slot *next; /* in a list of free slots */
+    uint32_t index;
+    uint32_t syn_count; /* connection requests that were dropped */
+    uint64_t tag;       /* of the timer; 0: the slot is free */
+    sq_timer timer;
+    struct sq_reply_to reply_to;
+    const struct spec_http_request *request;
+    struct spec_http_wire wire;
+};
+
+struct service {
+    struct http_buffer slots; /* struct slot *, by index */
+    struct slot *idle;        /* free slots whose connection was open at their release */
+    struct slot *closed;      /* the other free slots */
+    uint64_t serial;
+    uint32_t opened; /* connections so far */
+    struct http_buffer message;
+    struct http_buffer body;
+};
+
+static struct service *service_of(const struct process *process)
+{
+    return process->protocol_state;
+}
+
+/* --------------------------------------------------------------------------------------- slots */
+
+static void cancel_timer(struct slot *slot)
+{
+    if (slot->timer != 0) {
+        slot->process->env->clock->cancel(slot->process->env, slot->timer);
+        slot->timer = 0;
+    }
+}
+
+/* A cancelled timer may already be queued, so each timer has a new tag. */
+static void set_timer(struct slot *slot, sq_time at)
+{
+    struct sq_env *env = slot->process->env;
+    const sq_time now = env->clock->monotonic(env);
+    cancel_timer(slot);
+    slot->tag = ++service_of(slot->process)->serial << SLOT_BITS | slot->index;
+    if (at != NEVER) {
+        slot->timer = env->clock->start(env, at > now ? at - now : 0, slot->tag);
+    }
+}
+
+static void release(struct slot *slot)
+{
+    struct service *service = service_of(slot->process);
+    struct slot **list = http_is_connected(&slot->client) ? &service->idle : &service->closed;
+    SHM_ASSERT(slot->call.link == NULL);
+    cancel_timer(slot);
+    slot->tag = 0;
+    slot->next = *list;
+    *list = slot;
+}
+
+static struct slot *take_slot(struct process *process)
+{
+    struct service *service = service_of(process);
+    struct sq_env *env = process->env;
+    while (service->idle != NULL && !http_is_connected(&service->idle->client)) {
+        struct slot *slot = service->idle;
+        service->idle = slot->next;
+        release(slot);
+    }
+    struct slot **list = service->idle != NULL ? &service->idle : &service->closed;
+    struct slot *slot = *list;
+    if (slot != NULL) {
+        *list = slot->next;
+        return slot;
+    }
+    const int64_t port = env->options[OPTION_PORT].number;
+    slot = env->mem->alloc(env, sizeof(*slot));
+    *slot = (struct slot){
+        .client = {.port = port != 0 ? (uint32_t)port : SPEC_HTTP_PORT, .is_generic = true},
+        .process = process,
+        .index = (uint32_t)(service->slots.size / sizeof(struct slot *)),
+    };
+    SHM_ASSERT(slot->index >> SLOT_BITS == 0);
+    http_buffer_add(env, &service->slots, (const void *)&slot, sizeof(struct slot *));
+    return slot;
+}
+
+static void finish(struct slot *slot, struct sq_reply_options reply)
+{
+    reply.to = slot->reply_to;
+    slot->process->env->call->reply_with(slot->process->env, &reply);
+    release(slot);
+}
+
+/* ----------------------------------------------------------------------------------- responses */
+
+/* The member at a path such as "item.price", or NULL. */
+static const char *find_field(const char *json, const char *path)
+{
+    while (json != NULL && *path != '\0') {
+        char name[FIELD_SIZE];
+        const size_t length = strcspn(path, ".");
+        (void)snprintf(name, sizeof(name), "%.*s", (int)length, path);
+        json = json_find(json, name);
+        path += length + (path[length] == '.');
+    }
+    return json;
+}
+
+/* A value is a JSON number, or a string of digits. An empty body or null is a missing key. */
+static bool read_value(const struct spec_http_request *request, const char *body, uint64_t *value)
+{
+    const char *json = body + strspn(body, " \t\r\n");
+    if (*json == '\0') {
+        return true;
+    }
+    json = !json_is_valid(json)           ? NULL
+           : request->value_field != NULL ? find_field(json, request->value_field)
+                                          : json;
+    if (json != NULL && *json == '"') {
+        char digits[24];
+        json_display(json, digits, sizeof(digits));
+        return digits[0] == '\0' || (json_is_valid(digits) && json_integer(digits, value));
+    }
+    return json != NULL && (*json == 'n' || json_integer(json, value));
+}
+
+static void succeed(struct slot *slot, const char *body)
+{
+    const struct spec_http_request *request = slot->request;
+    struct sq_kv_reply reply = {0};
+    const uint32_t code = slot->call.status;
+    if (request->operation == SPEC_HTTP_READ && code != 404 && code != 410 &&
+        !read_value(request, body, &reply.value)) {
+        char problem[256];
+        (void)snprintf(problem, sizeof(problem),
+                       "the read %.16s %.80s did not return a number (see 'valueField')",
+                       request->method, request->path);
+        http_report(slot->process, problem, body, strlen(body));
+        finish(slot, (struct sq_reply_options){.status = SQ_E_MALFORMED});
+        return;
+    }
+    finish(slot, (struct sq_reply_options){.status = SQ_OK, .data = &reply, .size = sizeof(reply)});
+}
+
+/* Only a 4xx status shows that a write had no effect. */
+static void on_response(struct http_call *call, enum http_event event, const char *text)
+{
+    SHM_ASSERT(event != HTTP_EVENT_LINE);
+    struct slot *slot = (struct slot *)call;
+    struct sq_env *env = slot->process->env;
+    const bool is_write = slot->request->operation == SPEC_HTTP_WRITE;
+    if (event == HTTP_EVENT_CLOSED) {
+        finish(slot, (struct sq_reply_options){.status = is_write ? SQ_E_CRASH : SQ_E_UNAVAILABLE});
+        return;
+    }
+    env->trace->always(env, true, "process.replies", NULL);
+    if (spec_http_has(&slot->request->success, call->status)) {
+        succeed(slot, text);
+        return;
+    }
+    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC, call->status};
+    const bool is_unknown = is_write && call->status / 100 != 4;
+    finish(slot, (struct sq_reply_options){
+                     .status = is_unknown ? SQ_E_CRASH : spec_http_error(call->status),
+                     .data = &failure,
+                     .size = sizeof(failure),
+                     .has_retry_after = call->retry_after >= 0,
+                     .retry_after = call->retry_after,
+                 });
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+static void add_text(struct sq_env *env, struct http_buffer *buffer, const char *text)
+{
+    http_buffer_add(env, buffer, text, strlen(text));
+}
+
+/* Appends the text with its placeholders replaced. */
+static void add_filled(const struct slot *slot, struct http_buffer *buffer, const char *text)
+{
+    struct sq_env *env = slot->process->env;
+    for (const char *at = strchr(text, '{'); at != NULL && !slot->request->is_literal;
+         at = strchr(at + 1, '{')) {
+        const bool is_key = strncmp(at, "{key}", strlen("{key}")) == 0;
+        if (is_key || strncmp(at, "{value}", strlen("{value}")) == 0) {
+            char number[24];
+            (void)snprintf(number, sizeof(number), "%" PRIu64,
+                           is_key ? slot->wire.key : slot->wire.value);
+            http_buffer_add(env, buffer, text, (size_t)(at - text));
+            add_text(env, buffer, number);
+            text = strchr(at, '}') + 1;
+        }
+    }
+    add_text(env, buffer, text);
+}
+
+static void write_message(const struct slot *slot, struct service *service)
+{
+    struct sq_env *env = slot->process->env;
+    const struct spec_http_request *request = slot->request;
+    struct http_buffer *message = &service->message;
+    message->size = service->body.size = 0;
+    add_filled(slot, &service->body, request->body != NULL ? request->body : "");
+    add_text(env, message, request->method);
+    add_text(env, message, " ");
+    add_filled(slot, message, request->path);
+    add_text(env, message, " HTTP/1.1\r\n");
+    add_filled(slot, message, request->headers);
+    if (request->body != NULL || request->method[0] == 'P') { /* POST, PUT and PATCH need it */
+        char length[48];
+        (void)snprintf(length, sizeof(length), "Content-Length: %zu\r\n", service->body.size);
+        add_text(env, message, length);
+    }
+    add_text(env, message, "\r\n");
+    http_buffer_add(env, message, service->body.data, service->body.size);
+}
+
+static void wait_for_accept_queue(struct slot *slot)
+{
+    struct sq_env *env = slot->process->env;
+    const uint32_t count = slot->syn_count++;
+    const sq_time at =
+        env->clock->monotonic(env) + (SECOND << (count > SYN_LINEAR ? count - SYN_LINEAR : 0));
+    set_timer(slot, at < slot->call.deadline ? at : slot->call.deadline);
+}
+
+static void send_request(struct slot *slot)
+{
+    struct process *process = slot->process;
+    struct service *service = service_of(process);
+    if (!http_is_connected(&slot->client)) {
+        slot->client.opened = service->opened++;
+    }
+    write_message(slot, service);
+    const enum sq_status status = http_send(process, &slot->client, &slot->call, &service->message);
+    if (status == SQ_OK) {
+        set_timer(slot, slot->call.deadline);
+    } else if (status == SQ_E_OVERLOADED) {
+        wait_for_accept_queue(slot);
+    } else {
+        finish(slot, (struct sq_reply_options){.status = status});
+    }
+}
+
+static void service_request(struct process *process, const struct sq_request *request)
+{
+    struct sq_env *env = process->env;
+    struct spec_http_wire wire;
+    const struct spec_http_request *asked = program_http_request(env, request, &wire);
+    if (asked == NULL) {
+        env->call->reply(env, request->reply_to, SQ_E_NOT_SUPPORTED, SQ_NODE_NONE, NULL, 0);
+        return;
+    }
+    struct slot *slot = take_slot(process);
+    slot->call = (struct http_call){
+        .on_event = on_response,
+        .deadline = request->deadline,
+        .is_head = strcmp(asked->method, "HEAD") == 0,
+        .body_max = asked->operation == SPEC_HTTP_READ ? READ_BYTES_MAX : 0,
+    };
+    slot->reply_to = request->reply_to;
+    slot->request = asked;
+    slot->wire = wire;
+    slot->syn_count = 0;
+    send_request(slot);
+}
+
+static void service_timer(struct process *process, uint64_t tag)
+{
+    struct sq_env *env = process->env;
+    const struct service *service = service_of(process);
+    const size_t index = tag & ((1U << SLOT_BITS) - 1);
+    SHM_ASSERT(index < service->slots.size / sizeof(struct slot *));
+    struct slot *slot = ((struct slot *const *)(const void *)service->slots.data)[index];
+    if (slot->tag != tag) {
+        return;
+    }
+    slot->timer = 0;
+    if (slot->call.link != NULL || env->clock->monotonic(env) >= slot->call.deadline) {
+        http_cancel(&slot->call); /* the caller has timed out, and needs no reply */
+        release(slot);
+    } else if (slot->syn_count > SYN_RETRIES) {
+        finish(slot, (struct sq_reply_options){.status = SQ_E_TIMEOUT});
+    } else {
+        send_request(slot);
+    }
+    run_until_idle(process);
+}
+
+static void service_start(struct process *process)
+{
+    struct service *service = process->env->mem->alloc(process->env, sizeof(*service));
+    *service = (struct service){0};
+    process->protocol_state = service;
+}
+
+/* The option `tell` holds commands of Redis. */
+static void service_signal(struct process *process, int64_t value)
+{
+    (void)value;
+    process->env->trace->refuse(process->env);
+}
+
+const struct protocol_ops protocol_http = {
+    .name = "http",
+    .transport = TRANSPORT_TCP,
+    .start = service_start,
+    .request = service_request,
+    .receive = http_receive,
+    .closed = http_closed,
+    .timer = service_timer,
+    .signal = service_signal,
+};

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The HTTP requests of a load (`protocol: http`), and their form on the simulated network.
+ *
+ * An operation travels as a struct sq_kv_request whose padding starts with a struct spec_http_wire.
+ * The target node looks up the request and fills in its placeholders. A request without `operation`
+ * is recorded as a read of a key that no load writes, so it cannot affect a check. */
+#ifndef SQUALL_SPEC_HTTP_H
+#define SQUALL_SPEC_HTTP_H
+
+#include "squall.h"
+
+#define SPEC_HTTP_PORT        80
+#define SPEC_HTTP_STATUS_MIN  100
+#define SPEC_HTTP_STATUS_END  600
+#define SPEC_HTTP_MAGIC       UINT32_C(0x70747468) /* "http" */
+#define SPEC_HTTP_UNUSED_KEYS (UINT64_C(1) << 31)  /* no load writes keys above half of this */
+
+/* A set of status codes. A zeroed set is empty. */
+struct spec_http_statuses {
+    uint64_t bits[(SPEC_HTTP_STATUS_END + 63) / 64];
+};
+
+static inline bool spec_http_has(const struct spec_http_statuses *set, uint32_t code)
+{
+    return code < SPEC_HTTP_STATUS_END && (set->bits[code / 64] >> code % 64 & 1) != 0;
+}
+
+/* Adds the codes from `first` to `last`, inclusive. */
+static inline void spec_http_add(struct spec_http_statuses *set, uint32_t first, uint32_t last)
+{
+    for (uint32_t code = first; code <= last && code < SPEC_HTTP_STATUS_END; code++) {
+        set->bits[code / 64] |= UINT64_C(1) << code % 64;
+    }
+}
+
+/* The error that a status stands for in client policies, such as `retryOn` and `failureOn`. */
+static inline enum sq_status spec_http_error(uint32_t code)
+{
+    return code == 429 || code == 503   ? SQ_E_OVERLOADED
+           : code >= 500                ? SQ_E_CRASH
+           : code == 404 || code == 410 ? SQ_E_KEY_NOT_FOUND
+           : code == 408                ? SQ_E_UNAVAILABLE
+           : code == 409                ? SQ_E_CONFLICT
+           : code >= 400                ? SQ_E_MALFORMED
+                                        : SQ_E_ABORT;
+}
+
+enum spec_http_operation {
+    SPEC_HTTP_OTHER,
+    SPEC_HTTP_READ,
+    SPEC_HTTP_WRITE,
+};
+
+struct spec_http_request {
+    const char *name;
+    const char *method;
+    const char *path;
+    const char *headers;     /* lines that end with CR LF; "": none */
+    const char *body;        /* NULL: none */
+    const char *value_field; /* of a read: JSON members, separated by dots; NULL: the whole body */
+    uint64_t weight_end;     /* the sum of the weights up to and including this request */
+    uint32_t bytes;          /* of method, path, headers and body */
+    bool is_literal;         /* {key} and {value} are ordinary text */
+    enum spec_http_operation operation;
+    struct spec_http_statuses success;
+};
+
+struct spec_http_wire {
+    uint32_t magic; /* SPEC_HTTP_MAGIC; 0: the operation is no HTTP request */
+    uint32_t load;
+    uint64_t request; /* index in the load's `requests` */
+    uint64_t key;     /* for {key} */
+    uint64_t value;   /* for {value} */
+};
+
+/* The data of an error response that an HTTP status caused. */
+struct spec_http_failure {
+    uint32_t magic;
+    uint32_t code;
+};
+
+/* The status in the data of an error response; 0: it has none. */
+static inline uint32_t spec_http_failure_code(const void *data, size_t size)
+{
+    struct spec_http_failure failure = {0};
+    if (size == sizeof(failure)) {
+        memcpy(&failure, data, size);
+    }
+    return failure.magic == SPEC_HTTP_MAGIC && failure.code >= SPEC_HTTP_STATUS_MIN &&
+                   failure.code < SPEC_HTTP_STATUS_END
+               ? failure.code
+               : 0;
+}
+
+#endif
