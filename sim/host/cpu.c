@@ -132,6 +132,9 @@ static void settle(struct cpu_job *job)
     cpu->carried = (cpu->carried_ns == now ? cpu->carried : 0) + beyond;
     cpu->carried_ns = now;
     cpu->busy_ns += job->has_no_core ? 0 : ns;
+    if (job->account_ns != NULL) {
+        *job->account_ns += ns;
+    }
 }
 
 static void start(struct cpu *cpu, struct cpu_job *job)

@@ -28,6 +28,7 @@ struct cpu_job {
     int64_t since_ns;
     sched_handle event; /* of its end; 0: none, or there is no capacity */
     void (*on_done)(struct cpu_job *job);
+    int64_t *account_ns; /* receives its time on a core, up to since_ns; may be NULL */
 };
 
 struct cpu {

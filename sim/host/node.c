@@ -126,7 +126,7 @@ static void work_done(struct cpu_job *job)
     task_wake(CONTAINER_OF(job, struct task, job));
 }
 
-static void spend(struct task *task, int64_t ns, bool has_no_core)
+static void spend(struct task *task, int64_t ns, bool has_no_core, int64_t *account_ns)
 {
     if (ns <= 0) {
         return;
@@ -135,18 +135,24 @@ static void spend(struct task *task, int64_t ns, bool has_no_core)
     task->job.has_no_core = has_no_core;
     task->job.node = task->node->index;
     task->job.on_done = work_done;
+    task->job.account_ns = account_ns;
     cpu_submit(&task->node->host->cpu, &task->job);
     task_block(task);
 }
 
 void task_work(struct task *task, int64_t ns)
 {
-    spend(task, ns, false);
+    spend(task, ns, false, NULL);
+}
+
+void task_work_on_account(struct task *task, int64_t ns, int64_t *account_ns)
+{
+    spend(task, ns, false, account_ns);
 }
 
 void task_pass(struct task *task, int64_t ns)
 {
-    spend(task, ns, true);
+    spend(task, ns, true, NULL);
 }
 
 static void task_main(void *argument)

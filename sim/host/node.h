@@ -269,6 +269,8 @@ void task_block(struct task *task);
 void task_sleep(struct task *task, int64_t ns, enum trace_kind kind);
 /* Blocks until the host's processor has done `ns` of work. */
 void task_work(struct task *task, int64_t ns);
+/* Also adds the time on a core to `*account_ns` (struct cpu_job). */
+void task_work_on_account(struct task *task, int64_t ns, int64_t *account_ns);
 /* The same without a core. */
 void task_pass(struct task *task, int64_t ns);
 void task_wake(struct task *task);

@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
+#include "sim/host/usage.h"
 
 #include <string.h>
 
@@ -24,6 +25,14 @@ bool program_charge_cpu(struct sq_env *env, int64_t ns)
 bool program_is_cpu_due(struct sq_env *env)
 {
     return node_of(env)->world->is_cpu_due;
+}
+
+void program_work(struct sq_env *env, int64_t ns, uint32_t slot, int32_t id)
+{
+    struct node *node = node_of(env);
+    const struct usage_thread thread = {slot, id};
+    ASSERT(node->running != NULL);
+    task_work_on_account(node->running, ns, usage_thread_account(node->world, node->index, thread));
 }
 
 sq_time program_now(struct sq_env *env)

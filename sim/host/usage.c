@@ -12,7 +12,16 @@
 #define NODE_WINDOWS_MAX (INT64_C(1) << 17) /* nodes times windows, to bound the cost */
 #define WINDOWS_MIN      10
 
+/* The time on a core in the current window, by slot. */
+struct thread_times {
+    int64_t ns[USAGE_THREADS_MAX];
+    int32_t id[USAGE_THREADS_MAX];
+    int64_t ended_ns_max; /* of the threads whose slot was reused */
+    uint64_t busiest_ns;  /* the sum of the maxima of all earlier windows */
+};
+
 struct usage_node {
+    struct thread_times *threads; /* NULL: none was measured */
     /* Busy time at the latest boundary. Only differences are used, so it may wrap around. */
     uint64_t sampled_ns[USAGE_RESOURCE_COUNT];
     uint64_t measured_ns[USAGE_RESOURCE_COUNT]; /* after the warm-up, per core or worker */
@@ -138,6 +147,34 @@ static uint64_t workers_busy_ns(const struct usage_node *node, int64_t at_ns)
     return node->workers_ns + (node->workers_busy * (uint64_t)(at_ns - node->workers_since_ns));
 }
 
+/* Adds `sign` x the time of the node's running jobs to their accounts. */
+static void add_running(const struct node *node, int64_t at_ns, int sign)
+{
+    for (const struct cpu_job *job = node->host->cpu.running; job != NULL; job = job->next) {
+        if (job->node == node->index && job->account_ns != NULL) {
+            *job->account_ns += sign * (at_ns - job->since_ns);
+        }
+    }
+}
+
+/* Closes the window of the node's threads. Returns the total of the busiest ones. */
+static uint64_t close_threads(const struct node *node, struct thread_times *threads, int64_t at_ns)
+{
+    if (threads == NULL) {
+        return 0;
+    }
+    int64_t ns_max = threads->ended_ns_max;
+    add_running(node, at_ns, 1);
+    for (uint32_t i = 0; i < USAGE_THREADS_MAX; i++) {
+        ns_max = threads->ns[i] > ns_max ? threads->ns[i] : ns_max;
+        threads->ns[i] = 0;
+    }
+    add_running(node, at_ns, -1); /* the CPU adds this part again when the job ends */
+    threads->ended_ns_max = 0;
+    threads->busiest_ns += (uint64_t)ns_max;
+    return threads->busiest_ns;
+}
+
 static uint32_t share_of(uint64_t busy_ns, int64_t length_ns)
 {
     return (uint32_t)((unsigned __int128)busy_ns * USAGE_FULL / (uint64_t)length_ns);
@@ -151,8 +188,9 @@ static void sample_node(struct world *world, sq_node index, uint64_t *longest_ns
     struct usage_node *own = &usage->nodes[index];
     const uint64_t length_ns = (uint64_t)(at_ns - usage->sampled_ns);
     const uint64_t busy_ns[] = {cpu_busy_ns(&node->host->cpu, at_ns),
+                                close_threads(node, own->threads, at_ns),
                                 disk_busy_ns(node->disk, at_ns), workers_busy_ns(own, at_ns)};
-    const uint64_t units[] = {node->host->cpu.cores, 1, own->workers_total};
+    const uint64_t units[] = {node->host->cpu.cores, 1, 1, own->workers_total};
     const bool is_measured = usage->sample_count > 0 && usage->sampled_ns >= usage->warmup_ns;
     for (uint32_t i = 0; i < USAGE_RESOURCE_COUNT; i++) {
         uint64_t ns = busy_ns[i] - own->sampled_ns[i];
@@ -220,6 +258,27 @@ void usage_set_workers(struct world *world, sq_node node, uint64_t busy, uint64_
     own->workers_since_ns = world_now(world);
     own->workers_busy = busy;
     own->workers_total = total > 0 ? total : own->workers_total;
+}
+
+int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_thread thread)
+{
+    struct usage_node *own = &world->usage->nodes[node];
+    ASSERT(thread.slot < USAGE_THREADS_MAX);
+    if (world->nodes[node].host->cpu.cores == 1) {
+        return NULL;
+    }
+    if (own->threads == NULL) {
+        own->threads = arena_alloc(&world->arena, sizeof(*own->threads));
+    }
+    struct thread_times *threads = own->threads;
+    int64_t *account_ns = &threads->ns[thread.slot];
+    if (threads->id[thread.slot] != thread.id) {
+        threads->ended_ns_max =
+            *account_ns > threads->ended_ns_max ? *account_ns : threads->ended_ns_max;
+        threads->id[thread.slot] = thread.id;
+        *account_ns = 0;
+    }
+    return account_ns;
 }
 
 uint32_t usage_first_measured(const struct usage *usage)

@@ -15,7 +15,16 @@
 #define USAGE_TIERS_MAX  16
 #define USAGE_FULL       1000000 /* a utilization of 100% */
 
-enum usage_resource { USAGE_CPU, USAGE_DISK, USAGE_WORKERS, USAGE_RESOURCE_COUNT };
+#define USAGE_THREADS_MAX 256 /* per node */
+
+/* USAGE_THREAD is the thread of a real program that used a core longest in a window. It is measured
+ * only on hosts with several cores, where the mean of the cores hides a saturated thread. */
+enum usage_resource { USAGE_CPU, USAGE_THREAD, USAGE_DISK, USAGE_WORKERS, USAGE_RESOURCE_COUNT };
+
+struct usage_thread {
+    uint32_t slot; /* below USAGE_THREADS_MAX; a later thread may reuse it */
+    int32_t id;
+};
 
 struct usage_group {
     const char *name;
@@ -70,6 +79,8 @@ void usage_advance(struct world *world, int64_t until_ns);
 void usage_stop(struct world *world, int64_t end_ns);
 /* The node has `busy` of its `total` workers in use from now on. */
 void usage_set_workers(struct world *world, sq_node node, uint64_t busy, uint64_t total);
+/* The account for the thread's next job (struct cpu_job). NULL: threads are not measured. */
+int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_thread thread);
 /* After usage_stop. False: the group never used the resource after the warm-up. */
 bool usage_summarize(const struct usage *usage, const struct usage_group *group,
                      enum usage_resource resource, struct usage_summary *summary);

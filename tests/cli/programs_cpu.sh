@@ -62,7 +62,9 @@ run='squall run server.yaml --allow-processes -j1 --restart --recheck 0%'
 # shellcheck disable=SC2086
 {
     expect 0 'main CPU +60\.[0-2]% ' -- $run
-    expect 0 'main CPU +30\.[01]% ' -- $run $set.cpus=2
+    # The server has one thread, so more CPUs lower only the mean of the cores.
+    expect_outcome 0 '[.utilization[] | [.resource, (.mean * 100 | round)]] == [["CPU", 30], ["busiest-thread", 60]]' -- \
+        $run $set.cpus=2
     expect 0 @no-effect "'perMessage'" 'main CPU +60\.[0-2]% ' -- \
         $run --set system.host.cpu.perMessage=1ms
     # The node is killed and paused while it computes.

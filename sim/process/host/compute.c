@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/compute.h"
 
+#include "sim/host/program.h"
+
 void compute_begin(struct process *process)
 {
     struct shm_compute *compute = &process->shm->compute;
@@ -30,7 +32,8 @@ static void work(struct sq_env *env, void *argument)
 {
     const struct shm_thread *thread = argument;
     SHM_ASSERT(thread->is_computing);
-    env->cpu->work(env, thread->owed_ns);
+    program_work(env, thread->owed_ns, (uint32_t)(thread - process_of(env)->shm->thread),
+                 thread->tid);
     env->fiber->post(env, finish, argument);
 }
 
