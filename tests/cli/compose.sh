@@ -57,7 +57,7 @@ extends: shop.yaml
 name: swept
 sweep: {wanted=system.compose.variables.WANTED: [hello world, other]}
 END
-expect 1 '!@inexact-sweep' -- squall run swept.yaml --allow-processes -j1 --recheck 0%
+expect 1 '!warning' -- squall run swept.yaml --allow-processes -j1 --recheck 0%
 stored out/swept 'SELECT count(DISTINCT cell_id) FROM run' 2
 
 # ------------------------------------------------------------------------------------------------- groups
