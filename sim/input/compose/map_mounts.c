@@ -8,7 +8,6 @@
 #include "sim/base/base.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
 enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS };
 
@@ -199,7 +198,6 @@ static void warn_of_overlap(struct compose_map *map, const struct compose_mount 
  * decided here, so a scenario that changes `nodes` gives each node its own. */
 static const char *source_of(struct compose_map *map, const struct compose_mount *mount)
 {
-    struct stat status;
     uint64_t users = 0;
     bool is_written = false;
     if (mount->kind == KIND_TMPFS) {
@@ -217,8 +215,7 @@ static const char *source_of(struct compose_map *map, const struct compose_mount
     if (mount->kind == KIND_VOLUME) {
         return users > 1 ? arena_printf(map->arena, "shared:%s", mount->source) : "volume";
     }
-    const bool is_file = stat(mount->source, &status) == 0 && !S_ISDIR(status.st_mode);
-    return arena_printf(map->arena, "%s%s", users > 1 && is_written && !is_file ? "shared:" : "",
+    return arena_printf(map->arena, "%s%s", users > 1 && is_written ? "shared:" : "",
                         relative_path(map, mount->source));
 }
 

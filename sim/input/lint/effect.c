@@ -107,7 +107,9 @@ static const void *index_written(void *context, const struct walk_step *step)
     }
     if (step->key != NULL) {
         const char *below = join(lint, path, step->key->text);
-        map_put(&lint->written, identity_of(step->node, step->key->text), (uintptr_t)below);
+        if (!step->key->is_converted || step->node->kind == YAML_SCALAR) {
+            map_put(&lint->written, identity_of(step->node, step->key->text), (uintptr_t)below);
+        }
         return below;
     }
     if (step->node->kind != YAML_MAPPING) {
