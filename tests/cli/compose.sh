@@ -80,6 +80,8 @@ expect 2 @unknown-group 'mistaken.yaml:7' -- squall check mistaken.yaml
 sed '/monitor/d' shop.yaml >mistaken.yaml
 expect 2 @unsupported-compose-key 'project/compose.yaml:15' -- squall check mistaken.yaml
 expect 0 @no-effect -- squall check shop.yaml --set system.compose.ignore=privileged
+echo WANTED=other >other.env
+expect_json 0 '.[1].options.command[2] | contains("other")' -- groups shop.yaml --set system.compose.envFiles=other.env
 expect 2 'absent.yaml' -- squall check shop.yaml --set system.compose.files=absent.yaml
 
 # ------------------------------------------------------------------------------------------------- import

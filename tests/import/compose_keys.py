@@ -173,6 +173,8 @@ def observe(section, key, support, plain):
 
 
 def main():
+    if not re.search(r'^process ', subprocess.check_output([SQUALL, 'list', 'models'], text=True), re.M):
+        return report.skip('Compose keys', 'the build omits the model process')
     table = (ROOT / 'sim/input/compose/map_keys.def').read_text()
     os.mkdir('directory')
     for name in ('file', 'directory/file'):

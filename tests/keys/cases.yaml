@@ -848,6 +848,9 @@ exceptions:
   - keys: model.process.after
     kinds: anywhere
     reason: It needs several groups of programs, which tests/cli/services.sh has.
+  - keys: "system.compose*"
+    kinds: anywhere
+    reason: They need Compose files and images, which tests/cli/compose.sh has.
   - keys: "testTemplates*"
     kinds: anywhere
     reason: They need an image with test templates, which tests/cli/templates.sh has.
