@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS };
+enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS, KIND_OUTSIDE };
 
 struct compose_mount {
     uint32_t service;
@@ -110,11 +110,13 @@ static bool read_mount(struct compose_map *map, uint32_t index, const struct yam
         mount->source = name;
     }
     if (mount->kind == KIND_BIND && is_host_interface(mount->source)) {
-        compose_refuse(map, item, "volumes.source",
-                       arena_printf(map->arena,
-                                    "A node cannot reach the host's kernel or daemons through %s.",
-                                    mount->source));
-        return false;
+        mount->kind = KIND_OUTSIDE;
+        mount->is_read_only = false;
+        compose_warn(map, item, "volumes.source",
+                     arena_printf(map->arena,
+                                  "The host's %s is not simulated. A service that uses it gets an "
+                                  "error, and the run cannot pass.",
+                                  mount->source));
     }
     return true;
 }
@@ -200,8 +202,8 @@ static const char *source_of(struct compose_map *map, const struct compose_mount
 {
     uint64_t users = 0;
     bool is_written = false;
-    if (mount->kind == KIND_TMPFS) {
-        return "tmpfs";
+    if (mount->kind == KIND_TMPFS || mount->kind == KIND_OUTSIDE) {
+        return mount->kind == KIND_TMPFS ? "tmpfs" : "outside";
     }
     for (uint32_t i = 0; i < map->mounts.count; i++) {
         const struct compose_mount *other = vec_at(&map->mounts, i);
