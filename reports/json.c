@@ -236,7 +236,11 @@ static void add_value(struct text *out, const struct table_column *column,
         add_string(out, column->json_key, value->text);
         break;
     case COLUMN_COUNT:
-        add_integer(out, column->json_key, value->count);
+        if (value->count < 0) {
+            add_number(out, column->json_key, NAN);
+        } else {
+            add_integer(out, column->json_key, value->count);
+        }
         break;
     case COLUMN_PART:
         add_integer(out, column->json_key, value->part.count);

@@ -19,7 +19,7 @@ enum column_type {
     COLUMN_TEXT,     /* text */
     COLUMN_RATIO,    /* number: printed with `decimals`; NaN: unknown */
     COLUMN_RATE,     /* number: per second */
-    COLUMN_COUNT,    /* count */
+    COLUMN_COUNT,    /* count; negative: unknown */
     COLUMN_PART,     /* part: a count in JSON, and a percentage of the whole elsewhere */
     COLUMN_SHARE,    /* number: a fraction of 1; NaN: unknown */
     COLUMN_SECONDS,  /* number; NaN: unknown */
@@ -92,6 +92,7 @@ struct outcome_table {
     struct table_row *last;
     uint32_t row_count;
     bool is_uniform; /* all cells have the same rows, so only JSON repeats them */
+    bool is_minor;   /* the terminal omits it */
 };
 
 /* An empty table for each row of tables.def, in the arena. */

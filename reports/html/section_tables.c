@@ -38,7 +38,7 @@ static void add_value(struct page *page, enum column_type type, const union tabl
         table_field(page, "n", number_rate(arena, value->number));
         break;
     case COLUMN_COUNT:
-        table_field(page, "n", number_grouped(arena, value->count));
+        table_field(page, "n", value->count < 0 ? DASH : number_grouped(arena, value->count));
         break;
     case COLUMN_PART:
         table_field(page, "n",

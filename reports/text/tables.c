@@ -39,7 +39,11 @@ static void add_value(struct text *out, const struct table_column *column,
         text_printf(out, "%.10g/s", value->number);
         break;
     case COLUMN_COUNT:
-        text_printf(out, "%" PRId64, value->count);
+        if (value->count < 0) {
+            text_add(out, "-");
+        } else {
+            text_printf(out, "%" PRId64, value->count);
+        }
         break;
     case COLUMN_PART:
         add_share(out, column,
@@ -120,6 +124,8 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     for (uint32_t i = 0; i < outcome->table_count && !is_quiet; i++) {
-        print_table(outcome, &outcome->tables[i], out);
+        if (!outcome->tables[i].is_minor) {
+            print_table(outcome, &outcome->tables[i], out);
+        }
     }
 }

@@ -11,6 +11,7 @@
 #include "sim/host/operator.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
+#include "sim/host/traffic.h"
 #include "sim/host/usage.h"
 #include "sim/spec/node_names.h"
 
@@ -183,6 +184,7 @@ void node_crash(struct node *node, enum sq_life how)
     node->life++;
     node->is_paused = false;
     usage_set_workers(node->world, node->index, 0, 0);
+    traffic_stop_node(node->world, node->index);
     cpu_cancel(&node->main_job);
     for (uint32_t i = 0; i < node->tasks.count; i++) {
         node_task_abandon(*(struct task **)vec_at(&node->tasks, i));

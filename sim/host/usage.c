@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/traffic.h"
 
 #define WINDOWS_MAX      300
 #define NODE_WINDOWS_MAX (INT64_C(1) << 17) /* nodes times windows, to bound the cost */
@@ -127,7 +128,7 @@ void usage_start(struct world *world)
     usage->warmup_ns = spec->warmup_ns;
     usage->limit_ns = spec->limit_ns;
     usage->nodes = arena_alloc_array(&world->arena, spec->node_count, sizeof(*usage->nodes));
-    const uint32_t windows = (uint32_t)(spec->limit_ns / usage->window_ns) + 2;
+    const uint32_t windows = usage_window_room(usage);
     list_groups(world, windows);
     list_tiers(world, windows);
     world->usage_due_ns = usage->start_ns;
@@ -224,6 +225,7 @@ static void sample(struct world *world, int64_t at_ns)
             tier->attempts[boundary] += counts[k].sent;
         }
     }
+    traffic_sample(world, boundary, boundary > 0 && usage->sampled_ns >= usage->warmup_ns);
     usage->sampled_ns = at_ns;
     usage->sample_count++;
 }
@@ -279,6 +281,11 @@ int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_th
         *account_ns = 0;
     }
     return account_ns;
+}
+
+uint32_t usage_window_room(const struct usage *usage)
+{
+    return (uint32_t)(usage->limit_ns / usage->window_ns) + 2;
 }
 
 uint32_t usage_first_measured(const struct usage *usage)

@@ -47,6 +47,7 @@ struct usage_tier {
 };
 
 struct usage_node;
+struct traffic;
 
 /* Window i is [start_ns + i * window_ns, start_ns + (i + 1) * window_ns), except that the last one
  * may be shorter. One of them starts at the end of the warm-up. */
@@ -62,6 +63,7 @@ struct usage {
     struct usage_tier tiers[USAGE_TIERS_MAX]; /* none if no group calls another */
     uint32_t tier_count;
     struct usage_node *nodes;
+    struct traffic *traffic; /* NULL: no real program has had any */
 };
 
 /* Utilization after the warm-up, out of USAGE_FULL. */
@@ -84,6 +86,8 @@ int64_t *usage_thread_account(struct world *world, sq_node node, struct usage_th
 /* After usage_stop. False: the group never used the resource after the warm-up. */
 bool usage_summarize(const struct usage *usage, const struct usage_group *group,
                      enum usage_resource resource, struct usage_summary *summary);
+/* The most windows that the run can have. */
+uint32_t usage_window_room(const struct usage *usage);
 /* The first window after the warm-up, and the number of windows of full length. */
 uint32_t usage_first_measured(const struct usage *usage);
 uint32_t usage_full_windows(const struct usage *usage);

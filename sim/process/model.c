@@ -34,6 +34,7 @@
 #include "models/models.h"
 #include "sim/host/first_boot.h"
 #include "sim/host/program.h"
+#include "sim/host/traffic.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
 #include "sim/spec/templates.h"
@@ -196,7 +197,9 @@ static void request(struct sq_env *env, const struct sq_request *request)
 {
     struct process *process = process_of(env);
     if (process->protocol->request != NULL) {
+        traffic_set_request(env, request);
         process->protocol->request(process, request);
+        traffic_set_request(env, NULL);
     } else {
         env->call->reply(env, request->reply_to, SQ_E_NOT_SUPPORTED, SQ_NODE_NONE, NULL, 0);
     }

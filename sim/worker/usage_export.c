@@ -7,6 +7,7 @@
 #include "analysis/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/host/operator.h"
+#include "sim/host/traffic.h"
 #include "sim/host/usage.h"
 
 #include <stdio.h>
@@ -115,6 +116,30 @@ static void add_tier(const struct usage *usage, const struct usage_tier *tier,
     }
 }
 
+static void add_hop(const struct world *world, const struct traffic_hop *hop,
+                    struct run_result *result)
+{
+    const struct usage *usage = world->usage;
+    const struct run_spec *spec = world->spec;
+    struct result_hop row = {.is_load = hop->is_load,
+                             .port = hop->port,
+                             .duration_ns = usage->sampled_ns - usage->warmup_ns,
+                             .counts = hop->total};
+    result_copy_text(row.caller, sizeof(row.caller),
+                     hop->is_load ? spec->loads[hop->caller].name : spec->groups[hop->caller].name);
+    result_copy_text(row.callee, sizeof(row.callee), spec->groups[hop->callee].name);
+    result_copy_text(row.protocol, sizeof(row.protocol), hop->protocol);
+    for (uint32_t i = 0; i + 1 < usage->sample_count; i++) {
+        const int64_t t_ns = usage->start_ns + (i * usage->window_ns);
+        const int64_t left_ns = usage->sampled_ns - t_ns;
+        const struct result_hop_window window = {
+            result->hops.count, t_ns, left_ns < usage->window_ns ? left_ns : usage->window_ns,
+            hop->windows[i]};
+        vec_append(&result->hop_windows, &window);
+    }
+    vec_append(&result->hops, &row);
+}
+
 void usage_export(const struct world *world, struct run_result *result)
 {
     const struct usage *usage = world->usage;
@@ -134,5 +159,10 @@ void usage_export(const struct world *world, struct run_result *result)
     }
     for (uint32_t i = 0; i < usage->tier_count; i++) {
         add_tier(usage, &usage->tiers[i], result);
+    }
+    const struct traffic_hop *hops[TRAFFIC_HOPS_MAX];
+    const uint32_t hop_count = traffic_finish(world, hops);
+    for (uint32_t i = 0; i < hop_count; i++) {
+        add_hop(world, hops[i], result);
     }
 }

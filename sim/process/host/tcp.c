@@ -232,6 +232,7 @@ static void fail(struct process *process, uint32_t socket, int error)
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind != STREAM_NONE);
     process->streams->changes++;
+    traffic_fail(stream->traffic);
     kernel_abort(stream->tcp);
     stream->kind = STREAM_NONE;
     if (own->state != SOCKET_CONNECTING && own->state != SOCKET_OPEN) {
@@ -345,10 +346,13 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
         ends.peer.address = shm_address_ipv6_of(source);
     }
     const uint32_t socket = listener != NULL ? add_accepted(process, listener, &ends) : 0;
+    const struct traffic_end end =
+        traffic_client_connect(process->env, (uint16_t)port, socket != 0);
     if (socket == 0) {
         return SHM_SOCKETS;
     }
-    *tcp_stream(process, socket) = (struct stream){.kind = STREAM_CLIENT, .client = client};
+    *tcp_stream(process, socket) =
+        (struct stream){.kind = STREAM_CLIENT, .client = client, .traffic = end};
     return socket;
 }
 
@@ -361,9 +365,16 @@ static void open_window(struct process *process, struct shm_socket *own, uint32_
     own->tcp.window += size;
 }
 
+void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer data, bool is_part)
+{
+    traffic_client_send(tcp_stream(process, socket)->traffic, data.data, data.size);
+    (is_part ? shm_put_part : shm_put)(process->shm, socket, data.data, (uint32_t)data.size);
+}
+
 void tcp_reset_client(struct process *process, uint32_t socket)
 {
     SHM_ASSERT(tcp_stream(process, socket)->kind == STREAM_CLIENT);
+    traffic_client_close(tcp_stream(process, socket)->traffic);
     fail(process, socket, ECONNRESET);
 }
 
@@ -378,6 +389,7 @@ void tcp_close_client(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_CLIENT && stream->client != NULL);
+    traffic_client_close(stream->traffic);
     stream->client = NULL;
     if (socket_at(process, socket)->state == SOCKET_OPEN) {
         receive_fin(process, socket_at(process, socket));
@@ -436,6 +448,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
         start_stream(process, socket, (struct shm_route){from, is_default ? source : 0});
     stream->peer_id = message->from;
     stream->received = 1;
+    stream->traffic = traffic_accept(process->env, from, message->from);
     tcp_flow_negotiate(process, stream);
     open_route(process, stream);
     send_kind(process, stream, MESSAGE_OPENED);
@@ -461,18 +474,21 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
     if (message->kind == MESSAGE_OPENED) {
         stream->peer_id = message->from;
         tcp_flow_negotiate(process, stream);
+        traffic_establish(stream->traffic);
         own->state = SOCKET_OPEN;
         shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
         tcp_timer_run(process, socket);
     } else if (message->kind == MESSAGE_DATA && own->is_ended && own->is_shut) {
         reset(process, socket, message->from);
     } else if (message->kind == MESSAGE_DATA) {
+        traffic_receive(stream->traffic, data.data, data.size);
         (message->word == 0 ? shm_put : shm_put_part)(process->shm, socket, data.data,
                                                       (uint32_t)data.size);
     } else if (message->kind == MESSAGE_TAKEN) {
         open_window(process, own, message->word);
         stream->is_full = false;
     } else if (message->kind == MESSAGE_END) {
+        traffic_receive_end(stream->traffic);
         receive_fin(process, own);
     }
 }
@@ -541,6 +557,8 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
 {
     struct stream *stream = tcp_stream(process, socket);
     const struct stream old = *stream;
+    traffic_close(old.traffic);
+    stream->traffic = (struct traffic_end){0};
     if (old.kind == STREAM_NODE && old.peer_id == 0) {
         kernel_abort(old.tcp);
     } else if (old.kind == STREAM_NODE) {
@@ -575,6 +593,7 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
+    traffic_send(stream->traffic, data.data, data.size);
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
     if (stream->kind == STREAM_CLIENT && stream->client == NULL) {
@@ -596,8 +615,10 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
 
 static void on_connect(struct process *process, uint32_t socket)
 {
-    const struct shm_address address = socket_at(process, socket)->inet.peer.address;
-    start_stream(process, socket, shm_hosts_find_route(&process->shm->hosts, address));
+    const struct shm_endpoint peer = socket_at(process, socket)->inet.peer;
+    struct stream *stream =
+        start_stream(process, socket, shm_hosts_find_route(&process->shm->hosts, peer.address));
+    stream->traffic = traffic_connect(process->env, stream->peer, stream->id, peer.port);
     tcp_send_request(process, socket);
     deliver_local(process);
     tcp_timer_run(process, socket);
@@ -636,6 +657,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
             send_kind(process, stream, MESSAGE_END);
         } else if (stream->kind == STREAM_CLIENT && stream->ends_at_fin && stream->client != NULL) {
             struct connection *client = stream->client;
+            traffic_receive_end(stream->traffic);
             tcp_close_client(process, socket);
             process->hooks->on_client_close(process, client);
         }

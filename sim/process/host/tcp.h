@@ -7,6 +7,7 @@
 
 #include "sim/process/host/process.h"
 #include "sim/host/kernel.h"
+#include "sim/host/traffic.h"
 
 enum stream_kind {
     STREAM_NONE,
@@ -32,6 +33,7 @@ struct stream {
     int64_t active_ns;    /* the last message of the peer, data of this end, or the connect call */
     int64_t probe_ns;     /* the last probe or connection request */
     int64_t full_ns;      /* since when is_full is set */
+    struct traffic_end traffic;
     struct tcp *tcp;      /* NULL: the peer is this node, or the link carries datagrams */
     struct connection *client; /* NULL: the simulated client has closed its socket */
 };
@@ -47,6 +49,8 @@ void tcp_send_probe(struct process *process, uint32_t socket);
 /* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
 void tcp_time_out(struct process *process, uint32_t socket, bool resets);
 
+/* The simulated client sends data. With `is_part`, the next call continues the same write. */
+void tcp_send_client(struct process *process, uint32_t socket, struct sq_buffer data, bool is_part);
 /* The simulated client resets its connection. connection_closed is not called. */
 void tcp_reset_client(struct process *process, uint32_t socket);
 /* The same with a FIN. Data that the program sends afterwards causes a reset. */

@@ -6,6 +6,7 @@
 
 #include "sim/host/program.h"
 #include "sim/host/program_load.h"
+#include "sim/process/host/tcp.h"
 
 #define REDIS_PORT 6379
 
@@ -72,7 +73,7 @@ bool connection_send(struct process *process, struct connection *connection, con
         return false;
     }
     SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
-    shm_put(process->shm, connection->socket, data, (uint32_t)size);
+    tcp_send_client(process, connection->socket, (struct sq_buffer){data, size}, false);
     return true;
 }
 

@@ -171,7 +171,8 @@ bool http_is_connected(const struct http_client *client)
 static void put(const struct http_link *link, const char *data, size_t size)
 {
     if (is_open(link)) {
-        shm_put_part(link->process->shm, link->connection.socket, data, (uint32_t)size);
+        tcp_send_client(link->process, link->connection.socket, (struct sq_buffer){data, size},
+                        true);
     }
 }
 
@@ -202,7 +203,8 @@ enum sq_status http_send(struct process *process, struct http_client *client,
         return SQ_E_REFUSED;
     }
     begin_call(link, call);
-    shm_put(process->shm, link->connection.socket, message->data, (uint32_t)message->size);
+    tcp_send_client(process, link->connection.socket,
+                    (struct sq_buffer){message->data, message->size}, false);
     return SQ_OK;
 }
 
@@ -228,7 +230,8 @@ enum sq_status http_post(struct process *process, struct http_client *client,
     const int size = snprintf(head, sizeof(head),
                               "POST %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n", path, framing);
     SHM_ASSERT((size_t)size < sizeof(head));
-    shm_put(process->shm, link->connection.socket, head, (uint32_t)size);
+    tcp_send_client(process, link->connection.socket, (struct sq_buffer){head, (size_t)size},
+                    false);
     if (call->is_stream) {
         http_continue(call, body->data, body->size);
     } else {

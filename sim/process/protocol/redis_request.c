@@ -113,8 +113,8 @@ static struct awaited *put_prelude(const struct writing *writing, const char *co
                                    enum expected expected)
 {
     SHM_ASSERT(strlen(command) <= connection_room(writing->process, writing->connection));
-    shm_put_part(writing->process->shm, writing->connection->socket, command,
-                 (uint32_t)strlen(command));
+    tcp_send_client(writing->process, writing->connection->socket,
+                    (struct sq_buffer){command, strlen(command)}, true);
     return expect(writing, expected, true);
 }
 
