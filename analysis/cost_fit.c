@@ -7,6 +7,7 @@
 #include <math.h>
 
 #define WINDOW_REQUESTS_MIN 16
+#define ROUND_CALLS_MIN     64
 /* Requests and wakeups can be told apart only if their ratio varies. This is the least squared
  * sine of the angle between the two columns. */
 #define INDEPENDENCE_MIN 0.02
@@ -157,5 +158,52 @@ bool cost_fit(const struct calibration *calibration, const struct spec_group *gr
         fit->margin = fmax(fit->margin, row->margin_ns / row->measured_ns);
     }
     fit_starts(calibration, group, &sums[0], fit);
+    return true;
+}
+
+static struct meter_totals round_of(const struct calibration *calibration,
+                                    const struct spec_group *group, uint32_t round)
+{
+    struct meter_totals sum = {0};
+    for (uint32_t i = group->first; i < group->first + group->count; i++) {
+        for (uint32_t size = 0; size < CALIBRATION_SIZES; size++) {
+            calibration_add(&sum,
+                            &calibration->nodes[i].windows[(round * CALIBRATION_SIZES) + size], 1);
+        }
+    }
+    return sum;
+}
+
+bool cost_fit_average(const struct calibration *calibration, const struct spec_group *group,
+                      struct cost_fit *fit)
+{
+    const double rounds = calibration->rounds;
+    struct meter_totals sum = {0};
+    ASSERT(calibration->rounds > 1);
+    for (uint32_t round = 0; round < calibration->rounds; round++) {
+        const struct meter_totals own = round_of(calibration, group, round);
+        calibration_add(&sum, &own, 1);
+    }
+    const bool is_server = (double)sum.count[COST_REQUEST] >= WINDOW_REQUESTS_MIN * rounds;
+    const enum program_cost unit = is_server ? COST_REQUEST : COST_CALL;
+    const double count = (double)sum.count[unit];
+    const double total_ns = (double)sum.own_ns + calibration_price(&sum, calibration->kernel_ns);
+    *fit = (struct cost_fit){.requests = is_server ? sum.count[COST_REQUEST] : 0};
+    if ((!is_server && count < ROUND_CALLS_MIN * rounds) || total_ns <= 0) {
+        return false;
+    }
+    double squares = 0; /* of the residuals of the ratio estimate */
+    for (uint32_t round = 0; round < calibration->rounds; round++) {
+        const struct meter_totals own = round_of(calibration, group, round);
+        const double ns = (double)own.own_ns + calibration_price(&own, calibration->kernel_ns);
+        squares += pow(ns - (total_ns / count * (double)own.count[unit]), 2);
+    }
+    fit->margin =
+        gsl_cdf_tdist_Pinv(0.975, rounds - 1) * sqrt(squares / (rounds - 1) * rounds) / total_ns;
+    memcpy(fit->cost_ns, calibration->kernel_ns, sizeof(fit->cost_ns));
+    fit->starts = sum.starts;
+    const int64_t start_ns = sum.starts > 0 ? sum.start_ns : 0;
+    fit->cost_ns[unit] += fmax(0, (double)(sum.own_ns - start_ns)) / count;
+    fit->cost_ns[COST_PROCESS] = sum.starts > 0 ? (double)start_ns / (double)sum.starts : 0;
     return true;
 }

@@ -54,5 +54,10 @@ double calibration_price(const struct meter_totals *totals, const double cost_ns
 /* False: the group served too few requests, apart from those of starting processes. */
 bool cost_fit(const struct calibration *calibration, const struct spec_group *group,
               struct cost_fit *fit);
+/* For a group that cost_fit cannot describe. It averages the time of the program's code over its
+ * requests, or over its system calls if it serves none. It sets no rows and no error. False: the
+ * group did too little work. */
+bool cost_fit_average(const struct calibration *calibration, const struct spec_group *group,
+                      struct cost_fit *fit);
 
 #endif

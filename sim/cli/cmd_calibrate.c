@@ -1,34 +1,40 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall calibrate: measures the CPU costs of a scenario's programs, and prints them as options. */
+ * squall calibrate: measures the CPU costs of a scenario's programs, and prints them as options or
+ * writes them to the scenario's file of costs. */
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
-#include "sim/base/units.h"
+#include "sim/cli/cost_file.h"
+#include "sim/input/cpu_costs.h"
 #include "sim/worker/calibration.h"
 #include "sim/worker/kernel_costs.h"
 
 #include <inttypes.h>
 
-#define ROUNDS_DEFAULT 8
-#define ROUNDS_MIN     3
-#define ROUNDS_MAX     1000
-#define TOLERANCE      0.25 /* limit of the fit's and the measurement's error */
+#define ROUNDS_DEFAULT   8
+#define ROUNDS_RETRY_MAX 32
+#define ROUNDS_MIN       3
+#define ROUNDS_MAX       1000
+#define TOLERANCE        0.25 /* limit of the fit's and the measurement's error */
 
 static const char doc[] =
-    "Measures the CPU costs of a scenario's programs on this machine, and prints them as options "
-    "to paste into the scenario. With these options, requests take simulated CPU time, so a high "
-    "load can overload a program.\v"
+    "Measures the CPU costs of all of a scenario's programs on this machine. It writes them to the "
+    "file that the scenario names in 'system.cpuCosts'. Without that key, it prints them as "
+    "options to paste into the scenario. With these costs, requests take simulated CPU time, so a "
+    "high load can overload a program.\v"
     "32 clients send the workload of the scenario's first steady load, without faults. The "
     "programs receive the requests in batches of 1 to 32. Pauses between the batches keep the "
     "average CPU utilization below 50%. squall measures the real CPU time of the programs' own "
     "code, and splits it by least squares into a cost per request and a cost per wakeup (each time "
     "a thread resumes after waiting). A benchmark of this machine's kernel over loopback TCP gives "
-    "the cost of system calls.\n\n"
+    "the cost of system calls. A program that only other programs call is measured in the same "
+    "run. The time of a program that serves no requests is averaged over its system calls.\n\n"
     "The costs hold for this workload and this kind of machine. Run the command while the machine "
     "is otherwise idle. It prints no costs if the measurement or the least-squares fit is "
-    "uncertain by more than 25%.\n\n"
+    "uncertain by more than 25%. Such a group keeps its entry in the file. With a file and without "
+    "--rounds, squall repeats an uncertain measurement with 16 and 32 rounds.\n\n"
     "Example:\n"
     "  squall calibrate etcd --allow-processes --set system.nodes=1\n\n"
     "Exit status: 0 the costs were measured, 2 usage or scenario error, 3 the costs could not be "
@@ -89,16 +95,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 /* ------------------------------------------------------------------------------------ printing */
 
-/* A duration with three significant digits. */
-static const char *format_ns(double ns, char text[32])
-{
-    int64_t unit = 1;
-    while (ns >= 1000.0 * (double)unit) {
-        unit *= 10;
-    }
-    return units_format_duration(((int64_t)ns + (unit / 2)) / unit * unit, text, 32);
-}
-
 static void print_rows(const struct cost_fit *fit)
 {
     char measured[32];
@@ -108,78 +104,154 @@ static void print_rows(const struct cost_fit *fit)
     for (uint32_t size = 0; size < CALIBRATION_SIZES; size++) {
         const struct cost_row *row = &fit->rows[size];
         printf("  %10u  %19.2f  %14s +/- %-10s  %s\n", calibration_batch[size], row->wakeups,
-               format_ns(row->measured_ns, measured), format_ns(row->margin_ns, margin),
-               format_ns(row->fitted_ns, fitted));
+               cost_file_format_ns(row->measured_ns, measured),
+               cost_file_format_ns(row->margin_ns, margin),
+               cost_file_format_ns(row->fitted_ns, fitted));
     }
 }
 
-static void print_costs(const struct cost_fit *fit)
+static void print_costs(const struct cost_fit *fit, bool is_for_file)
 {
     char text[32];
-    printf("\n  Paste these lines into the group's 'options':\n\n");
+    printf("\n  %s:\n\n",
+           is_for_file ? "Its costs are" : "Paste these lines into the group's 'options'");
     for (int cost = 0; cost < COST_COUNT; cost++) {
         if (cost == COST_PROCESS && fit->starts == 0) {
             printf("    # %s was not measured, because no new process served a request.\n",
                    program_cost_name(cost));
         } else {
-            printf("    %s: %s\n", program_cost_name(cost), format_ns(fit->cost_ns[cost], text));
+            printf("    %s: %s\n", program_cost_name(cost),
+                   cost_file_format_ns(fit->cost_ns[cost], text));
         }
     }
 }
 
-/* Returns the exit status for the group; -1: it served too few requests. */
-static int print_group(const struct calibration *calibration, const struct spec_group *group)
+/* False: the group did too little work. */
+static bool print_fit(const struct calibration *calibration, const struct spec_group *group,
+                      struct cost_fit *fit)
 {
-    struct cost_fit fit;
-    if (!cost_fit(calibration, group, &fit)) {
-        printf("\nThe group '%s' was not measured, because it served too few requests on lasting "
-               "connections.\n",
+    if (cost_fit(calibration, group, fit)) {
+        printf("\nThe group '%s' served %" PRId64 " requests.\n\n", group->name, fit->requests);
+        print_rows(fit);
+        printf("\n  The fitted times differ from the measured times by up to %.1f%%.\n",
+               100 * fit->error);
+    } else if (!cost_fit_average(calibration, group, fit)) {
+        printf("\nThe group '%s' was not measured, because it did too little work.\n", group->name);
+        return false;
+    } else if (fit->requests > 0) {
+        printf("\nThe group '%s' served %" PRId64 " requests. Its CPU time is averaged over them, "
+               "because too few used lasting connections.\n",
+               group->name, fit->requests);
+    } else {
+        printf("\nThe group '%s' served almost no requests. Its CPU time is averaged over its "
+               "system calls.\n",
                group->name);
-        return -1;
     }
-    printf("\nThe group '%s' served %" PRId64 " requests.\n\n", group->name, fit.requests);
-    print_rows(&fit);
-    printf("\n  The fitted times differ from the measured times by up to %.1f%%.\n",
-           100 * fit.error);
-    if (fit.margin > TOLERANCE) {
+    return true;
+}
+
+static enum cost_state print_group(const struct calibration *calibration,
+                                   const struct spec_group *group, bool is_for_file,
+                                   struct cost_fit *fit)
+{
+    if (!print_fit(calibration, group, fit)) {
+        return COST_STATE_IDLE;
+    }
+    if (fit->margin > TOLERANCE) {
         diagnostics_print(
             stdout, MISTAKE_NOISY_MEASUREMENT,
             "  No costs are printed, because a measured time is uncertain by %.1f%%.\n"
             "  Raise --rounds, or use an idle machine.",
-            100 * fit.margin);
-        return EXIT_UNKNOWN;
+            100 * fit->margin);
+        return COST_STATE_REJECTED;
     }
-    if (fit.error > TOLERANCE) {
+    if (fit->error > TOLERANCE) {
         diagnostics_print(stdout, MISTAKE_POOR_FIT,
                           "  No costs are printed, because they would not describe this program.\n"
                           "  Try a single node, or a workload with one kind of request.");
-        return EXIT_UNKNOWN;
+        return COST_STATE_REJECTED;
     }
-    print_costs(&fit);
-    return EXIT_HELD;
+    print_costs(fit, is_for_file);
+    return COST_STATE_MEASURED;
 }
 
-static int print_results(const struct calibration *calibration, const struct run_spec *spec)
+static int report(const struct calibration *calibration, const struct cost_file *file)
 {
-    int status = -1;
+    const struct run_spec *spec = file->spec;
+    struct cost_result *results =
+        arena_alloc_array(file->arena, spec->group_count, sizeof(*results));
+    struct err err = {0};
+    bool has_costs = false;
+    bool is_complete = true;
     printf("The load '%s' completed %" PRIu64 " operations, of which %" PRIu64 " failed.\n"
            "The CPU utilization of the busiest node was %.0f%%.\n",
            calibration->load, calibration->answered + calibration->failed, calibration->failed,
            100 * calibration->utilization);
     for (uint32_t i = 0; i < spec->group_count; i++) {
+        struct cost_result *result = &results[i];
         if (calibration->nodes[spec->groups[i].first].is_metered) {
-            const int own = print_group(calibration, &spec->groups[i]);
-            status = own > status ? own : status;
+            result->state =
+                print_group(calibration, &spec->groups[i], file->path != NULL, &result->fit);
         }
+        const bool is_needed = file->path != NULL || result->fit.requests > 0;
+        has_costs |= result->state == COST_STATE_MEASURED;
+        is_complete &= result->state != COST_STATE_REJECTED || !is_needed;
     }
-    return status < 0 ? EXIT_UNKNOWN : status;
+    if (has_costs && file->path == NULL) {
+        printf(
+            "\nTo have the costs written to a file, add 'cpuCosts: ./costs.yaml' to 'system'.\n");
+    } else if (has_costs && cost_file_write(file, results, &err)) {
+        printf("\nWrote %s%s\n", file->path,
+               is_complete ? "" : ", without new costs for some groups");
+    } else if (has_costs) {
+        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
+        return err.code == ERR_INPUT ? EXIT_USAGE : EXIT_INTERNAL;
+    }
+    return has_costs && is_complete ? EXIT_HELD : EXIT_UNKNOWN;
 }
 
 /* --------------------------------------------------------------------------------- the command */
 
+static bool is_uncertain(const struct calibration *calibration, const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        struct cost_fit fit;
+        if ((cost_fit(calibration, &spec->groups[i], &fit) ||
+             cost_fit_average(calibration, &spec->groups[i], &fit)) &&
+            (fit.margin > TOLERANCE || fit.error > TOLERANCE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool measure(struct calibration *calibration, const struct cost_file *file, bool may_repeat,
+                    struct err *err)
+{
+    bool is_fine = kernel_costs_measure(calibration->kernel_ns, err) &&
+                   calibration_run(calibration, file->spec, file->arena, err);
+    while (is_fine && may_repeat && calibration->rounds < ROUNDS_RETRY_MAX &&
+           is_uncertain(calibration, file->spec)) {
+        struct calibration longer = *calibration;
+        struct err ignored = {0};
+        longer.rounds *= 2;
+        printf("The measurement is uncertain, so squall repeats it with %u rounds.\n",
+               longer.rounds);
+        (void)fflush(stdout);
+        if (!calibration_run(&longer, file->spec, file->arena, &ignored)) {
+            printf("The longer measurement failed: %s.\n", ignored.text);
+            break;
+        }
+        *calibration = longer;
+    }
+    return is_fine;
+}
+
+/* `rounds` is 0 without --rounds. */
 static int calibrate(const struct run_spec *spec, uint32_t rounds)
 {
-    struct calibration calibration = {.rounds = rounds};
+    struct calibration calibration = {.rounds = rounds > 0 ? rounds : ROUNDS_DEFAULT};
+    struct cost_file file;
     struct arena arena;
     struct err err = {0};
     int status = EXIT_UNKNOWN;
@@ -192,9 +264,11 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
         return EXIT_USAGE;
     }
     arena_init(&arena);
-    if (kernel_costs_measure(calibration.kernel_ns, &err) &&
-        calibration_run(&calibration, spec, &arena, &err)) {
-        status = print_results(&calibration, spec);
+    if (!cost_file_init(&file, spec, &arena, &err)) {
+        diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED), "%s", err.text);
+        status = EXIT_USAGE;
+    } else if (measure(&calibration, &file, rounds == 0 && file.path != NULL, &err)) {
+        status = report(&calibration, &file);
     } else {
         diagnostics_error(err_kind_or(&err, MISTAKE_NOT_CALIBRATED),
                           "the costs were not measured: %s", err.text);
@@ -206,12 +280,13 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
 int cmd_calibrate(int argc, char **argv)
 {
     static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
-    struct arguments arguments = {.rounds = ROUNDS_DEFAULT};
+    struct arguments arguments = {0};
     struct opened opened;
     uint32_t cell = 0;
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     const struct plan_options plan_options = {.sets = arguments.sets,
                                               .set_count = arguments.set_count};
+    cpu_costs_begin_calibration();
     int status = open_plan(&opened, arguments.scenario, &plan_options);
     if (status != EXIT_HELD) {
         return status;

@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/input/build/build.h"
 #include "sim/input/compose/system.h"
+#include "sim/input/cpu_costs.h"
 #include "sim/input/expand.h"
 #include "sim/input/lint/discard.h"
 #include "sim/input/lint/effect.h"
@@ -112,6 +113,21 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     return compose_expand(tree, scenario->folder, arena, diag);
 }
 
+/* Call it after all settings, which may name another file or change a program. */
+static const struct yaml_node *with_cpu_costs(const struct scenario *scenario,
+                                              const struct yaml_node *tree, bool is_quiet,
+                                              struct arena *arena, struct diag *diag)
+{
+    if (!is_quiet || cpu_costs_path(tree, scenario->folder, arena) == NULL) {
+        return cpu_costs_expand(tree, scenario->folder, arena, diag);
+    }
+    struct diag unread;
+    diag_init(&unread);
+    const struct yaml_node *expanded = cpu_costs_expand(tree, scenario->folder, arena, &unread);
+    diag_release(&unread);
+    return expanded != NULL ? expanded : tree;
+}
+
 /* Warns of what the settings discard on the way from `tree` to `last`. */
 static void check_discards(const struct yaml_node *tree, const struct yaml_node *last,
                            const struct scenario_setting *settings, uint32_t count,
@@ -183,7 +199,8 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     const struct yaml_node *tree = scenario_without(arena, scenario->tree, "sweep");
     tree = scenario_without(arena, tree, "zip");
     const struct yaml_node *file = scenario_without(arena, tree, "seeds");
-    tree = apply(scenario, file, settings, count, arena, diag);
+    const struct yaml_node *applied = apply(scenario, file, settings, count, arena, diag);
+    tree = with_cpu_costs(scenario, applied, scenario->tolerates_cpu_costs, arena, diag);
     if (tree == NULL) {
         return false;
     }
@@ -193,7 +210,7 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
         return false;
     }
     if (diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands) {
-        check_discards(file, tree, settings, count, diag);
+        check_discards(file, applied, settings, count, diag);
         effect_check(&(struct effect_cell){tree, whole, spec}, diag);
     }
     struct arena scratch;
@@ -310,6 +327,17 @@ bool scenario_is_override(const struct scenario_axis *axis)
     return strcmp(axis->words, OVERRIDE_WORDS) == 0;
 }
 
+/* The costs of the first cell would override those of the other cells' files. */
+static bool has_axis_for_cpu_costs(const struct yaml_node *sweep)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; sweep != NULL && i < sweep->count; i++) {
+        is_found |=
+            strcmp(version_path_of_axis(sweep->keys[i]->text), "system." CPU_COSTS_KEY) == 0;
+    }
+    return is_found;
+}
+
 /* The first cell as written, with the sweep that the settings leave. NULL after a report. */
 static const struct yaml_node *with_sweep(const struct scenario *scenario,
                                           const struct scenario_setting *settings, uint32_t count,
@@ -358,6 +386,9 @@ static const struct yaml_node *with_sweep(const struct scenario *scenario,
     }
     if (tree == NULL) {
         return NULL;
+    }
+    if (!has_axis_for_cpu_costs(sweep)) {
+        tree = with_cpu_costs(scenario, tree, true, arena, diag);
     }
     if (sweep != NULL) {
         sweep = repeats_overrides ? with_overrides(arena, sweep, others, other_count) : sweep;
@@ -427,6 +458,7 @@ void scenario_check_cells(const struct scenario *whole, struct diag *diag)
     struct arena arena;
     catalog.foreign_calls = NULL;
     own.catalog = &catalog;
+    own.tolerates_cpu_costs = true; /* an override can name another file */
     arena_init(&arena);
     struct scenario_setting settings[AXES_MAX];
     first_values(scenario, settings);

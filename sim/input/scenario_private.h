@@ -26,6 +26,7 @@ struct scenario {
     struct spec_place seeds_place;
     struct scenario_axis axes[AXES_MAX];
     uint32_t axis_count;
+    bool tolerates_cpu_costs; /* problems of that file are not reported */
 };
 
 /* Returns the mapping without the key. */

@@ -5,7 +5,9 @@
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program.h"
 #include "sim/run.h"
 #include "sim/spec/cluster.h"
 #include "sim/worker/capacity.h"
@@ -16,18 +18,21 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define SEED            1
-#define WINDOW_REQUESTS 256             /* a window has at least this many requests */
-#define WINDOW_OWN_NS   (4 * NS_PER_MS) /* and this CPU time in the programs' code */
-#define SILENCE_NS      (30 * NS_PER_S) /* without a request, after which the run ends */
-#define REQUEST_GAP_NS  INT64_C(100000) /* the least time between batches, per request */
-#define UTILIZATION     0.4
-#define FAILED_PERCENT  10 /* limit of failed operations, which would distort the costs */
+#define SEED                1
+#define WINDOW_REQUESTS     256             /* a window has at least this many requests */
+#define GROUP_REQUESTS      32              /* of which each group that gets any has this many */
+#define WINDOW_REQUESTS_MAX 4096            /* unless the window has this many already */
+#define WINDOW_OWN_NS       (4 * NS_PER_MS) /* and at least this CPU time in the programs' code */
+#define SILENCE_NS          (30 * NS_PER_S) /* without a request, after which the run ends */
+#define REQUEST_GAP_NS      INT64_C(100000) /* the least time between batches, per request */
+#define UTILIZATION         0.4
+#define FAILED_PERCENT      10 /* limit of failed operations, which would distort the costs */
 
 struct trial {
     struct calibration *calibration;
     struct world *world;
     struct meter_totals *before; /* by node: the totals when the window began */
+    uint64_t *incarnations;      /* by node, when the meters began; NULL before that */
     int64_t now_ns;
     uint32_t batch;
     char problem[512]; /* "": none */
@@ -72,6 +77,24 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
 
 /* ------------------------------------------------------------------------------------- the run */
 
+/* False for spares and one-shot programs. */
+static bool must_run(struct node *node)
+{
+    return !lifecycle_has_completed(node) && program_is_member(&node->env, node->index) &&
+           (node->model != &model_process || spec_one_shot_of(node->group) != SPEC_ONE_SHOT_TRUE);
+}
+
+/* A service may have restarted until its dependencies were up. */
+static bool has_stayed_up(const struct trial *trial, struct node *node)
+{
+    if (!trial->calibration->nodes[node->index].is_metered && !must_run(node)) {
+        return true;
+    }
+    return node->state == NODE_UP &&
+           (trial->incarnations != NULL ? node->env.incarnation == trial->incarnations[node->index]
+                                        : node->env.incarnation == 1 || lifecycle_is_service(node));
+}
+
 /* Runs until trial->now_ns. False: the run cannot continue. */
 static bool advance(struct trial *trial, struct err *err)
 {
@@ -87,7 +110,7 @@ static bool advance(struct trial *trial, struct err *err)
                            : "the run ended early. Check the scenario with 'squall run'");
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
-        if (world->nodes[i].state != NODE_UP || world->nodes[i].env.incarnation != 1) {
+        if (!has_stayed_up(trial, &world->nodes[i])) {
             return err_set(err, ERR_INPUT,
                            "the node %s did not stay up. Check the scenario with 'squall run'",
                            world->nodes[i].env.name);
@@ -119,6 +142,25 @@ static struct progress progress_of(const struct trial *trial)
     return progress;
 }
 
+/* True if a group that is called rarely, such as a database behind a cache, needs more requests. */
+static bool has_starved_group(const struct trial *trial)
+{
+    const struct run_spec *spec = trial->world->spec;
+    for (const struct spec_group *group = spec->groups; group < spec->groups + spec->group_count;
+         group++) {
+        int64_t earlier = 0;
+        int64_t requests = 0;
+        for (uint32_t i = group->first; i < group->first + group->count; i++) {
+            earlier += trial->before[i].count[COST_REQUEST];
+            requests += window_of(trial, i).count[COST_REQUEST];
+        }
+        if (earlier + requests > 0 && requests < GROUP_REQUESTS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void release(struct trial *trial)
 {
     const struct item item = {
@@ -137,7 +179,8 @@ static bool run_window(struct trial *trial, uint32_t index, struct err *err)
     int64_t request_ns = start_ns; /* when a program last read a request */
     struct progress progress = {0};
     trial->batch = calibration_batch[index % CALIBRATION_SIZES];
-    while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS) {
+    while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS ||
+           (progress.requests < WINDOW_REQUESTS_MAX && has_starved_group(trial))) {
         const int64_t paced_ns = start_ns + (int64_t)(progress.busiest_ns / UTILIZATION);
         const int64_t requests = progress.requests;
         const bool is_silent = trial->now_ns - request_ns > NS_PER_S;
@@ -203,16 +246,18 @@ static bool check_results(const struct trial *trial, int64_t duration_ns, struct
                    100 * calibration->utilization);
 }
 
-static bool measure(struct trial *trial, struct err *err)
+static bool measure(struct trial *trial, struct arena *arena, struct err *err)
 {
     struct calibration *calibration = trial->calibration;
     if (!advance(trial, err)) {
         return false;
     }
+    trial->incarnations = arena_alloc_array(arena, trial->world->node_count, sizeof(uint64_t));
     for (uint32_t i = 0; i < trial->world->node_count; i++) {
         struct node *node = &trial->world->nodes[i];
+        trial->incarnations[i] = node->env.incarnation;
         calibration->nodes[i].is_metered =
-            node->model == &model_process && models_meter_begin(&node->env);
+            node->model == &model_process && must_run(node) && models_meter_begin(&node->env);
     }
     if (!run_rounds(trial, (calibration->rounds + 3) / 4, err)) { /* the warm-up */
         return false;
@@ -246,6 +291,7 @@ bool calibration_run(struct calibration *calibration, const struct run_spec *spe
     trial.now_ns = derived.loads[0].start_ns + NS_PER_S; /* every node has booted by then */
     derived.loads[0].start_ns = trial.now_ns + 1;
     trial.before = arena_alloc_array(arena, spec->node_count, sizeof(*trial.before));
+    calibration->utilization = 0;
     calibration->load = spec->loads[load].name;
     calibration->nodes = arena_alloc_array(arena, spec->node_count, sizeof(*calibration->nodes));
     for (uint32_t i = 0; i < spec->node_count; i++) {
@@ -258,7 +304,7 @@ bool calibration_run(struct calibration *calibration, const struct run_spec *spe
     trial.world->cpu_clock_ns = real_cpu_ns;
     trial.world->find_image = setup_find_image;
     world_reset(trial.world, &derived, SEED, &observer);
-    const bool is_fine = measure(&trial, err);
+    const bool is_fine = measure(&trial, arena, err);
     world_free(trial.world);
     return is_fine;
 }

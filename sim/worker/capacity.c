@@ -3,13 +3,18 @@
  * A closed loop saturates the system without building an unbounded queue. Short trials double the
  * number of virtual users until two in a row gain less than 5% of goodput. One long trial on the
  * plateau then gives the capacity. The trials run in a child process, because a model may crash or
- * keep state in static variables. */
+ * keep state in static variables.
+ *
+ * A stack of real programs has timeouts, retries and thread limits of its own, so more users than
+ * it needs can make it collapse. Its search ends at the first plateau, and its long trial has the
+ * fewest users that reached the best goodput. */
 #include "sim/worker/capacity.h"
 
 #include "analysis/outcome/asked.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"
+#include "sim/input/cpu_costs.h"
 #include "sim/run.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program_cost.h"
@@ -25,7 +30,8 @@
 #define USERS_MAX       16384
 #define SHORT_RESPONSES 1000
 #define LONG_RESPONSES  20000
-#define ROUNDS          8 /* responses per user, at least: users may complete in batches */
+#define STACK_RESPONSES 4000 /* of the long trial, because real programs are slow to simulate */
+#define ROUNDS          8    /* responses per user, at least: users may complete in batches */
 #define EVENTS_MAX      UINT64_C(4000000) /* per trial */
 #define EVENTS_STEP     1024
 #define THINK_NS        1000000 /* so that rejected users do not spin */
@@ -135,6 +141,26 @@ static uint64_t three_digits(uint64_t value)
     return (value + (unit / 2)) / unit * unit;
 }
 
+static bool has_costs(const struct spec_group *group)
+{
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        if (program_is_cost(group->model->options[i].name) && group->options[i].number > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True if several groups of real programs have CPU costs. */
+static bool is_stack(const struct run_spec *spec)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        count += has_costs(&spec->groups[i]) ? 1 : 0;
+    }
+    return count > 1;
+}
+
 /* Runs in the child. result->ok is the capacity per 1000 s. On failure it is 0, and the verdict is
  * unknown if goodput never stops growing, or fail otherwise. */
 static void search(void *context, uint32_t load, struct run_result *result)
@@ -146,10 +172,12 @@ static void search(void *context, uint32_t load, struct run_result *result)
     uint64_t best = 0;
     uint32_t plateau_users = 1;
     uint32_t flat = 0;
+    const bool is_fragile = is_stack(&spec);
+    const uint32_t users_min = is_fragile ? 0 : USERS_MIN;
     world->cpu_clock_ns = real_cpu_ns;
     world->find_image = setup_find_image;
     result->verdict = VERDICT_FAIL;
-    for (uint32_t users = 1; users <= USERS_MAX && (users <= USERS_MIN || flat < 2); users *= 2) {
+    for (uint32_t users = 1; users <= USERS_MAX && (users <= users_min || flat < 2); users *= 2) {
         spec.loads[0].vus = users;
         const uint64_t goodput = run_trial(world, &spec, SHORT_RESPONSES);
         if (world->end == WORLD_CPU_LIMIT) {
@@ -157,7 +185,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
             return;
         }
         flat = goodput * 100 > best * 105 ? 0 : flat + 1;
-        plateau_users = goodput * 100 >= best * 95 ? users : plateau_users;
+        const bool is_best = is_fragile ? goodput * 100 > best * 101 : goodput * 100 >= best * 95;
+        plateau_users = is_best ? users : plateau_users;
         best = goodput > best ? goodput : best;
     }
     if (flat == 0) {
@@ -167,7 +196,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
         for (uint32_t users = plateau_users; users > 0 && result->ok == 0 && !result->is_cut;
              users /= 2) {
             spec.loads[0].vus = users;
-            result->ok = three_digits(run_trial(world, &spec, LONG_RESPONSES));
+            result->ok = three_digits(
+                run_trial(world, &spec, is_fragile ? STACK_RESPONSES : LONG_RESPONSES));
             result->is_cut = world->end == WORLD_CPU_LIMIT;
         }
     }
@@ -176,11 +206,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
 static bool has_program_costs(const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        const struct spec_group *group = at.part;
-        for (uint32_t k = 0; k < group->model->option_count; k++) {
-            if (program_is_cost(group->model->options[k].name) && group->options[k].number > 0) {
-                return true;
-            }
+        if (has_costs(at.part)) {
+            return true;
         }
     }
     return false;
@@ -192,7 +219,7 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
     if (catalog_runs_programs(spec) && !has_program_costs(spec)) {
         return err_set(err, ERR_INPUT,
                        "real programs have no finite capacity without CPU costs, which 'squall "
-                       "calibrate' measures");
+                       "calibrate' measures and writes to the file in 'system.cpuCosts'");
     }
     struct run_spec copy = *spec;
     struct run_result result;
@@ -262,7 +289,8 @@ static bool resolve_load(const struct run_spec *spec, uint32_t index, struct err
 
 bool capacity_resolve(struct plan *plan, struct diag *diag)
 {
-    for (uint32_t i = 0; i < plan->cell_count && !catalog_runs_nothing(); i++) {
+    const bool is_needed = !catalog_runs_nothing() && !cpu_costs_is_calibration();
+    for (uint32_t i = 0; i < plan->cell_count && is_needed; i++) {
         const struct cell *cell = &plan->cells[i];
         for (uint32_t k = 0; k < cell->spec.load_count && !asked_is_estimate(&cell->spec); k++) {
             const struct spec_load *load = &cell->spec.loads[k];

@@ -388,6 +388,12 @@ static const struct schema_key system_keys[] = {
                     "in shell scripts and in 'setup'. A directory begins with '/', or with './' "
                     "if it is relative to the scenario file",
      .example = "/opt/postgresql-18/bin"},
+    {.name = "cpuCosts",
+     .type = SCHEMA_TEXT,
+     .description = "File with the CPU costs of the real programs, relative to the scenario file. "
+                    "'squall calibrate' measures the costs and writes this file. An option such "
+                    "as 'cpuPerRequest' in the scenario overrides the file's value",
+     .example = "./costs.yaml"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,
