@@ -184,6 +184,13 @@ static uint32_t draw_http_index(const struct spec_load *spec, struct rng *rng)
     return low;
 }
 
+static uint32_t choose_http_index(const struct spec_load *spec, struct workload_source *source)
+{
+    const uint32_t logged =
+        spec->access_count > 0 ? spec->accesses[source->count % spec->access_count].request : 0;
+    return logged > 0 ? logged - 1 : draw_http_index(spec, &source->amounts);
+}
+
 /* Turns the operation, whose key is drawn, into the load's request with this index. */
 static void make_http(struct workload *workload, uint32_t index, struct sq_operation *operation)
 {
@@ -318,7 +325,7 @@ void workload_draw(struct workload *workload, struct workload_source *source,
             follow_log(workload, source->count, operation);
         }
         if (workload->spec->request_count > 0) {
-            make_http(workload, draw_http_index(workload->spec, &source->amounts), operation);
+            make_http(workload, choose_http_index(workload->spec, source), operation);
         }
     } else {
         operation->step_count = draw_steps(workload, source);

@@ -12,6 +12,7 @@
 #include "sim/input/lint/discard.h"
 #include "sim/input/lint/effect.h"
 #include "sim/input/schema.h"
+#include "sim/input/table/access_log.h"
 
 #include <string.h>
 
@@ -200,6 +201,7 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     tree = scenario_without(arena, tree, "zip");
     const struct yaml_node *file = scenario_without(arena, tree, "seeds");
     const struct yaml_node *applied = apply(scenario, file, settings, count, arena, diag);
+    applied = access_log_drop_http(applied, arena);
     tree = with_cpu_costs(scenario, applied, scenario->tolerates_cpu_costs, arena, diag);
     if (tree == NULL) {
         return false;
@@ -387,6 +389,7 @@ static const struct yaml_node *with_sweep(const struct scenario *scenario,
     if (tree == NULL) {
         return NULL;
     }
+    tree = access_log_drop_http(tree, arena);
     if (!has_axis_for_cpu_costs(sweep)) {
         tree = with_cpu_costs(scenario, tree, true, arena, diag);
     }

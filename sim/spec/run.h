@@ -185,10 +185,11 @@ struct spec_stage {
 
 /* A request of a log. */
 struct spec_access {
-    int64_t at_ns; /* since the load's start; in order */
-    uint32_t key;  /* SPEC_ACCESS_ANY: as the workload draws it */
-    uint32_t size; /* bytes that an update writes; SPEC_ACCESS_ANY: value_bytes */
-    uint32_t kind; /* SQ_KV_READ, SQ_KV_UPDATE; 0: as the workload draws it */
+    int64_t at_ns;    /* since the load's start; in order */
+    uint32_t key;     /* SPEC_ACCESS_ANY: as the workload draws it */
+    uint32_t size;    /* bytes that an update writes; SPEC_ACCESS_ANY: value_bytes */
+    uint32_t kind;    /* SQ_KV_READ, SQ_KV_UPDATE; 0: as the workload draws it */
+    uint32_t request; /* 1 + the index in the load's `requests`; 0: as the workload draws it */
 };
 
 #define SPEC_READ_BACK_USUAL UINT32_MAX /* it depends on the checks: sim/client/read_back.c */

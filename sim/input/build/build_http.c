@@ -4,8 +4,11 @@
  * replace its placeholders. */
 #include "sim/input/build/build_http.h"
 
+#include "sim/base/map.h"
+#include "sim/base/vec.h"
 #include "sim/input/language.h"
 #include "sim/input/preset.h"
+#include "sim/input/table/access_log.h"
 #include "sim/spec/client_group.h"
 
 #include <string.h>
@@ -317,6 +320,104 @@ static void read_list(struct build *build, struct view view, struct spec_load *l
     load->request_count = count;
 }
 
+/* --------------------------------------------------------------------------------- access logs */
+
+/* Splits the paths of `replay.http`, each of which follows a space. NULL: one is invalid. */
+static const char *const *split_paths(struct arena *arena, const char *text, uint32_t *count)
+{
+    char *copy = arena_strdup(arena, text);
+    *count = 0;
+    for (const char *at = strchr(text, ' '); at != NULL; at = strchr(at + 1, ' ')) {
+        (*count)++;
+    }
+    const char **paths = arena_alloc_array(arena, *count + 1, sizeof(*paths));
+    for (uint32_t i = 0; i < *count; i++) {
+        const size_t length = strcspn(copy + 1, " ");
+        if (copy[1] != '/' || length > REQUEST_BYTES_MAX) {
+            return NULL;
+        }
+        *copy = '\0';
+        paths[i] = copy + 1;
+        copy += 1 + length;
+    }
+    return has_control(text) || strchr(text, '\t') != NULL ? NULL : paths;
+}
+
+/* Gives the load one request for each method and path of its log. False: the text is invalid. */
+static bool read_logged(struct arena *arena, const char *text, const struct spec_http_request *root,
+                        struct spec_load *load)
+{
+    const uint32_t count = load->access_count;
+    uint32_t path_count = 0;
+    const char *const *paths = strspn(text, ACCESS_LOG_METHODS) == count && text[count] == ' '
+                                   ? split_paths(arena, text + count, &path_count)
+                                   : NULL;
+    struct spec_access *accesses = arena_memdup(arena, load->accesses, count * sizeof(*accesses));
+    struct map numbers;
+    struct vec requests;
+    bool is_fine = paths != NULL;
+    map_init(&numbers);
+    vec_init(&requests, sizeof(*root), ACCESS_LOG_MAX);
+    for (uint32_t i = 0; i < count && is_fine; i++) {
+        const uint32_t key = accesses[i].key;
+        const uint64_t pair = (uint64_t)key << 8 | (uint64_t)text[i];
+        is_fine = key < path_count || key == SPEC_ACCESS_ANY;
+        if (map_find(&numbers, pair) == NULL) {
+            const char letter[] = {text[i], '\0'};
+            struct spec_http_request request = *root;
+            request.method = access_log_method((uint32_t)strcspn(ACCESS_LOG_METHODS, letter));
+            request.path = key < path_count ? paths[key] : root->path;
+            request.bytes =
+                (uint32_t)(strlen(request.method) + strlen(request.path) + strlen(request.headers));
+            request.is_literal = true;
+            request.weight_end = requests.count + 1;
+            vec_append(&requests, &request);
+            map_put(&numbers, pair, requests.count);
+        }
+        accesses[i].request = (uint32_t)*map_find(&numbers, pair);
+    }
+    if (is_fine) {
+        load->accesses = accesses;
+        load->requests = arena_memdup(arena, requests.items, requests.count * sizeof(*root));
+        load->request_count = requests.count;
+    }
+    vec_release(&requests);
+    map_release(&numbers);
+    return is_fine;
+}
+
+/* The load has only the default request so far. */
+static void read_log(struct build *build, struct view replay, struct spec_load *load)
+{
+    const char *text = view_text(replay, "http");
+    if (text == NULL) {
+        build_report(build, replay, "requests", diag_warn, MISTAKE_SUSPICIOUS_VALUE,
+                     "every replayed request is 'GET /', because the access log has no URL paths, "
+                     "or more than 8MiB of distinct ones. Change the log, or list 'requests'");
+    } else if (!read_logged(build->arena, text, load->requests, load)) {
+        build_complain(build, replay, "http", MISTAKE_INVALID_VALUE,
+                       "expected a method for each request and a path for each data key, such as "
+                       "'GPG /items /orders'");
+    } else if (strcspn(text, "PUA") < load->access_count) {
+        build_report(build, replay, "http", diag_warn, MISTAKE_SUSPICIOUS_VALUE,
+                     "POST, PUT and PATCH requests are replayed with an empty body, because an "
+                     "access log has no bodies");
+    }
+}
+
+static bool has_http_group(const struct run_spec *spec)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->group_count && !is_found; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        is_found = group->model == NULL || group->model->abi_version == 0 ||
+                   spec_reaches_protocol(spec, group, "http");
+    }
+    return is_found;
+}
+
+/* --------------------------------------------------------------------------------------- loads */
+
 void build_http_requests(struct build *build, struct view view, struct spec_load *load)
 {
     static const struct spec_http_request root = {
@@ -331,6 +432,10 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
             build_complain(build, view, "requests", MISTAKE_MISSING_PREREQUISITE,
                            "'requests' requires a target with the option 'protocol: http'");
         }
+        if (view_has(view_at(view, "replay"), "http") && !has_http_group(spec)) {
+            build_complain(build, view_at(view, "replay"), "http", MISTAKE_MISSING_PREREQUISITE,
+                           "'http' requires a target with the option 'protocol: http'");
+        }
         return;
     }
     check_workload(build, view_at(view, "workload"), load);
@@ -343,4 +448,7 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
     spec_http_add(&request->success, 200, 399);
     load->requests = request;
     load->request_count = 1;
+    if (load->access_count > 0) {
+        read_log(build, view_at(view, "replay"), load);
+    }
 }

@@ -215,6 +215,13 @@ static const struct schema_key replay_keys[] = {
                     "update data key 1 with a value of 812 bytes. The letter is r for read, u for "
                     "update or a for any operation. The size is optional",
      .example = "0r0 1500u1+812 20r0"},
+    {.name = "http",
+     .type = SCHEMA_TEXT,
+     .description = "Methods and paths of the replayed requests, for a target with 'protocol: "
+                    "http'. squall fills this key in from the access log. Its first word has one "
+                    "letter per request: G (GET), H (HEAD), O (OPTIONS), P (POST), U (PUT), A "
+                    "(PATCH) or D (DELETE). The paths of the data keys 0, 1, 2 and so on follow",
+     .example = "GPG /items /orders"},
     {.name = "speed",
      .type = SCHEMA_FACTOR,
      .initial = "1x",

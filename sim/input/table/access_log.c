@@ -21,8 +21,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-#define FILE_BYTES_MAX ((size_t)1 << 30)
+#define FILE_BYTES_MAX  ((size_t)1 << 30)
+#define PATHS_BYTES_MAX (SOURCE_BYTES_MAX / 8) /* the requests may need the rest */
 
 enum column {
     COLUMN_TIME,
@@ -39,7 +41,10 @@ struct log {
     struct cell_style style;        /* the format of the table's times */
     struct map keys;                /* hash of a key -> its number */
     struct map sizes;               /* a key's number -> the response size of its read */
-    struct vec requests;            /* struct spec_access; at_ns as the log has it */
+    struct text paths;              /* of the keys, each after a space */
+    bool has_paths;                 /* a key looks like a URL */
+    /* struct spec_access. at_ns is as the log has it, and `request` is the method's index. */
+    struct vec requests;
 };
 
 /* --------------------------------------------------------------------------------------- fields */
@@ -56,7 +61,49 @@ static uint32_t kind_of(const char *word, size_t length)
                : 0;
 }
 
+const char *access_log_method(uint32_t index)
+{
+    static const char *const names[] = {"GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE"};
+    ASSERT(index < ARRAY_COUNT(names));
+    return names[index];
+}
+
+/* The index in ACCESS_LOG_METHODS. Other words for an update count as POST, and the rest as GET. */
+static uint32_t method_of(const char *word, size_t length)
+{
+    if (length == 0 || kind_of(word, length) == 0) {
+        return 0;
+    }
+    for (uint32_t i = 0; i < strlen(ACCESS_LOG_METHODS); i++) {
+        if (strlen(access_log_method(i)) == length &&
+            strncasecmp(access_log_method(i), word, length) == 0) {
+            return i;
+        }
+    }
+    return kind_of(word, length) == SQ_KV_UPDATE ? (uint32_t)strcspn(ACCESS_LOG_METHODS, "P") : 0;
+}
+
 /* ------------------------------------------------------------------------------------- requests */
+
+/* Drops the scheme, host and fragment of a URL, and encodes what a request line cannot contain. */
+static void add_path(struct log *log, const char *text, size_t length)
+{
+    const bool is_url = strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
+    size_t at = is_url ? strcspn(text, ":") + 3 : 0;
+    while (is_url && at < length && text[at] != '/' && text[at] != '?') {
+        at++;
+    }
+    log->has_paths = log->has_paths || is_url || text[0] == '/';
+    text_add(&log->paths, at < length && text[at] == '/' ? " " : " /");
+    for (; at < length && text[at] != '#' && log->paths.length <= PATHS_BYTES_MAX; at++) {
+        const unsigned char byte = (unsigned char)text[at];
+        if (byte > ' ' && byte < 0x7f) {
+            text_add_bytes(&log->paths, &text[at], 1);
+        } else {
+            text_printf(&log->paths, "%%%02X", byte);
+        }
+    }
+}
 
 static uint32_t key_of(struct log *log, const char *text, size_t length)
 {
@@ -65,6 +112,7 @@ static uint32_t key_of(struct log *log, const char *text, size_t length)
     const uint32_t number = known != NULL ? (uint32_t)*known : log->keys.count;
     if (known == NULL) {
         map_put(&log->keys, hash, number);
+        add_path(log, text, length);
     }
     return number;
 }
@@ -124,6 +172,7 @@ static bool read_server_row(struct log *log, char *row)
     const char *path = method + method_length + (method[method_length] == ' ' ? 1 : 0);
     const size_t path_length = strcspn(path, " \"");
     request.kind = kind_of(method, method_length);
+    request.request = method_of(method, method_length);
     if (request.kind == 0 || path_length == 0) {
         return true;
     }
@@ -145,7 +194,8 @@ static bool read_table_row(struct log *log, struct sheet *table, const struct sh
     const char *kind = sheet_cell(row, log->columns[COLUMN_KIND]);
     const char *key = sheet_cell(row, log->columns[COLUMN_KEY]);
     struct spec_access request = {.at_ns = cell_instant(time, &log->style),
-                                  .kind = kind_of(kind, strlen(kind))};
+                                  .kind = kind_of(kind, strlen(kind)),
+                                  .request = method_of(kind, strlen(kind))};
     log->place.line = row->line;
     if (request.at_ns == CELL_AMBIGUOUS && strpbrk(time, "/-") == NULL) {
         diag_warn(log->diag, log->place, 1, MISTAKE_SUSPICIOUS_VALUE, "%s",
@@ -284,9 +334,27 @@ static void print_requests(struct log *log, struct text *text)
     }
 }
 
-static const struct yaml_node *load(const struct yaml_node *name, const char *folder,
+/* After print_requests. NULL: the log has no paths, or too many. */
+static const char *print_http(const struct log *log, struct arena *arena)
+{
+    if (!log->has_paths || log->paths.length > PATHS_BYTES_MAX) {
+        return NULL;
+    }
+    const struct spec_access *items = log->requests.items;
+    char *text = arena_alloc(arena, log->requests.count + log->paths.length + 1);
+    for (uint32_t i = 0; i < log->requests.count; i++) {
+        text[i] = ACCESS_LOG_METHODS[items[i].request];
+    }
+    memcpy(text + log->requests.count, text_of(&log->paths), log->paths.length);
+    return text;
+}
+
+/* Returns `replay` with the keys that the file gives. */
+static const struct yaml_node *load(const struct yaml_node *replay, const char *folder,
                                     struct arena *arena, struct diag *diag)
 {
+    const struct yaml_node *name = yaml_find(replay, "file");
+    const char *http = NULL;
     const bool is_plain = name->text[0] == '/' || strcmp(folder, ".") == 0;
     const char *path = is_plain ? name->text : arena_printf(arena, "%s/%s", folder, name->text);
     struct log log = {.place = {path, 0, 1}, .diag = diag};
@@ -294,6 +362,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     struct text requests;
     text_init(&content);
     text_init(&requests);
+    text_init(&log.paths);
     map_init(&log.keys);
     map_init(&log.sizes);
     vec_init(&log.requests, sizeof(struct spec_access), ACCESS_LOG_MAX);
@@ -306,18 +375,26 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     if (is_fine && read_rows(&log, text_of(&content))) {
         text_clear(&requests);
         print_requests(&log, &requests);
+        http = print_http(&log, arena);
     } else {
         diag_error(diag, name->place, name->width, MISTAKE_INVALID_TABLE,
                    "cannot read requests from '%s'", path);
     }
     const struct yaml_node *taken =
         yaml_scalar_new(arena, name->place, arena_strdup(arena, text_of(&requests)));
+    replay = yaml_with(arena, replay, yaml_find_key(replay, "file"), NULL);
+    replay = yaml_with(arena, replay, yaml_scalar_new(arena, name->place, "requests"), taken);
+    if (http != NULL) {
+        replay = yaml_with(arena, replay, yaml_scalar_new(arena, name->place, "http"),
+                           yaml_scalar_new(arena, name->place, http));
+    }
+    text_release(&log.paths);
     vec_release(&log.requests);
     map_release(&log.sizes);
     map_release(&log.keys);
     text_release(&requests);
     text_release(&content);
-    return taken;
+    return replay;
 }
 
 /* --------------------------------------------------------------------------------------- public */
@@ -350,9 +427,46 @@ const struct yaml_node *access_log_take(const struct yaml_node *tree, const char
     if (name == NULL || name->kind != YAML_SCALAR) {
         return tree;
     }
-    const struct yaml_node *requests = load(name, folder, arena, diag);
-    tree = yaml_with(arena, tree, yaml_find_key(tree, "file"), NULL);
-    return yaml_with(arena, tree, yaml_scalar_new(arena, name->place, "requests"), requests);
+    return load(tree, folder, arena, diag);
+}
+
+static bool speaks_http(const struct yaml_node *group)
+{
+    const struct yaml_node *protocol = yaml_find(yaml_find(group, "options"), "protocol");
+    return protocol != NULL && protocol->kind == YAML_SCALAR &&
+           text_is_same_word(protocol->text, "http");
+}
+
+/* Keys that a file gave have the place of its name. */
+static bool has_http_from_file(const struct yaml_node *replay)
+{
+    const struct yaml_node *http = yaml_find(replay, "http");
+    const struct yaml_node *requests = yaml_find(replay, "requests");
+    return http != NULL && requests != NULL && http->place.line == requests->place.line &&
+           http->place.column == requests->place.column;
+}
+
+const struct yaml_node *access_log_drop_http(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *groups = yaml_find(system, "groups");
+    const struct yaml_node *loads = yaml_find(tree, "load");
+    bool is_needed = speaks_http(system);
+    for (uint32_t i = 0; groups != NULL && i < groups->count; i++) {
+        is_needed = is_needed || speaks_http(groups->items[i]);
+    }
+    for (uint32_t i = 0;
+         !is_needed && loads != NULL && loads->kind == YAML_MAPPING && i < loads->count; i++) {
+        const struct yaml_node *own = loads->items[i];
+        const struct yaml_node *replay = yaml_find(own, "replay");
+        if (has_http_from_file(replay)) {
+            replay = yaml_with(arena, replay, yaml_find_key(replay, "http"), NULL);
+            own = yaml_with(arena, own, yaml_find_key(own, "replay"), replay);
+            loads = yaml_with(arena, loads, loads->keys[i], own);
+            tree = yaml_with(arena, tree, yaml_find_key(tree, "load"), loads);
+        }
+    }
+    return tree;
 }
 
 /* Reads the number at *at and advances *at. Returns `otherwise` if there is no number. */
