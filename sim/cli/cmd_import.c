@@ -22,8 +22,14 @@ static const char doc[] =
     "Exit status: 0 on success; 2 if the file cannot be read, is not of a supported kind, or "
     "contains nothing that can be imported.";
 
+enum { KEY_HTTP = 256 };
+
 static const struct argp_option options[] = {
     {"part", 'p', NULL, 0, "print only the converted keys, for pasting into your own scenario", 0},
+    {"http", KEY_HTTP, NULL, 0,
+     "keep the methods, paths, headers and bodies of a k6 script's requests, for a program with "
+     "'protocol: http'",
+     0},
     {0},
 };
 
@@ -31,6 +37,7 @@ struct arguments {
     const char *kind;
     const char *file;
     bool is_part;
+    bool is_http;
 };
 
 static error_t parse(int key, char *argument, struct argp_state *state)
@@ -39,6 +46,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     switch (key) {
     case 'p':
         arguments->is_part = true;
+        return 0;
+    case KEY_HTTP:
+        arguments->is_http = true;
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
@@ -87,7 +97,8 @@ int cmd_import(int argc, char **argv)
     const struct import_options request = {.kind = arguments.kind,
                                            .path = arguments.file,
                                            .catalog = catalog_get(),
-                                           .is_part = arguments.is_part};
+                                           .is_part = arguments.is_part,
+                                           .is_http = arguments.is_http};
     const bool is_fine = import_file(&request, &out, &missed, &diag);
     if (is_fine) {
         fputs(text_of(&out), stdout);

@@ -235,8 +235,8 @@ static bool parse_yaml(const char *path, const char *text, struct arena *arena, 
                                               MISTAKE_EMPTY_FILE, "the file is empty");
 }
 
-const struct yaml_node *document_parse(const char *path, const char *text, struct arena *arena,
-                                       struct diag *diag)
+const struct yaml_node *document_parse(const char *path, const char *text, bool has_requests,
+                                       struct arena *arena, struct diag *diag)
 {
     struct vec documents;
     vec_init(&documents, sizeof(const struct yaml_node *), DOCUMENTS_MAX);
@@ -246,7 +246,7 @@ const struct yaml_node *document_parse(const char *path, const char *text, struc
                    "squall does not import XML. Save JMeter's results as CSV "
                    "(jmeter.save.saveservice.output_format=csv)");
     } else if (is_script(path, text)) {
-        const struct yaml_node *document = script_parse(path, text, arena, diag);
+        const struct yaml_node *document = script_parse(path, text, has_requests, arena, diag);
         vec_append(&documents, &document);
         is_fine = document != NULL;
     } else if (is_properties(path, text)) {

@@ -9,9 +9,10 @@
 
 /* Is the file a table rather than a tree, by its name and its first lines? */
 bool document_is_table(const char *path, const char *text);
-/* Returns the sequence of the file's documents. NULL: `diag` has the reason. */
-const struct yaml_node *document_parse(const char *path, const char *text, struct arena *arena,
-                                       struct diag *diag);
+/* Returns the sequence of the file's documents. NULL: `diag` has the reason. `has_requests` is for
+ * script_parse. */
+const struct yaml_node *document_parse(const char *path, const char *text, bool has_requests,
+                                       struct arena *arena, struct diag *diag);
 /* The same sequence, with each Kubernetes List replaced by its items. */
 const struct yaml_node *document_unwrap(const struct yaml_node *documents, struct arena *arena);
 

@@ -72,7 +72,16 @@ static void add_system(struct import *import, struct outline *draft)
     outline_put(system, "model", import->is_stateless ? "server" : "raft-sqlite",
                 "placeholder: see squall list models");
     outline_put(system, "nodes", arena_printf(import->arena, "%" PRIu32, nodes), NULL);
-    if (import->needs_programs) {
+    if (import->is_http) {
+        struct outline *options = outline_at(system, "options");
+        outline_put(system, "model", "process", NULL);
+        outline_put(system, "nodes", "1", NULL);
+        outline_put(options, "command", "[python3, -m, http.server, \"8080\"]",
+                    "placeholder: your service");
+        outline_put(options, "protocol", "http", NULL);
+        outline_put(options, "port", "8080", "placeholder");
+        outline_put(outline_at(options, "ready"), "port", "8080", "placeholder");
+    } else if (import->needs_programs) {
         struct outline *options = outline_at(system, "options");
         outline_put(system, "model", "process", "the faults need real programs");
         outline_put(options, "command",

@@ -9,6 +9,7 @@
 #include "sim/import/document.h"
 #include "sim/import/draft.h"
 #include "sim/import/kinds.h"
+#include "sim/import/script.h"
 #include "sim/input/source.h"
 
 #include <string.h>
@@ -154,7 +155,8 @@ static const struct import_kind *read_source(struct import *import, const char *
         return NULL;
     }
     if (named != NULL ? named->fits != NULL : !document_is_table(import->path, import->text)) {
-        *documents = document_parse(import->path, import->text, import->arena, import->diag);
+        *documents = document_parse(import->path, import->text, import->is_http, import->arena,
+                                    import->diag);
         if (*documents == NULL) {
             return NULL;
         }
@@ -224,6 +226,11 @@ static bool convert(struct import *import, const struct import_options *options,
 {
     const struct yaml_node *documents = NULL;
     const struct import_kind *kind = read_source(import, options->kind, &documents);
+    if (kind != NULL && import->is_http &&
+        (import_length(documents) == 0 || !script_is_tree(documents->items[0]))) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+                          "--http needs a k6 script, because only a script has requests");
+    }
     if (kind != NULL && kind->write != NULL) {
         return kind->write(import, options->is_part, out, missed);
     }
@@ -289,7 +296,8 @@ bool import_file(const struct import_options *options, struct text *out, uint32_
                             .diag = diag,
                             .path = options->path,
                             .text = load(options, &arena, diag),
-                            .draft = draft_new(&arena)};
+                            .draft = draft_new(&arena),
+                            .is_http = options->is_http};
     account_init(&import.account, &arena);
     text_init(&import.notes);
     map_init(&import.names);

@@ -29,6 +29,7 @@ struct import {
     uint32_t nodes;      /* node count that the scenario needs; 0: any */
     bool needs_programs; /* a fault applies only to real programs */
     bool is_stateless;   /* the input says nothing about storage, so a simple server suffices */
+    bool is_http;        /* of import_options */
 };
 
 struct import_kind {
@@ -53,6 +54,7 @@ struct import_options {
     const char *text;              /* NULL: read from `path` */
     const struct catalog *catalog; /* NULL: the scenario is not validated */
     bool is_part;                  /* write only the keys that come from the file */
+    bool is_http; /* keep the requests of a k6 script, for a target with `protocol: http` */
 };
 
 /* Writes the scenario, and counts the settings that were not imported. False: `diag` has the

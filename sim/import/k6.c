@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/import/k6_request.h"
 #include "sim/import/k6_threshold.h"
 #include "sim/import/script.h"
 
@@ -177,6 +178,12 @@ static void read_actions(struct k6 *k6, struct load *load)
                     requests->count);
     }
     import_ignore(import, load->actions, "request");
+    if (import->is_http) {
+        k6_request_read(import, import_find(load->actions, "http"),
+                        load->to != NULL
+                            ? load->to
+                            : outline_at(outline_at(import->draft, "load"), "application"));
+    }
     import_miss(import, calls, "squall does not read the sleeps and requests in other files");
     if (import_length(requests) == 1 && import_length(timeouts) == 1) {
         const struct outline *own =

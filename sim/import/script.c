@@ -39,6 +39,7 @@ struct script {
     const char *modules; /* k6/http */
     const char *senders; /* functions of k6/http */
     uint32_t steps;      /* limits the work on constants and functions that refer to each other */
+    bool has_requests;
 };
 
 bool script_is_k6(const char *text)
@@ -280,7 +281,14 @@ static const struct yaml_node *literal(const struct script *script, const struct
     char *to = text;
     for (uint32_t i = is_string ? 1 : 0; i + (is_string ? 1 : 0) < token->length; i++) {
         if (is_string && token->text[i] == '\\') {
-            *to++ = token->text[++i];
+            const char letter = token->text[++i];
+            if (letter == 'u' || letter == 'x') {
+                return computed(script, (struct range){token, token + 1});
+            }
+            *to++ = (char)(letter == 'n'   ? '\n'
+                           : letter == 't' ? '\t'
+                           : letter == 'r' ? '\r'
+                                           : letter);
         } else if (token->kind != TOKEN_NUMBER || token->text[i] != '_') {
             *to++ = token->text[i];
         }
@@ -465,6 +473,174 @@ static const struct token *loop_end(const struct token *at)
     return token_is(body, "{") ? token_skip(body) : expression_end(body);
 }
 
+static const struct yaml_node *with_key(struct script *script, const struct yaml_node *mapping,
+                                        const char *key, const struct yaml_node *value)
+{
+    return value == NULL ? mapping
+                         : yaml_with(script->arena, mapping,
+                                     yaml_scalar_new(script->arena, value->place, key), value);
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+/* The expression that a name stands for at the token `use`: that of a constant of the function, or
+ * else of the file. An empty range: it is unknown. */
+static struct range definition_of(struct script *script, struct range code,
+                                  const struct token *name, const struct token *use)
+{
+    struct range found = {use, use};
+    for (const struct token *at = code.begin;
+         at < use && at < code.end && ++script->steps < STEPS_MAX; at++) {
+        if (at->length != name->length || strncmp(at->text, name->text, at->length) != 0) {
+            continue;
+        }
+        if (token_is(at - 1, "const") && token_is(at + 1, "=")) {
+            found = (struct range){at + 2, expression_end(at + 2)};
+        } else if (token_is(at + 1, ". [")) { /* it may change a member */
+            found = (struct range){use, use};
+        }
+    }
+    const struct binding *binding = binding_of(script, name);
+    const bool is_global = binding != NULL && !binding->is_foreign && !binding->is_changed &&
+                           !declares(script, code, name);
+    return is_global ? binding->value : found;
+}
+
+static struct range resolved(struct script *script, struct range code, struct range range)
+{
+    const struct range found = range.begin + 1 == range.end && range.begin->kind == TOKEN_WORD
+                                   ? definition_of(script, code, range.begin, range.begin)
+                                   : range;
+    return found.begin < found.end ? found : range;
+}
+
+static void add_string(struct script *script, struct range code, struct range range, uint32_t depth,
+                       struct text *out);
+
+/* `${NAME}` is replaced if NAME is a constant. */
+static void add_template(struct script *script, struct range code, const struct token *token,
+                         uint32_t depth, struct text *out)
+{
+    const char *at = arena_strndup(script->arena, token->text + 1, token->length - 2);
+    for (const char *open = strstr(at, "${"); open != NULL; open = strstr(at, "${")) {
+        const struct token name = {
+            .kind = TOKEN_WORD, .text = open + 2, .length = (uint32_t)strcspn(open + 2, "}")};
+        text_add_bytes(out, at, (size_t)(open - at));
+        add_string(script, code, definition_of(script, code, &name, token), depth + 1, out);
+        at = name.text + name.length + (name.text[name.length] == '}' ? 1 : 0);
+    }
+    text_add(out, at);
+}
+
+/* Appends a concatenation of strings, templates and constants. */
+static void add_string(struct script *script, struct range code, struct range range, uint32_t depth,
+                       struct text *out)
+{
+    bool is_known = range.begin < range.end && depth < CALL_DEPTH_MAX;
+    for (const struct token *at = range.begin; at < range.end; at = token_skip(at)) {
+        is_known = is_known && !token_is(at, "? | &") && ++script->steps < STEPS_MAX;
+    }
+    text_add(out, is_known ? "" : SCRIPT_UNKNOWN);
+    for (struct range part = {range.begin, range.begin}; is_known && part.begin < range.end;
+         part.begin = ++part.end) {
+        while (part.end < range.end && !token_is(part.end, "+")) {
+            part.end = token_skip(part.end);
+        }
+        const struct range meant = resolved(script, code, part);
+        const struct token *first = part.begin;
+        if (meant.begin != first) {
+            add_string(script, code, meant, depth + 1, out);
+        } else if (first + 1 == part.end && first->kind == TOKEN_COMPUTED && *first->text == '`' &&
+                   first->length > 1 && memchr(first->text, '\\', first->length) == NULL) {
+            add_template(script, code, first, depth, out);
+        } else {
+            const struct yaml_node *node = local_value(script, code, part);
+            text_add(out, node->kind == YAML_SCALAR && !node->is_bad ? node->text : SCRIPT_UNKNOWN);
+        }
+    }
+}
+
+/* False: a part of the value is computed. */
+static bool add_json(const struct yaml_node *node, struct text *out)
+{
+    bool is_known = !node->is_bad;
+    if (node->kind == YAML_SCALAR) {
+        (node->is_plain ? text_add : text_add_json)(out, node->text);
+        return is_known;
+    }
+    text_add(out, node->kind == YAML_MAPPING ? "{" : "[");
+    for (uint32_t i = 0; i < node->count && is_known; i++) {
+        text_add(out, i > 0 ? "," : "");
+        if (node->kind == YAML_MAPPING) {
+            text_add_json(out, node->keys[i]->text);
+            text_add(out, ":");
+        }
+        is_known = add_json(node->items[i], out);
+    }
+    text_add(out, node->kind == YAML_MAPPING ? "}" : "]");
+    return is_known;
+}
+
+/* A string, or JSON.stringify of a literal. Only a URL may be partly computed. */
+static const struct yaml_node *string_of(struct script *script, struct range code,
+                                         struct range range, bool is_url)
+{
+    const struct range meant = resolved(script, code, range);
+    const struct token *at = meant.begin;
+    struct text text;
+    bool is_known = true;
+    text_init(&text);
+    if (token_is(at, "JSON") && token_is(at + 2, "stringify") && token_skip(at + 3) == meant.end) {
+        const struct range value = resolved(script, code, (struct range){at + 4, meant.end - 1});
+        is_known = add_json(local_value(script, code, value), &text);
+    } else {
+        add_string(script, code, meant, 0, &text);
+        is_known = is_url || strstr(text_of(&text), SCRIPT_UNKNOWN) == NULL;
+    }
+    const struct yaml_node *node =
+        is_known ? scalar_at(script, range.begin, arena_strdup(script->arena, text_of(&text)))
+                 : computed(script, meant);
+    text_release(&text);
+    return node;
+}
+
+static struct range next_argument(const struct token **at)
+{
+    const struct range argument = {*at, expression_end(*at)};
+    *at = argument.end + (token_is(argument.end, ",") ? 1 : 0);
+    return argument;
+}
+
+/* `call` ends with the name of a function of k6/http. */
+static const struct yaml_node *request_of(struct script *script, struct range code,
+                                          struct range call)
+{
+    const struct token *name = call.end - 1;
+    if (!token_is(name, methods) || token_is(name, "batch") || !token_is(call.end, "(")) {
+        return computed(script, call);
+    }
+    const struct token *at = call.end + 1;
+    const struct yaml_node *method =
+        token_is(name, "request asyncRequest")
+            ? string_of(script, code, next_argument(&at), false)
+            : scalar_at(script, name,
+                        token_is(name, "del") ? "delete" : text_of_token(script, name));
+    const struct yaml_node *request = with_key(script, NULL, "method", method);
+    request = with_key(script, request, "url", string_of(script, code, next_argument(&at), true));
+    const struct range body =
+        token_is(name, "get head") ? (struct range){at, at} : next_argument(&at);
+    if (body.begin < body.end && !token_is(body.begin, "null undefined")) {
+        request = with_key(script, request, "body", string_of(script, code, body, false));
+    }
+    const struct range params = next_argument(&at);
+    return params.begin == params.end
+               ? request
+               : with_key(script, request, "params",
+                          local_value(script, code, resolved(script, code, params)));
+}
+
+/* ------------------------------------------------------------------------------------- actions */
+
 /* Adds the sleep, request or timeout that begins at this token. */
 static const struct yaml_node *with_action(struct script *script, struct range code,
                                            const struct token *at, const struct yaml_node *actions)
@@ -481,6 +657,9 @@ static const struct yaml_node *with_action(struct script *script, struct range c
         const struct range call = {at, at + (is_qualified ? 3 : 1)};
         if (token_is(call.end - 1, "batch")) {
             actions = with_entry(script, actions, "repetition", computed(script, call));
+        }
+        if (script->has_requests) {
+            actions = with_entry(script, actions, "http", request_of(script, code, call));
         }
         return with_entry(script, actions, "request", computed(script, call));
     }
@@ -530,14 +709,6 @@ static const struct yaml_node *scan(struct script *script, struct binding *bindi
     return actions;
 }
 
-static const struct yaml_node *with_key(struct script *script, const struct yaml_node *mapping,
-                                        const char *key, const struct yaml_node *value)
-{
-    return value == NULL ? mapping
-                         : yaml_with(script->arena, mapping,
-                                     yaml_scalar_new(script->arena, value->place, key), value);
-}
-
 bool script_is_tree(const struct yaml_node *document)
 {
     return document->kind == YAML_MAPPING && document->count > 0 &&
@@ -576,11 +747,15 @@ static const struct yaml_node *read_script(struct script *script, struct diag *d
     return with_key(script, root, "functions", functions);
 }
 
-const struct yaml_node *script_parse(const char *path, const char *text, struct arena *arena,
-                                     struct diag *diag)
+const struct yaml_node *script_parse(const char *path, const char *text, bool has_requests,
+                                     struct arena *arena, struct diag *diag)
 {
-    struct script script = {
-        .arena = arena, .path = path, .sleeps = "sleep", .modules = "http", .senders = ""};
+    struct script script = {.arena = arena,
+                            .path = path,
+                            .sleeps = "sleep",
+                            .modules = "http",
+                            .senders = "",
+                            .has_requests = has_requests};
     vec_init(&script.tokens, sizeof(struct token), UINT32_MAX);
     vec_init(&script.bindings, sizeof(struct binding), UINT32_MAX);
     const uint32_t line = token_split(text, &script.tokens);

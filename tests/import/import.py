@@ -8,7 +8,7 @@ A case is "=== NAME", the file, "--- expect", and these lines:
   note: DATA         any other line of the output
   run: STATUS [--set PATH=VALUE]...   the exit status of one run of the scenario
   error: ID[: DATA]  an error with which the file is refused
-  kind: KIND         passed to the command
+  kind: KIND         passed to the command; it can also be an option
 
 DATA are keys, names and numbers, separated by " ... ". They never quote a sentence. snapshots/KIND.txt holds the
 wording of the comments and errors, and SQUALL_UPDATE_SNAPSHOTS=1 rewrites it.

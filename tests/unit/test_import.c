@@ -220,7 +220,8 @@ static void mutate(const struct sample *sample)
         return;
     }
     diag_init(&diag);
-    mutate_tree(sample, document_parse(sample->name, sample->text, sample->arena, &diag), "");
+    mutate_tree(sample, document_parse(sample->name, sample->text, false, sample->arena, &diag),
+                "");
     diag_release(&diag);
 }
 
