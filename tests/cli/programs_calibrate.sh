@@ -43,4 +43,31 @@ expect 0 '^    cpuPerRequest: (([2-9]|[1-9][0-9]+)(\.[0-9]+)?us|[0-9.]+ms)$' '^ 
 expect_outcome 0 'any(.utilization[]; .resource == "CPU" and .mean > 0.001)' -- squall run pasted.yaml --allow-processes -j1
 expect 0 '^    cpuPerProcess: ([2-9][0-9][0-9]us|[0-9.]+ms)$' -- calibrate "$set.command=[./costs, fork, 20000]"
 
+# One command measures the program behind the target too, and skips a one-shot program. The cases check only which costs exist.
+cat >server.yaml <<'END'
+squall: 2
+name: stack
+time: {warmup: 100ms, limit: 300ms}
+system:
+  cpuCosts: ./costs.yaml
+  groups:
+    - {name: db, model: process, nodes: 1, options: {protocol: none, command: [./costs, serve, 50000], ready: {port: 6379}}}
+    - {name: migrate, model: process, nodes: 1, options: {protocol: none, command: ['true'], oneShot: true}}
+    - name: front
+      model: process
+      nodes: 1
+      options: {command: [./costs, relay, 50000], ready: {port: 6379}, connections: 4, after: {migrate: completed}}
+load:
+  app: {utilization: 50%, target: front, workload: {updateProportion: 100%}}
+checks: [{always: process.runs}]
+seeds: 1
+END
+expect 0 -- calibrate
+expect 0 '^2$' -- grep -c '^  cpuPerRequest: [1-9]' costs.yaml
+expect 0 '!@stale-cpu-costs' -- squall check server.yaml
+expect_outcome 0 '[.utilization[] | select(.resource == "CPU") | .group] == ["db", "front"]' -- \
+    squall run server.yaml --allow-processes -j1 --set load.app.rate=100/s
+echo >>costs
+expect 0 @stale-cpu-costs "'db'" "'front'" "!'migrate'" -- squall check server.yaml
+
 finish

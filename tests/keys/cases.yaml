@@ -14,6 +14,7 @@ files:
   access.log: "time,key\n110ms,a\n150ms,b\n400ms,a\n"
   other.log: "time,key\n120ms,a\n"
   ping.csv: "rtt_ms\n1\n2\n3\n4\n5\n6\n7\n8\n9\n10\n"
+  costs.yaml: "main: {cpuPerRequest: 2ms}\n"
   shared.yaml: "thresholds: {latency: [max < 1ms]}\n"
 
 # The first layer of a campaign that runs code. The model uses the network, the disk and the clock.
@@ -199,6 +200,10 @@ contexts:
   - {keys: load.*.operations, with: {load.*: {operations: 9, startTime: 150ms}}}
   - {keys: "load.*.replay.*", with: {load.*: {replay: {file: access.log}}}}
   - {keys: load.*.replay.file, values: [other.log]}
+  - keys: load.*.replay.http
+    with:
+      load.*.replay: {requests: 200000r0}
+    values: [G /a]
   - {keys: load.*.replay.requests, with: {load.*.replay: {requests: 200000r0}}}
   - keys: "load.*.target"
     with: {system: {groups: [{name: one, model: server, nodes: 1, copies: 2}]}}
@@ -773,6 +778,7 @@ contexts:
   - {keys: model.facts.questions, values: ["q(X, Y)?"]}
 
   - {keys: "model.process.*", with: {system.options: {command: [./node], protocol: maelstrom}}}
+  - {keys: system.cpuCosts, values: [./costs.yaml]}
   - {keys: model.process.command, values: [[./node, more]]}
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
@@ -845,6 +851,9 @@ exceptions:
   - keys: "faults[].{ports,idleTimeout}"
     kinds: anywhere
     reason: They need programs with sockets, which tests/cli/network_faults.sh has.
+  - keys: load.*.replay.http
+    kinds: anywhere
+    reason: It needs an HTTP server, which tests/cli/replay_http.sh has.
   - keys: model.process.after
     kinds: anywhere
     reason: It needs several groups of programs, which tests/cli/services.sh has.

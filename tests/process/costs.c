@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Programs for tests/cli/programs_cpu.sh and programs_calibrate.sh.
+ * Programs for tests/cli/programs_cpu.sh, programs_costs.sh and programs_calibrate.sh.
  *
  *   costs probe          prints how many milliseconds of its clock each kind of work took
  *   costs ask            does the same for requests to the first node, each sent in three parts
  *   costs serve N        answers Redis's SET, and runs N rounds of a loop for each
- *   costs fork N         the same, with one process for each connection */
+ *   costs fork N         the same, with one process for each connection
+ *   costs relay N        the same, and each request waits for one to the first node */
 #include <err.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -28,6 +29,7 @@
 
 static struct sockaddr_in address = {.sin_family = AF_INET};
 static int listener;
+static int upstream = -1;
 
 static long require(long result)
 {
@@ -159,6 +161,11 @@ static bool answer(int connection, long rounds)
         if (input[i] == '*') {
             for (volatile long round = 0; round < rounds; round++) {
             }
+            if (upstream >= 0) {
+                char response[8];
+                require(write(upstream, "*", 1));
+                require(read(upstream, response, sizeof(response)));
+            }
             end = stpcpy(end, "+OK\r\n");
             count++;
         }
@@ -189,12 +196,17 @@ static _Noreturn void serve(long rounds)
 }
 
 /* A new process first does the work of 100 requests. */
-static _Noreturn void serve_with_processes(long rounds)
+static _Noreturn void serve_with_processes(long rounds, bool is_relay)
 {
     for (;;) {
         const int connection = (int)require(accept(listener, NULL, NULL));
         if (require(fork()) == 0) {
             getppid();
+            if (is_relay) {
+                upstream = (int)require(socket(AF_INET, SOCK_STREAM, 0));
+                address.sin_addr.s_addr = htonl(FIRST_NODE);
+                require(connect(upstream, (struct sockaddr *)&address, sizeof(address)));
+            }
             for (volatile long round = 0; round < 100 * rounds; round++) {
             }
             while (answer(connection, rounds)) {
@@ -211,8 +223,11 @@ int main(int argc, char **argv)
     listener = (int)require(socket(AF_INET, SOCK_STREAM, 0));
     require(bind(listener, (struct sockaddr *)&address, sizeof(address)));
     require(listen(listener, EVENTS));
+    if (argc == 3 && strcmp(argv[1], "serve") == 0) {
+        serve(strtol(argv[2], NULL, 10));
+    }
     if (argc == 3) {
-        (strcmp(argv[1], "fork") == 0 ? serve_with_processes : serve)(strtol(argv[2], NULL, 10));
+        serve_with_processes(strtol(argv[2], NULL, 10), strcmp(argv[1], "relay") == 0);
     }
     if (strcmp(argv[1], "ask") == 0) {
         sleep(1); /* the server starts at the same time */

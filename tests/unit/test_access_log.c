@@ -100,6 +100,7 @@ TEST(access_log, logs_of_web_servers_are_read)
     CHECK_EQUAL(requests[1].size, 2326);
     CHECK_EQUAL(requests[2].at_ns, NS_PER_S);
     CHECK_EQUAL(requests[2].key, 1);
+    CHECK(strstr(spec.canonical, "x=1") == NULL); /* the target does not speak HTTP */
     release();
 }
 

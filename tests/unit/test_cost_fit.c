@@ -105,3 +105,41 @@ TEST(cost_fit, needs_requests_of_started_processes)
     lab.windows[2].count[COST_REQUEST] = 3;
     CHECK(!fit(&lab));
 }
+
+static bool average(struct lab *lab)
+{
+    return cost_fit_average(&lab->calibration, &(struct spec_group){.count = 1}, &lab->fit);
+}
+
+TEST(cost_fit, a_process_per_request_gets_average_costs)
+{
+    struct lab lab;
+    prepare(&lab);
+    for (int i = 0; i < WINDOWS; i++) {
+        lab.windows[i] = (struct meter_totals){.count = {[COST_REQUEST] = 100},
+                                               .own_ns = 9000000,
+                                               .starts = 100,
+                                               .start_ns = 8000000,
+                                               .start_requests = 100};
+    }
+    CHECK(!fit(&lab) && average(&lab));
+    CHECK(is_near(lab.fit.cost_ns[COST_REQUEST], 10000));
+    CHECK(is_near(lab.fit.cost_ns[COST_PROCESS], 80000));
+    CHECK(lab.fit.margin < 1e-6);
+}
+
+TEST(cost_fit, system_calls_bear_the_time_of_a_program_without_requests)
+{
+    struct lab lab;
+    prepare(&lab);
+    for (int i = 0; i < WINDOWS; i++) {
+        lab.windows[i] = (struct meter_totals){.count = {[COST_CALL] = 100}, .own_ns = 700000};
+    }
+    CHECK(!fit(&lab) && average(&lab));
+    CHECK(is_near(lab.fit.cost_ns[COST_CALL], 8000));
+    CHECK(is_near(lab.fit.cost_ns[COST_REQUEST], 0));
+    lab.windows[0].own_ns *= 20;
+    CHECK(average(&lab) && lab.fit.margin > 0.25);
+    memset(lab.windows, 0, sizeof(lab.windows));
+    CHECK(!average(&lab));
+}
