@@ -663,15 +663,29 @@ static void add_kind(struct text *out, const struct kind_recovery *kinds)
     text_add(out, " without the trigger");
 }
 
+/* The attempts of an arm are those of its loads. */
+static const char *uncounted(const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        if (!hop->is_load && strcmp(hop->caller, hop->callee) != 0) {
+            return ", not counting the retries of programs";
+        }
+    }
+    return "";
+}
+
 static void explain(struct text *out, const struct run_spec *spec, const struct run_result *result)
 {
     char time[32];
     if (result->metastability == METASTABILITY_UNSTABLE) {
         const struct result_arm *control = result_arm_find(result, ARM_CONTROL);
-        text_printf(out,
-                    "only %.1f%% of the requests succeed in time, with %.1f attempts per request: "
-                    "this load overloads the system even without the trigger",
-                    100 * metastability_goodput(control), metastability_amplification(control));
+        text_printf(
+            out,
+            "only %.1f%% of the requests succeed in time, with %.1f attempts per request%s: "
+            "this load overloads the system even without the trigger",
+            100 * metastability_goodput(control), metastability_amplification(control),
+            uncounted(result));
         return;
     }
     const struct result_arm *arm = metastability_outcome(result);
@@ -687,9 +701,10 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
     }
     text_printf(out,
                 "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
-                "Clients sent each request %.1f times on average",
+                "Clients sent each request %.1f times on average%s",
                 units_format_duration(arm->looked_ns, time, sizeof(time)),
-                100 * metastability_ratio(arm), metastability_amplification(arm));
+                100 * metastability_ratio(arm), metastability_amplification(arm),
+                uncounted(result));
     if (result->metastability != METASTABILITY_DEGRADED) {
         text_add(out, ". ");
         mitigation_text_add(out, spec, result);

@@ -320,7 +320,7 @@ static bool cut(const char *from, const char *until, char *out, size_t size)
 static bool parse_metric(const char *name, struct threshold *threshold, struct err *err)
 {
     const char *names[THRESHOLD_METRIC_COUNT];
-    char all[512];
+    char all[768];
     size_t length = 0;
     for (uint32_t i = 0; i < THRESHOLD_METRIC_COUNT; i++) {
         names[i] = rules[i].name;

@@ -32,6 +32,13 @@
  *     worst-shard    rate min                   %            rate
  *     shards-out     rate min max               %            rate
  *     outage         avg min max                durations    avg
+ *     requests       rate (per second), count   rates        yes
+ *     connections    rate (per second), count   rates        yes
+ *     abandoned      rate, count                %            yes
+ *     in-flight      max                        numbers      no
+ *
+ * The last four are about a hop between real programs, `{from:api,to:db}`. Latency, failures and
+ * amplification accept the same tags.
  *
  * Failures are operations that were not answered well; with a tag those whose last error has that
  * name (`failures{status:timeout}`). No share counts operations that the end of a run cut off
@@ -87,6 +94,7 @@ enum metric_source {
     SOURCE_STUCK_RUNS,
     SOURCE_FAILED_RUNS,
     SOURCE_ESTIMATE,
+    SOURCE_HOP, /* the table `hop`, which other metrics also use if they have the tags of a hop */
 };
 
 /* A row of sim/spec/threshold.def. */

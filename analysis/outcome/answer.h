@@ -70,6 +70,8 @@ bool answer_recovery(struct answering *answering);
 bool answer_failed_checks(struct answering *answering);
 bool answer_known_bug(struct answering *answering);
 bool answer_passed_checks(struct answering *answering);
+/* answer_feedback.c: why real programs did not recover in this cell, if they have hops. */
+void answer_feedback(struct answering *answering, uint32_t cell);
 /* answer_status.c: states a claim that did not pass. */
 void answer_claim(struct answering *answering, const struct outcome_claim *claim);
 

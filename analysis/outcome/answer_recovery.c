@@ -241,5 +241,8 @@ bool answer_recovery(struct answering *answering)
     if (recovered.matching > 0) {
         say_recovered(answering, &recovered, stuck.matching + unstable.matching == 0);
     }
+    if (stuck.matching > 0) {
+        answer_feedback(answering, stuck.first);
+    }
     return stuck.matching + unstable.matching + recovered.matching > 0;
 }

@@ -108,7 +108,8 @@ static bool is_doubted(struct judging *judging, uint32_t cell,
     const enum threshold_metric metric = threshold->limit.metric;
     const bool is_unsent = interference_row_of(interference->kind)->rule == RULE_UNSENT;
     const bool is_about_requests = threshold_rule(&threshold->limit)->is_of_operations ||
-                                   metric == THRESHOLD_RECOVERY || metric == THRESHOLD_OUTAGE;
+                                   metric == THRESHOLD_RECOVERY || metric == THRESHOLD_OUTAGE ||
+                                   threshold->hop.to != NULL;
     if (!is_unsent && interference_is_about_overload(judging->asked->cells[cell].spec)) {
         return is_about_requests || metric == THRESHOLD_GOODPUT ||
                metric == THRESHOLD_AMPLIFICATION;
@@ -117,6 +118,7 @@ static bool is_doubted(struct judging *judging, uint32_t cell,
         return false;
     }
     const bool has_worst_case = threshold->region == NULL && threshold->than == NULL &&
+                                threshold->hop.to == NULL &&
                                 (metric == THRESHOLD_LATENCY || metric == THRESHOLD_SUCCESS ||
                                  metric == THRESHOLD_FAILURES || metric == THRESHOLD_AVAILABILITY);
     return !has_worst_case || !holds_at_worst(judging, cell, threshold, interference->requests);

@@ -52,6 +52,12 @@ static void load_difference(struct judging *judging, const struct limit *limit)
 static bool load(struct judging *judging, const struct limit *limit)
 {
     char metric[RESULT_METRIC_SIZE];
+    if (limit->spec->hop.to != NULL) {
+        judging->is_fine = threshold_data_load_hop(limit->data, judging->results,
+                                                   judging->asked->cells[limit->cell].id,
+                                                   limit->spec, judging->err);
+        return judging->is_fine;
+    }
     if (threshold_metric_of(limit->spec, metric, sizeof(metric)) && judging->is_fine) {
         judging->is_fine =
             threshold_data_load_values(limit->data, judging->results,
@@ -129,12 +135,12 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct threshold_data data;
-    struct threshold_data regional;
+    struct threshold_data scoped; /* of a region or a hop */
     if (spec->threshold_count == 0 || !judging->is_fine) {
         return;
     }
     threshold_data_init(&data);
-    threshold_data_init(&regional);
+    threshold_data_init(&scoped);
     judging->is_fine =
         threshold_data_load(&data, judging->results, judging->asked->cells[cell].id, judging->err);
     for (uint32_t i = 0; i < spec->threshold_count && judging->is_fine; i++) {
@@ -142,9 +148,11 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         if (limit.spec->is_elsewhere) {
             continue;
         }
-        if (limit.spec->region != NULL) {
-            limit.data = &regional;
-            judging->is_fine = threshold_data_load_region(&regional, judging->results,
+        if (limit.spec->hop.to != NULL) {
+            limit.data = &scoped;
+        } else if (limit.spec->region != NULL) {
+            limit.data = &scoped;
+            judging->is_fine = threshold_data_load_region(&scoped, judging->results,
                                                           judging->asked->cells[cell].id,
                                                           limit.spec->region, judging->err);
         }
@@ -156,7 +164,7 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         }
     }
     threshold_data_release(&data);
-    threshold_data_release(&regional);
+    threshold_data_release(&scoped);
 }
 
 void judge_limits(struct judging *judging)

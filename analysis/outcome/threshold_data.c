@@ -29,6 +29,7 @@ void threshold_data_init(struct threshold_data *data)
     ASSERT(data != NULL);
     vec_init(&data->runs, sizeof(struct threshold_run), RUNS_MAX);
     vec_init(&data->values, sizeof(double), RUNS_MAX);
+    vec_init(&data->wholes, sizeof(double), RUNS_MAX);
     threshold_data_clear(data);
 }
 
@@ -37,6 +38,7 @@ void threshold_data_release(struct threshold_data *data)
     ASSERT(data != NULL);
     vec_release(&data->runs);
     vec_release(&data->values);
+    vec_release(&data->wholes);
 }
 
 void threshold_data_clear(struct threshold_data *data)
@@ -44,6 +46,9 @@ void threshold_data_clear(struct threshold_data *data)
     ASSERT(data != NULL);
     vec_clear(&data->runs);
     vec_clear(&data->values);
+    vec_clear(&data->wholes);
+    data->is_of_hop = false;
+    data->why_absent = NULL;
     histogram_sum_clear(&data->latency);
     histogram_sum_clear(&data->visibility);
     data->has_estimate = false;
@@ -615,6 +620,32 @@ static struct threshold_outcome difference(const struct threshold *threshold,
     return outcome;
 }
 
+/* Maxima and percentiles of a hop are those of the worst run. The rest are ratios of sums. */
+static struct threshold_outcome of_hop(const struct threshold *threshold,
+                                       const struct threshold_data *data)
+{
+    const double *parts = data->values.items;
+    const double *wholes = data->wholes.items;
+    struct threshold_outcome worst = nothing();
+    struct share share = {0};
+    double whole = 0;
+    for (uint32_t i = 0; i < data->values.count; i++) {
+        worst.observed = fmax(worst.observed, parts[i]);
+        share_add(&share, fmin(parts[i], wholes[i]), wholes[i]);
+        whole += wholes[i];
+    }
+    if (data->why_absent != NULL || whole == 0) {
+        return nothing();
+    }
+    if (threshold->aggregation == THRESHOLD_MAX || threshold->aggregation == THRESHOLD_MED ||
+        threshold->aggregation == THRESHOLD_PERCENTILE) {
+        return worst;
+    }
+    return threshold_is_share(threshold)
+               ? share_of(threshold, &share)
+               : outcome_of(ratio_of_sums(parts, wholes, data->values.count, two_sided(threshold)));
+}
+
 static struct threshold_outcome observe(const struct threshold *threshold,
                                         const struct threshold_data *data)
 {
@@ -630,7 +661,9 @@ static struct threshold_outcome observe(const struct threshold *threshold,
         stuck += run->four_arms == TALLY_STUCK ? 1 : 0;
         told += run->four_arms == TALLY_STUCK || run->four_arms == TALLY_STABLE ? 1 : 0;
     }
-    switch (threshold_rule(threshold)->source) {
+    switch (data->is_of_hop ? SOURCE_HOP : threshold_rule(threshold)->source) {
+    case SOURCE_HOP:
+        return of_hop(threshold, data);
     case SOURCE_LATENCY:
         return latency(threshold, &data->latency);
     case SOURCE_VISIBILITY:
@@ -678,6 +711,10 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
     struct threshold_outcome outcome = observe(threshold, data);
     if (is_cut_short(threshold, data)) {
         outcome.reason = "most requests were in flight when their runs ended: raise time.limit";
+    } else if (isnan(outcome.observed) && data->is_of_hop) {
+        outcome.reason = data->why_absent != NULL
+                             ? data->why_absent
+                             : "the hop had no requests or responses to measure after the warm-up";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
         outcome.reason = threshold_rule(threshold)->why_absent;
     }

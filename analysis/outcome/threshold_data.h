@@ -32,6 +32,9 @@ struct threshold_run {
 struct threshold_data {
     struct vec runs;   /* struct threshold_run */
     struct vec values; /* double: of the metric that is asked about, one for each run that has it */
+    bool is_of_hop;    /* the value of run i is then values[i] / wholes[i] */
+    struct vec wholes; /* double */
+    const char *why_absent; /* why the hop has no value; NULL: it may have one */
     struct histogram_sum latency;
     struct histogram_sum visibility;
     bool has_estimate;
@@ -57,6 +60,10 @@ bool threshold_data_load_times(struct threshold_data *data, struct results *resu
 /* The same of what clients in a region saw (regions.c). */
 bool threshold_data_load_region(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *region, struct err *err);
+
+/* The same of the hop that a threshold names (threshold_hop.c). */
+bool threshold_data_load_hop(struct threshold_data *data, struct results *results, int64_t cell_id,
+                             const struct spec_threshold *asked, struct err *err);
 
 /* Replaces `values` by that metric of the runs of a cell. */
 bool threshold_data_load_values(struct threshold_data *data, struct results *results,

@@ -92,7 +92,8 @@ static void check_latencies(const struct plan *plan, struct diag *diag)
     for (uint32_t index = 0; index < spec->threshold_count; index++) {
         const struct spec_threshold *threshold = &spec->thresholds[index];
         const enum threshold_comparison comparison = threshold->limit.comparison;
-        if (threshold->limit.metric != THRESHOLD_LATENCY || diag_has(diag, threshold->place) ||
+        if (threshold->limit.metric != THRESHOLD_LATENCY || threshold->hop.to != NULL ||
+            diag_has(diag, threshold->place) ||
             (comparison != THRESHOLD_LESS && comparison != THRESHOLD_LESS_EQUAL)) {
             continue;
         }

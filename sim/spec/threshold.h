@@ -68,6 +68,13 @@ struct spec_estimate_tags {
     bool is_ratio;       /* not the value, but its ratio to that of the exact model */
 };
 
+/* The scope of a threshold on the traffic between real programs. */
+struct spec_hop_tags {
+    const char *from; /* a load or a group */
+    const char *to;   /* NULL: the threshold is not on a hop */
+    uint32_t port;    /* 0: all ports */
+};
+
 struct spec_threshold {
     struct threshold limit;  /* read from metric and expression, once, by the catalog */
     const char *metric;      /* "latency", "availability", "goodput", "gauge", "counter", ... */
@@ -76,6 +83,7 @@ struct spec_threshold {
     int64_t window_ns;       /* of mcr; else 0 */
     const char *status;      /* of failures, "timeout": only those with this status; NULL: all */
     struct spec_estimate_tags estimate; /* of unavailability and downtime */
+    struct spec_hop_tags hop;
     const char *region;     /* of the tag {region:ireland}: only its clients; NULL: all */
     const char *expression; /* "p(99) < 250ms" as written */
     struct spec_place place;

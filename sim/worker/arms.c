@@ -9,6 +9,7 @@
  * so a shared arm has the rows and the digest that a run of its own would have. */
 #include "sim/worker/arms.h"
 
+#include "analysis/measure/feedback.h"
 #include "analysis/metastability.h"
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
@@ -110,6 +111,7 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
     }
     arms->control = NULL;
     metastability_decide(spec, result);
+    feedback_measure(spec, result);
 }
 
 /* Those of the last span whose fate is known are looked at. When they are well, the run has

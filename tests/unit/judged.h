@@ -41,12 +41,13 @@ static inline void ask(struct judged *judged)
 }
 
 /* Any number of them may be open. */
-static inline bool open_judged(struct judged *judged, const char *yaml)
+static inline bool open_judged_with(struct judged *judged, const char *yaml,
+                                    const struct catalog *catalog)
 {
     static uint32_t number;
     struct err err = {0};
     *judged = (struct judged){.results = NULL};
-    if (!planned_open(&judged->planned, yaml, NULL, &planned_catalog)) {
+    if (!planned_open(&judged->planned, yaml, NULL, catalog)) {
         return false;
     }
     snprintf(judged->path, sizeof(judged->path), "/tmp/squall-outcome-%ld-%u.sqlite",
@@ -71,6 +72,11 @@ static inline bool open_judged(struct judged *judged, const char *yaml)
     result_init(&judged->run);
     CHECK_TEXT(err.text, "");
     return is_fine;
+}
+
+static inline bool open_judged(struct judged *judged, const char *yaml)
+{
+    return open_judged_with(judged, yaml, &planned_catalog);
 }
 
 /* Evaluates the outcome and returns the exit status. */

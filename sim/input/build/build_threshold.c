@@ -7,7 +7,9 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/input/predicate.h"
+#include "sim/spec/program.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static void check_service(struct build *build, const struct yaml_node *metric,
@@ -148,6 +150,102 @@ static void check_region(struct build *build, const struct yaml_node *metric,
     }
 }
 
+/* Removes the tags of a hop from a metric that accepts them. An invalid port becomes UINT32_MAX. */
+static struct spec_hop_tags take_hop(struct arena *arena, const char **metric)
+{
+    static const char *const heads[] = {"requests{", "connections{", "abandoned{",    "in-flight{",
+                                        "latency{",  "failures{",    "amplification{"};
+    struct spec_hop_tags hop = {0};
+    for (uint32_t i = 0; i < ARRAY_COUNT(heads); i++) {
+        if (strncmp(*metric, heads[i], strlen(heads[i])) != 0) {
+            continue;
+        }
+        hop.from = take_tag(arena, "from:", metric);
+        hop.to = take_tag(arena, "to:", metric);
+        const char *port = take_tag(arena, "port:", metric);
+        if (port != NULL) {
+            char *end = NULL;
+            const unsigned long number = strtoul(port, &end, 10);
+            const bool is_port = *end == '\0' && number >= 1 && number <= UINT16_MAX;
+            hop.port = is_port ? (uint32_t)number : UINT32_MAX;
+        }
+    }
+    return hop;
+}
+
+/* Is it the name of a group of real programs, or the common name of its copies? */
+static bool is_program(const struct run_spec *spec, const char *name)
+{
+    const size_t length = strlen(name);
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const char *group = spec->groups[i].name;
+        if (spec_runs_programs(&spec->groups[i]) && strncmp(group, name, length) == 0 &&
+            group[length + strspn(group + length, "-0123456789")] == '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_load(const struct run_spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (strcmp(spec->loads[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Why a threshold cannot apply to its hop, or NULL. */
+static const char *hop_obstacle(const struct run_spec *spec, const struct spec_threshold *threshold)
+{
+    const struct spec_hop_tags *hop = &threshold->hop;
+    const struct threshold *limit = &threshold->limit;
+    if (hop->from == NULL || hop->to == NULL) {
+        return "a hop needs both of its ends: write '{from:CALLER,to:GROUP}'";
+    }
+    if (hop->port == UINT32_MAX) {
+        return "'port:' must be a number from 1 to 65535";
+    }
+    if (threshold->region != NULL || threshold->status != NULL) {
+        return "a hop cannot be combined with 'region:' or 'status:'";
+    }
+    if (limit->metric == THRESHOLD_LATENCY && limit->aggregation != THRESHOLD_AVG &&
+        limit->aggregation != THRESHOLD_MED && limit->percentile_milli != 99000) {
+        return "the latency of a hop has only avg, med and p(99)";
+    }
+    if (limit->metric == THRESHOLD_AMPLIFICATION && is_load(spec, hop->from)) {
+        return "a load receives no requests: write 'amplification' without tags for its retries";
+    }
+    return NULL;
+}
+
+static void check_hop(struct build *build, const struct yaml_node *metric,
+                      const struct spec_threshold *threshold)
+{
+    static const uint32_t needs_hop = 1U << THRESHOLD_REQUESTS | 1U << THRESHOLD_CONNECTIONS |
+                                      1U << THRESHOLD_ABANDONED | 1U << THRESHOLD_IN_FLIGHT;
+    const struct spec_hop_tags *hop = &threshold->hop;
+    if (hop->from == NULL && hop->to == NULL && hop->port == 0 &&
+        (needs_hop >> threshold->limit.metric & 1) == 0) {
+        return;
+    }
+    const char *why = hop_obstacle(build->spec, threshold);
+    if (why != NULL) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_INVALID_TAG, "%s: %s",
+                   metric->text, why);
+    } else if (!is_program(build->spec, hop->to)) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_UNKNOWN_GROUP,
+                   "%s: '%s' is not a group of real programs ('model: process')", metric->text,
+                   hop->to);
+    } else if (!is_program(build->spec, hop->from) && !is_load(build->spec, hop->from)) {
+        diag_error(build->diag, metric->place, metric->width, MISTAKE_UNKNOWN_GROUP,
+                   "%s: '%s' is neither a load nor a group of real programs", metric->text,
+                   hop->from);
+    }
+}
+
 void build_thresholds(struct build *build)
 {
     struct run_spec *spec = build->spec;
@@ -165,6 +263,7 @@ void build_thresholds(struct build *build)
         const char *shown = metric;
         const char *than = take_tag(build->arena, "than:", &metric);
         const char *region = take_tag(build->arena, "region:", &metric);
+        const struct spec_hop_tags hop = take_hop(build->arena, &metric);
         if (map->items[index]->count == 0) {
             diag_idle(build->diag, map->keys[index]->place, map->keys[index]->width,
                       MISTAKE_CANNOT_FAIL, "'%s' has no limit, so it cannot fail", metric);
@@ -177,6 +276,7 @@ void build_thresholds(struct build *build)
                                                .place = text->place,
                                                .cell = cell,
                                                .than = than,
+                                               .hop = hop,
                                                .region = region};
             if (!predicate_metric(build->arena, metric, &threshold, &err)) {
                 const struct yaml_node *key = map->keys[index];
@@ -190,6 +290,7 @@ void build_thresholds(struct build *build)
                 check_service(build, map->keys[index], &threshold);
                 check_than(build, map->keys[index], &threshold);
                 check_region(build, map->keys[index], &threshold);
+                check_hop(build, map->keys[index], &threshold);
                 check_recovery_test(build, map->keys[index], &threshold);
                 check_can_fail(build, text, &threshold);
                 build_check_shown(build, map->keys[index],

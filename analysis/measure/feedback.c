@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Only windows that lie entirely within a period count, so the trigger affects neither period
+ * directly. */
+#include "analysis/measure/feedback.h"
+
+#include "analysis/usage_names.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#define REQUESTS_MIN 10  /* a ratio of fewer requests is noise */
+#define WINDOWS_MIN  6   /* to tell a limit and a trend */
+#define AT_LIMIT     0.9 /* the mean of the in-flight requests, as a fraction of their maximum */
+#define GROWTH       1.1 /* of a queue, from the first to the last third of the period */
+
+struct period {
+    int64_t from_ns;
+    int64_t until_ns;
+};
+
+/* The traffic of a period. The figures of requests are NaN if any window lacks them. */
+struct sums {
+    uint32_t windows;
+    double seconds;
+    double connections;
+    double requests;
+    double ended; /* requests with a response or a failure */
+    double failures;
+    double abandoned;
+    double in_flight; /* mean */
+    double in_flight_last;
+    double in_flight_max;
+};
+
+static bool contains(struct period period, int64_t t_ns, int64_t duration_ns)
+{
+    return t_ns >= period.from_ns && t_ns + duration_ns <= period.until_ns;
+}
+
+static double known(int64_t figure)
+{
+    return figure == TRAFFIC_UNKNOWN ? NAN : (double)figure;
+}
+
+static struct sums sums_of(const struct run_result *result, uint32_t hop, struct period period)
+{
+    struct sums sums = {0};
+    for (uint32_t i = 0; i < result->hop_windows.count; i++) {
+        const struct result_hop_window *window = vec_at(&result->hop_windows, i);
+        const struct traffic_counts *counts = &window->counts;
+        if (window->hop != hop || !contains(period, window->t_ns, window->duration_ns)) {
+            continue;
+        }
+        sums.windows++;
+        sums.seconds += (double)window->duration_ns / 1e9;
+        sums.connections += (double)counts->connections;
+        sums.requests += known(counts->requests);
+        sums.ended += known(counts->responses) + known(counts->failures) - known(counts->errors);
+        sums.failures += known(counts->failures);
+        sums.abandoned += known(counts->abandoned);
+        sums.in_flight += known(counts->in_flight);
+        sums.in_flight_last = known(counts->in_flight);
+        sums.in_flight_max = fmax(sums.in_flight_max, known(counts->in_flight_max));
+    }
+    sums.in_flight = sums.windows > 0 ? sums.in_flight / sums.windows : NAN;
+    return sums;
+}
+
+/* The sums of the hops into a group from outside it. `windows` is 0 if there are none. */
+static struct sums sums_into(const struct run_result *result, const char *group,
+                             struct period period)
+{
+    struct sums all = {0};
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        if (strcmp(hop->callee, group) == 0 && (hop->is_load || strcmp(hop->caller, group) != 0)) {
+            const struct sums sums = sums_of(result, i, period);
+            all.windows += sums.windows;
+            all.seconds = fmax(all.seconds, sums.seconds);
+            all.requests += sums.requests;
+            all.in_flight += sums.in_flight;
+            all.in_flight_last += sums.in_flight_last;
+        }
+    }
+    return all;
+}
+
+/* Do all loads, apart from a load spike that is the trigger, consist of or call this caller? */
+static bool gets_all_load(const struct run_spec *spec, const struct result_hop *hop)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        const char *name = hop->is_load ? load->name : spec->groups[load->client.target_group].name;
+        if (!load->is_trigger && strcmp(name, hop->caller) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The requests per second that the caller of a hop received. A load receives its new requests. A
+ * group that no hop leads to, such as a client program, receives the attempts of the loads. */
+static double rate_in(const struct run_spec *spec, const struct run_result *result,
+                      const struct result_hop *hop, struct period period)
+{
+    struct sums sums = hop->is_load ? (struct sums){0} : sums_into(result, hop->caller, period);
+    const bool is_from_loads = sums.windows == 0 && gets_all_load(spec, hop);
+    for (uint32_t i = 0; is_from_loads && i < result->windows.count; i++) {
+        const struct result_window *window = vec_at(&result->windows, i);
+        if (contains(period, window->t_ns, window->duration_ns)) {
+            sums.requests += hop->is_load ? window->offered : window->attempts;
+            sums.seconds += (double)window->duration_ns / 1e9;
+        }
+    }
+    return sums.requests >= REQUESTS_MIN ? sums.requests / sums.seconds : NAN;
+}
+
+static void add(struct run_result *result, const char *prefix, const char *subject, double value)
+{
+    char name[RESULT_METRIC_SIZE];
+    if (snprintf(name, sizeof(name), "%s%s", prefix, subject) < (int)sizeof(name)) {
+        result_add_metric(result, name, value);
+    }
+}
+
+/* A constant rate with a timeout also holds the in-flight requests constant. Only a growing queue
+ * in the caller shows that a limit holds requests back. */
+static void add_limit(struct run_result *result, uint32_t index, const char *subject,
+                      struct period after)
+{
+    const struct result_hop *hop = vec_at(&result->hops, index);
+    const int64_t third_ns = (after.until_ns - after.from_ns) / 3;
+    const struct period early = {after.from_ns, after.from_ns + third_ns};
+    const struct period late = {after.until_ns - third_ns, after.until_ns};
+    const struct sums own = sums_of(result, index, after);
+    const struct sums first = sums_into(result, hop->caller, early);
+    const struct sums last = sums_into(result, hop->caller, late);
+    const bool is_pinned = own.windows >= WINDOWS_MIN && own.in_flight_max > 0 &&
+                           own.in_flight >= AT_LIMIT * own.in_flight_max;
+    const bool is_growing = last.in_flight > (GROWTH * first.in_flight) + 1 &&
+                            last.in_flight_last > 2 * own.in_flight_max;
+    if (!hop->is_load && is_pinned && is_growing) {
+        add(result, FEEDBACK_LIMIT, subject, own.in_flight_max);
+        add(result, FEEDBACK_QUEUE, subject, last.in_flight_last);
+    }
+}
+
+static void add_hop(const struct run_spec *spec, struct run_result *result, uint32_t index,
+                    const struct period periods[2])
+{
+    static const char *const names[2][3] = {
+        {FEEDBACK_CONNECTIONS_BEFORE, FEEDBACK_RATE_BEFORE, FEEDBACK_RATIO_BEFORE},
+        {FEEDBACK_CONNECTIONS_AFTER, FEEDBACK_RATE_AFTER, FEEDBACK_RATIO_AFTER},
+    };
+    const struct result_hop *hop = vec_at(&result->hops, index);
+    const struct sums sums[2] = {sums_of(result, index, periods[0]),
+                                 sums_of(result, index, periods[1])};
+    char subject[RESULT_METRIC_SIZE];
+    (void)snprintf(subject, sizeof(subject), "%s -> %s:%u", hop->caller, hop->callee, hop->port);
+    for (uint32_t i = 0; i < 2; i++) {
+        if (sums[i].windows > 0) {
+            const double rate = sums[i].requests / sums[i].seconds;
+            add(result, names[i][0], subject, sums[i].connections / sums[i].seconds);
+            add(result, names[i][1], subject, rate);
+            add(result, names[i][2], subject, rate / rate_in(spec, result, hop, periods[i]));
+        }
+    }
+    if (sums[1].ended >= REQUESTS_MIN) {
+        add(result, FEEDBACK_FAILED, subject, sums[1].failures / sums[1].ended);
+        add(result, FEEDBACK_ABANDONED, subject, sums[1].abandoned / sums[1].ended);
+    }
+    add_limit(result, index, subject, periods[1]);
+}
+
+static void add_utilization(struct run_result *result, uint32_t index, struct period after)
+{
+    const struct result_gauge *gauge = vec_at(&result->gauges, index);
+    double thousandths = 0;
+    uint32_t count = 0;
+    if (strcmp(gauge->name, USAGE_GAUGE_UTILIZATION) != 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < result->gauge_windows.count; i++) {
+        const struct result_gauge_window *window = vec_at(&result->gauge_windows, i);
+        if (window->gauge == index && contains(after, window->t_ns, gauge->window_ns)) {
+            thousandths += (double)window->sum;
+            count++;
+        }
+    }
+    if (count > 0) {
+        add(result, FEEDBACK_UTILIZATION, gauge->node, thousandths / 1000 / count);
+    }
+}
+
+static bool is_trigger(const struct run_spec *spec, const char *name)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_found |= spec->faults[i].is_trigger &&
+                    strncmp(spec->faults[i].name, name, RESULT_NAME_SIZE - 1) == 0;
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        is_found |= spec->loads[i].is_trigger &&
+                    strncmp(spec->loads[i].name, name, RESULT_NAME_SIZE - 1) == 0;
+    }
+    return is_found;
+}
+
+void feedback_measure(const struct run_spec *spec, struct run_result *result)
+{
+    const struct result_arm *arm = result_arm_find(result, ARM_DOUBLED);
+    if (result->hops.count == 0 || arm == NULL ||
+        (arm->outcome != ARM_STUCK && arm->outcome != ARM_DEGRADED)) {
+        return;
+    }
+    struct period periods[2] = {{spec->warmup_ns, spec->warmup_ns},
+                                {arm->since_ns, spec->limit_ns}};
+    for (uint32_t i = 0; i < result->faults.count; i++) {
+        const struct result_fault *fault = vec_at(&result->faults, i);
+        if (is_trigger(spec, fault->name)) {
+            periods[0].until_ns = fault->start_ns;
+            break;
+        }
+    }
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        /* Traffic within a group, such as replication, has no requests that it could multiply. */
+        if (hop->is_load || strcmp(hop->caller, hop->callee) != 0) {
+            add_hop(spec, result, i, periods);
+        }
+    }
+    for (uint32_t i = 0; i < result->gauges.count; i++) {
+        add_utilization(result, i, periods[1]);
+    }
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures what keeps real programs overloaded in a run that did not recover. It compares the
+ * traffic of each hop in two periods of the trigger arm: from the end of the warm-up to the start
+ * of the trigger ("before"), and from the end of the trigger to the time limit ("after").
+ *
+ * The results are metrics of the run. A figure that was not measured has no metric. */
+#ifndef SQUALL_ANALYSIS_FEEDBACK_H
+#define SQUALL_ANALYSIS_FEEDBACK_H
+
+#include "analysis/result.h"
+#include "sim/spec/run.h"
+
+/* The prefix, then "CALLER -> GROUP:PORT". */
+#define FEEDBACK_CONNECTIONS_AFTER "feedback.connections_after " /* per second; every hop has it   \
+                                                                  */
+#define FEEDBACK_CONNECTIONS_BEFORE "feedback.connections_before "
+#define FEEDBACK_RATE_AFTER         "feedback.rate_after " /* requests per second */
+#define FEEDBACK_RATE_BEFORE        "feedback.rate_before "
+/* Requests of the hop, divided by the requests that its caller received. */
+#define FEEDBACK_RATIO_AFTER  "feedback.amplification_after "
+#define FEEDBACK_RATIO_BEFORE "feedback.amplification_before "
+/* Fractions of the requests that ended after the trigger. */
+#define FEEDBACK_FAILED    "feedback.failed "
+#define FEEDBACK_ABANDONED "feedback.abandoned "
+/* Only if the in-flight requests of the hop stay at a limit while those of its caller grow. */
+#define FEEDBACK_LIMIT "feedback.in_flight_limit "
+#define FEEDBACK_QUEUE "feedback.queue " /* the caller's in-flight requests at the end */
+/* The prefix, then "GROUP RESOURCE": the mean utilization of the busiest node after the trigger. */
+#define FEEDBACK_UTILIZATION "feedback.utilization "
+
+/* `result` has its arms and time series. It gets no metrics if it recovered or has no hops. */
+void feedback_measure(const struct run_spec *spec, struct run_result *result);
+
+#endif
