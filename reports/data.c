@@ -13,6 +13,7 @@
  * elsewhere), numbers come before words, in their own order. */
 #include "reports/data.h"
 
+#include "reports/level.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
@@ -383,6 +384,16 @@ static bool load_has_arms(struct report_data *data, struct err *err)
     return is_fine;
 }
 
+static bool load_has_hops(struct report_data *data, struct err *err)
+{
+    int64_t found = 0;
+    const bool is_fine = results_query_integer(
+        data->results, "SELECT 1 FROM hop WHERE NOT is_load AND caller<>callee LIMIT 1", 0, &found,
+        err);
+    data->has_hops = found > 0;
+    return is_fine;
+}
+
 static bool load_kept(struct report_data *data, struct err *err)
 {
     static const char sql[] =
@@ -423,7 +434,8 @@ static bool load_head(struct loading *loading, struct err *err)
         !results_query_integer(data->results,
                                "SELECT count(DISTINCT run_id) FROM v_nondeterministic", 0,
                                &data->nondeterministic, err) ||
-        !load_has_arms(data, err) || !results_digest(data->results, data->digest, err)) {
+        !load_has_arms(data, err) || !load_has_hops(data, err) ||
+        !results_digest(data->results, data->digest, err)) {
         return false;
     }
     data->others = all - (int64_t)loading->places.count;
@@ -538,6 +550,7 @@ static bool load_bins(struct report_series *series, struct results *results, con
         " WHERE run_id = ?1 ORDER BY t_ns",
         parameters, 1, on_window, &reading, err);
     close_bin(&reading);
+    level_bins(&series->bins);
     if (series->bins.count > 0) {
         const struct report_bin *last = vec_at(&series->bins, series->bins.count - 1);
         series->end_s = last->end_s; /* what follows is the closing audit */

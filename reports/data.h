@@ -45,11 +45,11 @@ struct report_cell {
     int64_t ok;
     int64_t failed;
     int64_t info;
-    struct share share; /* of measured time without service, in s */
-    int64_t faulted;   /* runs that a fault struck */
-    int64_t recovered; /* of these: goodput was back until the end */
-    int64_t unclear;   /* of these: not known */
-    double recovery_s; /* their mean; NaN: none */
+    struct share share;      /* of measured time without service, in s */
+    int64_t faulted;         /* runs that a fault struck */
+    int64_t recovered;       /* of these: goodput was back until the end */
+    int64_t unclear;         /* of these: not known */
+    double recovery_s;       /* their mean; NaN: none */
     double recovery_s_max;   /* the longest; NaN: none */
     struct report_run *kept; /* in order of the seed */
     uint32_t kept_count;
@@ -71,6 +71,7 @@ struct report_data {
     int64_t others; /* cells of other builds or of other texts of the scenario: not shown */
     int64_t nondeterministic; /* runs that came out differently when done again */
     bool has_arms;            /* these cells have verdicts of the four arms */
+    bool has_hops;            /* real programs of different groups call each other */
     bool has_replicas;        /* the cells differ in their number of replicas */
 };
 

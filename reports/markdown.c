@@ -5,6 +5,7 @@
  * part of that limit. Tables are truncated there and state the number of omitted rows. */
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
+#include "reports/text/percent.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/text.h"
 
@@ -95,7 +96,7 @@ static void add_claims(struct text *out, const struct outcome *outcome, size_t e
 static void add_share(struct text *row, double share)
 {
     if (isfinite(share)) {
-        text_printf(row, " %.6g%% |", 100 * share);
+        text_printf(row, " %s |", percent_of_share(share).text);
     } else {
         text_add(row, " |");
     }

@@ -135,7 +135,7 @@ static void add_cell(struct page *page, const struct outcome_cell *cell,
     table_field(page, "n",
                 cell->offered == 0 ? DASH
                                    : arena_printf(arena, "%.2f", (double)cell->attempts / offered));
-    table_field(page, "n", availability_text(page, cell, stored));
+    table_field(page, "n wrap", availability_text(page, cell, stored));
     add_recovery(page, cell);
     table_row_end(page);
 }
@@ -184,8 +184,10 @@ bool section_cells(struct page *page, struct err *err)
         return true;
     }
     table_begin(page, "<h2 id=\"cells\">Results by configuration</h2>\n",
-                "configuration|runs|#requests|#success rate|#attempts per request|#availability "
-                "(95% CI)|recovery time");
+                arena_printf(page->arena,
+                             "configuration|runs|#requests|#success rate|#%sattempts per request|"
+                             "#availability (95%% CI)|recovery time",
+                             data->has_hops ? "client " : ""));
     page->table.open = CELLS_OPEN;
     for (uint32_t i = 0; i < count && i < CELLS_SHOWN; i++) {
         const struct outcome_cell cell =

@@ -65,6 +65,12 @@ bool section_clients(struct page *page, struct err *err)
     if (figure == NULL || page->shown != NULL) {
         return true;
     }
+    if (figure->cell != NULL && figure->cell->offered == 0) { /* there is no goodput to draw */
+        text_add(&page->text, "<h2 id=\"clients\">Timeline of one run</h2>\n");
+        page_figure(page, figure);
+        page->shown = figure;
+        return true;
+    }
     text_printf(&page->text, "<h2 id=\"clients\">%s</h2>\n<div class=\"%s\">\n",
                 figure->run == NULL                         ? "Success rate by region"
                 : strcmp(figure->run->verdict, "fail") == 0 ? "Timeline of a failed run"
@@ -73,7 +79,9 @@ bool section_clients(struct page *page, struct err *err)
     if (!draw_small(page, figure, err)) {
         return false;
     }
-    text_printf(&page->text, "</div><div class=\"%s\">\n", figure->is_drawn ? "wide" : "");
+    /* The small chart has no hops, so a phone also gets the full one. */
+    text_printf(&page->text, "</div><div class=\"%s\">\n",
+                figure->is_drawn && !page->data->has_hops ? "wide" : "");
     page_figure(page, figure);
     text_add(&page->text, "</div>\n");
     page->shown = figure;

@@ -6,6 +6,7 @@
 #include "reports/html/page.h"
 
 #include "reports/html/run_draw.h"
+#include "reports/level.h"
 #include "sim/base/base.h"
 
 #include <inttypes.h>
@@ -45,13 +46,14 @@ static void add_wide(struct page *page, const struct plot_figure *small,
     page->lead = figure;
 }
 
-/* time, goodput */
-static bool on_point(void *context, const struct results_row *row)
+/* start, end, goodput */
+static bool on_bin(void *context, const struct results_row *row)
 {
     const struct results_value *values = row->values;
-    const struct run_point point = {values[0].real,
-                                    values[1].type == RESULTS_NULL ? NAN : values[1].real};
-    vec_append(context, &point);
+    const struct report_bin bin = {.start_s = values[0].real,
+                                   .end_s = values[1].real,
+                                   .ok = values[2].type == RESULTS_NULL ? NAN : values[2].real};
+    vec_append(context, &bin);
     return true;
 }
 
@@ -60,15 +62,25 @@ static bool load_goodput(struct page *page, const struct report_run *run, const 
                          const struct report_series *series, struct vec *points, struct err *err)
 {
     static const char sql[] =
-        "SELECT (min(t_ns) + max(t_ns + dur_ns)) / 2e9, 1e9 * sum(offered) * sum(good) / "
+        "SELECT min(t_ns) / 1e9, max(t_ns + dur_ns) / 1e9, 1e9 * sum(offered) * sum(good) / "
         "nullif(sum(judged), 0) / sum(dur_ns) FROM arm_window WHERE run_id = ?1 AND arm = ?2 AND "
         "t_ns < CAST(?3 AS INTEGER) GROUP BY t_ns * ?4 / CAST(?3 AS INTEGER) ORDER BY 1";
     const char *const parameters[] = {
         arena_printf(page->arena, "%" PRId64, run->run_id), arm,
         arena_printf(page->arena, "%lld", llround(series->end_s * 1e9)),
         arena_printf(page->arena, "%d", BINS_MAX)};
-    return results_query(page->data->results, sql, parameters, ARRAY_COUNT(parameters), on_point,
-                         points, err);
+    struct vec bins;
+    vec_init(&bins, sizeof(struct report_bin), REPORT_WINDOWS_MAX);
+    const bool is_fine = results_query(page->data->results, sql, parameters,
+                                       ARRAY_COUNT(parameters), on_bin, &bins, err);
+    level_bins(&bins);
+    for (uint32_t i = 0; i < bins.count; i++) {
+        const struct report_bin *bin = vec_at(&bins, i);
+        const struct run_point point = {(bin->start_s + bin->end_s) / 2, bin->ok};
+        vec_append(points, &point);
+    }
+    vec_release(&bins);
+    return is_fine;
 }
 
 static bool add_recovery(struct page *page, const struct plot_figure *figure, struct err *err)
@@ -171,7 +183,8 @@ static const struct plot_figure *find_metric(const struct page *page, const char
         {"user-uptime", "users"}, {"mcr", "users"},     {"harvest", "harvest"},
         {"yield", "harvest"},     {"gray", "gray"},     {"visibility", "visibility"},
     };
-    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+    const bool is_of_hop = strstr(metric, "to:") != NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows) && !is_of_hop; i++) {
         if (strncmp(metric, rows[i].metric, strlen(rows[i].metric)) == 0) {
             return find_figure(page, rows[i].figure);
         }

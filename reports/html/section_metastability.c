@@ -68,8 +68,11 @@ bool section_metastability(struct page *page, struct err *err)
     text_add(&page->text, "<h2 id=\"metastability\">Recovery test</h2>\n");
     const bool has_grid = page_verdict_grid(page);
     table_begin(page, has_grid ? "<details><summary>Measurements by configuration</summary>\n" : "",
-                "configuration|verdict (runs)|#probability of no recovery [95% CI]|#goodput after "
-                "the trigger, of control run|#attempts per request|#wasted work|recovery time");
+                arena_printf(page->arena,
+                             "configuration|verdict (runs)|#probability of no recovery [95%% CI]|"
+                             "#goodput after the trigger, of control run|#%sattempts per request|"
+                             "#wasted work|recovery time",
+                             page->data->has_hops ? "client " : ""));
     for (uint32_t i = 0; i < outcome->cell_count && page->table.rows < ROWS_SHOWN; i++) {
         add_arms(page, &outcome->cells[i]);
     }

@@ -73,7 +73,8 @@ static bool is_interpreter(const char *program)
     return false;
 }
 
-/* "raft-sqlite (3 nodes)". A program is named by its command, and a script by its group. */
+/* "raft-sqlite (3 nodes)". A program is named by its command. A script or an image without a
+ * command is named by its group. */
 static const char *group_text(const struct page *page, const struct canonical *group)
 {
     const char *model = canonical_text(group, "model");
@@ -86,6 +87,10 @@ static const char *group_text(const struct page *page, const struct canonical *g
         if (model != NULL && is_interpreter(model) && *canonical_text(group, "name") != '\0') {
             model = canonical_text(group, "name");
         }
+    }
+    if (command == NULL && *canonical_text(group, "options.image") != '\0') {
+        const char *name = canonical_text(group, "name");
+        model = *name != '\0' ? name : canonical_text(group, "options.image");
     }
     if (model == NULL || *model == '\0' || *nodes == '\0' || is_swept(page, "nodes")) {
         return model == NULL ? "" : model;

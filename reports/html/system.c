@@ -173,8 +173,14 @@ static void add_groups(struct system *system, const struct canonical *scenario)
     }
 }
 
-static void add_calls(struct system *system, const struct canonical *scenario)
+static void add_calls(struct system *system, const struct canonical *scenario,
+                      const struct vec *hops)
 {
+    for (uint32_t i = 0; hops != NULL && i < hops->count; i++) {
+        const struct system_call *hop = vec_at(hops, i);
+        add_arrow(system, find_actor(system, hop->caller, false),
+                  find_actor(system, hop->callee, false));
+    }
     const struct canonical *groups = canonical_at(scenario, "system.groups");
     for (const struct canonical *group = groups == NULL ? NULL : groups->first; group != NULL;
          group = group->next) {
@@ -371,12 +377,18 @@ static void add_faults(struct system *system, const struct canonical *scenario)
 
 void system_read(struct system *system, struct arena *arena, const struct canonical *scenario)
 {
+    system_read_hops(system, arena, scenario, NULL);
+}
+
+void system_read_hops(struct system *system, struct arena *arena, const struct canonical *scenario,
+                      const struct vec *hops)
+{
     ASSERT(scenario != NULL);
     *system = (struct system){.arena = arena};
     vec_init(&system->actors, sizeof(struct system_actor), SYSTEM_ACTORS_MAX);
     vec_init(&system->arrows, sizeof(struct system_arrow), SYSTEM_ARROWS_MAX);
     add_groups(system, scenario);
-    add_calls(system, scenario);
+    add_calls(system, scenario, hops);
     sort_groups(system);
     system->arrows.count = 0; /* the groups have moved */
     struct system groups = *system;
@@ -391,8 +403,11 @@ void system_read(struct system *system, struct arena *arena, const struct canoni
     }
     vec_release(&groups.actors);
     aim_loads(system, scenario);
-    add_calls(system, scenario);
+    add_calls(system, scenario, hops);
     add_faults(system, scenario);
+    for (uint32_t i = 0; hops != NULL && i < hops->count; i++) {
+        system_count(system, vec_at(hops, i));
+    }
 }
 
 void system_release(struct system *system)
@@ -414,6 +429,8 @@ void system_count(struct system *system, const struct system_call *call)
     struct system_arrow *arrow = find_arrow(system, from, to);
     if (arrow != NULL) {
         arrow->sent += call->sent;
+        arrow->bytes += call->bytes;
+        arrow->is_uncounted |= call->is_uncounted;
         arrow->measured_s =
             call->measured_s > arrow->measured_s ? call->measured_s : arrow->measured_s;
     }

@@ -31,6 +31,8 @@ struct system_arrow {
     uint32_t to;
     double sent; /* requests, and the time in which they were counted; 0: not known */
     double measured_s;
+    double bytes;      /* of hops, in both directions */
+    bool is_uncounted; /* a hop's requests were not counted, so only the bytes are known */
 };
 struct system {
     struct arena *arena;
@@ -39,6 +41,9 @@ struct system {
 };
 
 void system_read(struct system *system, struct arena *arena, const struct canonical *scenario);
+/* The same, with an arrow for each of `hops` (struct system_call), which only a run can reveal. */
+void system_read_hops(struct system *system, struct arena *arena, const struct canonical *scenario,
+                      const struct vec *hops);
 void system_release(struct system *system);
 /* Measured traffic, added to an arrow if the scenario has that arrow. */
 struct system_call {
@@ -47,6 +52,8 @@ struct system_call {
     bool is_load;
     double sent;
     double measured_s;
+    double bytes;
+    bool is_uncounted;
 };
 void system_count(struct system *system, const struct system_call *call);
 /* Adds the diagram as an SVG element. */

@@ -117,6 +117,11 @@ static uint32_t lay_tracks(const struct system *system, struct box *boxes)
 static const char *arrow_text(const struct system *system, const struct system_arrow *arrow)
 {
     const struct system_actor *from = vec_at(&system->actors, arrow->from);
+    if (arrow->is_uncounted && arrow->measured_s > 0) {
+        return arena_printf(system->arena, "%s kB/s from %s",
+                            number_short(system->arena, arrow->bytes / arrow->measured_s / 1000),
+                            from->name);
+    }
     return arrow->measured_s > 0
                ? arena_printf(system->arena, "%s from %s",
                               number_rate(system->arena, arrow->sent / arrow->measured_s),

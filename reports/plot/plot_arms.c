@@ -10,6 +10,7 @@
  * those answered within one time-out. What the end of an arm cut off is left out of both. */
 #include "reports/plot/plot.h"
 
+#include "reports/level.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
@@ -89,27 +90,39 @@ static bool load_arms(struct arms_figure *of, struct err *err)
 
 static bool on_bin(void *context, const struct results_row *row)
 {
-    struct arms_figure *of = context;
     const struct results_value *values = row->values;
-    double start = values[0].real;
-    double end = values[1].real;
-    double length = end - start;
-    double offered = values[2].real / length;
-    /* What was cut off is left out: the rest stands for all. */
-    double good = values[3].real > 0 ? offered * values[4].real / values[3].real : (double)NAN;
-    csv_number(&of->csv, (start + end) / 2);
-    text_add(&of->csv, ",");
-    csv_number(&of->csv, values[3].real > 0 ? offered : (double)NAN);
-    text_add(&of->csv, ",");
-    csv_number(&of->csv, good);
-    text_add(&of->csv, ",");
-    csv_number(&of->csv, values[5].real / length);
-    text_add(&of->csv, "\n");
-    of->asked = fmax(of->asked, offered);
-    of->sent = fmax(of->sent, values[5].real / length);
-    of->answered = isnan(good) ? of->answered : fmax(of->answered, good);
-    of->end_s = fmax(of->end_s, end);
+    const double length = values[1].real - values[0].real;
+    const double offered = values[3].real > 0 ? values[2].real / length : (double)NAN;
+    const struct report_bin bin = {
+        .start_s = values[0].real,
+        .end_s = values[1].real,
+        .offered = offered,
+        .attempts = values[5].real / length,
+        /* What was cut off is left out: the rest stands for all. */
+        .ok = offered * values[4].real / values[3].real,
+    };
+    vec_append(context, &bin);
     return true;
+}
+
+static void add_bins(struct arms_figure *of, struct vec *bins)
+{
+    level_bins(bins);
+    text_clear(&of->csv);
+    text_add(&of->csv, "middle_s,offered_per_s,goodput_per_s,attempts_per_s\n");
+    for (uint32_t i = 0; i < bins->count; i++) {
+        const struct report_bin *bin = vec_at(bins, i);
+        const double values[] = {(bin->start_s + bin->end_s) / 2, bin->offered, bin->ok,
+                                 bin->attempts};
+        for (uint32_t k = 0; k < ARRAY_COUNT(values); k++) {
+            csv_number(&of->csv, values[k]);
+            text_add(&of->csv, k + 1 < ARRAY_COUNT(values) ? "," : "\n");
+        }
+        of->asked = fmax(of->asked, bin->offered); /* fmax ignores a NaN */
+        of->sent = fmax(of->sent, bin->attempts);
+        of->answered = fmax(of->answered, bin->ok);
+        of->end_s = fmax(of->end_s, bin->end_s);
+    }
 }
 
 static bool write_bins(struct arms_figure *of, const struct figure *figure, int64_t bin_ns,
@@ -128,10 +141,12 @@ static bool write_bins(struct arms_figure *of, const struct figure *figure, int6
         const char *const parameters[] = {id, of->rows[i].name, bin};
         char suffix[16];
         snprintf(suffix, sizeof(suffix), "-%s", of->rows[i].name);
-        text_clear(&of->csv);
-        text_add(&of->csv, "middle_s,offered_per_s,goodput_per_s,attempts_per_s\n");
-        is_fine = results_query(of->context->data->results, sql, parameters, 3, on_bin, of, err) &&
-                  figure_write_csv(figure, suffix, &of->csv, err);
+        struct vec bins;
+        vec_init(&bins, sizeof(struct report_bin), REPORT_WINDOWS_MAX);
+        is_fine = results_query(of->context->data->results, sql, parameters, 3, on_bin, &bins, err);
+        add_bins(of, &bins);
+        vec_release(&bins);
+        is_fine = is_fine && figure_write_csv(figure, suffix, &of->csv, err);
     }
     return is_fine;
 }
@@ -231,8 +246,9 @@ static void add_notes(struct figure *figure, const struct arms_figure *of,
                    about_outcome(of, row));
     if (!isnan(row->good)) {
         plot_label_add(figure, NOTE, top + 74, 11, "left textcolor rgb '#444444'",
-                       arena_printf(arena, "%.1f%% succeed in time, %.2f attempts per request",
-                                    100 * row->good, row->sends));
+                       arena_printf(arena, "%.1f%% succeed in time, %.2f %sattempts per request",
+                                    100 * row->good, row->sends,
+                                    of->context->data->has_hops ? "client " : ""));
     }
 }
 

@@ -3,13 +3,15 @@
  * Timeline: one run from its first to its last second. From top to bottom: what was broken when
  * (one lane for each fault of the scenario, and one for the time without service), operations a
  * second, and latency. Time with a fault is shaded through all panels, so cause and effect stand
- * one above the other.
+ * one above the other. The hops between real programs have two panels above the latency. A run
+ * without load has no panels for goodput and latency.
  *
  * All timelines of a report have the same axes: two cells can be laid side by side. When clients
  * send much more than they are asked to (a retry storm), sends get a panel of their own in all of
  * them, or goodput would be a flat line. */
 #include "reports/plot/plot.h"
 
+#include "reports/plot/hop_lines.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -26,12 +28,16 @@
 #define RIGHT     712u
 #define LEGEND    726u
 #define LANE      20u
+#define HOP_PANEL 130u
 #define LANE_TEXT 34 /* characters of its label */
+
+#define TIME_AXIS "set format x '%g'\nset xlabel 'simulated time (s)' offset 0,0.4\n"
 
 struct timeline {
     const struct report_cell *cell;
     const struct report_run *run;
     struct report_series series;
+    struct hop_lines hops;
 };
 
 /* Ends of the axes, over all timelines. */
@@ -41,6 +47,8 @@ struct extent {
     double sends;
     double latency_low; /* ms */
     double latency_high;
+    double hops[HOP_QUANTITY_COUNT];
+    bool has_load;
     bool is_storm; /* sends have a panel of their own */
 };
 
@@ -296,8 +304,7 @@ static void add_latency(struct figure *figure, const struct extent *extent, uint
     plot_panel_add(figure, &panel);
     plot_axis_label(figure, &panel, "latency");
     add_key(figure, top);
-    text_add(script, "set format x '%g'\n"
-                     "set xlabel 'simulated time (s)' offset 0,0.4\n");
+    text_add(script, TIME_AXIS);
     plot_latency_axis(script, extent->latency_low, extent->latency_high);
     text_add(script, "plot ");
     if (has_shade) {
@@ -310,7 +317,57 @@ static void add_latency(struct figure *figure, const struct extent *extent, uint
         figure->name, GNUPLOT_P99, GNUPLOT_P50);
 }
 
+/* Returns the top of the next panel. */
+static uint32_t add_hops(struct figure *figure, const struct timeline *timeline,
+                         const struct extent *extent, uint32_t top, bool has_shade)
+{
+    static const char *const titles[HOP_QUANTITY_COUNT] = {"requests/s by hop", "in flight by hop"};
+    for (uint32_t i = 0; i < HOP_QUANTITY_COUNT && timeline->hops.count > 0; i++) {
+        const struct plot_panel panel = {LEFT, top, RIGHT, top + HOP_PANEL};
+        const double maximum = plot_ceiling(fmax(extent->hops[i], 1));
+        const bool is_last = !extent->has_load && i + 1 == HOP_QUANTITY_COUNT;
+        plot_panel_add(figure, &panel);
+        plot_axis_label(figure, &panel, titles[i]);
+        add_key(figure, top);
+        text_printf(&figure->script, "set yrange [0:%.9g]\nset ytics %.9g\n%splot ", maximum,
+                    maximum / 2, is_last ? TIME_AXIS : "set format x ''\n");
+        if (has_shade) {
+            plot_shade_add(figure, "-shade", maximum);
+        }
+        hop_lines_plot(&timeline->hops, (enum hop_quantity)i, figure);
+        text_add(&figure->script, "unset label\nunset arrow\nset ytics autofreq\n");
+        top += HOP_PANEL + 20;
+    }
+    return top;
+}
+
+/* The time axis of a timeline that has only lanes. */
+static void add_time_axis(struct figure *figure, uint32_t top)
+{
+    const struct plot_panel panel = {LEFT, top, RIGHT, top + LANE};
+    plot_panel_add(figure, &panel);
+    text_add(&figure->script, TIME_AXIS "set border 1\nunset ytics\nunset key\nset yrange [0:1]\n"
+                                        "plot -1\n");
+}
+
 /* ---------------------------------------------------------------------------------- the picture */
+
+/* Returns the top of the next panel. */
+static uint32_t add_load(struct figure *figure, const struct extent *extent, uint32_t top,
+                         bool has_shade)
+{
+    double rate = plot_ceiling(extent->is_storm ? extent->rate : fmax(extent->rate, extent->sends));
+    struct rates rates = {top, top + 190, rate, true, !extent->is_storm, "requests per second"};
+    add_rates(figure, &rates, has_shade);
+    top += 190 + 20;
+    if (extent->is_storm) {
+        struct rates sends = {top,   top + 120, plot_ceiling(extent->sends),
+                              false, true,      "attempts per second"};
+        add_rates(figure, &sends, has_shade);
+        top += 120 + 20;
+    }
+    return top;
+}
 
 static void add_panels(struct figure *figure, struct report_data *data,
                        const struct timeline *timeline, const struct extent *extent, bool has_shade,
@@ -341,17 +398,13 @@ static void add_panels(struct figure *figure, struct report_data *data,
         top += LANE;
         add_mark(figure, data, &timeline->series.mark, extent->end_s, top);
     }
-    double rate = plot_ceiling(extent->is_storm ? extent->rate : fmax(extent->rate, extent->sends));
-    struct rates rates = {top, top + 190, rate, true, !extent->is_storm, "requests per second"};
-    add_rates(figure, &rates, has_shade);
-    top += 190 + 20;
-    if (extent->is_storm) {
-        struct rates sends = {top,   top + 120, plot_ceiling(extent->sends),
-                              false, true,      "attempts per second"};
-        add_rates(figure, &sends, has_shade);
-        top += 120 + 20;
+    top = extent->has_load ? add_load(figure, extent, top, has_shade) : top;
+    top = add_hops(figure, timeline, extent, top, has_shade);
+    if (extent->has_load) {
+        add_latency(figure, extent, top, top + 140, has_shade);
+    } else if (timeline->hops.count == 0) {
+        add_time_axis(figure, top);
     }
-    add_latency(figure, extent, top, top + 140, has_shade);
     text_add(script, "unset multiplot\n");
 }
 
@@ -361,8 +414,36 @@ static uint32_t height_of(const struct timeline *timeline, const struct extent *
     uint32_t lanes =
         timeline->series.lane_count > LANES_MAX ? LANES_MAX : timeline->series.lane_count;
     lanes += has_down ? 1 : 0;
+    const uint32_t hops = timeline->hops.count > 0 ? HOP_QUANTITY_COUNT * (HOP_PANEL + 20) : 0;
+    const uint32_t load = 210 + (extent->is_storm ? 140 : 0) + 140;
     return 58 + (timeline->series.mark.text != NULL ? LANE : 0) +
-           (lanes > 0 ? lanes * LANE + 10 : 0) + 210 + (extent->is_storm ? 140 : 0) + 140 + 62;
+           (lanes > 0 ? lanes * LANE + 10 : 0) + hops + (extent->has_load ? load : LANE) + 62;
+}
+
+static const char *caption_of(struct report_data *data, const struct timeline *timeline,
+                              const struct extent *extent)
+{
+    const char *hops = timeline->hops.count == 0
+                           ? ""
+                           : " The panels by hop show the requests between programs, and the most "
+                             "in-flight requests per window, including abandoned ones.";
+    const char *omitted =
+        timeline->hops.omitted == 0
+            ? ""
+            : " A hop has no line if it has no counted requests, or is not among the busiest.";
+    if (!extent->has_load) {
+        return arena_printf(&data->arena, "The run has no load. Bars mark active faults.%s%s", hops,
+                            omitted);
+    }
+    return arena_printf(
+        &data->arena,
+        "Goodput is the rate of successful requests. Shading marks active faults. "
+        "\"Unavailable\" marks windows that do not meet the scenario's availability condition. "
+        "Latency is measured for successful requests, from their scheduled start. %s%s%s%s All "
+        "timelines use the same axes.",
+        plot_bin_text(data, &timeline->series),
+        timeline->series.merged == 1 ? "" : " The 99th percentile is the highest of these windows.",
+        hops, omitted);
 }
 
 static bool draw(struct plot_context *context, const struct timeline *timeline,
@@ -380,6 +461,7 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
     figure_init(&figure, context->folder, name, context->format, WIDTH, 100);
     bool is_fine = plot_bins_csv(&figure, "", &timeline->series, err) &&
                    plot_shade_csv(&figure, "-shade", &timeline->series, &has_shade, err) &&
+                   hop_lines_write(&timeline->hops, data, &figure, err) &&
                    write_faults(&figure, &timeline->series, err) &&
                    write_down(&figure, &timeline->series, &has_down, err);
     figure_release(&figure);
@@ -399,15 +481,7 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
         .title = arena_printf(&data->arena, "%s%sseed %s: %s",
                               timeline->cell->label[0] == '\0' ? "" : timeline->cell->name,
                               timeline->cell->label[0] == '\0' ? "" : ", ", seed, run->verdict),
-        .caption = arena_printf(
-            &data->arena,
-            "Goodput is the rate of successful requests. Shading marks active faults. "
-            "\"Unavailable\" marks windows that do not meet the scenario's availability condition. "
-            "Latency is measured for successful requests, from their scheduled start. %s%s All "
-            "timelines use the same axes.",
-            plot_bin_text(data, &timeline->series),
-            timeline->series.merged == 1 ? ""
-                                         : " The 99th percentile is the highest of these windows."),
+        .caption = caption_of(data, timeline, extent),
     };
     is_fine = plot_finish(context, &figure, &about, err);
     figure_release(&figure);
@@ -488,8 +562,14 @@ bool plot_timeline(struct plot_context *context, struct err *err)
                    load_told(context->data, timelines, &count, err);
     struct extent extent = {.latency_low = INFINITY, .latency_high = 0};
     for (uint32_t i = 0; i < count; i++) {
+        struct hop_lines *hops = &timelines[i].hops;
         extend(&extent, &timelines[i].series);
+        is_fine = is_fine && hop_lines_load(hops, context->data, timelines[i].run, err);
+        for (uint32_t k = 0; k < HOP_QUANTITY_COUNT; k++) {
+            extent.hops[k] = fmax(extent.hops[k], hops->high[k]);
+        }
     }
+    extent.has_load = extent.rate > 0 || extent.sends > 0;
     extent.is_storm = extent.sends > 2.5 * extent.rate;
     for (uint32_t i = 0; i < count && is_fine; i++) {
         is_fine = draw(context, &timelines[i], &extent, err);

@@ -6,6 +6,7 @@
 
 #include "analysis/outcome/threshold_data.h"
 #include "reports/text/layout.h"
+#include "reports/text/percent.h"
 #include "reports/text/text.h"
 #include "sim/base/base.h"
 #include "sim/spec/model.h"
@@ -40,7 +41,7 @@ static bool ask(struct results *results, const char *sql, int64_t cell_id, struc
 
 static void add_share(struct layout *layout, double value)
 {
-    layout_value(layout, "%.4f%%", 100 * value);
+    layout_value(layout, "%s", percent_of_share(value).text);
 }
 
 static void begin_table(struct layout *layout, const char *heading, const char *const *titles)

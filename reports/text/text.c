@@ -16,6 +16,7 @@
 #include "reports/text/findings.h"
 #include "reports/text/grid.h"
 #include "reports/text/layout.h"
+#include "reports/text/percent.h"
 #include "reports/text/reach.h"
 #include "reports/text/recovery.h"
 #include "reports/text/same.h"
@@ -199,6 +200,16 @@ static void print_checks(const struct page *page)
 
 /* ---------------------------------------------------------------------------------------- cells */
 
+const char *text_attempts_title(const struct asked *asked)
+{
+    const struct run_spec *spec = asked->cells[0].spec;
+    uint32_t programs = 0;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        programs += spec_runs_programs(&spec->groups[i]) ? 1 : 0;
+    }
+    return programs > 1 ? "client attempts per request" : "attempts per request";
+}
+
 static void add_recovery(struct layout *layout, const struct outcome_cell *cell)
 {
     char mean[32];
@@ -234,7 +245,7 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
         layout_value(layout, "-");
         layout_value(layout, "-");
     } else {
-        layout_value(layout, "%.4f%%", 100 * (double)cell->ok / (double)cell->offered);
+        layout_value(layout, "%s", percent_of_count(cell->ok, cell->offered).text);
         layout_value(layout, "%.2f", (double)cell->attempts / (double)cell->offered);
     }
     add_recovery(layout, cell);
@@ -269,7 +280,7 @@ static void print_cells(const struct page *page)
     }
     if (shown.has_requests) {
         layout_column(&layout, LAYOUT_NUMBER, "success rate");
-        layout_column(&layout, LAYOUT_NUMBER, "attempts per request");
+        layout_column(&layout, LAYOUT_NUMBER, text_attempts_title(page->asked));
         layout_column(&layout, LAYOUT_PHRASE, "recovery time");
     }
     for (uint32_t i = 0; i < outcome->cell_count; i++) {

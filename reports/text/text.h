@@ -20,5 +20,7 @@ void text_verdict(const struct outcome *outcome, FILE *out);
 const char *text_cell_name(const struct outcome_cell *cell);
 /* True if the locale indicates that the terminal can show more than ASCII. */
 bool text_has_symbols(void);
+/* The title of the loads' attempts per request. It says "client" if programs may also retry. */
+const char *text_attempts_title(const struct asked *asked);
 
 #endif

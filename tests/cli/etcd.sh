@@ -20,8 +20,8 @@ END
     squall run mock.yaml --allow-processes --seed 1 --recheck 0% --out "mock-$1"
 }
 
-expect 0 ' 100.0000%' -- mock none
-expect 0 ' 100.0000%' -- mock closes
+expect 0 ' 100% ' -- mock none
+expect 0 ' 100% ' -- mock closes
 expect 0 'server-error' '"etcdserver: corrupt cluster"' -- mock error
 expect 0 ' crash' -- mock unknown 3 # an update with an unknown outcome is not retried
 for defect in revision key value base64 count http twice missing; do

@@ -60,14 +60,14 @@ transactions()
     store "$1" --set system.options.workload=txn --set 'load.app.workload={type: list-append}'
 }
 
-expect 0 '100\.0000%' -- store none
+expect 0 ' 100% ' -- store none
 expect 1 '✗ always +linearizable' '!process.replies' -- store cas
 bad_reply type 'write_ok.* \{"type":"write".* \{"type": "read_ok"' -- store type
 for code in 20 22 -1; do
     store "write$code" --format json=refused.json >"$log" 2>&1
     json refused.json 'outcome.cells[0] | .ok < .offered'
 done
-expect 0 '100\.0000%' -- transactions none
+expect 0 ' 100% ' -- transactions none
 for part in key function value; do
     bad_reply "step-$part" '"txn":.*txn_ok' -- transactions $part
 done

@@ -55,10 +55,10 @@ redis()
 }
 for type in register append bank; do
     workload="load.reads.workload={type: $type, recordCount: 2, updateProportion: 0%}"
-    expect 0 '100\.0000%' -- redis --set "$workload" --set system.nodes=1 \
+    expect 0 ' 100% ' -- redis --set "$workload" --set system.nodes=1 \
         --set 'system.options.arguments={n1: [--min-replicas-to-write, "1"]}'
-    expect 0 'not-leader' '!100\.0000%' -- redis --set "$workload"
-    expect 0 '100\.0000%' -- redis --set "$workload" --set system.options.reads=any
+    expect 0 'not-leader' '! 100% ' -- redis --set "$workload"
+    expect 0 ' 100% ' -- redis --set "$workload" --set system.options.reads=any
 done
 expect 0 -- redis --set 'load.reads.workload={type: compare-and-set, recordCount: 2}' \
     --set "checks=[{always: $linearizable}]" --set client.retry.maxAttempts=3

@@ -31,11 +31,11 @@ server()
     squall run server.yaml --allow-processes --restart -j1 --recheck 0 --set "load.app.workload.updateProportion=$updates" \
         --set "system.options.command=[python3, -S, ./server.py, '$reply']" "$@"
 }
-expect 0 '100\.0000%' -- server 100% '+OK|'
-expect 0 '100\.0000%' -- server 0% "\$-1|"
-expect 0 '100\.0000%' ROLE -- server 0% "\$-1|\$-1|" --set system.options.reads=primary
+expect 0 ' 100% ' -- server 100% '+OK|'
+expect 0 ' 100% ' -- server 0% "\$-1|"
+expect 0 ' 100% ' ROLE -- server 0% "\$-1|\$-1|" --set system.options.reads=primary
 bad_reply role 'replies: .*ROLE ' -- server 0% "*1|:1|\$-1|" --set system.options.reads=primary
-bad_reply not-resp 'SET .*\+OK.*RESP.*ERROR\\r\\n' '!100\.0000%' -- server 100% 'ERROR|'
+bad_reply not-resp 'SET .*\+OK.*RESP.*ERROR\\r\\n' '! 100% ' -- server 100% 'ERROR|'
 for reply in '+QUEUED|' ':1|' '|' 'no line end'; do
     expect 1 'process.replies: .*SET .*\+OK' -- server 100% "$reply"
 done

@@ -37,7 +37,7 @@ log()
 }
 
 for shape in pass 'first = 1' 'gap = 10' 'first = 2**60; gap = 2**40' 'batch = 10' 'first = 5; gap = 3; batch = 1'; do
-    expect 0 '100\.0000%' -- log "$shape"
+    expect 0 ' 100% ' -- log "$shape"
 done
 expect 0 -- node kafka log '{consistency: linearizable}' 'gap = 10; batch = 3'
 polled()
@@ -59,7 +59,7 @@ ids()
     node unique-ids unique-ids unique-ids "$(changed generate "{**reply, 'id': $1}")"
 }
 for id in '0.5 ** count' '2 ** 100 + count' '[name, count]'; do
-    expect 0 '100\.0000%' -- ids "$id"
+    expect 0 ' 100% ' -- ids "$id"
 done
 expect 1 '✗ always +unique-ids ' '!process.replies' -- ids '2 ** 100 + count % 50'
 expect 1 '✗ always +unique-ids ' '!process.replies' -- ids "{3: {'a': 1, 'b': 2}, 4: {'b': 2, 'a': 1}}.get(count, count)"
@@ -71,8 +71,8 @@ expect 0 '\b1069999\b' -- squall history long --allow-processes --seed 1
 
 linearizable='{consistency: linearizable}'
 empty=$(changed read "{'type': 'read_ok'}")
-expect 0 '100\.0000%' -- node lin-kv register "$linearizable" pass
-expect 0 '100\.0000%' -- node txn register "$linearizable" pass
+expect 0 ' 100% ' -- node lin-kv register "$linearizable" pass
+expect 0 ' 100% ' -- node txn register "$linearizable" pass
 bad_reply no-value '\{"type":"read"' -- node lin-kv register process.runs "$empty"
 bad_reply no-messages -- node broadcast set process.runs "$empty"
 bad_reply set-value -- node g-set set process.runs "$(changed read "{**reply, 'value': 1}")"

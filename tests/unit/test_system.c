@@ -142,10 +142,10 @@ TEST(system, has_callers_above_those_they_call)
 
 TEST(system, shows_what_was_measured)
 {
-    static const struct system_call calls[] = {{"users", "web", true, 1234, 10},
-                                               {"web", "store", false, 100, 10},
-                                               {"web", "nobody", false, 7, 10},
-                                               {"store", "web", false, 7, 10}};
+    static const struct system_call calls[] = {{"users", "web", true, 1234, 10, 0, false},
+                                               {"web", "store", false, 100, 10, 0, false},
+                                               {"web", "nobody", false, 7, 10, 0, false},
+                                               {"store", "web", false, 7, 10, 0, false}};
     struct arena arena;
     struct system system;
     struct text out;
@@ -159,6 +159,33 @@ TEST(system, shows_what_was_measured)
     CHECK_EXCERPT(text_of(&out), ">123/s ... users</text>");
     CHECK_EXCERPT(text_of(&out), ">10/s ... web</text>");
     CHECK(strstr(text_of(&out), "0.7/s") == NULL);
+    text_release(&out);
+    system_release(&system);
+    arena_release(&arena);
+}
+
+TEST(system, orders_programs_by_their_hops)
+{
+    static const struct system_call calls[] = {{"web", "db", false, 320, 10, 9000, false},
+                                               {"lb", "web", false, 0, 10, 25000, true}};
+    static const char yaml[] = "system: {groups: [{name: db, model: process}, {name: web, model: "
+                               "process}, {name: lb, model: process}]}\n";
+    struct arena arena;
+    struct system system;
+    struct vec hops;
+    struct text out;
+    arena_init(&arena);
+    text_init(&out);
+    vec_init(&hops, sizeof(calls[0]), 2);
+    vec_append(&hops, &calls[0]);
+    vec_append(&hops, &calls[1]);
+    system_read_hops(&system, &arena, canonical_read(&arena, yaml), &hops);
+    CHECK_TEXT(actor(&system, 0)->name, "lb");
+    CHECK_TEXT(actor(&system, 2)->name, "db");
+    system_draw(&system, &out);
+    CHECK(strstr(text_of(&out), ">32/s ") != NULL);
+    CHECK(strstr(text_of(&out), ">2.5 kB/s ") != NULL);
+    vec_release(&hops);
     text_release(&out);
     system_release(&system);
     arena_release(&arena);
@@ -266,8 +293,8 @@ TEST(system, merges_groups_that_are_alike_when_there_are_many)
     CHECK_TEXT(actors[2].name, "shard-*");
     CHECK_TEXT(actors[2].detail, "40 groups: raft, 3 nodes");
     CHECK_EQUAL(actors[2].fault_count, 1);
-    system_count(&system, &(struct system_call){"l3", "shard-3", true, 5, 1});
-    system_count(&system, &(struct system_call){"l4", "shard-4", true, 6, 1});
+    system_count(&system, &(struct system_call){"l3", "shard-3", true, 5, 1, 0, false});
+    system_count(&system, &(struct system_call){"l4", "shard-4", true, 6, 1, 0, false});
     REQUIRE(system.arrows.count == 1);
     CHECK(((const struct system_arrow *)vec_at(&system.arrows, 0))->sent == 11);
     system_release(&system);
