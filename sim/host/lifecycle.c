@@ -24,6 +24,7 @@ struct lifecycle {
     bool has_listened;
     bool is_completing; /* its process is ending */
     bool has_succeeded; /* it has completed at least once */
+    bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
     bool has_failed;    /* a workload has failed process.runs */
     const struct lifecycle_failure *failure;
 };
@@ -213,6 +214,7 @@ void lifecycle_complete(struct sq_env *env)
     struct node *node = node_of(env);
     state_of(node)->is_completing = true;
     state_of(node)->has_succeeded = true;
+    state_of(node)->is_retrying = false;
     node->world->is_unchecked &= !is_workload(node);
     startup_release(node);
     operator_expected_exit(env);
@@ -247,6 +249,7 @@ void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure
     struct lifecycle_failure *copy = arena_memdup(arena, failure, sizeof(*failure));
     copy->text = arena_strdup(arena, failure->text);
     state_of(node)->failure = copy;
+    state_of(node)->is_retrying = true;
     operator_expected_exit(env);
 }
 
@@ -298,9 +301,12 @@ void lifecycle_start(struct world *world)
     }
 }
 
+/* A workload that `always` restarts can fail after it has completed. */
 static bool is_unfinished(const struct node *node)
 {
-    return is_workload(node) && !state_of(node)->has_succeeded && !state_of(node)->has_failed;
+    const struct lifecycle service = service_of(node);
+    return is_workload(node) && (!service.has_succeeded || service.is_retrying) &&
+           !service.has_failed;
 }
 
 bool lifecycle_awaits_workload(const struct world *world)

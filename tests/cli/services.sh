@@ -123,6 +123,11 @@ fails 'exited with status 4' --set system.groups.test.host.restart.maxRetries=1
 expect 0 '^ *0\.7[0-9]* .* try' -- replay --set "system.groups.test.host.restart={policy: always, $docker}" --set time.limit=1s
 system "test: oneShot: true, command: [sh, -c, 'echo try; sleep 1'] | restart: {policy: always, delay: 1s, maxDelay: 1m, resetAfter: 1s}"
 expect 0 '^ *4\.0[0-9]* .* try' -- replay --set time.limit=5s
+# An earlier completion does not excuse later failures, but a later completion does.
+system "test: oneShot: true, command: [sh, -c, 'sleep 1; mkdir once'] | restart: {policy: always, $docker}"
+unknown unfinished-workload
+system "test: oneShot: true, command: [sh, -c, 'sleep 1; mkdir 1 || ! mkdir 2'] | restart: {policy: always, $docker}"
+expect 0 -- run
 
 # A service may exit until its dependency is up, but not afterwards, and not forever.
 loop="app: command: [sh, -c, 'port db-1 || exit 5; sleep \$UP; exit 6'], environment: {UP: '999'} | restart: {policy: always, $docker}"
