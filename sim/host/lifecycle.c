@@ -200,10 +200,22 @@ bool lifecycle_must_complete(struct sq_env *env)
     return (service_of(node_of(env)).awaited & 1U << SPEC_AFTER_COMPLETED) != 0;
 }
 
-bool lifecycle_can_complete(struct sq_env *env)
+/* A completion would let the startup phase, and the groups that wait for the node, continue. */
+static bool owes_readiness(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    const struct lifecycle service = service_of(node);
+    const bool is_server = service_of(node).one_shot == SPEC_ONE_SHOT_AUTO &&
+                           spec_program_option(node->group, "ready").number > 0;
+    return startup_awaits(env) && !lifecycle_must_complete(env) &&
+           (is_server || lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
+}
+
+bool lifecycle_can_complete(struct sq_env *env)
+{
+    const struct lifecycle service = service_of(node_of(env));
+    if (owes_readiness(env)) {
+        return false;
+    }
     return service.one_shot == SPEC_ONE_SHOT_TRUE ||
            (service.one_shot == SPEC_ONE_SHOT_AUTO &&
             (!service.has_listened || lifecycle_must_complete(env)));

@@ -114,6 +114,14 @@ system 'job: oneShot: auto, command: [sleep, "1"]' 'test: oneShot: true, command
 expect_outcome 0 'none(claims("runs") | select(.status != 0))' -- run
 system 'db: oneShot: auto, command: [port, serve, "1"]' 'test: oneShot: true, command: [sleep, "4"]'
 fails 'exited with status 0'
+# A node that exits before it is ready has not completed, but one that exits afterwards has.
+waits='test: oneShot: true, after: {db: ready}, command: [sleep, "4"]'
+system 'db: oneShot: auto, command: [sleep, "1"], healthcheck: {test: "false", interval: 1s}' "$waits"
+fails 'exited with status 0'
+system 'db: oneShot: auto, command: [sleep, "1"], ready: {port: 7000}' 'test: oneShot: true, command: [sleep, "4"]'
+fails 'exited with status 0'
+system 'db: oneShot: auto, command: [sleep, "2"], healthcheck: {test: "true", interval: 1s}' "$waits"
+expect 0 -- run
 
 # The program succeeds at its third start.
 third='oneShot: true, command: [sh, -c, "echo try; mkdir 1 || mkdir 2 || exit 0; exit 4"]'
