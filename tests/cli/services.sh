@@ -114,6 +114,10 @@ system 'job: oneShot: auto, command: [sleep, "1"]' 'test: oneShot: true, command
 expect_outcome 0 'none(claims("runs") | select(.status != 0))' -- run
 system 'db: oneShot: auto, command: [port, serve, "1"]' 'test: oneShot: true, command: [sleep, "4"]'
 fails 'exited with status 0'
+# A UDP server is no job either. A client may bind an ephemeral port.
+system 'dns: oneShot: auto, command: [port, udp, "5353"]' 'test: oneShot: true, command: [sleep, "4"]'
+fails 'exited with status 0'
+expect 0 -- run --set 'system.groups.dns.options.command=[port, udp, "0"]'
 # A node that exits before it is ready has not completed, but one that exits afterwards has.
 waits='test: oneShot: true, after: {db: ready}, command: [sleep, "4"]'
 system 'db: oneShot: auto, command: [sleep, "1"], healthcheck: {test: "false", interval: 1s}' "$waits"

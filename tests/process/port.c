@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * `port serve SECONDS` accepts connections on port 7000 for that long, and exits with status 0.
+ * `port udp PORT` binds a UDP socket, and exits with status 0.
  * `port HOST` exits with status 0 if that host accepts a connection. */
 #include <netdb.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -23,6 +25,12 @@ int main(int argc, char **argv)
         struct addrinfo *found = NULL;
         return getaddrinfo(argv[1], "7000", &hints, &found) != 0 ||
                connect(own, found->ai_addr, found->ai_addrlen) != 0;
+    }
+    if (argc == 3 && strcmp(argv[1], "udp") == 0) {
+        const struct sockaddr_in local = {.sin_family = AF_INET,
+                                          .sin_port = htons((uint16_t)strtoul(argv[2], NULL, 10))};
+        const int datagrams = socket(AF_INET, SOCK_DGRAM, 0);
+        return bind(datagrams, (const struct sockaddr *)&local, sizeof(local)) != 0;
     }
     const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
     const int on = 1;

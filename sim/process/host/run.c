@@ -6,6 +6,7 @@
 #include "sim/process/host/compute.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/memory.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
@@ -173,6 +174,9 @@ static void give_turn(struct process *process, uint32_t thread)
     }
     if (process->end[0] == '\0') {
         shm_scans_share(&scans, &shm->scans);
+    }
+    if (shm->net.serves_udp) {
+        lifecycle_on_listen(process->env);
     }
     if (++process->turns % METER_TURNS == 0 || program_is_cpu_due(process->env)) {
         meter_cpu(process);

@@ -16,6 +16,7 @@ static long bind_udp(struct shm_socket *socket, const struct socket_address *add
     const long error = inet_bind(socket, address);
     if (error == 0) {
         socket->udp.bind_order = ++shm->net.udp_binds;
+        shm->net.serves_udp |= socket->inet.own.port < PORTS_FIRST;
     }
     return error;
 }
