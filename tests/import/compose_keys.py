@@ -189,6 +189,11 @@ def main():
         report.check(found == expected, f'{section} {match[2]}: {str(found)[:300]} instead of {str(expected)[:300]}')
     for key, error in (('imagee', 'unknown-key'), ('deploy.teleport', 'unsupported-compose-key')):
         report.check(compile_project(project_with('services', key, 'a'))[1] == [('error', error)], f'{key} is refused')
+    project = project_with('services', 'environment', [f'A{index}' for index in range(2001)])
+    report.check(compile_project(project)[1] == [('error', 'too-many')], 'a long list is refused')
+    project = project_with('services', 'volumes_from', ['other'] * 100)
+    project['services']['other']['volumes'] = [f'/{index}' for index in range(100)]
+    report.check(compile_project(project)[1] == [('error', 'too-many')], 'multiplied mounts are refused')
 
 
 if __name__ == '__main__':

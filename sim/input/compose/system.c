@@ -17,6 +17,9 @@
 
 #define COMPOSE_PATH "system.compose"
 #define SERVICES_MAX 200
+/* Building the groups takes time and memory that are quadratic in these numbers. */
+#define ENTRIES_MAX 2000
+#define MOUNTS_MAX  5000
 
 static const struct schema_key compose_keys[] = {
     {.name = "files",
@@ -206,6 +209,19 @@ static const struct yaml_node *image_path_of(struct compose_map *map, const stru
     return list;
 }
 
+/* YAML_DEPTH_MAX limits the recursion. */
+static void check_entries(struct compose_map *map, const struct yaml_node *node)
+{
+    if (node->count > ENTRIES_MAX) {
+        diag_error(map->diag, node->place, 1, MISTAKE_TOO_MANY,
+                   "a list or mapping of a service can have at most %d entries", ENTRIES_MAX);
+        return;
+    }
+    for (uint32_t i = 0; i < node->count; i++) {
+        check_entries(map, node->items[i]);
+    }
+}
+
 /* False after a report. */
 static bool read_project(struct compose_map *map, const struct yaml_node *node, const char *folder)
 {
@@ -229,6 +245,8 @@ static bool read_project(struct compose_map *map, const struct yaml_node *node, 
     } else if (services != NULL && services->count > SERVICES_MAX) {
         diag_error(map->diag, node->place, node->width, MISTAKE_TOO_MANY,
                    "the Compose files have more than %d services", SERVICES_MAX);
+    } else if (services != NULL) {
+        check_entries(map, services);
     }
     map->image_path = image_path_of(map, yaml_find(node, "imagePath"));
     map->ignored = yaml_find(node, "ignore");
@@ -263,6 +281,11 @@ static const struct yaml_node *groups_of(struct compose_map *map, const struct y
     const struct yaml_node *groups = yaml_sequence_new(map->arena, map->project->place, NULL, 0);
     map_init(&map->warned);
     compose_collect_mounts(map);
+    if (map->mounts.count > MOUNTS_MAX) {
+        diag_error(map->diag, map->services->place, 1, MISTAKE_TOO_MANY,
+                   "the services have more than %d mounts in total", MOUNTS_MAX);
+        vec_clear(&map->mounts);
+    }
     for (uint32_t i = 0; i < map->services->count; i++) {
         const struct yaml_node *group = compose_group(map, i);
         if (strcmp(compose_text(group, "options.oneShot"), "true") != 0) {
