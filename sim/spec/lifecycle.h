@@ -4,6 +4,7 @@
 #ifndef SQUALL_SPEC_LIFECYCLE_H
 #define SQUALL_SPEC_LIFECYCLE_H
 
+#include "sim/base/base.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
@@ -48,7 +49,9 @@ static inline struct spec_dependency
 spec_dependency_at(const struct run_spec *spec, const struct spec_group *group, uint32_t index)
 {
     static const char *const words[] = {"started", "ready", "completed"};
-    const char *name = spec_program_option(group, "after").text;
+    const struct sq_value after = spec_program_option(group, "after");
+    const char *name = after.text;
+    ASSERT(2 * (int64_t)index < after.number);
     for (uint32_t i = 0; i < 2 * index; i++) {
         name += strlen(name) + 1;
     }
