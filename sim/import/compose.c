@@ -172,6 +172,9 @@ bool compose_write(struct import *import, bool is_part, struct text *out, uint32
     }
     outline_put(outline_at(scenario, "system"), "compose", files, "relative to this scenario");
     if (!is_part) {
+        import_note(import,
+                    "Run this with 'squall run FILE --allow-processes'. Images come from Docker or "
+                    "Podman, or from 'compose: {files: ..., imagePath: ./images.tar}'.");
         add_services(import, groups);
         add_workload(import, scenario, groups);
         outline_put(scenario, "faultMix", "true", "random crashes, pauses and network faults");

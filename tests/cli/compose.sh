@@ -86,6 +86,7 @@ expect 2 @unsupported-compose-key 'project/compose.yaml:15' -- squall check mist
 expect 0 @no-effect -- squall check shop.yaml --set system.compose.ignore=privileged
 echo WANTED=other >other.env
 expect_json 0 '.[1].options.command[2] | contains("other")' -- groups shop.yaml --set system.compose.envFiles=other.env
+expect 0 @no-effect WANTD -- squall check shop.yaml --set system.compose.variables.WANTD=other
 expect 2 'absent.yaml' -- squall check shop.yaml --set system.compose.files=absent.yaml
 
 # ------------------------------------------------------------------------------------------------- import

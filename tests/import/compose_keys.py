@@ -127,7 +127,7 @@ def with_key(entry, parts, value):
 
 def compile_project(project, ignore=None):
     """Returns the groups by name, and the severity and identifier of each message."""
-    compose = {'files': './compose.yaml', 'variables': {'VALUE': 'five'}, **({'ignore': ignore} if ignore else {})}
+    compose = {'files': './compose.yaml', **({'ignore': ignore} if ignore else {})}
     Path('compose.yaml').write_text(json.dumps(project))
     Path('s.yaml').write_text(json.dumps({'squall': 2, 'name': 's', 'system': {'compose': compose}}))
     done = subprocess.run([SQUALL, 'check', '--normalise', 's.yaml'], capture_output=True, text=True, check=False,
@@ -177,6 +177,7 @@ def main():
         return report.skip('Compose keys', 'the build omits the model process')
     table = (ROOT / 'sim/input/compose/map_keys.def').read_text()
     os.mkdir('directory')
+    Path('.env').write_text('VALUE=five')
     for name in ('file', 'directory/file'):
         Path(name).write_text('')
     plain = compile_project(project_with('services', 'image', 'app'))[0]

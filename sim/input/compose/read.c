@@ -429,14 +429,25 @@ const struct yaml_node *compose_read(const struct compose_request *request, stru
                    "cannot find the current directory: %s", strerror(errno));
         return NULL;
     }
-    struct reading_scope given = {0};
+    struct collection used;
+    struct reading_scope given = {.used = &used};
     struct reading reading = {.arena = arena,
                               .diag = diag,
                               .scope = &given,
                               .directory = directory,
                               .arena_start_bytes = arena->used_bytes};
     collection_init(&given.values, arena, request->variables);
+    collection_init(&used, arena, NULL);
     collection_init(&reading.unset, arena, NULL);
     const struct yaml_node *project = read_project(&reading, request, &given);
+    const uint32_t count = request->variables != NULL ? request->variables->count : 0;
+    for (uint32_t i = 0; i < count && !reading.has_failed; i++) {
+        const struct yaml_node *name = request->variables->keys[i];
+        if (collection_find(&used, name->text) == NULL) {
+            diag_warn(diag, name->place, name->width, MISTAKE_NO_EFFECT,
+                      "the variable '%s' has no effect, because the Compose files do not use it",
+                      name->text);
+        }
+    }
     return reading.has_failed ? NULL : project;
 }

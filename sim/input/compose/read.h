@@ -31,6 +31,7 @@ struct collection {
 struct reading_scope {
     const struct reading_scope *outer;
     struct collection values;
+    struct collection *used; /* gets the names that are looked up; or NULL */
 };
 
 struct reading {

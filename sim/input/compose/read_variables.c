@@ -21,6 +21,9 @@ const char *reading_variable(const struct reading_scope *scope, const char *name
     const char *text = NULL;
     for (; scope != NULL; scope = scope->outer) {
         const struct yaml_node *value = collection_find(&scope->values, name);
+        if (value != NULL && scope->used != NULL) {
+            collection_put_text(scope->used, value, name, "");
+        }
         text = value == NULL || yaml_is_null(value) ? text : value->text;
     }
     return text;
