@@ -131,6 +131,8 @@ def soak_items(build, squall):
     for name in ('coverage', 'judged-linear'):
         yield script(f'soak/{name}', f'{build}/bench', name, targets=(f'{build}/bench',), reports_cases=False)
     yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
+    yield script('soak/traffic/mariadb', 'tests/cli/traffic_servers.sh', squall, f'{build}/mine.so', 'mariadbd',
+                 source='')
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
