@@ -17,7 +17,7 @@ LAYERS = {
     'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
-             'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h',
+             'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
