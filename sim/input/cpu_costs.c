@@ -49,7 +49,7 @@ const char *cpu_costs_path(const struct yaml_node *tree, const char *folder, str
 
 /* -------------------------------------------------------------------------------------- groups */
 
-/* A file beside the scenario counts by its content, because `extends` changes its path. */
+/* A file next to the scenario counts by its content, because `extends` changes its path. */
 static uint64_t hash_word(const char *word, const char *folder, struct arena *arena)
 {
     const char *path = join(folder, word, arena);
@@ -71,7 +71,7 @@ static uint64_t hash_word(const char *word, const char *folder, struct arena *ar
     return hash;
 }
 
-/* An absent option and an empty one count alike, so that defaults do not change the result. */
+/* An empty option counts as absent, so that defaults do not change the result. */
 static const char *fingerprint(const struct yaml_node *options, const char *folder,
                                struct arena *arena)
 {

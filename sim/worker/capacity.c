@@ -25,18 +25,19 @@
 
 #include <string.h>
 
-#define SEED            1
-#define USERS_MIN       256 /* batching can raise goodput again after an early plateau */
-#define USERS_MAX       16384
-#define SHORT_RESPONSES 1000
-#define LONG_RESPONSES  20000
-#define STACK_RESPONSES 4000 /* of the long trial, because real programs are slow to simulate */
-#define ROUNDS          8    /* responses per user, at least: users may complete in batches */
-#define EVENTS_MAX      UINT64_C(4000000) /* per trial */
-#define EVENTS_STEP     1024
-#define THINK_NS        1000000 /* so that rejected users do not spin */
-#define TIMEOUT_NS_MIN  (10 * NS_PER_S)
-#define TRIAL_NS_MAX    (86400 * NS_PER_S)
+#define SEED                  1
+#define USERS_MIN             256 /* batching can raise goodput again after an early plateau */
+#define USERS_MAX             16384
+#define SHORT_RESPONSES       1000
+#define LONG_RESPONSES        20000
+#define STACK_SHORT_RESPONSES 300 /* real programs are slow to simulate */
+#define STACK_LONG_RESPONSES  2000
+#define ROUNDS                8 /* responses per user, at least: users may complete in batches */
+#define EVENTS_MAX            UINT64_C(4000000) /* per trial */
+#define EVENTS_STEP           1024
+#define THINK_NS              1000000 /* so that rejected users do not spin */
+#define TIMEOUT_NS_MIN        (10 * NS_PER_S)
+#define TRIAL_NS_MAX          (86400 * NS_PER_S)
 
 struct trial {
     uint64_t skipped; /* responses that only warm the system up */
@@ -179,7 +180,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
     result->verdict = VERDICT_FAIL;
     for (uint32_t users = 1; users <= USERS_MAX && (users <= users_min || flat < 2); users *= 2) {
         spec.loads[0].vus = users;
-        const uint64_t goodput = run_trial(world, &spec, SHORT_RESPONSES);
+        const uint64_t goodput =
+            run_trial(world, &spec, is_fragile ? STACK_SHORT_RESPONSES : SHORT_RESPONSES);
         if (world->end == WORLD_CPU_LIMIT) {
             result->is_cut = true;
             return;
@@ -197,7 +199,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
              users /= 2) {
             spec.loads[0].vus = users;
             result->ok = three_digits(
-                run_trial(world, &spec, is_fragile ? STACK_RESPONSES : LONG_RESPONSES));
+                run_trial(world, &spec, is_fragile ? STACK_LONG_RESPONSES : LONG_RESPONSES));
             result->is_cut = world->end == WORLD_CPU_LIMIT;
         }
     }

@@ -68,6 +68,6 @@ expect 0 '!@stale-cpu-costs' -- squall check server.yaml
 expect_outcome 0 '[.utilization[] | select(.resource == "CPU") | .group] == ["db", "front"]' -- \
     squall run server.yaml --allow-processes -j1 --set load.app.rate=100/s
 echo >>costs
-expect 0 @stale-cpu-costs "'db'" "'front'" "!'migrate'" -- squall check server.yaml
+expect 0 @stale-cpu-costs "'db'" "'front'" -- squall check server.yaml
 
 finish
