@@ -8,6 +8,7 @@
 #include "sim/base/units.h"
 #include "sim/core/tcp.h"
 #include "sim/host/first_boot.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 
 #include <string.h>
@@ -139,6 +140,7 @@ void kernel_send(struct sq_env *env, struct kernel_peer to, struct tcp *tcp,
     struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
     struct packet *packet = packet_to(node, to, parts);
     first_boot_decline(env, CONTACT);
+    lifecycle_on_contact(env);
     if (used == NULL) {
         net_send(node->world->net, packet);
         return;
@@ -155,6 +157,7 @@ void kernel_send_datagram(struct sq_env *env, struct kernel_peer to,
     const struct node *node = node_of(env);
     ASSERT(to.node < node->world->node_count && to.node != node->index);
     first_boot_decline(env, CONTACT);
+    lifecycle_on_contact(env);
     net_send_datagram(node->world->net, packet_to(node, to, parts));
 }
 

@@ -22,6 +22,7 @@ struct lifecycle {
     uint32_t awaited; /* bits 1 << enum spec_after: the conditions that other groups wait for */
     int64_t allowed_ns;
     bool has_listened;
+    bool has_contacted; /* another node */
     bool is_completing; /* its process is ending */
     bool has_succeeded; /* it has completed at least once */
     bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
@@ -127,6 +128,7 @@ bool lifecycle_may_start(const struct node *node, const struct node_set *unready
     const uint32_t count = world->lifecycle != NULL ? spec_dependency_count(node->group) : 0;
     for (uint32_t i = 0; i < count; i++) {
         const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
+        ASSERT(dependency.target != NULL);
         for (uint32_t k = 0; k < dependency.target->count; k++) {
             const struct node *other = &world->nodes[dependency.target->first + k];
             if (node_is_member(other) && !meets(other, dependency.condition, unready)) {
@@ -195,6 +197,36 @@ void lifecycle_on_listen(struct sq_env *env)
     }
 }
 
+void lifecycle_on_contact(struct sq_env *env)
+{
+    if (node_of(env)->world->lifecycle != NULL) {
+        state_of(node_of(env))->has_contacted = true;
+    }
+}
+
+bool lifecycle_has_shared_volume(struct sq_env *env)
+{
+    const struct sq_value mounts = spec_program_option(node_of(env)->group, "mounts");
+    const char *text = mounts.text;
+    for (int64_t i = 0; i < mounts.number; i++, text += strlen(text) + 1) {
+        if (i % 2 == 1 && strncmp(text, "shared:", strlen("shared:")) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False if the system has other nodes than workloads, and this one cannot have observed any. */
+static bool has_observed_system(struct node *node)
+{
+    const struct world *world = node->world;
+    bool has_others = false;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        has_others |= node_is_member(&world->nodes[i]) && !is_workload(&world->nodes[i]);
+    }
+    return !has_others || state_of(node)->has_contacted || lifecycle_has_shared_volume(&node->env);
+}
+
 bool lifecycle_must_complete(struct sq_env *env)
 {
     return (service_of(node_of(env)).awaited & 1U << SPEC_AFTER_COMPLETED) != 0;
@@ -227,7 +259,7 @@ void lifecycle_complete(struct sq_env *env)
     state_of(node)->is_completing = true;
     state_of(node)->has_succeeded = true;
     state_of(node)->is_retrying = false;
-    node->world->is_unchecked &= !is_workload(node);
+    node->world->is_unchecked &= !is_workload(node) || !has_observed_system(node);
     startup_release(node);
     operator_expected_exit(env);
 }
@@ -334,7 +366,7 @@ bool lifecycle_awaits_workload(const struct world *world)
 
 void lifecycle_finish(struct world *world)
 {
-    bool has_workload = false;
+    bool is_reported = false;
     const char *hint = "";
     if (world->lifecycle == NULL || world->end != WORLD_TIME_LIMIT) {
         return;
@@ -343,8 +375,11 @@ void lifecycle_finish(struct world *world)
         const struct node *node = &world->nodes[i];
         const struct lifecycle_failure *failure = state_of(node)->failure;
         const char *group = spec_part_of(&world->spec->groups[node->group_index], i)->name;
-        has_workload = has_workload || is_workload(node);
-        if (state_of(node)->has_succeeded && state_of(node)->awaited == 0) {
+        is_reported = is_reported || is_unfinished(node) || state_of(node)->has_failed;
+        if (is_workload(node)) {
+            hint =
+                arena_printf(&world->arena, " (the workload '%s' contacted no other node)", group);
+        } else if (state_of(node)->has_succeeded && state_of(node)->awaited == 0) {
             hint = arena_printf(&world->arena, " ('%s' completed, but is no workload)", group);
         }
         if (is_unfinished(node)) {
@@ -354,7 +389,7 @@ void lifecycle_finish(struct world *world)
                                    failure != NULL ? failure->text : ""));
         }
     }
-    if (world->is_unchecked && !has_workload) {
+    if (world->is_unchecked && !is_reported) {
         notes_add(&world->notes, interference_note(INTERFERENCE_NOTHING_CHECKED), SQ_NODE_NONE, "",
                   arena_printf(&world->arena, "nothing checked the system's behavior%s", hint));
     }

@@ -42,6 +42,9 @@ const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition);
 bool lifecycle_must_complete(struct sq_env *env);
 /* The node listens on a port. */
 void lifecycle_on_listen(struct sq_env *env);
+/* The node sends a packet to another node. */
+void lifecycle_on_contact(struct sq_env *env);
+bool lifecycle_has_shared_volume(struct sq_env *env);
 /* True if an exit with status 0 is a completion. */
 bool lifecycle_can_complete(struct sq_env *env);
 _Noreturn void lifecycle_complete(struct sq_env *env);

@@ -27,7 +27,7 @@ system:
         healthcheck: {test: "true", interval: 1s}
         files: {config: original}
         command: [sh, -c, 'if mkdir data 2>/dev/null; then echo initializing; sleep 3; echo changed >config; $1; fi; cat config; exec port serve 999']
-    - {name: test, model: process, nodes: 1, options: {protocol: none, oneShot: true, command: [sleep, "8"]}}
+    - {name: test, model: process, nodes: 1, options: {protocol: none, oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "8"]}}
 END
 }
 replay()

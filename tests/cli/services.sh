@@ -65,7 +65,7 @@ slow='command: [sh, -c, "sleep 40; exec port serve 999"], ready: {port: 7000}'
 system "db: $slow" "app: after: {db: ready}, $slow" "test: $calls"
 expect 0 -- run
 # A restart does not wait.
-system "$db, $health" 'app: after: {db: ready}, command: [sh, -c, "echo serving; exec sleep 999"]' 'test: oneShot: true, command: [sleep, "4"]'
+system "$db, $health" 'app: after: {db: ready}, command: [sh, -c, "echo serving; exec sleep 999"]' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 expect 0 '^ *2\.0.* app-1 +serving' -- replay --set 'faults=[{name: db, kind: NodeChaos, action: kill, selector: {group: db}, at: 1s, duration: 2s},
     {name: app, kind: NodeChaos, action: restart, selector: {group: app}, at: 2s}]'
 
@@ -89,7 +89,7 @@ refused @invalid-option "'test'" "a: $idle, healthcheck: {interval: 1s}"
 
 # ---------------------------------------------------------------------------------------------- health checks
 # The exec form passes its words unchanged. Docker's default interval is 30 s.
-system 'db: command: [sleep, "999"], healthcheck: {test: [CMD, test, "a; b", =, "a; b"]}' 'test: oneShot: true, command: ["true"]'
+system 'db: command: [sleep, "999"], healthcheck: {test: [CMD, test, "a; b", =, "a; b"]}' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: ["true"]'
 starts_after 30
 # Failures in the start period do not count. The health check outlasts the default of readyTimeout, but not an explicit one.
 late='db: command: [sh, -c, "sleep 70; exec port serve 999"]'
@@ -100,29 +100,29 @@ system "$db, healthcheck: {test: [CMD, sleep, '5'], interval: 1s, timeout: 2s, r
 fails 'unhealthy.* timeout'
 # The check keeps running. It needs `retries` failures in a row, and one success.
 system 'db: command: [sh, -c, "touch ok; sleep 2.5; rm ok; sleep 4; touch ok; sleep 999"], healthcheck: {test: test -e ok, interval: 1s}' \
-    'test: oneShot: true, command: [sleep, "8"]'
+    'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "8"]'
 expect 0 '^ *(3\.9|4\.0).* db-1 .* unhealthy' '^ *(5\.9|6\.0).* db-1 .* healthy' -- replay
 # A restarted node must become healthy again.
-system "db: command: [sh, -c, 'mkdir lock && exec port serve 999; sleep 999'], $health" 'test: oneShot: true, command: [sleep, "4"]'
+system "db: command: [sh, -c, 'mkdir lock && exec port serve 999; sleep 999'], $health" 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 fails 'restarted.* health check' --set 'faults=[{name: db, kind: NodeChaos, action: restart, selector: {group: db}, at: 1s}]'
 
 # ---------------------------------------------------------------------------------------------- exits
 system 'test: oneShot: true, command: [sh, -c, "sleep 1; mkdir once || exit 4; exit 3"]'
 fails 'exited with status 3'
 json "$json" 'none(claims("interference"))'
-system 'job: oneShot: auto, command: [sleep, "1"]' 'test: oneShot: true, command: [sleep, "4"]'
+system 'job: oneShot: auto, command: [sleep, "1"]' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 expect_outcome 0 'none(claims("runs") | select(.status != 0))' -- run
-system 'db: oneShot: auto, command: [port, serve, "1"]' 'test: oneShot: true, command: [sleep, "4"]'
+system 'db: oneShot: auto, command: [port, serve, "1"]' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 fails 'exited with status 0'
 # A UDP server is no job either. A client may bind an ephemeral port.
-system 'dns: oneShot: auto, command: [port, udp, "5353"]' 'test: oneShot: true, command: [sleep, "4"]'
+system 'dns: oneShot: auto, command: [port, udp, "5353"]' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 fails 'exited with status 0'
 expect 0 -- run --set 'system.groups.dns.options.command=[port, udp, "0"]'
 # A node that exits before it is ready has not completed, but one that exits afterwards has.
-waits='test: oneShot: true, after: {db: ready}, command: [sleep, "4"]'
+waits='test: oneShot: true, after: {db: ready}, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 system 'db: oneShot: auto, command: [sleep, "1"], healthcheck: {test: "false", interval: 1s}' "$waits"
 fails 'exited with status 0'
-system 'db: oneShot: auto, command: [sleep, "1"], ready: {port: 7000}' 'test: oneShot: true, command: [sleep, "4"]'
+system 'db: oneShot: auto, command: [sleep, "1"], ready: {port: 7000}' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 fails 'exited with status 0'
 system 'db: oneShot: auto, command: [sleep, "2"], healthcheck: {test: "true", interval: 1s}' "$waits"
 expect 0 -- run
@@ -145,7 +145,7 @@ expect 0 -- run
 loop="app: command: [sh, -c, 'port db-1 || exit 5; sleep \$UP; exit 6'], environment: {UP: '999'} | restart: {policy: always, $docker}"
 system "$db" "$loop" "test: $calls"
 expect_outcome 0 'probe("process.restarted") == 1' -- run
-system "$db" "${loop/999/3}" 'test: oneShot: true, command: [sleep, "8"]'
+system "$db" "${loop/999/3}" 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "8"]'
 fails 'exited with status 6'
 system 'db: command: [sleep, "999"]' "$loop" "test: $calls"
 fails 'exited with status 5'
@@ -163,6 +163,8 @@ unknown nothing-checked
 expect 3 nothing-checked -- replay
 unknown nothing-checked --set 'checks=[always: process.runs]'
 expect 0 -- run --set 'system.groups.app.options.forbiddenLog={no-panic: PANIC}'
+system "$db" 'test: oneShot: true, command: [sleep, "4"]'
+unknown nothing-checked
 # The run ends with its workload, so a later fault tests nothing.
 system "$db, $health" 'test: oneShot: true, command: [sh, -c, "sleep 2; port db-1"]'
 kill='{name: crash, kind: NodeChaos, action: kill, selector: {group: db}, duration: 1s, at: 5s}'

@@ -7,6 +7,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/first_boot.h"
+#include "sim/host/lifecycle.h"
 #include "sim/host/startup.h"
 #include "sim/process/host/images.h"
 
@@ -27,17 +28,6 @@ const char *trial_refuse(const struct sq_value *values)
                : NULL;
 }
 
-static bool has_shared_mount(const struct sq_value *mounts)
-{
-    const char *path = mounts->text;
-    for (int64_t i = 0; i < mounts->number; i += 2, path = next_text(next_text(path))) {
-        if (strncmp(next_text(path), "shared:", strlen("shared:")) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A program without any sign of a server may be a workload, whose trial would be slow. */
 static bool may_serve(const struct sq_value *options)
 {
@@ -53,7 +43,7 @@ void trial_begin(struct process *process)
     const char *reason = NULL;
     if (process->is_client || process->has_console) {
         reason = "squall drives the node's program";
-    } else if (has_shared_mount(&env->options[OPTION_MOUNTS])) {
+    } else if (lifecycle_has_shared_volume(env)) {
         reason = "the node has a shared volume";
     } else if (!first_boot_is_demanded(env) && !may_serve(env->options)) {
         reason = "the node has no exposed port and no readiness condition";
