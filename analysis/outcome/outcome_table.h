@@ -55,6 +55,8 @@ union table_value {
     struct table_worst worst;
 };
 
+#define COLUMN_DECIMALS_AUTO (-1) /* as many as tell a share from 0% and 100% */
+
 /* A format leaves out a column whose key or title for it is NULL. */
 struct table_column {
     enum column_type type;

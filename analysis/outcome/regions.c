@@ -73,7 +73,7 @@ static double latency_s(const struct threshold_data *data, const char *expressio
 static const struct table_column columns[] = {
     {COLUMN_NAME, "name", NULL, "client region", 0},
     {COLUMN_COUNT, "offered", "requests", "requests", 0},
-    {COLUMN_PART, "ok", "success rate", "success rate", 4},
+    {COLUMN_PART, "ok", "success rate", "success rate", 0},
     {COLUMN_SECONDS, "median_s", "median latency", "median latency", 0},
     {COLUMN_SECONDS, "p99_s", "p99 latency", "p99 latency", 0},
     {COLUMN_RECOVERY, "recovery_s", "recovery time", "recovery time", 0},

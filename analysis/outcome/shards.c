@@ -11,11 +11,12 @@
 /* The worst shard is listed twice, because JSON has it before the median and the others after. */
 static const struct table_column columns[] = {
     {COLUMN_SHARE, "worst", NULL, NULL, 0},
-    {COLUMN_SHARE, "median", "median success rate", "success rate, median shard", 4},
-    {COLUMN_SHARE, NULL, "worst success rate", "success rate, worst shard", 4},
+    {COLUMN_SHARE, "median", "median success rate", "success rate, median shard",
+     COLUMN_DECIMALS_AUTO},
+    {COLUMN_SHARE, NULL, "worst success rate", "success rate, worst shard", COLUMN_DECIMALS_AUTO},
     {COLUMN_SHARE, "whole", "shards without failures", "shards without failures", 2},
     {COLUMN_SHARE, "out", "down simultaneously", "down simultaneously", 2},
-    {COLUMN_WORST, "least", "worst of all runs", "worst of all runs", 4},
+    {COLUMN_WORST, "least", "worst of all runs", "worst of all runs", COLUMN_DECIMALS_AUTO},
 };
 
 static void take_means(struct judging *judging, uint32_t cell, const struct results_row *row)

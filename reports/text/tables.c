@@ -5,6 +5,7 @@
 
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
+#include "reports/text/percent.h"
 #include "reports/text/text.h"
 
 #include <inttypes.h>
@@ -14,6 +15,8 @@ static void add_share(struct text *out, const struct table_column *column, doubl
 {
     if (isnan(share)) {
         text_add(out, "-");
+    } else if (column->decimals == COLUMN_DECIMALS_AUTO) {
+        text_add(out, percent_of_share(share).text);
     } else {
         text_printf(out, "%.*f%%", column->decimals, 100 * share);
     }
@@ -36,7 +39,7 @@ static void add_value(struct text *out, const struct table_column *column,
         }
         break;
     case COLUMN_RATE:
-        text_printf(out, "%.10g/s", value->number);
+        text_printf(out, value->number < 1000 ? "%.4g/s" : "%.0f/s", value->number);
         break;
     case COLUMN_COUNT:
         if (value->count < 0) {
@@ -46,9 +49,7 @@ static void add_value(struct text *out, const struct table_column *column,
         }
         break;
     case COLUMN_PART:
-        add_share(out, column,
-                  value->part.whole == 0 ? 0
-                                         : (double)value->part.count / (double)value->part.whole);
+        text_add(out, percent_of_count(value->part.count, value->part.whole).text);
         break;
     case COLUMN_SHARE:
         add_share(out, column, value->number);

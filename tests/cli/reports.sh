@@ -33,7 +33,7 @@ wait $!
 holds 'a watched page is complete in the end' sh -c '! grep -q "http-equiv=.refresh" out/formula/report/index.html'
 expect_outcome 0 'any(.shards[]; is({median: 1, worst: 0, least: 0, name: "shard-1"}) and (.whole * 3 | round) == 2
     and (.out * 3 | round) == 1)' -- squall run thirty-shards --seed 1
-shows '100\.0000% +0\.0000% +66\.67% +33\.33%  shard-1 .* 0x1: 0\.0000%'
+shows '100% +0% +66\.67% +33\.33%  shard-1 .* 0x1: 0%'
 expect 0 -- squall report thirty-shards
 # A majority serves the clients, so nothing else tells that the third can no longer read its log.
 cat >gone.yaml <<'EOF'
