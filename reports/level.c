@@ -9,7 +9,7 @@
 #include <math.h>
 #include <stddef.h>
 
-#define SPAN_MIN 8 /* bins; random arrivals are rarely steady for so long */
+#define SPAN_MIN 8 /* bins; random arrivals are rarely steady this long */
 
 /* One rate of all bins. */
 struct line {

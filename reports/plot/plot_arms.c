@@ -245,10 +245,12 @@ static void add_notes(struct figure *figure, const struct arms_figure *of,
                    is_well ? "left textcolor rgb '#00704F'" : "left textcolor rgb '#B03A00'",
                    about_outcome(of, row));
     if (!isnan(row->good)) {
+        /* The attempts of the loads would hide the retries of programs. */
+        const char *attempts = of->context->data->has_hops
+                                   ? ""
+                                   : arena_printf(arena, ", %.2f attempts per request", row->sends);
         plot_label_add(figure, NOTE, top + 74, 11, "left textcolor rgb '#444444'",
-                       arena_printf(arena, "%.1f%% succeed in time, %.2f %sattempts per request",
-                                    100 * row->good, row->sends,
-                                    of->context->data->has_hops ? "client " : ""));
+                       arena_printf(arena, "%.1f%% succeed in time%s", 100 * row->good, attempts));
     }
 }
 

@@ -9,7 +9,7 @@
  * so a shared arm has the rows and the digest that a run of its own would have. */
 #include "sim/worker/arms.h"
 
-#include "analysis/measure/feedback.h"
+#include "analysis/feedback.h"
 #include "analysis/metastability.h"
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
