@@ -25,7 +25,7 @@ TOO_LONG = {
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',
     'availability/availability-of-1-3-5-7-replicas', 'availability/pbs-ssd', 'availability/rack-and-power',
-    'availability/weibull-lifetimes',
+    'availability/weibull-lifetimes', 'servers/web-stack',
 }
 SLOW_TIDY = {'headers', 'lints'}
 MEASURES_CPU = {'programs_calibrate'}  # topics that run `squall calibrate`
