@@ -24,6 +24,7 @@ import os
 import random
 import resource
 import shutil
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -197,6 +198,9 @@ def run_trial(case, seed, database, all_ready):
             with cluster.inside('users-1'):
                 offered, good, lateness_s = asyncio.run(generate(cluster, case, seed))
             all_ready.wait()
+            # A killed PostgreSQL would leave its shared memory behind.
+            cluster.processes['db-1'].send_signal(signal.SIGINT)
+            cluster.processes['db-1'].wait(timeout=60)
     except BaseException:
         all_ready.abort()
         raise
