@@ -44,6 +44,7 @@ struct conversation {
 #define MY_CLASSIC GREETING("%ff%01", "%00"), LOGIN("%00%02", "%00%00", "%00"), "<[2" MY_OK
 #define MY_MODERN  GREETING("%ff%01", "%11"), LOGIN("%00%02", "%00%01", "%11"), "<[2" MY_OK
 
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): turns are built from macros */
 /* clang-format off */
 static const struct conversation conversations[] = {
     {"http", "RSRE", true, {GET, OK, GET, "<HTTP/1.1 503 No\r\ncontent-length:0\r\n\r\n"}},
@@ -74,6 +75,7 @@ static const struct conversation conversations[] = {
     {"redis", "RRRRRSSESS", true, {
         ">PING\r\n\r\nget a\n*3\r\n$3\r\nSET\r\n$0\r\n\r\n$160\r\n" LONG_TEXT "\r\n", PING, PING,
         "<+PONG\r\n$-1\r\n-ERR no\r\n*2\r\n*1\r\n-ERR inner\r\n*0\r\n$7\r\n+\r\n-\r\n:\r\n"}},
+    {"redis", "RS", true, {">CLUSTER SLOTS\r\n", "<*0\r\n"}},
     {"redis", "RRRSSE", true, {PING, PING, PING,
         "<>2\r\n$10\r\ninvalidate\r\n_\r\n%251\r\n+a\r\n~2\r\n#t\r\n,1.5\r\n",
         "<|1\r\n+ttl\r\n:1\r\n=6\r\ntxt:ab\r\n!3\r\nERR\r\n"}},
@@ -126,6 +128,7 @@ static const struct conversation conversations[] = {
     {"mysql", "", false, {GREETING("%ff%01", "%00"), LOGIN("%20%02", "%00%00", "%00")}},
 };
 /* clang-format on */
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 struct turn {
     enum dialogue_side side;

@@ -243,22 +243,24 @@ static void parse(struct dialogue *dialogue, enum dialogue_side side)
     }
 }
 
+/* True for a line of text whose first word has only letters, unless it starts HTTP/2. */
+static bool may_be_inline(const struct dialogue_reader *reader)
+{
+    size_t size = 0;
+    while ((reader->head[size] | 0x20) >= 'a' && (reader->head[size] | 0x20) <= 'z') {
+        size++;
+    }
+    return size > 0 && (size == reader->length || reader->head[size] == ' ') &&
+           parser_skip(reader->head, "pri * http/") == NULL;
+}
+
 /* An inline command looks like many other text protocols, so only a reply confirms it. */
 bool parser_redis_begin(struct dialogue *dialogue)
 {
-    static const char *const commands[] = {
-        "ping",   "auth",    "hello",     "info",   "select",  "echo",  "get",
-        "set",    "del",     "incr",      "role",   "sync",    "psync", "multi",
-        "client", "publish", "subscribe", "config", "monitor",
-    };
     const struct dialogue_reader *reader = &dialogue->readers[DIALOGUE_CALLER];
     uint64_t length = 0;
     const bool is_array = reader->head[0] == '*' && read_length(reader, &length);
-    bool is_known = is_array;
-    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]) && !is_known; i++) {
-        is_known = is_word(reader->head, commands[i]);
-    }
-    if (!is_known || dialogue->readers[DIALOGUE_CALLEE].length > 0) {
+    if ((!is_array && !may_be_inline(reader)) || dialogue->readers[DIALOGUE_CALLEE].length > 0) {
         return false;
     }
     dialogue->protocol = is_array ? "redis" : NULL;
