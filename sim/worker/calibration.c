@@ -26,6 +26,8 @@
 #define SILENCE_NS          (30 * NS_PER_S) /* without a request, after which the run ends */
 #define REQUEST_GAP_NS      INT64_C(100000) /* the least time between batches, per request */
 #define UTILIZATION         0.4
+#define THINK_UTILIZATION   0.3 /* if think time paces the clients */
+#define SLICE_NS            (2 * NS_PER_MS)
 #define FAILED_PERCENT      10 /* limit of failed operations, which would distort the costs */
 
 struct trial {
@@ -35,7 +37,10 @@ struct trial {
     uint64_t *incarnations;      /* by node, when the meters began; NULL before that */
     int64_t now_ns;
     uint32_t batch;
-    char problem[512]; /* "": none */
+    struct spec_load *load;
+    uint64_t operations; /* that completed in this window */
+    bool is_unheld;      /* the programs read requests before their release */
+    char problem[512];   /* "": none */
 };
 
 /* The counts of the current window. */
@@ -60,6 +65,7 @@ const struct spec_load *calibration_load(const struct run_spec *spec)
 static void on_complete(void *context, const struct sq_operation *operation)
 {
     struct calibration *calibration = ((struct trial *)context)->calibration;
+    ((struct trial *)context)->operations++;
     calibration->answered += sq_is_answered(operation) ? 1 : 0;
     calibration->failed += sq_is_answered(operation) ? 0 : 1;
 }
@@ -172,24 +178,44 @@ static void release(struct trial *trial)
     }
 }
 
+/* Advances by one step. A server that accepts a connection for each request finds the request
+ * without a release. Its clients then complete several operations per step, and from then on their
+ * think time must keep the utilization low. */
+static bool run_step(struct trial *trial, int64_t end_ns, struct err *err)
+{
+    const uint64_t before = trial->operations;
+    const uint32_t users = trial->load->vus;
+    while (trial->now_ns < end_ns) {
+        trial->now_ns = end_ns - trial->now_ns > SLICE_NS ? trial->now_ns + SLICE_NS : end_ns;
+        if (!advance(trial, err)) {
+            return false;
+        }
+        trial->is_unheld = trial->is_unheld || trial->operations - before > 2 * (uint64_t)users;
+        if (trial->is_unheld && trial->operations >= users) {
+            const double ns = progress_of(trial).busiest_ns / (double)trial->operations;
+            trial->load->think.a = (int64_t)max_double(NS_PER_MS, users * ns / THINK_UTILIZATION);
+        }
+    }
+    return true;
+}
+
 /* `index` is the window's place in calibration_node.windows. */
 static bool run_window(struct trial *trial, uint32_t index, struct err *err)
 {
     const int64_t start_ns = trial->now_ns;
     int64_t request_ns = start_ns; /* when a program last read a request */
     struct progress progress = {0};
+    trial->operations = 0;
     trial->batch = calibration_batch[index % CALIBRATION_SIZES];
     while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS ||
            (progress.requests < WINDOW_REQUESTS_MAX && has_starved_group(trial))) {
         const int64_t paced_ns = start_ns + (int64_t)(progress.busiest_ns / UTILIZATION);
         const int64_t requests = progress.requests;
         const bool is_silent = trial->now_ns - request_ns > NS_PER_S;
-        trial->now_ns += is_silent ? NS_PER_S / 10 : trial->batch * REQUEST_GAP_NS;
-        if (paced_ns > trial->now_ns) {
-            trial->now_ns = paced_ns;
-        }
+        const int64_t end_ns =
+            trial->now_ns + (is_silent ? NS_PER_S / 10 : trial->batch * REQUEST_GAP_NS);
         release(trial);
-        if (!advance(trial, err)) {
+        if (!run_step(trial, paced_ns > end_ns ? paced_ns : end_ns, err)) {
             return false;
         }
         progress = progress_of(trial);
@@ -287,6 +313,7 @@ bool calibration_run(struct calibration *calibration, const struct run_spec *spe
     struct trial trial = {.calibration = calibration, .world = world_new()};
     const struct sq_observer observer = {
         .context = &trial, .on_complete = on_complete, .on_always = on_always};
+    trial.load = &derived.loads[0];
     derived.loads[0].vus = calibration_batch[CALIBRATION_SIZES - 1];
     trial.now_ns = derived.loads[0].start_ns + NS_PER_S; /* every node has booted by then */
     derived.loads[0].start_ns = trial.now_ns + 1;

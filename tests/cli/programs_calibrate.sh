@@ -42,6 +42,9 @@ expect 0 '^    cpuPerRequest: (([2-9]|[1-9][0-9]+)(\.[0-9]+)?us|[0-9.]+ms)$' '^ 
     echo '    command: [./costs, serve, 0]' && sed -n '/^load:/,$p' server.yaml; } >pasted.yaml
 expect_outcome 0 'any(.utilization[]; .resource == "CPU" and .mean > 0.001)' -- squall run pasted.yaml --allow-processes -j1
 expect 0 '^    cpuPerProcess: ([2-9][0-9][0-9]us|[0-9.]+ms)$' -- calibrate "$set.command=[./costs, fork, 20000]"
+# A server that closes each connection cannot be paced by holding its requests back.
+expect 0 '^    cpuPerRequest: [1-9]' -- calibrate --set 'load.app={rate: 1/s}' \
+    "$set={protocol: http, port: 6379, ready: {port: 6379}, command: [./costs, http, 100000]}"
 
 # One command measures the program behind the target too, and skips a one-shot program. The cases check only which costs exist.
 cat >server.yaml <<'END'

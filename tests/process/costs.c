@@ -6,7 +6,8 @@
  *   costs ask            does the same for requests to the first node, each sent in three parts
  *   costs serve N        answers Redis's SET, and runs N rounds of a loop for each
  *   costs fork N         the same, with one process for each connection
- *   costs relay N        the same, and each request waits for one to the first node */
+ *   costs relay N        the same, and each request waits for one to the first node
+ *   costs http N         answers one HTTP request on each connection, after N rounds */
 #include <err.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -217,6 +218,20 @@ static _Noreturn void serve_with_processes(long rounds, bool is_relay)
     }
 }
 
+static _Noreturn void serve_http(long rounds)
+{
+    static const char response[] = "HTTP/1.1 204 OK\r\nConnection: close\r\n\r\n";
+    char input[512];
+    for (;;) {
+        const int connection = (int)require(accept(listener, NULL, NULL));
+        require(read(connection, input, sizeof(input)));
+        for (volatile long round = 0; round < rounds; round++) {
+        }
+        require(write(connection, response, sizeof(response) - 1));
+        close(connection);
+    }
+}
+
 int main(int argc, char **argv)
 {
     address.sin_port = htons(REDIS_PORT);
@@ -225,6 +240,9 @@ int main(int argc, char **argv)
     require(listen(listener, EVENTS));
     if (argc == 3 && strcmp(argv[1], "serve") == 0) {
         serve(strtol(argv[2], NULL, 10));
+    }
+    if (argc == 3 && strcmp(argv[1], "http") == 0) {
+        serve_http(strtol(argv[2], NULL, 10));
     }
     if (argc == 3) {
         serve_with_processes(strtol(argv[2], NULL, 10), strcmp(argv[1], "relay") == 0);
