@@ -2,7 +2,9 @@
  *
  * The control characters of ISO 6429 are the bytes below 0x20, 0x7f, and in UTF-8 the pairs 0xc2
  * 0x80 to 0xc2 0x9f. A carriage return before a newline passes, because Windows ends lines that
- * way. Writing allocates no memory, because the code under test prints through a guard too. */
+ * way. Unicode's bidirectional controls and line separators would reorder or break a line, so they
+ * count as well. Writing allocates no memory, because the code under test prints through a guard
+ * too. */
 #include "sim/base/guard.h"
 
 #include "sim/base/base.h"
@@ -11,7 +13,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PAIR_FIRST 0xc2
+#define PAIR_FIRST   0xc2
+#define TRIPLE_FIRST 0xe2 /* of U+2000 to U+2FFF */
 
 static void flush_buffer(struct guard *guard)
 {
@@ -73,12 +76,43 @@ static void put_byte(struct guard *guard, unsigned char byte)
     }
 }
 
+static bool is_layout_control(uint32_t code)
+{
+    return code == 0x200e || code == 0x200f || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2066 && code <= 0x2069);
+}
+
+/* Holds the first two bytes of a character that may be a layout control. */
+static void filter_byte(struct guard *guard, unsigned char byte)
+{
+    const bool continues = guard->triple_size > 0 && (byte & 0xc0) == 0x80;
+    if (continues && guard->triple_size == 1) {
+        guard->triple[guard->triple_size++] = byte;
+        return;
+    }
+    const uint32_t code = 0x2000U | (guard->triple[1] & 0x3fU) << 6 | (byte & 0x3fU);
+    const bool is_shown = continues && is_layout_control(code);
+    char shown[8] = "";
+    if (is_shown) {
+        (void)snprintf(shown, sizeof(shown), "\\u%04x", (unsigned)code);
+    }
+    const unsigned char *held = is_shown ? (const unsigned char *)shown : guard->triple;
+    for (size_t i = 0; i < (is_shown ? strlen(shown) : guard->triple_size); i++) {
+        put_byte(guard, held[i]);
+    }
+    guard->triple[0] = byte;
+    guard->triple_size = byte == TRIPLE_FIRST;
+    if (!is_shown && byte != TRIPLE_FIRST) {
+        put_byte(guard, byte);
+    }
+}
+
 static ssize_t on_write(void *cookie, const char *data, size_t size)
 {
     struct guard *guard = cookie;
     guard->is_fine = true;
     for (size_t i = 0; i < size; i++) {
-        put_byte(guard, (unsigned char)data[i]);
+        filter_byte(guard, (unsigned char)data[i]);
     }
     flush_buffer(guard);
     return guard->is_fine ? (ssize_t)size : 0;

@@ -11,7 +11,9 @@
 struct guard {
     FILE *target; /* NULL: write to `descriptor` */
     int descriptor;
-    unsigned char held; /* the first byte of a pair, until the second arrives; or 0 */
+    unsigned char held;      /* the first byte of a pair, until the second arrives; or 0 */
+    unsigned char triple[2]; /* the start of a character of three bytes, likewise */
+    unsigned char triple_size;
     bool is_fine;
     size_t length;
     char buffer[4096];

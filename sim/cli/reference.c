@@ -297,7 +297,8 @@ static bool print_checks(struct err *err)
     for (uint32_t i = 0; i < SQ_STATUS_COUNT; i++) {
         printf("%s`%s`", i == 0 ? "" : ", ", status_failure_name(i));
     }
-    printf("\n");
+    printf("\n\nSummaries call `crash` an unknown outcome. With [`protocol: http`](http.md), "
+           "`failures` also accepts names such as `http-503`.\n");
     return true;
 }
 

@@ -82,12 +82,24 @@ void program_reach_thread_limit(struct sq_env *env)
               "a node can have at most 256 threads and 128 processes");
 }
 
+void program_reach_file_limit(struct sq_env *env)
+{
+    program_interfere(env, INTERFERENCE_FILE_LIMIT,
+                      "a program reached squall's limit on open files and sockets, in the group");
+}
+
 bool program_excuse_failure(struct sq_env *env, const char *name)
 {
     const struct world *world = node_of(env)->world;
     if (world->setup_group != NULL ||          /* a failed setup leaves nothing to run */
-        strcmp(name, "process.agrees") == 0 || /* a refused thread does not justify other data */
-        !notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {
+        strcmp(name, "process.agrees") == 0) { /* a refused call does not justify other data */
+        return false;
+    }
+    if (notes_has(&world->notes, interference_note(INTERFERENCE_FILE_LIMIT), env->self,
+                  node_of(env)->group->name)) {
+        return true;
+    }
+    if (!notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {
         return false;
     }
     char text[192];

@@ -26,8 +26,10 @@ uint64_t program_operation_count(struct sq_env *env);
 void program_interfere(struct sq_env *env, enum interference_kind kind, const char *what);
 /* Notes that squall has refused a thread or a process, because the node's table is full. */
 void program_reach_thread_limit(struct sq_env *env);
-/* True if that has happened to the node in this run. A failure of the check `name` is then recorded
- * as interference, and the caller must not report it. */
+/* Records that squall's limit on open files or sockets has refused one. */
+void program_reach_file_limit(struct sq_env *env);
+/* True if either has happened to the node in this run. A failure of the check `name` is then
+ * recorded as interference, and the caller must not report it. */
 bool program_excuse_failure(struct sq_env *env, const char *name);
 /* env->state of the index-th node of the group; NULL: it is not running. */
 void *program_peer_state(struct sq_env *env, uint32_t index);

@@ -37,6 +37,10 @@ while read -r word key rule <&3; do
     expect_outcome 0 "$(found "$word") | is({status: 0, expected: true})" -- run "$word" --set "accept=[$word]"
 done 3<<<"$kinds"
 
+# A limit that the scenario chooses belongs to the tested system.
+expect_outcome 0 "$nothing" -- run file-limit --set system.options.openFiles=6000 --out raised
+expect_outcome 1 "$nothing" -- run file-limit --set system.options.openFiles=4096 --out chosen
+
 # ---------------------------------------------------------------------------------------------- unsent requests
 unsent()
 {

@@ -262,6 +262,7 @@ contexts:
         maxBackoff: 90ms
         retryOn: [timeout, overloaded]
   - {keys: client.retry.preset, switch: {client.retry: {preset: grpc}}, values: [naive]}
+  - {keys: client.retry.retryOnStatus, values: [[503]]}
   - {keys: client.retry.maxBackoff, values: [6ms]}
   - {keys: client.retry.budget.type, values: [none, grpc]}
   - {keys: client.retry.jitter, values: [full, equal]}
@@ -785,6 +786,9 @@ contexts:
   - {keys: "system.programPath model.process.programPath", values: [[/usr/bin]]}
   - keys: "model.process.{hostname,aliases,networks,extraHosts}"
     with: {system.options.command: [sh, -c, 'getent hosts more "$(uname -n)" n2 >&2; exec "$0"', ./node]}
+  - keys: model.process.openFiles
+    with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}
+    values: [64]
   - {keys: model.process.hostname, values: [more]}
   - {keys: model.process.aliases, values: [[more]]}
   - {keys: model.process.networks, values: [{back: [172.20.0.0/24]}]}
@@ -869,6 +873,9 @@ exceptions:
   - keys: "model.process.{mounts,readOnly} faults[].recreate"
     kinds: anywhere
     reason: They need an image, which tests/cli/container_files.sh has.
+  - keys: "load.*.requests* client.retry.retryOnStatus"
+    kinds: anywhere
+    reason: They need an HTTP server, which tests/cli/http.sh has.
   - keys: "dns.names[].follow"
     kinds: programs
     reason: The test program reports no role in this kind of campaign.

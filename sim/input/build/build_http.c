@@ -432,6 +432,11 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
             build_complain(build, view, "requests", MISTAKE_MISSING_PREREQUISITE,
                            "'requests' requires a target with the option 'protocol: http'");
         }
+        const struct view retry = view_at(view_at(view, "client"), "retry");
+        if (view_has(retry, "retryOnStatus") && !has_http_group(spec)) {
+            build_complain(build, retry, "retryOnStatus", MISTAKE_MISSING_PREREQUISITE,
+                           "'retryOnStatus' requires a group with the option 'protocol: http'");
+        }
         if (view_has(view_at(view, "replay"), "http") && !has_http_group(spec)) {
             build_complain(build, view_at(view, "replay"), "http", MISTAKE_MISSING_PREREQUISITE,
                            "'http' requires a target with the option 'protocol: http'");

@@ -18,9 +18,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 
-#define STATUS_MAX 255
+#define OPEN_FILES_MIN 32
+#define STATUS_MAX     255
 
 /* The first value with this name in a map, after the value `last` unless that is NULL. */
 static const char *next_value(const struct sq_value *map, const char *name, const char *last)
@@ -110,6 +112,11 @@ static bool refuse_commands(const struct sq_value *map, char *reason)
 
 const char *operate_refuse(const struct sq_value *values)
 {
+    struct rlimit limit = {0, 0};
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
+        limit.rlim_max < (rlim_t)values[OPTION_OPEN_FILES].number) {
+        return "'openFiles' exceeds the limit of this machine: raise 'ulimit -Hn'";
+    }
     const char *wrong = executable_refuse(values, "upgrade", &values[OPTION_UPGRADE]);
     return wrong != NULL ? wrong : operate_check_options(values);
 }
@@ -117,6 +124,9 @@ const char *operate_refuse(const struct sq_value *values)
 const char *operate_check_options(const struct sq_value *values)
 {
     static char reason[REASON_SIZE];
+    if (values[OPTION_OPEN_FILES].number > 0 && values[OPTION_OPEN_FILES].number < OPEN_FILES_MIN) {
+        return "'openFiles' must be at least 32, or 0 for the default";
+    }
     if (refuse_expected_exit(&values[OPTION_EXPECTED_EXIT], reason) ||
         refuse_commands(&values[OPTION_COMMANDS], reason)) {
         return reason;

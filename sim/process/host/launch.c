@@ -287,7 +287,7 @@ static int exec_child(void *argument)
                   "it cannot join the process group of its node");
     child_require(launch, chdir("/") == 0, "the root directory is inaccessible");
     shorten_time_slice();
-    set_soft_limit(RLIMIT_NOFILE, SHM_FILE_LIMIT);
+    set_soft_limit(RLIMIT_NOFILE, process->shm->file_limit);
     set_soft_limit(RLIMIT_STACK, SHM_STACK_LIMIT);
     set_soft_limit(RLIMIT_CORE, 0);
     sigprocmask(SIG_SETMASK, &nothing, NULL);
@@ -339,6 +339,9 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->entropy = env->rand->u64(process->env);
     shm->files.boot_id = fs_boot_id(process->env, shm->entropy ^ shm->sched_rng);
     shm->files.cpus = (uint32_t)env->options[OPTION_CPUS].number;
+    const uint32_t open_files = (uint32_t)env->options[OPTION_OPEN_FILES].number;
+    shm->file_limit = open_files != 0 ? open_files : SHM_FILE_LIMIT;
+    shm->is_file_limit_own = open_files == 0 || open_files == SHM_FILES;
     shm->holder = SHM_THREADS;
     shm->has_console = process->has_console;
     fill_hosts(process, &shm->hosts);

@@ -11,6 +11,7 @@
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program.h"
+#include "sim/host/program_load.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -39,6 +40,10 @@ static void check_host(struct process *process)
     }
     if (shm->has_image && shm->container.failure[0] != '\0') {
         note_host_error(process, "cannot start a process", shm->container.failure);
+    }
+    if (shm->lacks_files) {
+        process->shm->lacks_files = false;
+        program_reach_file_limit(process->env);
     }
     if (shm->host_errno != 0) {
         note_host_error(process, "the host failed a system call of the program",

@@ -23,7 +23,7 @@
 #include <string.h>
 
 #define SHM_VERSION       12
-#define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE */
+#define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
 #define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
@@ -114,7 +114,10 @@ struct shm {
     int32_t memory; /* squall's descriptor of this memory */
     char loader[PROGRAM_PATH];
     struct shm_assertion assertion;
-    int32_t host_errno; /* a host call failed for lack of a resource; 0: none */
+    uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */
+    bool is_file_limit_own; /* the scenario has not chosen it */
+    bool lacks_files;       /* that limit, or a full table, has refused a descriptor or a socket */
+    int32_t host_errno;     /* a host call failed for lack of a resource; 0: none */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];
     struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];

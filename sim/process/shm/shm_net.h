@@ -8,7 +8,7 @@
 #include "sim/process/shm/shm_address.h"
 #include "sim/process/shm/shm_fd.h"
 
-#define SHM_SOCKETS      8192          /* sockets and pipes of a node; number 0 is the console */
+#define SHM_SOCKETS      32768         /* sockets and pipes of a node; number 0 is the console */
 #define SHM_RING         (1U << 18)    /* receive buffer of a TCP socket, in bytes */
 #define SHM_WINDOW       (182 * 1448U) /* the same in whole segments, for the sender */
 #define SHM_PAGE         4096

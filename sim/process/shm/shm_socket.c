@@ -143,6 +143,7 @@ uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type)
     } else if (net->socket_end + 1 < SHM_SOCKETS) {
         index = ++net->socket_end;
     } else {
+        shm->lacks_files = true;
         return 0;
     }
     struct shm_socket *socket = &net->socket[index];

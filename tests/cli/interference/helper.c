@@ -4,6 +4,7 @@
  *   client MS [ID]  a client that answers each request after MS milliseconds, and hangs at that ID
  *   spin PERCENT    loops forever in that share of the seeds
  *   fork COUNT      starts that many processes, and exits if one fails to start
+ *   sockets COUNT   opens that many sockets, and exits if one fails to open
  *   sync            syncs a large mapped file, which is slow for squall and fast for the program */
 #include <fcntl.h>
 #include <stdio.h>
@@ -11,6 +12,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/random.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #define MAPPED_BYTES (32 << 20)
@@ -52,6 +54,14 @@ static int start_processes(long count)
     return pause();
 }
 
+static int open_sockets(long count)
+{
+    while (count > 0 && socket(AF_INET, SOCK_STREAM, 0) >= 0) {
+        count--;
+    }
+    return count > 0 ? 2 : pause();
+}
+
 static int sync_forever(void)
 {
     const int file = open("data", O_RDWR | O_CREAT, 0644);
@@ -78,6 +88,9 @@ int main(int count, char **words)
     }
     if (count > 2 && strcmp(words[1], "fork") == 0) {
         return start_processes(first);
+    }
+    if (count > 2 && strcmp(words[1], "sockets") == 0) {
+        return open_sockets(first);
     }
     return count > 2 ? spin(first) : sync_forever();
 }

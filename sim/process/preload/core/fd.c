@@ -45,6 +45,7 @@ static struct shm_description *new_description(const struct shm_description *ini
     } else if (fd->description_end + 1 < SHM_DESCRIPTIONS) {
         index = ++fd->description_end;
     } else {
+        shm->lacks_files = true;
         return NULL;
     }
     SHM_ASSERT(fd->description[index].kind == FD_FREE);

@@ -12,7 +12,7 @@
 #define NICE_MAX 19
 
 /* Entrypoints raise RLIMIT_NOFILE, and servers refuse to start with a low one. In an image, it can
- * therefore exceed SHM_FILE_LIMIT, which still applies. The initial hard limit is lower than in
+ * therefore exceed shm->file_limit, which still applies. The initial hard limit is lower than in
  * Docker, because some programs allocate tables of that size. */
 #define IMAGE_FILES     65536
 #define IMAGE_FILES_MAX 1048576
@@ -40,7 +40,7 @@ void limits_begin(void)
     limit[RLIMIT_STACK].soft = SHM_STACK_LIMIT;
     limit[RLIMIT_CORE].soft = 0;
     limit[RLIMIT_NOFILE] =
-        (struct shm_limit){SHM_FILE_LIMIT, shm->has_image ? IMAGE_FILES : SHM_FILE_LIMIT};
+        (struct shm_limit){shm->file_limit, shm->has_image ? IMAGE_FILES : shm->file_limit};
     limit[RLIMIT_SIGPENDING] = (struct shm_limit){SHM_SIGNAL_QUEUE, SHM_SIGNAL_QUEUE};
     limit[RLIMIT_NICE] = limit[RLIMIT_RTPRIO] = (struct shm_limit){0, 0};
 }
@@ -62,7 +62,7 @@ long limits_open(const char *path, int flags)
         enforce(own_process(), RLIMIT_NOFILE, RLIM_INFINITY);
         file = REAL(SYS_openat, AT_FDCWD, ARG(path), flags);
         const uint64_t soft = own_process()->limit[RLIMIT_NOFILE].soft;
-        enforce(own_process(), RLIMIT_NOFILE, soft < SHM_FILE_LIMIT ? soft : SHM_FILE_LIMIT);
+        enforce(own_process(), RLIMIT_NOFILE, soft < shm->file_limit ? soft : shm->file_limit);
     }
     return file;
 }
@@ -80,7 +80,7 @@ static long set_limit(struct shm_process *process, int resource, struct shm_limi
     }
     if (flag_class(FLAGS_RLIMIT, resource) == CLASS_PASSED) {
         enforce(process, resource,
-                is_files && new.soft > SHM_FILE_LIMIT ? SHM_FILE_LIMIT : new.soft);
+                is_files && new.soft > shm->file_limit ? shm->file_limit : new.soft);
     } else if (new.soft != RLIM_INFINITY && flag_class(FLAGS_RLIMIT, resource) == CLASS_REFUSED) {
         outbox_refuse(REFUSAL_NO_EFFECT, flag_name(FLAGS_RLIMIT, resource), 0);
     }

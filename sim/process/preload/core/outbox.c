@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Appends records to the outbox (shm.h), and reports refused calls, inputs and host errors. */
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/preload.h"
+
+#include <sys/resource.h>
 
 void outbox_add(const struct shm_record *record, const void *data)
 {
@@ -51,6 +54,10 @@ long host_checked(long result)
                              result == -EFBIG;
     if (is_shortage && shm != NULL) {
         shm->host_errno = (int32_t)-result;
+    }
+    if (result == -EMFILE && shm != NULL && shm->is_file_limit_own &&
+        own_process()->limit[RLIMIT_NOFILE].soft >= shm->file_limit) {
+        shm->lacks_files = true;
     }
     return result;
 }
