@@ -333,8 +333,24 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
     return lacks;
 }
 
+/* Without a mapping, HTTP requests may have changed data, but the history has no writes. */
+static bool lacks_http_writes(const struct evidence *evidence, char *why, size_t size)
+{
+    for (uint32_t i = 0; i < evidence->spec->load_count && evidence->updates.attempted == 0; i++) {
+        if (evidence->spec->loads[i].request_count > 0) {
+            (void)snprintf(why, size,
+                           "no HTTP request was a write; set 'operation' in the load's 'requests'");
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool lacks_read(const struct evidence *evidence, char *why, size_t size)
 {
+    if (lacks_http_writes(evidence, why, size)) {
+        return true;
+    }
     if (evidence->reads.attempted == 0 && evidence->updates.attempted > 0) {
         (void)snprintf(why, size, "no client read anything; add reads to a load");
         return true;
@@ -346,7 +362,7 @@ static bool lacks_read_back(const struct evidence *evidence, char *why, size_t s
 {
     ASSERT(evidence->read_back <= evidence->acknowledged);
     if (evidence->read_back == evidence->acknowledged) {
-        return false;
+        return lacks_http_writes(evidence, why, size);
     }
     (void)snprintf(why, size,
                    "the final reads got no value for %" PRIu64 " of %" PRIu64

@@ -69,19 +69,19 @@ expect_outcome 0 '.cells[0].attempts == 3' -- attempts 503 '{maxAttempts: 9, pus
 # ---------------------------------------------------------------------------------------------- reads and writes
 write='{method: PUT, path: "/kv/{key}", body: "{value}", operation: write}'
 checks='checks=[always: no-lost-acked-write, always: linearizable]'
-# store MODE [KEYS_OF_THE_READ [OPTION...]]
+# store MODE KEYS_OF_THE_READ [OPTION...]
 store()
 {
-    send "$write, {path: /}, {path: \"/kv/{key}\", operation: read${2:-}}" --set "$checks" \
+    send "$write, {path: /}, {path: \"/kv/{key}\", operation: read$2}" --set "$checks" \
         --set "system.options.environment={MODE: $1}" "${@:3}"
 }
-expect_outcome 0 "$all" -- store correct
+expect_outcome 0 "$all" -- store correct ''
 expect_outcome 0 "$all" -- store json ', valueField: item.value'
 expect_outcome 1 'claim("no-lost-acked-write").status == 1' 'claim("linearizable").status == 1' -- store lossy ', weight: 0'
 # The server applies the writes that it reports as 503. They are not retried.
 expect_outcome 0 '.cells[0] | .unanswered["http-503"] > 0 and .attempts == .offered' -- \
     store unsure ', weight: 3' --set client.retry.maxAttempts=3
-expect_outcome 1 'claim("process.replies").status == 1' -- store text
+expect_outcome 1 'claim("process.replies").status == 1' -- store text ''
 for check in no-lost-acked-write linearizable read-your-writes; do
     expect_outcome 3 "claim(\"$check\").status == 3" -- \
         send '{method: PUT, path: "/kv/{key}", body: "{value}"}, {path: "/kv/{key}"}' --set "checks=[always: $check]"

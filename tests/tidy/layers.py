@@ -13,9 +13,10 @@ LAYERS = {
     'sim/base/': ['sim/base/'],
     'sim/spec/': ['sim/base/', 'sim/spec/', 'sim/include/squall.h'],
     'sim/spec/coordination.h': ['sim/spec/', 'sim/include/squall_check.h'],  # for struct sq_operation
+    'sim/spec/status.h': ['sim/base/', 'sim/spec/', 'sim/include/squall_check.h'],  # likewise
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
     'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
-    'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
+    'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h', 'sim/spec/http.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
@@ -89,7 +90,7 @@ PARTS = {
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
 }
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h', 'sim/host/', 'models/models.h',
-          'sim/image/pack.h', 'sim/include/squall.h']
+          'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h']
 # Every part may include the tables of options, which are plain data.

@@ -15,7 +15,8 @@
 
 #define REQUEST_BYTES_MAX (1U << 20)
 #define DIGITS            "0123456789"
-#define TOKEN             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz!#$%&'*+-.^_`|~" DIGITS
+#define LOWER_CASE        "abcdefghijklmnopqrstuvwxyz"
+#define TOKEN             LOWER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ!#$%&'*+-.^_`|~" DIGITS
 
 /* -------------------------------------------------------------------------------------- schema */
 
@@ -244,8 +245,7 @@ static struct spec_http_request read_request(struct build *build, struct view vi
         .value_field = view_text(view, "valueField"),
         .operation = (enum spec_http_operation)(view_number(view, "operation", -1) + 1),
     };
-    if (!is_token(request.method) ||
-        strpbrk(request.method, "abcdefghijklmnopqrstuvwxyz") != NULL ||
+    if (!is_token(request.method) || strpbrk(request.method, LOWER_CASE) != NULL ||
         strcmp(request.method, "CONNECT") == 0) {
         build_complain(build, view, "method", MISTAKE_INVALID_VALUE,
                        "the method '%s' is not supported: write one in capitals, such as POST",

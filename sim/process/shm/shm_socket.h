@@ -63,7 +63,7 @@ static inline bool shm_uses_interface(const struct shm_socket *socket, enum shm_
 }
 
 /* True if the data on this TCP socket consists of requests. A node's calls to itself, such as those
- * of a built-in HTTP gateway, are a part of another request. */
+ * of a built-in gateway, are a part of another request. */
 static inline bool shm_takes_requests(const struct shm_socket *socket)
 {
     return socket->tcp.is_accepted && !socket->tcp.is_local;
