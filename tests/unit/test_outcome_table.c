@@ -127,9 +127,9 @@ TEST(outcome_table, text_aligns_numbers_and_leaves_control_characters_to_the_gua
     add_row(&fixture, 1, unknown);
     CHECK_SNAPSHOT(as_text(&fixture, false),
                    "QUEUES ... sent ... acknowledged ... full ... wait ... back ... worst",
-                   MARKUP " (a<1) ... 8 ... 75.0% ... 50.00% ... 250.0ms", MARKUP " ... 0x2a: 25%",
+                   MARKUP " (a<1) ... 8 ... 75% ... 50.00% ... 250.0ms", MARKUP " ... 0x2a: 25%",
                    "back: ... 1 ... 3 ... 1.50s ... 1",
-                   "idle (a=2) ... 0 ... 0.0% ... - ... - ... -");
+                   "idle (a=2) ... 0 ... 0% ... - ... - ... -");
     CHECK_TEXT(as_text(&fixture, true), "");
     fixture_release(&fixture);
 }
