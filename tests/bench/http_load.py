@@ -21,7 +21,7 @@ http {
   uwsgi_temp_path temp; scgi_temp_path temp;
   limit_req_zone $server_port zone=slow:1m rate=5000r/s;
   server {
-    listen 8080;
+    listen 8080 backlog=4096;
     location / { return 200 "hello"; }
     location /slow { limit_req zone=slow burst=20000; empty_gif; }
   }
@@ -31,7 +31,8 @@ LOADS = {
     "5,000 requests per second, keep-alive": {"rate": "5000/s", "duration": "4s"},
     "5,000 requests per second, a connection each": {
         "rate": "5000/s", "duration": "4s", "requests": [{"path": "/", "headers": {"Connection": "close"}}]},
-    "11,000 requests at once, delayed by nginx": {"operations": 11000, "requests": [{"path": "/slow"}]},
+    # nginx releases 5,000 per second, so 10,500 are waiting when the last one arrives.
+    "10,500 requests in flight": {"rate": "20000/s", "duration": "700ms", "requests": [{"path": "/slow"}]},
 }
 
 
