@@ -60,14 +60,14 @@ expect 0 ' 1 timeout' -- client 'if op["id"] == 10: time.sleep(100)' --set syste
 snapshot stuck about 'server-error|warning: .*-client'
 expect_outcome 0 '.cells[0] | is({offered: 100, unanswered: {crash: 1}})' 'claims("unmet").observed | test(" 7 .*: bye \\(1 ")' -- \
     client 'if op["id"] == 10: print("bye", file=sys.stderr); sys.exit(7)' --set "$no_checks"
-expect 0 ' 100.0+% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
+expect 0 ' 100(\.0+)?% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
     --set system.options.copies=3 --set "$no_checks"
 
 # Each copy has its own data, so a session that changed copies would miss its own writes.
 expect 0 '✓ always +read-your-writes' -- workload 'register, recordCount: 2' read-your-writes pass --set system.options.copies=3
 
 # A path can set one entry of an option that is a map.
-expect 0 ' 100.0+% ' -- client 'assert os.environ["A"] + os.environ["B"] + open("c.conf").read() == "134"' \
+expect 0 ' 100(\.0+)?% ' -- client 'assert os.environ["A"] + os.environ["B"] + open("c.conf").read() == "134"' \
     --set 'system.options.environment={A: 1, B: 2}' --set system.options.environment.B=3 --set system.options.files.c.conf=4
 expect 2 @invalid-path "'copies'" -- client pass --set system.options.copies.x=1
 
@@ -115,7 +115,7 @@ expect 2 @unsupported-estimator client -- squall check swapped.yaml --allow-proc
 mkdir mine
 for base in ../memory.yaml "$work/memory.yaml"; do
     printf 'extends: %s\ntime: {limit: 200ms}\n' "$base" >mine/extended.yaml
-    expect 0 ' 100.0+% ' -- squall run mine/extended.yaml --allow-processes --recheck 0% --out extended --restart
+    expect 0 ' 100(\.0+)?% ' -- squall run mine/extended.yaml --allow-processes --recheck 0% --out extended --restart
     expect_replay 0 .identical -- squall replay extended --allow-processes --seed 1
 done
 echo 'raise SystemExit("my own client")' >mine/memory_client.py

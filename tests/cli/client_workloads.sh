@@ -9,7 +9,7 @@
 # Each workload passes on a correct store, and its check sees what the client reports.
 forget='if op["id"] % 20 == 0: values.clear(); lists.clear()'
 while read -r type check; do
-    expect 0 "✓ always +$check" '!server-error' ' 100.0+% ' -- workload "$type" "$check" pass
+    expect 0 "✓ always +$check" '!server-error' ' 100(\.0+)?% ' -- workload "$type" "$check" pass
     expect 1 "✗ always +$check" -- workload "$type" "$check" "$forget"
 done <<'END'
 compare-and-set linearizable
@@ -27,7 +27,7 @@ text sound-by-type
 mixed linearizable
 END
 scans='register, recordCount: 4, readProportion: 0%, updateProportion: 50%, scanProportion: 50%'
-expect 0 ' 100.0+% ' -- workload "$scans" strict-serializable pass
+expect 0 ' 100(\.0+)?% ' -- workload "$scans" strict-serializable pass
 expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
