@@ -61,11 +61,13 @@ static void tell_episode(const struct run_spec *spec, const struct episode *epis
                               : "NOT RECOVERED");
 }
 
-/* The note that makes `squall run` doubt a pass, because the run has tested nothing; or NULL. */
+/* The note that makes `squall run` doubt a pass, because the run has not tested what it should; or
+ * NULL. */
 static const char *find_untested(const struct run_spec *spec, const struct run_result *result)
 {
-    static const enum interference_kind kinds[] = {INTERFERENCE_NOTHING_CHECKED,
-                                                   INTERFERENCE_UNFINISHED_WORKLOAD};
+    static const enum interference_kind kinds[] = {
+        INTERFERENCE_NOTHING_CHECKED, INTERFERENCE_UNFINISHED_WORKLOAD, INTERFERENCE_SHARED_IPC,
+        INTERFERENCE_SHARED_DURABILITY};
     for (uint32_t i = 0; result->verdict == VERDICT_PASS && i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
         for (uint32_t k = 0; k < ARRAY_COUNT(kinds); k++) {

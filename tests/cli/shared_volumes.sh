@@ -145,7 +145,7 @@ survives 'action: wipe, selector: {group: b}' 'a=oldnew a-name= init=kept'
 # The second power loss still reaches the data, but the first one has synced the name.
 sed -i "s/^faults: .*/faults: [{name: f, kind: NodeChaos, at: 3s, duration: 1s, mode: all, $lose, selector: {group: a}},\\
   {name: g, kind: NodeChaos, at: 4s, duration: 1s, mode: all, $lose, selector: {group: b}}]/" s.yaml
-expect 0 ' found a=old b=old b-name= init=kept$' -- replay
+expect 3 ' found a=old b=old b-name= init=kept$' -- replay
 reports shared-durability
 
 # The unsynced writes of two nodes to one file cannot be separated.
