@@ -370,9 +370,9 @@ finish()
 
 # These topics test nothing but programs. Some of their sources compile only for x86-64.
 case $topic in
-programs* | ci_guide | client* | clusters* | compose | container* | differential | etcd* | first_boot | go | host_leaks | ipv6 | \
+programs* | ci_guide | client* | clusters* | compose | container* | differential | etcd* | first_boot | go | host_leaks | http | ipv6 | \
     networks | one_network | operate | placeholders | protocols* | ready | requires | services | setup | shared_volumes | sockets | \
-    system_files | templates | tested_software)
+    system_files | templates | tested_software | traffic*)
     if ! has_programs; then
         skip "$topic" 'the build omits the model process'
         finish
