@@ -7,7 +7,7 @@
     storm.py compare         Prints both files side by side, and compares them.
     storm.py check SQUALL    Simulates REAL_CASES again, and compares them with the measurements.
 
-`measure` needs root and python3-yaml, and takes 3 minutes.
+`measure` needs root, python3-yaml, and nginx and postgres in PATH, and takes 3 minutes.
 
 A real trial lasts as long as the recovery test's doubled run. It has recovered if 95% of the requests
 of its last 10 s succeed within the client's timeout. A case recovers if most of its trials do. The

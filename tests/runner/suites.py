@@ -125,6 +125,7 @@ def extra_items(build, squall):
 def soak_items(build, squall):
     for name in ('collapse', 'baseline', 'decomposition', 'intervals'):
         yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall)
+    yield script('soak/calibration/storm', 'tests/calibration/storm.py', 'check', squall)
     yield script('soak/calibration/zookeeper', 'tests/calibration/failover.py', 'check', squall, 'zookeeper')
     # `coverage` counts how often the estimators' intervals hold the exact answer. `judged-linear` compares the
     # linearizability checker with a search of every order.
