@@ -10,7 +10,7 @@ names=''
 demo()
 {
     "$squall" run "$@"
-    names="$names $(basename "$1" .yaml)"
+    names="$names $(basename "${1%.*}")"
 }
 
 demo scenarios/start/leader-crash.yaml --seed 1..20
@@ -21,7 +21,7 @@ if "$squall" list models | grep -q '^process '; then
     mkdir -p out/compose-example
     cp -R scenarios/compose/. out/compose-example
     PATH=$(dirname "$(realpath "$squall")")/../servers/bin:$PATH out/compose-example/shop/build.sh
-    demo out/compose-example/shop/shop.yaml --allow-processes
+    demo out/compose-example/shop/shop.yml --allow-processes
 fi
 demo scenarios/metastable/retry-presets-small.yaml --seed 1
 demo scenarios/availability/replicas.yaml --seed 1..10

@@ -2,12 +2,12 @@ squall: 2
 name: shop
 summary: A Compose deployment loses acknowledged writes in a power loss
 description: >
-  Does the deployment in compose.yaml keep acknowledged writes through a power loss? Its Redis has a volume
+  Does the deployment in compose.yml keep acknowledged writes through a power loss? Its Redis has a volume
   but no append-only file, so it loses them. `--set system.compose.variables.AOF=yes` fixes that.
   Run build.sh first, which builds the image without a registry.
 time: {limit: 6s}
 system:
-  compose: {files: ./compose.yaml, imagePath: ./images}
+  compose: {files: ./compose.yml, imagePath: ./images}
   groups:
     db: {options: {protocol: redis}}
 load:
