@@ -154,7 +154,8 @@ def check_order(parts):
 def check_calls(symbols):
     """`symbols` has (source, symbol, is_defined) for one executable. A shared header can hide a call from the
     check of includes."""
-    owners = {symbol: layer_of(source[len(PROCESS):], PARTS) for source, symbol, is_defined in symbols if is_defined}
+    owners = {symbol: layer_of(source[len(PROCESS):], PARTS) for source, symbol, is_defined in symbols
+              if is_defined and source != PROCESS + 'loader/string.c'}  # that file stands in for libc
     for source, symbol, is_defined in symbols:
         part = layer_of(source[len(PROCESS):], PARTS)
         owner = owners.get(symbol, part)
