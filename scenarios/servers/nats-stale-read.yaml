@@ -18,5 +18,5 @@ sweep:
     - [{name: killed, kind: NodeChaos, action: kill, selector: {role: leader}, every: 6s, everyFrom: end, duration: 12s}]
 expect: {violated: [linearizable], cells: [leader=isolated]}
 seeds: 1..10
-# With one key, a write can hide the state after each kill from the reads. The control then has no verdict.
-# tests/servers.sh adds: --set load.writes.workload.recordCount=2
+# A write can hide the state after a kill from all reads. The control then has no verdict.
+# tests/servers.sh adds: --set load.writes.workload.recordCount=2 --set load.writes.workload.updateProportion=20%
