@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+#include <strings.h>
 
 typedef uint8_t block __attribute__((vector_size(16), aligned(1), may_alias));
 typedef uint64_t long_word __attribute__((aligned(1), may_alias));
@@ -88,6 +89,12 @@ int memcmp(const void *one, const void *other, size_t size)
         i++;
     }
     return i < size ? left[i] - right[i] : 0;
+}
+
+/* Clang calls it for a memcmp whose result is only compared with 0. */
+int bcmp(const void *one, const void *other, size_t size)
+{
+    return memcmp(one, other, size);
 }
 
 void *memchr(const void *data, int value, size_t size)
