@@ -33,7 +33,7 @@ struct disk {
     /* The in-memory file systems of the same machine (fs/fs_memory.c), or NULL. */
     struct disk *memories[DISK_MEMORIES];
     bool discards_layer; /* the next mount recreates the container (fs/fs_container.c) */
-    uint64_t boot_id; /* of that machine, which is lost with them; 0: it has none yet */
+    uint64_t boot_id;    /* of that machine, which is lost with them; 0: it has none yet */
 };
 
 /* Frees the in-memory file systems. They must not be mounted. */

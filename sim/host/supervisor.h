@@ -16,9 +16,9 @@ struct supervisor {
     int64_t window_ns; /* start of the current interval of the start limit */
     uint32_t starts;   /* starts in that interval, from any cause; 0: none yet */
     int64_t started_ns;
-    int64_t delay_ns; /* delay before the last restart; 0: the next restart begins a new series */
-    uint32_t retries; /* restarts by the supervisor since any other start */
-    bool is_pending;  /* a restart is scheduled */
+    int64_t delay_ns;   /* delay before the last restart; 0: the next restart begins a new series */
+    uint32_t retries;   /* restarts by the supervisor since any other start */
+    bool is_pending;    /* a restart is scheduled */
     bool is_restarting; /* the supervisor is starting the process now */
 };
 

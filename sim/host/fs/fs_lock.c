@@ -9,8 +9,8 @@
 
 #include <sys/file.h>
 
-#define OWNER_IS_FILE  (UINT64_C(1) << 32)
-#define DEADLOCK_STEPS 10 /* as in Linux */
+#define OWNER_IS_FILE    (UINT64_C(1) << 32)
+#define DEADLOCK_STEPS   10 /* as in Linux */
 #define OWNER_NODE_SHIFT 33
 
 static uint64_t process_owner(const struct fs *fs, int32_t process)

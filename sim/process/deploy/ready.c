@@ -32,15 +32,15 @@
 
 struct ready {
     const struct sq_value *conditions;
-    bool is_restart;  /* or a join: the engine awaits it, not the startup phase */
-    bool is_lenient;  /* the conditions were written for the first start of this version */
+    bool is_restart;    /* or a join: the engine awaits it, not the startup phase */
+    bool is_lenient;    /* the conditions were written for the first start of this version */
     bool needs_health;  /* the node's health check is a further condition */
     sq_time settled_ns; /* before this instant, a node without conditions is not ready */
     sq_time serving_ns; /* for trial_is_due */
-    uint64_t held;    /* a bit for each condition that has held */
-    uint32_t command; /* the condition whose command started last */
-    bool is_running;  /* that command */
-    sq_time due_ns;   /* of the next command */
+    uint64_t held;      /* a bit for each condition that has held */
+    uint32_t command;   /* the condition whose command started last */
+    bool is_running;    /* that command */
+    sq_time due_ns;     /* of the next command */
     sq_time pause_ns;
     char failure[200]; /* of the last command; "": none has failed */
 };

@@ -34,7 +34,7 @@ struct stream {
     int64_t probe_ns;     /* the last probe or connection request */
     int64_t full_ns;      /* since when is_full is set */
     struct traffic_end traffic;
-    struct tcp *tcp;      /* NULL: the peer is this node, or the link carries datagrams */
+    struct tcp *tcp;           /* NULL: the peer is this node, or the link carries datagrams */
     struct connection *client; /* NULL: the simulated client has closed its socket */
 };
 

@@ -25,8 +25,8 @@ struct shm_disk {
 
 /* The working directory and umask of a process. */
 struct shm_directory {
-    uint32_t mount; /* enum mount_id; 0 without a description: it is still loading */
-    uint32_t file;  /* a description of the file system; FS_ROOT for a mount that has none */
+    uint32_t mount;       /* enum mount_id; 0 without a description: it is still loading */
+    uint32_t file;        /* a description of the file system; FS_ROOT for a mount that has none */
     uint32_t description; /* of a directory in /proc or /sys, with a reference; or 0 */
     uint32_t umask;
 };

@@ -76,8 +76,8 @@ struct path {
     uint32_t file;
     long descriptor;
     struct shm_description *description; /* of MOUNT_DESCRIPTORS; it may be another process's */
-    bool is_descriptor; /* the system call takes a descriptor and no path */
-    const char *given;  /* for messages */
+    bool is_descriptor;                  /* the system call takes a descriptor and no path */
+    const char *given;                   /* for messages */
     char buffer[FS_PATH_SIZE];
 };
 
