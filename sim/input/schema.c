@@ -123,8 +123,8 @@ static bool read_host(const char *text, struct err *err)
         char name[SCHEMA_NAME_BYTES];
         schema_make_name(text, name);
         return err_input(err, MISTAKE_INVALID_NAME,
-                         "'%s' is not a valid name (letters, digits, '-', '_' and '.'): write "
-                         "%s'%s'",
+                         "'%s' is not a valid name (letters, digits, hyphens, underscores and "
+                         "periods): write %s'%s'",
                          text, *name != '\0' ? "" : "for example ", *name != '\0' ? name : "a-1");
     }
     return length <= length_max ||

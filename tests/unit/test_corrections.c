@@ -306,9 +306,13 @@ static const char *paste(struct arena *arena, const char *text, const char *wron
                                      at + strlen(wrong));
 }
 
-/* Text is free, and a bare number has a meaning of its own in some places. */
-static bool is_free(const char *key, respell how)
+/* Text is free, and a bare number has a meaning of its own in some places. A group's name may have
+ * capitals, as a Compose service's may. */
+static bool is_free(const char *key, const char *old, respell how)
 {
+    if (strcmp(key, "name") == 0 && how == raise) {
+        return strcmp(old, "front") == 0 || strcmp(old, "store") == 0;
+    }
     const bool is_name = strcmp(key, "name") == 0 || strcmp(key, "target") == 0;
     return strcmp(key, "needed") == 0 ? how == end_in_point : is_name && how == swap;
 }
@@ -326,7 +330,7 @@ static bool try_value(const struct yaml_node *tree, const char *meant, uint32_t 
     struct changing changing = {.arena = &arena, .before = index};
     change(&changing, tree, "");
     const bool is_there = changing.old != NULL;
-    if (is_there && !is_free(changing.key, how) && how(changing.old, text)) {
+    if (is_there && !is_free(changing.key, changing.old, how) && how(changing.old, text)) {
         struct changing written = {.arena = &arena, .before = index, .text = text};
         const char *read = read_tree(&arena, change(&written, tree, ""), &error);
         const uint32_t count = read != NULL ? 0 : read_message(&error, wrong, proposals);
