@@ -69,6 +69,7 @@ contexts:
   - {keys: squall, values: [1]}
   - {keys: extends, values: [shared.yaml]}
   - {keys: labels, values: [{tier: nightly}]}
+  - {keys: "faults[].recreate", values: [true]}  # false is its default
   - {keys: presets, with: {client.retry: {preset: aws-standard}}}
   - keys: accept
     with: {load.*.rate: null, load.*.stages: [{target: 90/s, duration: 9s}]}
