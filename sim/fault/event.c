@@ -12,7 +12,6 @@
 #include "sim/base/order.h"
 #include "sim/base/text.h"
 #include "sim/base/time.h"
-#include "sim/base/order.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/node.h"
 

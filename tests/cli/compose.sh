@@ -47,6 +47,7 @@ holds 'a bind mount leaves the host unchanged' grep -qx hello project/seed/text
 expect 1 'test-1' -- run --set system.compose.variables.WANTED=other
 expect 3 nothing-checked -- run --set system.groups.test.options.oneShot=auto
 expect 1 'test-1' -- run --set 'faults=[{name: k, kind: NodeChaos, action: kill, selector: {node: web1}, at: 500ms, duration: 2s}]'
+# shellcheck disable=SC2016 # Compose interpolates the variable
 echo 'services: {test: {volumes: ["/run/docker.sock:/host.sock"], command: [sh, -c, "${USE:-:} /host.sock; sleep 1; wget -q -O- web1"]}}' >socket.yaml
 socket='system.compose.files=[project/compose.yaml, socket.yaml]'
 expect 0 @unenforced-compose-key -- run --set "$socket"

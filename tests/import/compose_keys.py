@@ -44,7 +44,8 @@ services:
   platform: [linux/arm64, error, unsupported-compose-key]
   entrypoint: [[], options.entrypoint, ['']]
   command: [./file 'a b' $$HOME, options.command, [./file, a b, $HOME]]
-  environment: [{environment: [A=, B, 'C=$${{name}}', D=null]}, options.environment, {A: [''], C: ['$${{name}}'], D: ['null']}]
+  environment: [{environment: [A=, B, 'C=$${{name}}', D=null]}, options.environment,
+                {A: [''], C: ['$${{name}}'], D: ['null']}]
   user: ['7:8', options.user, '7:8']
   group_add: [[mail], options.extraGroups, [mail]]
   working_dir: [/w, options.workingDirectory, /w]
@@ -103,11 +104,12 @@ configs:
 VALUES = yaml.safe_load('''
 {ports: ['80:80'], expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
  pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s, cap_add: [IPC_LOCK],
- cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1, cpuset: '0',
- cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip, update_config: {parallelism: 1},
+ cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
+ cpuset: '0', cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
+ update_config: {parallelism: 1}, shm_size: 1g, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
- consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9}, shm_size: 1g,
- sysctls: {a: b}, security_opt: [a], tmpfs: {size: 1m}, uid: '1', gid: '1', devices: [/dev/a], gpus: all, pid: host, ipc: host,
+ consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},
+ sysctls: {a: b}, security_opt: [a], tmpfs: {size: 1m}, uid: '1', gid: '1', devices: [/dev/a], gpus: all,
  uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
  dns_search: [a], post_start: [{command: a}], pre_stop: [{command: a}], mac_address: a, ipv6_address: '::2', subpath: a,
  blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}

@@ -118,7 +118,9 @@ static void print_sockets(void)
     sendmsg(pair[1], &message, 0);
     message.msg_control = control;
     message.msg_controllen = sizeof(control);
-    recvmsg(pair[0], &message, 0);
+    if (recvmsg(pair[0], &message, 0) < 0) {
+        exit(1);
+    }
     memcpy(&peer, control + CMSG_LEN(0), sizeof(peer));
     printf(" sender %u:%u", peer.uid, peer.gid);
     peer.uid = 7;

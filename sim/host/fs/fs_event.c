@@ -193,6 +193,7 @@ static void move_name(struct fs *fs, const struct fs_place *from, const struct f
 void fs_event_rename(struct fs *fs, const struct fs_place *from, const struct fs_place *to,
                      bool exchanges)
 {
+    ASSERT(from->inode != NULL && (to->inode != NULL || !exchanges));
     const bool replaces = to->inode != NULL && !exchanges;
     const bool ends_target = replaces && drop_name(fs, to);
     move_name(fs, from, to);

@@ -184,13 +184,13 @@ void compose_collect_mounts(struct compose_map *map)
 
 /* ------------------------------------------------------------------------------------- options */
 
-static void warn_of_overlap(struct compose_map *map, const struct compose_mount *outer,
-                            const struct compose_mount *inner)
+static void warn_of_overlap(struct compose_map *map, const struct compose_mount *mount,
+                            const struct compose_mount *other)
 {
-    if (outer->kind == KIND_BIND && inner->kind == KIND_BIND && !inner->is_read_only &&
-        outer->service != inner->service && strcmp(outer->source, inner->source) != 0 &&
-        is_within(inner->source, outer->source)) {
-        compose_warn(map, outer->node, "volumes.source",
+    if (mount->kind == KIND_BIND && other->kind == KIND_BIND && !other->is_read_only &&
+        mount->service != other->service && strcmp(mount->source, other->source) != 0 &&
+        is_within(other->source, mount->source)) {
+        compose_warn(map, mount->node, "volumes.source",
                      "The service gets a copy of this directory, so it does not see what other "
                      "services write to their mounts below it.");
     }

@@ -110,7 +110,8 @@ int main(void)
     const int poller = epoll_create1(0);
     const char *backlog = getenv("BACKLOG");
     struct epoll_event event = {.events = EPOLLIN, .data.fd = listener};
-    mode = getenv("MODE") != NULL ? getenv("MODE") : "";
+    const char *asked = getenv("MODE");
+    mode = asked != NULL ? asked : "";
     if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
         listen(listener, backlog != NULL ? (int)strtol(backlog, NULL, 10) : 128) != 0) {
         return 2;

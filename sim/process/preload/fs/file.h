@@ -59,7 +59,7 @@ long file_adopt(uint32_t number, uint32_t flags);
 long file_map(uint32_t number, uint32_t flags, const long *arg);
 /* Opens the real file behind an FS_MAP call. Returns the descriptor or -errno, and the offset at
  * which the content starts. */
-long file_open_mapped(const struct fs_call *call, long access, int64_t *offset);
+long file_open_mapped(const struct fs_call *call, int access, int64_t *offset);
 /* open(2) of a FIFO, which may block. It takes over `node_file`, the FIFO's description in the file
  * system, also when it fails. */
 long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags);

@@ -10,7 +10,7 @@
 
 #include <fcntl.h>
 
-long file_open_mapped(const struct fs_call *call, long access, int64_t *offset)
+long file_open_mapped(const struct fs_call *call, int access, int64_t *offset)
 {
     SHM_ASSERT(call->op == FS_MAP);
     const long memory = file_call(call);
