@@ -42,6 +42,7 @@ enum {
     KEY_PROGRAM_LOG,
     KEY_GIT,
     KEY_ORDER,
+    KEY_NODE,
     KEY_FORMAT
 };
 
@@ -70,6 +71,7 @@ static const struct argp_option options[] = {
      "stop before the event that violates this check (default: the first violation), and show the "
      "last events",
      0},
+    {"node", KEY_NODE, "NODE", 0, "the node for --shell, --exec, --copy-files or --gdb", 0},
     {"gdb", KEY_GDB, NULL, 0,
      "open gdb in the code that causes the failure, or at the point given by --until", 0},
     {"halt-at", KEY_HALT, "RECORD", OPTION_HIDDEN, "the point at which gdb stops", 0},
@@ -231,6 +233,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
     case KEY_STOP:
         arguments->is_stopping = true;
         arguments->check = argument;
+        return 0;
+    case KEY_NODE:
+        arguments->node = argument;
         return 0;
     case KEY_GDB:
         arguments->is_debugged = true;

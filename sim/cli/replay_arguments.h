@@ -30,6 +30,7 @@ struct replay_arguments {
     uint64_t until_event;
     bool is_stopping;
     const char *check; /* stop before its violation; NULL: before the first violation */
+    const char *node;  /* the node to inspect; NULL: none was named */
     bool is_debugged;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
