@@ -9,11 +9,11 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/replay_arguments.h"
 #include "sim/cli/replay_comparison.h"
+#include "sim/cli/replay_stories.h"
 
 #include "analysis/metastability.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
-#include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -515,55 +515,6 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     fflush(out);
 }
 
-static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
-                      struct text *out)
-{
-    struct story story;
-    story_init(&story);
-    failure_trace_make(telling, violation, &story);
-    text_printf(out, "  events that led to the failure of %s:\n", violation->check);
-    story_write_text(&story, out);
-    story_release(&story);
-    if (violation->other_order != 0) {
-        struct run_spec other = *telling->spec;
-        struct result_violation later = *violation; /* answers may come a little later there */
-        other.delivery_order = violation->other_order - 1;
-        later.event = RESULT_EVENT_NONE;
-        later.time_ns += 10 * NS_PER_MS;
-        story_init(&story);
-        failure_trace_make(
-            &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
-            &story);
-        text_printf(out, "  the same events in delivery order %llu (--order)\n",
-                    (unsigned long long)other.delivery_order);
-        story_write_text(&story, out);
-        story_release(&story);
-    }
-}
-
-/* What led to the first violation, and to the first one that clients have seen. That comes from a
- * run of its own for each; the one that needs to know the operations of this run is told first. */
-static void tell_stories(const struct failure_trace *telling, const struct run_result *result,
-                         struct text *out)
-{
-    const struct result_violation *first = result_first_violation(result);
-    const struct result_violation *seen = NULL;
-    struct text later;
-    text_init(&later);
-    for (uint32_t i = 0; i < result->violations.count && seen == NULL; i++) {
-        const struct result_violation *violation = vec_at(&result->violations, i);
-        seen = violation->operation_count > 0 && !violation->is_known ? violation : NULL;
-    }
-    if (seen != NULL && seen != first) {
-        add_story(telling, seen, &later);
-    }
-    if (first != NULL) {
-        add_story(telling, first, out);
-    }
-    text_add(out, text_of(&later));
-    text_release(&later);
-}
-
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
@@ -614,7 +565,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     struct text story;
     text_init(&story);
     if (is_whole && !arguments->has_episode && !arguments->is_traced && arguments->record == NULL) {
-        tell_stories(&run, &result, &story);
+        replay_stories_write(&run, &result, &story);
     }
     if (is_judged) {
         judge_arms(&runner, &arms, cell, &result);

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/cli/replay_stories.h"
+
+#include "reports/story/write_story.h"
+#include "sim/base/units.h"
+
+static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
+                      struct text *out)
+{
+    struct story story;
+    story_init(&story);
+    failure_trace_make(telling, violation, &story);
+    text_printf(out, "  events that led to the failure of %s:\n", violation->check);
+    story_write_text(&story, out);
+    story_release(&story);
+    if (violation->other_order != 0) {
+        struct run_spec other = *telling->spec;
+        struct result_violation later = *violation; /* answers may come a little later there */
+        other.delivery_order = violation->other_order - 1;
+        later.event = RESULT_EVENT_NONE;
+        later.time_ns += 10 * NS_PER_MS;
+        story_init(&story);
+        failure_trace_make(
+            &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
+            &story);
+        text_printf(out, "  the same events in delivery order %llu (--order)\n",
+                    (unsigned long long)other.delivery_order);
+        story_write_text(&story, out);
+        story_release(&story);
+    }
+}
+
+void replay_stories_write(const struct failure_trace *telling, const struct run_result *result,
+                          struct text *out)
+{
+    const struct result_violation *first = result_first_violation(result);
+    const struct result_violation *seen = NULL;
+    struct text later;
+    text_init(&later);
+    for (uint32_t i = 0; i < result->violations.count && seen == NULL; i++) {
+        const struct result_violation *violation = vec_at(&result->violations, i);
+        seen = violation->operation_count > 0 && !violation->is_known ? violation : NULL;
+    }
+    if (seen != NULL && seen != first) {
+        add_story(telling, seen, &later);
+    }
+    if (first != NULL) {
+        add_story(telling, first, out);
+    }
+    text_add(out, text_of(&later));
+    text_release(&later);
+}
