@@ -75,6 +75,7 @@ void arch_begin(const Elf64_auxv_t *vector);
 struct arch_bases arch_get_bases(void);
 void arch_set_bases(struct arch_bases bases);
 struct arch_bases arch_bases_with_tls(struct arch_bases bases, long tls);
+uint64_t arch_thread_pointer(struct arch_bases bases);
 /* The stack pointer that makes arch_switch begin at `start`. */
 void *arch_prepare(struct arch_start *start);
 /* Saves the stack pointer in `*own`, and continues on the other stack, whose own call returns

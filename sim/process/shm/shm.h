@@ -22,7 +22,7 @@
 
 #include <string.h>
 
-#define SHM_VERSION       12
+#define SHM_VERSION       13
 #define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
@@ -100,6 +100,7 @@ struct shm {
     uint32_t outbox_size;
     uint32_t is_tracing;  /* report every call with RECORD_CALL */
     uint32_t is_sampling; /* squall may have sent SHM_SAMPLE_SIGNAL since it gave the turn */
+    uint32_t halt;        /* enum shm_halt */
     uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
     uint32_t has_console; /* socket 0 is standard input and output */
     uint32_t call;        /* number of the last intercepted system call */

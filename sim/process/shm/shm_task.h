@@ -6,6 +6,7 @@
 #define SQUALL_PROCESS_SHM_TASK_H
 
 #include "sim/process/shm/shm_base.h"
+#include "sim/process/shm/shm_entry.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_memory.h"
 #include "sim/process/shm/shm_meter.h"
@@ -85,6 +86,9 @@ struct shm_thread {
     int64_t counted_ns; /* the part of them that cpu_ns includes */
     bool is_computing;  /* it waits until the simulated CPU has spent them */
     bool has_waited;    /* in the current system call */
+
+    struct shm_entry entry;
+    uint64_t thread_pointer; /* to its thread-local storage, when it last stopped running */
 };
 
 /* The kernel's struct sigaction. */

@@ -40,7 +40,7 @@ bool (*arch_patched_call)(long number, const struct syscall_args *args, long *re
 
 /* -------------------------------------------------------------------------------- patched calls */
 
-/* What patch_entry has pushed. */
+/* What patch_entry has pushed last. registers.c has the whole layout. */
 struct entry_frame {
     struct syscall_args args;
     long rax;
@@ -57,6 +57,7 @@ __asm__(".pushsection .text\n"
         ".globl patch_entry; .hidden patch_entry; .type patch_entry, @function\n"
         "patch_entry:\n"
         "    mov %rsp, %r11; mov arch_call_stack(%rip), %rsp; push %r11; pushfq; cld\n"
+        "    .irp name, rbx, r12, r13, r14, r15; push %\\name; .endr\n"
         "    .irp name, rcx, rbp, rax, r9, r8, r10, rdx, rsi, rdi; push %\\name; .endr\n"
         "    mov %rsp, %rbp; sub $256, %rsp; and $-16, %rsp\n"
         "    .irp n, " SSE_REGISTERS "; movaps %xmm\\n, 16*\\n(%rsp); .endr\n"
@@ -64,7 +65,7 @@ __asm__(".pushsection .text\n"
         "    .irp n, " SSE_REGISTERS "; movaps 16*\\n(%rsp), %xmm\\n; .endr\n"
         "    mov %rbp, %rsp\n"
         "    .irp name, rdi, rsi, rdx, r10, r8, r9, rax, rbp, rcx; pop %\\name; .endr\n"
-        "    mov (%rsp), %r11; popfq; pop %rsp; jmp *%rcx\n"
+        "    add $40, %rsp; mov (%rsp), %r11; popfq; pop %rsp; jmp *%rcx\n"
         ".popsection");
 
 void patch_call(struct entry_frame *frame)

@@ -70,6 +70,11 @@ struct arch_bases arch_bases_with_tls(struct arch_bases bases, long tls)
     return (struct arch_bases){tls, bases.gs};
 }
 
+uint64_t arch_thread_pointer(struct arch_bases bases)
+{
+    return (uint64_t)bases.fs;
+}
+
 void *arch_prepare(struct arch_start *start)
 {
     SHM_ASSERT(start->entry == arch_start_entry && (uintptr_t)start % 16 == 0);

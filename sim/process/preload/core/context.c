@@ -30,6 +30,7 @@ uint32_t context_switch(uint32_t from, uint32_t to, uint32_t value)
     const struct arch_bases bases = arch_get_bases();
     SHM_ASSERT(has_turn() && shm->running == 0);
     SHM_ASSERT(from != to && shm->thread[from].process == shm->thread[to].process);
+    shm->thread[from].thread_pointer = arch_thread_pointer(bases);
     __atomic_thread_fence(__ATOMIC_SEQ_CST);
     if (__atomic_load_n(&shm->is_sampling, __ATOMIC_SEQ_CST) != 0) {
         context_mask_samples(SIG_BLOCK);

@@ -155,9 +155,15 @@ static long run_interposed(long number, const struct syscall_args *args)
     return result;
 }
 
+static long run_called(long number, const struct syscall_args *args)
+{
+    thread_self()->entry = (struct shm_entry){ENTRY_CALLED, (int32_t)number, arch_call_stack};
+    return run_interposed(number, args);
+}
+
 long syscall_dispatch(long number, const struct syscall_args *args)
 {
-    const long result = arch_call_on_stack(number, args, run_interposed);
+    const long result = arch_call_on_stack(number, args, run_called);
     if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
         return arch_trapped_syscall(number, args);
     }
@@ -201,6 +207,7 @@ bool syscall_run_patched(long number, const struct syscall_args *args, long *res
     if (memory_handle(number, args->arg, result)) {
         return true;
     }
+    thread_self()->entry = (struct shm_entry){ENTRY_PATCHED, (int32_t)number, arch_call_stack};
     *result = run_interposed(number, args);
     if (private_self()->has_result) {
         return false;

@@ -63,6 +63,7 @@ void scheduler_pass(uint32_t slot, uint32_t next)
             next = context_switch(slot, next, next);
         } else {
             task_publish_title();
+            shm->thread[slot].thread_pointer = arch_thread_pointer(arch_get_bases());
             give(next);
             await_turn(turn);
             next = shm->holder;

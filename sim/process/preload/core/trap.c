@@ -10,6 +10,7 @@
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/kernel.h"
 
+#include <linux/futex.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -42,6 +43,11 @@ static bool is_in_stacks(uintptr_t address)
 static bool is_in_trap(const ucontext_t *context)
 {
     return is_in_stacks(arch_stack_pointer(&context->uc_mcontext));
+}
+
+static struct shm_entry entry_at(const void *context, long call)
+{
+    return (struct shm_entry){ENTRY_CONTEXT, (int32_t)call, (uintptr_t)context};
 }
 
 static bool prepare_stack(uint32_t slot)
@@ -100,9 +106,11 @@ long trap_clone(const struct trap_clone *request)
         arch_set_stack_pointer(&context.machine, (uintptr_t)request->stack);
     }
     *start = (struct start){{arch_start_entry, run_new}, *request, arch_get_bases(), context};
+    start->bases =
+        request->has_tls ? arch_bases_with_tls(start->bases, request->tls) : start->bases;
+    shm->thread[request->slot].entry = entry_at(&start->context, ENTRY_NO_CALL);
+    shm->thread[request->slot].thread_pointer = arch_thread_pointer(start->bases);
     if (request->is_thread) {
-        start->bases =
-            request->has_tls ? arch_bases_with_tls(start->bases, request->tls) : start->bases;
         thread_privates[request->slot].suspended = arch_prepare(&start->arch);
         return 0;
     }
@@ -154,6 +162,7 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     long result = 0;
     SHM_ASSERT(!is_in_trap(context));
     own->context = context;
+    thread_self()->entry = entry_at(context, number);
     syscall_count_trap(number, context);
     if (!own->has_result && memory_handle(number, args.arg, &result)) {
         arch_set_result(machine, result);
@@ -175,16 +184,44 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     }
 }
 
+/* Waits for squall, unless the registers are only partly saved or restored. */
+static void halt(const ucontext_t *context)
+{
+    const uint32_t holder = shm->holder;
+    const bool is_in_program = shm->running != 0;
+    uint32_t asked = HALT_ASKED;
+    if (holder == SHM_THREADS || is_in_program == is_in_trap(context) ||
+        shm->process[shm->thread[holder].process].real_pid != REAL(SYS_getpid)) {
+        return;
+    }
+    if (is_in_program) {
+        shm->thread[holder].entry = entry_at(context, ENTRY_NO_CALL);
+        shm->thread[holder].thread_pointer = arch_thread_pointer(arch_get_bases());
+    }
+    if (__atomic_compare_exchange_n(&shm->halt, &asked, HALT_DONE, false, __ATOMIC_SEQ_CST,
+                                    __ATOMIC_SEQ_CST)) {
+        REAL(SYS_futex, ARG(&shm->halt), FUTEX_WAKE, 1);
+    }
+    while (__atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_DONE) {
+        REAL(SYS_futex, ARG(&shm->halt), FUTEX_WAIT, HALT_DONE);
+    }
+}
+
 /* Handles SHM_SAMPLE_SIGNAL, which can arrive at any instruction, and after the turn has moved. */
 static void on_sample(int signal, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
     const uint32_t running = shm != NULL ? shm->running : 0;
     (void)signal, (void)info;
+    if (shm != NULL && __atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_ASKED) {
+        halt(context);
+        return;
+    }
     if (running == 0 || is_in_trap(context) ||
         shm->process[shm->thread[running - 1].process].real_pid != REAL(SYS_getpid)) {
         return;
     }
+    shm->thread[running - 1].entry = entry_at(context, ENTRY_NO_CALL);
     if (scheduler_sample(arch_hash_registers(&context->uc_mcontext))) {
         signal_deliver(context, -1);
         shm->running = running;
@@ -227,6 +264,7 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     const bool library_has_crashed = private_self()->recovery != NULL || is_in_trap(context) ||
                                      (shm->running == 0 && !is_counter);
     SHM_ASSERT(!library_has_crashed);
+    thread_self()->entry = entry_at(context, ENTRY_NO_CALL);
     shm->running = 0;
     if (is_counter) {
         emulate_counter(&context->uc_mcontext);

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Decodes the registers that the node's kernel has saved for a thread. This code runs in squall. */
+#ifndef SQUALL_PROCESS_ARCH_REGISTERS_H
+#define SQUALL_PROCESS_ARCH_REGISTERS_H
+
+#include "sim/process/shm/shm_entry.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/user.h>
+
+#define REGISTERS_DWARF 17 /* the registers that unwinding needs */
+
+struct registers {
+    struct user_regs_struct general; /* as for ptrace(2) and in core files */
+    /* The address of the saved floating-point state, in the layout of fxsave. 0: there is none. */
+    uint64_t floating_address;
+};
+
+/* Where an entry has saved the registers. `size` is 0 for ENTRY_NONE. */
+struct registers_place {
+    uint64_t address;
+    size_t size;
+};
+#define REGISTERS_SAVED_MAX 256
+
+struct registers_place registers_locate(const struct shm_entry *entry);
+/* `saved` has the bytes at that place. Registers that a function call destroys may be 0. */
+void registers_decode(const struct shm_entry *entry, const void *saved, uint64_t thread_pointer,
+                      struct registers *registers);
+
+uint64_t registers_instruction_pointer(const struct registers *registers);
+uint64_t registers_stack_pointer(const struct registers *registers);
+/* An argument of the current system call, from 0 to 5. */
+uint64_t registers_argument(const struct registers *registers, uint32_t index);
+/* Writes them in the order of their DWARF numbers. */
+void registers_to_dwarf(const struct registers *registers, uint64_t values[REGISTERS_DWARF]);
+
+#endif

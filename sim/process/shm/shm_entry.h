@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lets squall find the registers of the threads (host/threads.h). A thread that does not run is
+ * inside the node's kernel, which has saved the program's registers on its own stack. Nothing here
+ * affects a run. */
+#ifndef SQUALL_PROCESS_SHM_ENTRY_H
+#define SQUALL_PROCESS_SHM_ENTRY_H
+
+#include <stdint.h>
+
+/* How a thread last entered the node's kernel. It determines the layout of the saved registers. */
+enum shm_entry_kind {
+    ENTRY_NONE,    /* the loader has not started the program yet */
+    ENTRY_CONTEXT, /* a trap, a fault, a sample or its creation: a ucontext_t at `address` */
+    ENTRY_PATCHED, /* a patched system call: they lie below `address` */
+    ENTRY_CALLED,  /* the vDSO or an interposed function: the same, with another layout */
+};
+
+#define ENTRY_NO_CALL (-1)
+
+struct shm_entry {
+    uint32_t kind; /* enum shm_entry_kind */
+    int32_t call;  /* the number of the system call, or ENTRY_NO_CALL */
+    uint64_t address;
+};
+
+/* A futex word with which squall halts a running thread. */
+enum shm_halt {
+    HALT_NONE,
+    HALT_ASKED, /* the next SHM_SAMPLE_SIGNAL halts the holder of the turn */
+    HALT_DONE,  /* it waits until the word changes */
+};
+
+#endif
