@@ -9,6 +9,8 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/replay_arguments.h"
 #include "sim/cli/replay_comparison.h"
+#include "sim/cli/replay_failure.h"
+#include "sim/cli/replay_gdb.h"
 #include "sim/cli/replay_stories.h"
 
 #include "analysis/metastability.h"
@@ -133,69 +135,15 @@ static void compare_crash(void *user, const char *reason)
                                             .is_whole = true});
 }
 
-static void run_whole(const struct failure_trace *run, struct run_result *result)
-{
-    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
-    world_run(run->runner->world, INT64_MAX, UINT64_MAX);
-    runner_finish(run->runner, 0, result);
-}
-
 /* The printed replay command expects the digest of the whole run, and users add --until to it. */
 static uint64_t find_whole_digest(const struct failure_trace *run)
 {
     struct run_result result;
     result_init(&result);
-    run_whole(run, &result);
+    replay_run_whole(run, &result);
     const uint64_t digest = result.digest;
     result_release(&result);
     return digest;
-}
-
-/* The violation that is meant: of this check, or the first; false: there is none, and
- * `is_judged`, unless NULL, says whether the run had such a check at all. */
-static bool find_failure(const struct failure_trace *run, const char *check,
-                         struct result_violation *violation, bool *is_judged)
-{
-    struct run_result result;
-    result_init(&result);
-    run_whole(run, &result);
-    const struct result_violation *found = result_find_violation(&result, check);
-    if (found != NULL) {
-        *violation = *found;
-    }
-    for (uint32_t i = 0; is_judged != NULL && i < result.checks.count; i++) {
-        const struct result_check *row = vec_at(&result.checks, i);
-        *is_judged = *is_judged || check == NULL || strcmp(row->name, check) == 0;
-    }
-    result_release(&result);
-    return found != NULL;
-}
-
-/* The same for who wants to stop there, with a word about it. */
-static bool find_stop(const struct failure_trace *run, const char *check,
-                      struct result_violation *violation)
-{
-    bool is_judged = false;
-    const bool is_found = find_failure(run, check, violation, &is_judged);
-    if (is_found) {
-        printf("%s violation: %s: %s\n", check == NULL ? "first" : "the", violation->check,
-               violation->message);
-    } else if (check == NULL) {
-        puts("no failure to stop before: no check fails");
-    } else if (is_judged) {
-        puts("no failure to stop before: that check passes");
-    } else {
-        printf("no failure to stop before: the run has no check '%s'\n", check);
-    }
-    return is_found;
-}
-
-/* The last place where the violation has not happened yet. */
-static struct disk_history_place place_before(const struct result_violation *violation)
-{
-    const bool has_event = violation->event != RESULT_EVENT_NONE && violation->event > 0;
-    return (struct disk_history_place){has_event ? INT64_MAX : violation->time_ns - 1,
-                                       has_event ? violation->event - 1 : UINT64_MAX};
 }
 
 /* Looks for the failure, when somebody wants to know where it is; lets the run end before it, when
@@ -205,13 +153,13 @@ static void look_ahead(const struct failure_trace *run, struct replay_arguments 
 {
     struct result_violation *failure = &arguments->failure;
     if (arguments->is_stopping) {
-        arguments->is_stopping = find_stop(run, arguments->check, failure);
+        arguments->is_stopping = replay_find_stop(run, arguments->check, failure);
         arguments->has_failure = arguments->is_stopping;
     } else if (arguments->git != NULL && is_whole) {
-        arguments->has_failure = find_failure(run, NULL, failure, NULL);
+        arguments->has_failure = replay_find_failure(run, NULL, failure, NULL);
     }
     if (arguments->is_stopping) {
-        const struct disk_history_place end = place_before(failure);
+        const struct disk_history_place end = replay_place_before(failure);
         arguments->until_ns = end.ns;
         arguments->until_event = end.event;
     }
@@ -235,43 +183,12 @@ static bool run_to_end(const struct failure_trace *run, const struct replay_argu
         .folder = arguments->git,
         .from_ns = arguments->from_ns,
         .until = until,
-        .failure = arguments->has_failure ? place_before(failure) : until,
+        .failure = arguments->has_failure ? replay_place_before(failure) : until,
         .failure_text = arguments->has_failure ? text_of(&broken) : NULL,
     };
     const bool is_written = disk_history_write(run, &order, err);
     text_release(&broken);
     return is_written;
-}
-
-/* Finds where gdb is to stop, and becomes gdb. */
-static int debug(const struct failure_trace *run, const struct replay_arguments *arguments)
-{
-    const bool has_place = arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX;
-    struct result_violation violation;
-    struct breakpoint_search search = {0};
-    struct err err = {0};
-    if (!has_place && !find_stop(run, arguments->check, &violation)) {
-        crash_unwatch();
-        return EXIT_HELD;
-    }
-    search.violation = has_place ? NULL : &violation;
-    search.from_ns = arguments->until_ns != INT64_MAX ? arguments->until_ns : 0;
-    search.from_event = arguments->until_event != UINT64_MAX ? arguments->until_event : 0;
-    struct run_result result;
-    result_init(&result);
-    breakpoint_search_begin(&search, run->runner);
-    run_whole(run, &result);
-    breakpoint_search_end(&search, run->runner);
-    result_release(&result);
-    crash_unwatch();
-    if (search.record == 0) {
-        err_input(&err, MISTAKE_NO_MATCH, "no node code runs %s",
-                  has_place ? "after that point" : "before the failure");
-    } else {
-        const bool has_crashed = !has_place && strncmp(violation.check, "crash:", 6) == 0;
-        breakpoint_debug(arguments->argv, search.record, has_crashed, &err);
-    }
-    return fail(&err);
 }
 
 /* A run of runner.h's kind, for arms_run. */
@@ -338,7 +255,7 @@ static int64_t find_probe_ns(const struct replay_arguments *arguments, const str
     result_init(&result);
     judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
     crash_watch(&runner, cpu_limit_of_arms(&cell->spec));
-    run_whole(&(struct failure_trace){&runner, cell, &cell->spec, arguments->seed}, &result);
+    replay_run_whole(&(struct failure_trace){&runner, cell, &cell->spec, arguments->seed}, &result);
     runner.cell = cell;
     arms_run(&arms, &cell->spec, &result, run_arm, &runner);
     runner.cell = NULL;
@@ -539,7 +456,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
     crash_watch(&runner, is_judged ? cpu_limit_of_arms(spec) : derived.cpu_limit_ns);
     if (arguments->is_debugged && arguments->halt == 0) {
-        return debug(&run, arguments); /* what this process has goes with it */
+        return replay_gdb(&run, arguments); /* what this process has goes with it */
     }
     print_mix(&derived, seed, arguments->is_traced ? stderr : stdout);
     look_ahead(&run, arguments, is_whole);
