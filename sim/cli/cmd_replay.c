@@ -432,6 +432,12 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     fflush(out);
 }
 
+static void print_and_release(struct text *text)
+{
+    fputs(text_of(text), stdout);
+    text_release(text);
+}
+
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
@@ -477,6 +483,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     struct text swarm;
     tell_swarm(&derived, runner.world, &swarm);
     stop_trace(&readers.trace, arguments, is_whole);
+    const uint64_t digest = world_digest(runner.world);
     runner_finish(&runner, 0, &result);
     log_lines_end(&readers.log, runner.world); /* the end of the run prints incomplete lines */
     struct text story;
@@ -489,15 +496,14 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     }
     crash_unwatch();
     int status = tell(arguments, opened, &result, is_whole, whole_digest);
-    fputs(text_of(&story), stdout);
-    fputs(text_of(&swarm), stdout);
-    text_release(&story);
-    text_release(&swarm);
+    print_and_release(&story);
+    print_and_release(&swarm);
     if (arguments->has_episode && is_whole) {
         tell_episode(spec, &episode, runner.world, &result);
     }
     status = end_trace(&readers, status);
     status = is_written ? status : err.code == ERR_NONE ? EXIT_INTERRUPTED : fail(&err);
+    status = replay_inspect(&run, arguments, digest, status);
     result_release(&result);
     runner_release(&runner);
     trace_text_release(&readers.trace);
@@ -611,7 +617,11 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
         (!arguments.has_episode && asked_is_estimate(&opened.plan.cells[arguments.cell].spec));
     struct crash_context context = {&arguments, &opened.plan};
     crash_on_death(arguments.json != NULL ? compare_crash : NULL, &context);
-    status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
+    status =
+        replay_inspect_prepare(&arguments, &opened.plan.cells[arguments.cell].spec, is_estimate);
+    if (status == EXIT_HELD) {
+        status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
+    }
     crash_on_death(NULL, NULL);
     if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
         !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {

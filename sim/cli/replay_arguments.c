@@ -262,6 +262,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
     case KEY_ORDER:
         arguments->order = parse_number(state, argument);
         return 0;
+    case ARGP_KEY_INIT:
+        state->child_inputs[0] = arguments;
+        return 0;
     case ARGP_KEY_SUCCESS:
         if (arguments->halt != 0) { /* `halt` replaces the parent's stop condition */
             arguments->is_stopping = false;
@@ -343,8 +346,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
 {
-    static const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, trust_options,
-                                     NULL,    NULL};
+    const struct argp_child children[] = {
+        {&replay_inspect_argp, 0, NULL, 0}, trust_options[0], {0}};
+    const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
     *arguments = (struct replay_arguments){
         .until_ns = INT64_MAX, .until_event = UINT64_MAX, .heap_fill = -1, .argv = argv};
     argp_parse(&argp, argc, argv, 0, NULL, arguments);

@@ -5,6 +5,7 @@
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
 #include "analysis/result.h"
+#include "sim/cli/replay_inspect.h"
 #include "sim/worker/episodes.h"
 
 #include <stdio.h>
@@ -31,6 +32,7 @@ struct replay_arguments {
     bool is_stopping;
     const char *check; /* stop before its violation; NULL: before the first violation */
     const char *node;  /* the node to inspect; NULL: none was named */
+    struct replay_inspection inspection;
     bool is_debugged;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;

@@ -228,6 +228,19 @@ struct operator_job *operator_run(struct node *node, const char *command, const 
     return operator_issue(&(struct operator_job){.node = node, .command = command, .fault = fault});
 }
 
+void operator_update_session(struct node *node, struct session *session)
+{
+    const struct operator_ops *ops = state_of(node)->ops;
+    ASSERT(node->state != NODE_DOWN && ops != NULL);
+    node_post(node,
+              (struct item){.kind = ITEM_POST, .run = ops->update_session, .argument = session});
+}
+
+enum session_need operator_session_need(struct node *node, const struct session *session)
+{
+    return state_of(node)->ops->session_need(&node->env, session);
+}
+
 bool operator_job_is_running(const struct operator_job *job)
 {
     return !job->is_done && job->life == job->node->life;

@@ -10,6 +10,7 @@
 #define SQUALL_SIM_OPERATOR_H
 
 #include "sim/host/program_memory.h"
+#include "sim/host/session.h"
 #include "squall.h"
 
 struct command_check;
@@ -60,6 +61,10 @@ struct operator_ops {
     void (*report_unready)(struct sq_env *env);
     /* Starts the command of a condition. */
     void (*test_ready)(struct sq_env *env, void *unused);
+    /* Starts a struct session, or passes on its input and its signal. */
+    void (*update_session)(struct sq_env *env, void *session);
+    /* It may be called between events, and the program does not notice it. */
+    enum session_need (*session_need)(struct sq_env *env, const struct session *session);
     /* A fault has lowered a limit of struct program_memory. */
     void (*limit_memory)(struct sq_env *env, void *unused);
     /* Kills the largest process. */
@@ -119,6 +124,9 @@ void operator_after_fault(struct world *world, const struct spec_fault *fault);
 struct operator_job *operator_run(struct node *node, const char *command, const char *fault);
 /* The same for a job whose node, command and issuer are set. Returns its copy. */
 struct operator_job *operator_issue(const struct operator_job *wanted);
+/* These call the functions of struct operator_ops for a node that runs programs and is not down. */
+void operator_update_session(struct node *node, struct session *session);
+enum session_need operator_session_need(struct node *node, const struct session *session);
 /* True if a program is stopping or not yet ready, or a command, a join or a leave is running. */
 bool operator_is_busy(const struct world *world);
 /* True if the latest command of a fault whose name matches the pattern has not succeeded. */

@@ -5,6 +5,7 @@
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
+#include "sim/process/deploy/session.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
 #include "sim/process/host/container.h"
@@ -323,6 +324,8 @@ void operate_begin(struct process *process)
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
                                             .test_ready = ready_run_command,
+                                            .update_session = session_update,
+                                            .session_need = session_need_of,
                                             .limit_memory = memory_apply_limit,
                                             .oom_kill = memory_oom_kill};
     process->memory = operator_memory_of(process->env);

@@ -36,7 +36,8 @@ int32_t launch_spawn(struct process *process, const struct spawn_options *option
     }
     const struct shm_streams streams = {.input = input,
                                         .has_stdout = options->on_stdout != NULL,
-                                        .has_stderr = options->on_stderr != NULL};
+                                        .has_stderr = options->on_stderr != NULL,
+                                        .is_terminal = options->on_modes != NULL};
     const int32_t pid = launch_process(process, options->words, options->variables, &streams);
     if (pid < 0) {
         if (input != 0) {
@@ -98,6 +99,22 @@ bool launch_awaits_input(struct process *process, int32_t pid)
     return false;
 }
 
+uint32_t spawn_empty_input(struct process *process, int32_t pid)
+{
+    const uint32_t input = input_of(process, pid);
+    const struct shm_socket *socket = &process->shm->net.socket[input];
+    return input != 0 && shm_unread(socket) == 0 ? socket->description : 0;
+}
+
+void spawn_outlive_main(struct process *process, const struct spawn_options *options)
+{
+    struct spawned *spawned = process->env->mem->alloc(process->env, sizeof(*spawned));
+    *spawned = (struct spawned){
+        .next = process->spawned, .pid = process->shm->main_pid, .options = *options};
+    process->spawned = spawned;
+    process->shm->outlives_main = true;
+}
+
 bool launch_signal(struct process *process, int32_t pid, int signal)
 {
     struct shm *shm = process->shm;
@@ -145,11 +162,14 @@ struct signature_program spawn_sign_status(int status, const char *description)
 bool spawn_record_output(struct process *process, const struct shm_record *record, const char *data)
 {
     const struct spawned *spawned = *link_of(process, record->output.spawned_pid);
+    const bool is_modes = record->output.stream == SHM_STREAM_MODES;
     if (spawned == NULL) {
-        return false;
+        return is_modes;
     }
     const struct spawn_options *options = &spawned->options;
-    spawn_output *callback = record->output.stream == 1 ? options->on_stdout : options->on_stderr;
+    spawn_output *callback = is_modes                     ? options->on_modes
+                             : record->output.stream == 1 ? options->on_stdout
+                                                          : options->on_stderr;
     SHM_ASSERT(callback != NULL);
     callback(process, options->context, data, record->size);
     return true;

@@ -22,6 +22,8 @@ struct spawn_options {
     /* Output of the process and its descendants. NULL: it goes to the node's log. */
     spawn_output *on_stdout;
     spawn_output *on_stderr;
+    /* Not NULL: all streams are shm->terminal, and this gets each struct shm_terminal_modes. */
+    spawn_output *on_modes;
     /* The last callback, with a status of wait(2). Later output of descendants goes to the node's
      * log. May be NULL. */
     void (*on_exit)(struct process *process, void *context, int status);
@@ -37,6 +39,10 @@ void launch_write(struct process *process, int32_t pid, const void *data, size_t
 void launch_close_input(struct process *process, int32_t pid);
 /* True if the process or its group has read all input, and is probably waiting for more. */
 bool launch_awaits_input(struct process *process, int32_t pid);
+/* The description of its standard input, if that is open and has no unread data; else 0. */
+uint32_t spawn_empty_input(struct process *process, int32_t pid);
+/* Keeps the node up when its main program ends. Only `on_exit` and `context` apply. */
+void spawn_outlive_main(struct process *process, const struct spawn_options *options);
 /* Sends a signal as kill(2) does: to a pid, to the group -pid, or with -1 to every process. The
  * main program has shm->main_pid. Signal 0 only tests. False: there is no such process. */
 bool launch_signal(struct process *process, int32_t pid, int signal);

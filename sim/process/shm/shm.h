@@ -19,6 +19,7 @@
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_scan.h"
 #include "sim/process/shm/shm_task.h"
+#include "sim/process/shm/shm_terminal.h"
 
 #include <string.h>
 
@@ -107,7 +108,9 @@ struct shm {
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     int32_t main_pid;     /* of the node's program */
     bool has_image;
-    bool has_init; /* the option `init` */
+    bool has_init;      /* the option `init` */
+    bool outlives_main; /* the end of the main program is an ordinary RECORD_ENDED */
+    struct shm_terminal terminal;
     struct shm_stalls stalls;
     struct shm_memory memory_use;
     struct shm_compute compute;

@@ -77,7 +77,7 @@ struct shm_record_log {
 struct shm_record_output {
     struct shm_writer writer;
     int32_t spawned_pid;
-    uint32_t stream; /* 1 or 2 */
+    uint32_t stream; /* 1, 2 or SHM_STREAM_MODES */
 };
 
 struct shm_record_refused {

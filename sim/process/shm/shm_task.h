@@ -86,6 +86,7 @@ struct shm_thread {
     int64_t counted_ns; /* the part of them that cpu_ns includes */
     bool is_computing;  /* it waits until the simulated CPU has spent them */
     bool has_waited;    /* in the current system call */
+    bool polls_console; /* its current poll(2) or select(2) includes the input of a console */
 
     struct shm_entry entry;
     uint64_t thread_pointer; /* to its thread-local storage, when it last stopped running */
@@ -115,6 +116,7 @@ struct shm_streams {
     uint32_t input;  /* a socket that squall fills; 0: none */
     bool has_stdout; /* the stream goes to RECORD_OUTPUT instead of the log */
     bool has_stderr;
+    bool is_terminal; /* all three are the terminal (shm_terminal.h) */
 };
 
 /* The user ids or the group ids of a process. */

@@ -58,7 +58,7 @@ static struct shm_record record_of(const struct shm_description *description)
     if (description->kind == FD_LOG) {
         return (struct shm_record){.kind = RECORD_LOG, .log = {writer, description->state[1] != 0}};
     }
-    SHM_ASSERT(description->kind == FD_CONSOLE);
+    SHM_ASSERT(description->kind == FD_CONSOLE || description->kind == FD_TERMINAL);
     if (description->state[0] == 0) {
         return (struct shm_record){.kind = RECORD_SEND, .send = {.socket = 0}};
     }
@@ -160,6 +160,7 @@ static uint32_t poll_console(struct shm_description *description)
         return POLLOUT | POLLWRNORM;
     }
     const struct shm_socket *socket = &shm->net.socket[description->object];
+    thread_self()->polls_console = true;
     return (shm_unread(socket) > 0 ? POLLIN | POLLRDNORM : 0) | (socket->is_ended ? POLLHUP : 0);
 }
 

@@ -263,6 +263,10 @@ void fd_begin(void)
     const struct shm_process *process = &shm->process[process_self()];
     const uint32_t input = process->streams.input;
     const bool has_console = shm->has_console != 0 && process->pid == shm->main_pid;
+    if (process->streams.is_terminal) {
+        terminal_begin(input);
+        return;
+    }
     if (has_console || input != 0) {
         fd_adopt(0,
                  &(struct shm_description){.kind = FD_CONSOLE, .flags = O_RDONLY, .object = input});

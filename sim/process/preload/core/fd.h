@@ -131,6 +131,10 @@ int64_t fd_deadline(const struct shm_description *description, const struct fd_i
 
 /* Creates the table of a process that squall has started, with descriptors 0 to 2. */
 void fd_begin(void);
+/* Makes these three the terminal (terminal.c), whose input is this socket. */
+void terminal_begin(uint32_t input);
+/* Opens /dev/tty. */
+long terminal_open(uint32_t flags);
 /* Copies a table for a new process. The arguments are process indexes (process_self). Call it
  * directly before the real fork, without passing the turn in between. */
 void fd_fork(uint32_t parent, uint32_t child);

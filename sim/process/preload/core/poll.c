@@ -48,6 +48,7 @@ long fd_wait(const struct shm_description *description, int64_t until_ns)
     if (until_ns <= shm->now_ns) {
         return -EAGAIN;
     }
+    thread_self()->polls_console = false;
     const long result = block(shm_wait_bit(fd_index(description)), until_ns, false);
     return until_ns == SHM_NEVER ? restartable(result) : result;
 }
@@ -79,6 +80,7 @@ long fd_poll_until(long (*look)(const long *arg, uint64_t *descriptions), const 
     for (bool is_first = true;; is_first = false) {
         uint64_t descriptions = 0;
         timerfd_update();
+        thread_self()->polls_console = false;
         const long result = look(arg, &descriptions);
         if (result != 0 || error != 0) {
             return result != 0 ? result : error;

@@ -346,7 +346,7 @@ void task_end(int event, int status)
     SHM_ASSERT(event == CLD_EXITED || event == CLD_KILLED);
     const uint32_t index = process_self();
     struct shm_process *process = own_process();
-    const bool is_first = process->pid == shm->main_pid;
+    const bool is_first = process->pid == shm->main_pid && !shm->outlives_main;
     SHM_ASSERT(process->state == PROCESS_LIVE);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         struct shm_thread *thread = &shm->thread[slot];

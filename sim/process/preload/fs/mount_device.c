@@ -25,8 +25,10 @@ long device_open(uint64_t number, uint32_t flags)
         description.kind = FD_LOG;
         description.state[1] = 1;
         break;
+    case SHM_DEVICE_TTY:
+        return terminal_open(flags);
     default:
-        return -ENXIO; /* no process has a terminal */
+        return -ENXIO;
     }
     return fd_open(&description);
 }

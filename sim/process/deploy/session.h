@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The model's side of sim/host/session.h. */
+#ifndef SQUALL_PROCESS_SESSION_H
+#define SQUALL_PROCESS_SESSION_H
+
+#include "sim/host/session.h"
+#include "sim/process/host/process.h"
+
+/* Starts a struct session, or passes on its input and signal. Call it on the main fiber. */
+void session_update(struct sq_env *env, void *argument);
+/* For a session that has started and is not done. The program does not notice the call. */
+enum session_need session_need_of(struct sq_env *env, const struct session *session);
+
+#endif
