@@ -181,6 +181,7 @@ static enum shell_session_end drive(struct driver *driver)
     const struct session *session = &driver->session;
     const int64_t deadline_ns = time_add(world_now(driver->world), driver->options->timeout_ns);
     driver->response_until_ns = time_add(world_now(driver->world), RESPONSE_NS);
+    (void)operator_session_need(driver->options->node, session); /* keeps the node up */
     post(driver);
     for (;;) {
         if (is_interrupted) {

@@ -134,8 +134,6 @@ static void spawn(struct process *process, struct session *session, const char *
     }
     session->pid = pid;
     lead_session(process->shm, session);
-    spawn_outlive_main(process,
-                       &(struct spawn_options){.on_exit = on_main_exit, .context = session});
 }
 
 static void start(struct process *process, struct session *session)
@@ -219,6 +217,10 @@ enum session_need session_need_of(struct sq_env *env, const struct session *sess
 {
     struct process *process = process_of(env);
     const struct shm *shm = process->shm;
+    if (!shm->outlives_main) {
+        spawn_outlive_main(process, &(struct spawn_options){.on_exit = on_main_exit,
+                                                            .context = (void *)(uintptr_t)session});
+    }
     const uint32_t input = spawn_empty_input(process, session->pid);
     bool needs_input = false;
     bool needs_socket = false;

@@ -9,7 +9,8 @@
 
 /* Starts a struct session, or passes on its input and signal. Call it on the main fiber. */
 void session_update(struct sq_env *env, void *argument);
-/* For a session that has started and is not done. The program does not notice the call. */
+/* Call it between events, and first before session_update is posted. From then on the node
+ * outlives its main program, which may be about to end in an event that is already queued. */
 enum session_need session_need_of(struct sq_env *env, const struct session *session);
 
 #endif

@@ -112,7 +112,16 @@ void spawn_outlive_main(struct process *process, const struct spawn_options *opt
     *spawned = (struct spawned){
         .next = process->spawned, .pid = process->shm->main_pid, .options = *options};
     process->spawned = spawned;
-    process->shm->outlives_main = true;
+    struct shm *shm = process->shm;
+    shm->outlives_main = true;
+    /* A program that has run ahead may have ended already. */
+    for (uint32_t at = process->outbox_read; at + sizeof(struct shm_record) <= shm->outbox_size;) {
+        struct shm_record record;
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        record.kind = record.kind == RECORD_EXIT ? RECORD_ENDED : record.kind;
+        memcpy(shm->outbox + at, &record, sizeof(record));
+        at += shm_record_bytes(&record);
+    }
 }
 
 bool launch_signal(struct process *process, int32_t pid, int signal)
