@@ -8,6 +8,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 #include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay_bundle.h"
 #include "sim/cli/replay_comparison.h"
 #include "sim/cli/replay_failure.h"
 #include "sim/cli/replay_gdb.h"
@@ -607,9 +608,10 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
         arguments.json_stream = stdout;
         stdout = stderr; /* for traces and for what plugins print, too */
     }
-    int status = are_only_results(arguments.scenario) ? open_results(&arguments, &opened)
-                                                      : open_scenario(&arguments, &opened);
-    if (status != EXIT_HELD) {
+    int status = is_bundle(arguments.scenario)          ? replay_bundle_open(&arguments, &opened)
+                 : are_only_results(arguments.scenario) ? open_results(&arguments, &opened)
+                                                        : open_scenario(&arguments, &opened);
+    if (status != EXIT_HELD || replay_bundle_pack(&arguments, &opened, &status)) {
         return status;
     }
     const bool is_estimate =

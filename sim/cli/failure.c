@@ -13,6 +13,7 @@
 #include "sim/base/file_type.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
+#include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/machine.h"
@@ -430,8 +431,10 @@ static int check_digest(struct failure *failure, const char *expected)
     if (!is_same) {
         diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
                           "the run has the digest %016llx instead of %s, so it is not the original "
-                          "run. To use it anyway, omit --expect-hash",
-                          (unsigned long long)result.digest, expected);
+                          "run. To use it anyway, %s",
+                          (unsigned long long)result.digest, expected,
+                          host_view_is_rooted() ? "pass its seed with --seed"
+                                                : "omit --expect-hash");
     }
     result_release(&result);
     runner_release(&runner);
@@ -446,7 +449,16 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;
-    if (are_results(asked->scenario) && asked->set_count > 0) {
+    const struct run_bundle *bundle = NULL;
+    const char *expected = asked->expected;
+    if (asked->takes_bundles && is_bundle(asked->scenario)) {
+        status = open_bundle(&failure->opened, asked->scenario, &plan_options, &bundle);
+        if (status == EXIT_HELD && !asked->has_seed) {
+            choice.seed = bundle->seed;
+            const bool is_own_run = expected == NULL && asked->set_count == 0;
+            expected = is_own_run && bundle->digest[0] != '\0' ? bundle->digest : expected;
+        }
+    } else if (are_results(asked->scenario) && asked->set_count > 0) {
         diagnostics_error(
             MISTAKE_CONFLICTING_OPTIONS,
             "--set cannot change the stored results '%s'; name the scenario file instead",
@@ -464,12 +476,12 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         failure->seed = choice.seed;
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
-        if (status == EXIT_HELD && asked->expected != NULL) {
-            status = check_digest(failure, asked->expected);
+        if (status == EXIT_HELD && expected != NULL) {
+            status = check_digest(failure, expected);
         }
         if (status != EXIT_HELD) {
             close_plan(&failure->opened);
-        } else if (!asked->has_seed) {
+        } else if (!asked->has_seed && bundle == NULL) {
             tell_choice(failure);
         }
     }

@@ -22,6 +22,7 @@ struct failure_options {
     bool has_seed;
     bool takes_any;       /* accept passing runs of results if none fails */
     bool takes_estimates; /* accept fleet estimates, which run no code */
+    bool takes_bundles;   /* accept a file of `squall replay --pack` */
     bool keeps_settings;  /* keep the scenario's settings, even if its results used --set */
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
     const char *expected; /* the digest of --expect-hash; NULL: any */

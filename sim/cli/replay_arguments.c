@@ -7,6 +7,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/replay_bundle.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
 #include "sim/worker/arms.h"
@@ -17,7 +18,7 @@
 static const char doc[] =
     "Reruns one seed and evaluates its checks. The same seed always gives the same run.\v"
     "SCENARIO is a file or the name of an example. RESULTS is a results.sqlite, its directory, or "
-    "the name of a scenario that was run.\n\n"
+    "the name of a scenario that was run. BUNDLE is a file from --pack.\n\n"
     "Exit status: 0 if the run passes; 1 if a check fails; 3 if the result is unknown; 4 if the "
     "digest differs from the stored or expected one.";
 
@@ -42,6 +43,7 @@ enum {
     KEY_PROGRAM_LOG,
     KEY_GIT,
     KEY_ORDER,
+    KEY_PACK,
     KEY_NODE,
     KEY_FORMAT
 };
@@ -103,6 +105,10 @@ static const struct argp_option options[] = {
     {"out", 'o', "DIR", 0, "the directory of results.sqlite (default out/NAME)", 0},
     {"bisect", KEY_BISECT, NULL, 0,
      "use the exit statuses of `git bisect run`: 0 pass, 1 fail, 125 otherwise", 0},
+    {"pack", KEY_PACK, "FILE", 0,
+     "write a bundle: one file with the scenario and all files that the run uses. Another machine "
+     "replays it with `squall replay FILE`",
+     0},
     {"record", KEY_RECORD, "FILE", 0, "write all trace records to FILE", 0},
     {"heap-slot", KEY_SLOT, "N", OPTION_HIDDEN, "address range of node memory", 0},
     {"heap-fill", KEY_FILL, "BYTE", OPTION_HIDDEN, "the byte that fills node memory", 0},
@@ -259,6 +265,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
     case KEY_HALT:
         arguments->halt = parse_number(state, argument);
         return 0;
+    case KEY_PACK:
+        replay_bundle_parse(state, argument);
+        return 0;
     case KEY_ORDER:
         arguments->order = parse_number(state, argument);
         return 0;
@@ -338,6 +347,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_END:
         check_together(state, arguments);
+        replay_bundle_check(state, arguments);
         return 0;
     default:
         return parse_end(key, argument, state);
@@ -348,7 +358,7 @@ void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
 {
     const struct argp_child children[] = {
         {&replay_inspect_argp, 0, NULL, 0}, trust_options[0], {0}};
-    const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
+    const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children, NULL, NULL};
     *arguments = (struct replay_arguments){
         .until_ns = INT64_MAX, .until_event = UINT64_MAX, .heap_fill = -1, .argv = argv};
     argp_parse(&argp, argc, argv, 0, NULL, arguments);

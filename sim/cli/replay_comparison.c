@@ -8,6 +8,7 @@
 #include "sim/base/outfile.h"
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/replay_bundle.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/runner.h"
 
@@ -119,6 +120,17 @@ static void find_stored(struct comparison *comparison, struct plan *plan)
     text_release(&path);
 }
 
+/* A bundle takes the place of the results. */
+static void take_bundle(struct stored_digest *stored, const struct run_bundle *bundle)
+{
+    stored->run_id = -1;
+    (void)snprintf(stored->hex, sizeof(stored->hex), "%s", bundle->digest);
+    (void)snprintf(stored->verdict, sizeof(stored->verdict), "%s", bundle->verdict);
+    (void)snprintf(stored->reason, sizeof(stored->reason), "%s", bundle->reason);
+    stored->has_failed = strcmp(bundle->verdict, verdict_name(VERDICT_FAIL)) == 0 ||
+                         strcmp(bundle->verdict, verdict_name(VERDICT_ERROR)) == 0;
+}
+
 /* ---------------------------------------------------------------------------------------- text */
 
 static void print_difference(const struct difference *difference)
@@ -187,7 +199,7 @@ static void print_expected(const struct comparison *comparison)
 {
     const char *expected = comparison->arguments->expected;
     if (comparison->meets_expected) {
-        print_match("expected");
+        print_match(replay_bundle_original() != NULL ? "bundle's" : "expected");
         return;
     }
     printf("  DIFFERENT RUN: the expected digest is %s, so this replay is not the original run\n",
@@ -198,7 +210,7 @@ static void print_expected(const struct comparison *comparison)
     if (strcmp(comparison->replayed->verdict, "pass") == 0) {
         puts("  If the original run failed, ITS FAILURE DID NOT RECUR.");
     }
-    if (comparison->replayed->is_whole) {
+    if (comparison->replayed->is_whole && !host_view_is_rooted()) {
         puts("  To list what differs, pass --out with the directory of the original run's "
              "results.sqlite.");
     }
@@ -213,7 +225,8 @@ static void print_stored(const struct comparison *comparison)
     } else if (differs(comparison, original) &&
                (arguments->expected == NULL || strcmp(arguments->expected, original->hex) != 0)) {
         printf("  DIFFERENT RUN: the stored run has the digest %s\n", original->hex);
-    } else if (is_identical(comparison) == ANSWER_YES && original->hex[0] != '\0') {
+    } else if (is_identical(comparison) == ANSWER_YES && original->hex[0] != '\0' &&
+               replay_bundle_original() == NULL) {
         print_match("stored");
     }
     print_differences(comparison);
@@ -243,7 +256,8 @@ static void print_comparison(const struct comparison *comparison)
         printf("  The stored failure recurred: this replay also failed with %s\n",
                comparison->original.reason);
     }
-    if (!comparison->meets_expected && !is_nondeterministic(comparison)) {
+    if (!comparison->meets_expected && !is_nondeterministic(comparison) &&
+        replay_bundle_original() == NULL) {
         puts("  To test changed code or settings with this seed, omit --expect-hash.");
     }
 }
@@ -328,7 +342,9 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
         comparison.meets_expected = expected == replayed->digest ||
                                     (!replayed->is_whole && expected == replayed->whole_digest);
     }
-    if (replayed->is_whole && arguments->order == 0) {
+    if (replayed->is_whole && replay_bundle_original() != NULL) {
+        take_bundle(&comparison.original, replay_bundle_original());
+    } else if (replayed->is_whole && arguments->order == 0 && !host_view_is_rooted()) {
         find_stored(&comparison, plan);
     }
     print_comparison(&comparison);

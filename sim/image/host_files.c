@@ -7,6 +7,7 @@
 #include "sim/image/host_files.h"
 
 #include "sim/base/diagnostics.h"
+#include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
 #include "sim/image/digest.h"
 #include "sim/image/meter.h"
@@ -113,6 +114,13 @@ static int compare_names(const struct dirent **left, const struct dirent **right
     return strcmp((*left)->d_name, (*right)->d_name);
 }
 
+/* The target of a link is not a part of the mount. */
+static void note_use(const struct walk *walk, uint32_t inode)
+{
+    const bool is_link = S_ISLNK(tree_inode(walk->tree, inode)->mode);
+    host_view_note(is_link ? HOST_LINK : HOST_READ, text_of(&walk->path));
+}
+
 static bool copy(struct walk *walk, uint32_t depth, uint32_t *inode, bool *is_results);
 
 /* Sets `is_results` if the directory has nothing but results, as out/ does. */
@@ -129,6 +137,7 @@ static bool copy_directory(struct walk *walk, uint32_t depth, uint32_t directory
         text_printf(&walk->path, "/%s", entries[i]->d_name);
         is_fine = is_fine && copy(walk, depth + 1, &inode, &is_skipped);
         if (is_fine && !is_skipped && inode != PACK_NONE) {
+            note_use(walk, inode);
             tree_link(walk->tree, directory, entries[i]->d_name, inode);
             hash_entry(walk, depth + 1, entries[i]->d_name, inode);
         }
@@ -183,8 +192,8 @@ bool host_files_pack(const char *path, struct tree *tree, struct err *err)
     walk->meter = (struct import_meter){.action = "copying", .name = path};
     walk->err = err;
     text_init(&walk->path);
-    text_add(&walk->path, path);
-    if (access(path, F_OK) != 0 && errno == ENOENT) {
+    text_add(&walk->path, host_view_read(path));
+    if (access(text_of(&walk->path), F_OK) != 0 && errno == ENOENT) {
         diagnostics_warn(MISTAKE_UNREADABLE_FILE,
                          "mounts: '%s' does not exist, so the node gets an empty directory", path);
         root = create(walk, S_IFDIR | 0755, NULL);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The functions of libarchive that squall uses. All of them only read.
+ * The functions of libarchive that squall uses.
  *
  * The library is loaded at its first use. It brings libxml2, ICU and libstdc++ with it, which would
  * slow down the start of every command and the fork of every run. */
@@ -14,11 +14,19 @@
 
 /* Each name follows "archive_". */
 #define LIBARCHIVE_FUNCTIONS(X)                                                                    \
+    X(entry_free)                                                                                  \
     X(entry_gid)                                                                                   \
     X(entry_hardlink)                                                                              \
     X(entry_mode)                                                                                  \
     X(entry_mtime)                                                                                 \
+    X(entry_new)                                                                                   \
     X(entry_pathname)                                                                              \
+    X(entry_set_hardlink)                                                                          \
+    X(entry_set_mode)                                                                              \
+    X(entry_set_mtime)                                                                             \
+    X(entry_set_pathname)                                                                          \
+    X(entry_set_size)                                                                              \
+    X(entry_set_symlink)                                                                           \
     X(entry_size)                                                                                  \
     X(entry_sparse_count)                                                                          \
     X(entry_symlink)                                                                               \
@@ -37,7 +45,16 @@
     X(read_support_filter_zstd)                                                                    \
     X(read_support_format_empty)                                                                   \
     X(read_support_format_raw)                                                                     \
-    X(read_support_format_tar)
+    X(read_support_format_tar)                                                                     \
+    X(write_add_filter_gzip)                                                                       \
+    X(write_close)                                                                                 \
+    X(write_data)                                                                                  \
+    X(write_free)                                                                                  \
+    X(write_header)                                                                                \
+    X(write_new)                                                                                   \
+    X(write_open_fd)                                                                               \
+    X(write_set_format_gnutar)                                                                     \
+    X(write_set_options)
 
 extern struct libarchive {
 #define LIBARCHIVE_MEMBER(name) __typeof__(archive_##name) *(name);

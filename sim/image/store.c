@@ -5,6 +5,7 @@
 #include "sim/image/store.h"
 
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
 #include "sim/image/engine.h"
 #include "sim/image/host_files.h"
@@ -269,12 +270,36 @@ const struct pack *store_opened_host_files(const char *path)
     return find_opened(key_of_host_files(path));
 }
 
+bool store_next_request(const char *digest, uint32_t *at, struct store_answer *answer)
+{
+    uint32_t index = 0;
+    for (const struct opened *opened = newest; opened != NULL; opened = opened->next) {
+        if (index++ >= *at && strcmp(opened->pack->digest, digest) == 0) {
+            *answer = (struct store_answer){opened->key, opened->pack};
+            *at = index;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool store_add_answer(uint64_t key, int file, struct err *err)
+{
+    struct pack pack;
+    return pack_open(&pack, file, err) && keep(key, &pack) != NULL;
+}
+
 const struct pack *store_image(const struct store_request *request, struct err *err)
 {
     struct lookup lookup = {.title = request->image, .err = err};
     const uint64_t key = key_of_image(request);
     if (find_opened(key) != NULL) {
         return find_opened(key);
+    }
+    if (host_view_is_rooted()) {
+        err_input(err, MISTAKE_MISSING_IMAGE, "the bundle does not contain the image '%.200s'",
+                  request->image);
+        return NULL;
     }
     if (!(store_is_path(request->image) ? find_by_path(&lookup, request->image)
                                         : find_by_name(&lookup, request)) ||

@@ -23,4 +23,15 @@ const struct pack *store_host_files(const char *path, struct err *err);
 const struct pack *store_opened_image(const struct store_request *request);
 const struct pack *store_opened_host_files(const char *path);
 
+/* A bundle holds the answers to the requests of its run. */
+struct store_answer {
+    uint64_t key; /* of the request */
+    const struct pack *pack;
+};
+
+/* Iterates over the requests that have given a pack with this digest. `at` starts at 0. */
+bool store_next_request(const char *digest, uint32_t *at, struct store_answer *answer);
+/* Answers later requests with this key by the pack in `file`, which the store then owns. */
+bool store_add_answer(uint64_t key, int file, struct err *err);
+
 #endif

@@ -3,6 +3,7 @@
  * It recurses over a parse tree, whose depth YAML_DEPTH_MAX limits. */
 #include "sim/input/base_paths.h"
 
+#include "sim/base/host_view.h"
 #include "sim/input/image_paths.h"
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
@@ -12,7 +13,8 @@
 
 static bool exists_in(const char *directory, const char *path, struct arena *arena)
 {
-    return access(path[0] == '/' ? path : arena_printf(arena, "%s/%s", directory, path), F_OK) == 0;
+    path = path[0] == '/' ? path : arena_printf(arena, "%s/%s", directory, path);
+    return access(host_view_examine(path), F_OK) == 0;
 }
 
 static const struct yaml_node *rebase(const struct yaml_node *tree, const char *own,

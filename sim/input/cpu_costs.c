@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/base/outfile.h"
 #include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
@@ -55,8 +56,8 @@ static uint64_t hash_word(const char *word, const char *folder, struct arena *ar
     const char *path = join(folder, word, arena);
     struct stat status;
     const bool is_file = (text_glob("./*", word) || text_glob("../*", word)) &&
-                         stat(path, &status) == 0 && S_ISREG(status.st_mode);
-    FILE *file = is_file ? fopen(path, "rb") : NULL;
+                         stat(host_view_examine(path), &status) == 0 && S_ISREG(status.st_mode);
+    FILE *file = is_file ? fopen(host_view_read(path), "rb") : NULL;
     if (file == NULL) {
         return hash_text(word);
     }
@@ -214,7 +215,7 @@ const struct yaml_node *cpu_costs_expand(const struct yaml_node *tree, const cha
                    "'" CPU_COSTS_KEY "' needs a server with 'model: process'");
         return NULL;
     }
-    if (access(path, F_OK) != 0) {
+    if (access(host_view_examine(path), F_OK) != 0) {
         diag_error(diag, name->place, name->width, MISTAKE_UNREADABLE_FILE,
                    "the file of CPU costs '%s' does not exist. Create it with 'squall calibrate "
                    "SCENARIO --allow-processes'",

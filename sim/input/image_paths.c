@@ -4,6 +4,7 @@
 #include "sim/input/image_paths.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -22,7 +23,7 @@ struct moving {
 static bool exists(const char *directory, const char *path, struct arena *arena)
 {
     char *joined = arena_printf(arena, "%s/%s", path[0] == '/' ? "" : directory, path);
-    while (access(joined, F_OK) != 0) {
+    while (access(host_view_examine(joined), F_OK) != 0) {
         char *name = strrchr(joined, ':');
         if (name == NULL || name < joined + (path[0] == '/' ? 0 : strlen(directory))) {
             return false;
@@ -78,7 +79,8 @@ const struct yaml_node *image_paths_resolve(const struct yaml_node *options, con
                                             struct arena *arena)
 {
     char absolute[PATH_MAX];
-    const bool is_found = realpath(directory[0] != '\0' ? directory : ".", absolute) != NULL;
+    const bool is_found =
+        host_view_realpath(directory[0] != '\0' ? directory : ".", absolute) != NULL;
     return move_paths(options, &(struct moving){is_found ? absolute : directory, NULL, arena});
 }
 

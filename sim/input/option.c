@@ -8,6 +8,7 @@
 #include "sim/input/option.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/base/placeholder.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -65,7 +66,7 @@ static const char *resolve_file(const char *folder, const char *text, char path[
     const bool is_beside = strncmp(text, "./", 2) == 0 || strncmp(text, "../", 3) == 0;
     return is_beside && folder != NULL &&
                    snprintf(joined, PATH_MAX, "%s/%s", folder, text) < PATH_MAX &&
-                   realpath(joined, path) != NULL
+                   host_view_realpath(joined, path) != NULL
                ? path
                : text;
 }

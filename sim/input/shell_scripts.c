@@ -5,6 +5,7 @@
 #include "sim/input/shell_scripts.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/spec/cluster.h"
 #include "sim/base/script_mark.h"
 #include "sim/input/option.h"
@@ -40,7 +41,8 @@ static bool find_file(const char *directory, const char *path, char found[PATH_M
     struct stat status;
     return snprintf(joined, sizeof(joined), "%s/%s", path[0] == '/' ? "" : directory, path) <
                PATH_MAX &&
-           realpath(joined, found) != NULL && stat(found, &status) == 0 && S_ISREG(status.st_mode);
+           host_view_realpath(joined, found) != NULL &&
+           stat(host_view_examine(found), &status) == 0 && S_ISREG(status.st_mode);
 }
 
 static const char *quoted(const char *text, struct arena *arena)

@@ -12,6 +12,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/character.h"
+#include "sim/base/host_view.h"
 #include "sim/base/lookalike.h"
 #include "sim/base/outfile.h"
 #include "sim/base/text.h"
@@ -208,7 +209,7 @@ bool source_load(const char *file, size_t limit, struct text *content, struct di
     ASSERT(content->length == 0);
     const struct spec_place place = {file, 0, 0};
     outfile_protect(file);
-    FILE *in = fopen(file, "rb");
+    FILE *in = fopen(host_view_read(file), "rb");
     if (in == NULL) {
         return diag_error(diag, place, 1, MISTAKE_UNREADABLE_FILE, "cannot open the file: %s",
                           strerror(errno));

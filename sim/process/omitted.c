@@ -3,6 +3,8 @@
  * Replaces sim/process in a build that omits it. No node can have this model, because the
  * catalog refuses its name. Stored results of programs are still read with it. */
 #include "models/models.h"
+#include "sim/base/mistakes.h"
+#include "sim/image/run_bundle.h"
 
 #include <stdlib.h>
 
@@ -46,6 +48,28 @@ void models_list_images(const struct sq_value *values,
                         void *context)
 {
     (void)values, (void)on_image, (void)context;
+}
+
+/* Bundles need libarchive, which comes with sim/image. */
+static bool refuse_bundle(struct err *err)
+{
+    return err_input(err, MISTAKE_BUNDLE_VERSION,
+                     "this build of squall omits real programs, and with them bundles");
+}
+
+bool run_bundle_write(int file, const struct run_bundle *bundle,
+                      const struct run_bundle_sources *sources, struct arena *arena,
+                      struct run_bundle_contents *contents, struct err *err)
+{
+    (void)file, (void)bundle, (void)sources, (void)arena, (void)contents;
+    return refuse_bundle(err);
+}
+
+bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
+                     struct run_bundle *bundle, struct err *err)
+{
+    (void)path, (void)engine, (void)arena, (void)bundle;
+    return refuse_bundle(err);
 }
 
 void models_print_system_calls(FILE *out)

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/host/fs/host_status.h"
@@ -206,7 +207,8 @@ static struct state state_of(struct map *hashes, enum sq_input kind, const char 
 uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since)
 {
-    return state_of(hashes, kind, path, since).whole;
+    /* The files of a bundle never change. */
+    return host_view_is_rooted() ? STATE_SPECIAL : state_of(hashes, kind, path, since).whole;
 }
 
 bool inputs_seem_same(struct map *hashes, const struct result_input *stored)

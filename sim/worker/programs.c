@@ -6,6 +6,7 @@
 #include "analysis/results/software_rows.h"
 #include "models/models.h"
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/versions.h"
@@ -128,7 +129,8 @@ static const char *refuse_directory(const char *directory, const struct vec *pro
     if (directory[0] != '/' && directory[0] != '.') {
         return "must begin with '/', or with './' if it is relative to the scenario file";
     }
-    if (directory[0] != '/' || stat(directory, &status) != 0 || !S_ISDIR(status.st_mode)) {
+    if (directory[0] != '/' || stat(host_view_examine(directory), &status) != 0 ||
+        !S_ISDIR(status.st_mode)) {
         return "is not a directory";
     }
     return provides_program(directory, programs, arena)

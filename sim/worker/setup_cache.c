@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A file's name is its key. */
+ * A file's name is its key. The replay of a bundle neither reads nor writes the cache. */
 #include "sim/worker/setup_cache.h"
 
+#include "sim/base/host_view.h"
 #include "sim/base/outfile.h"
 #include "sim/cache/cache.h"
 
@@ -21,13 +22,13 @@ static const char *name_of(uint64_t key, char name[NAME_SIZE])
 
 int setup_cache_lock(uint64_t key)
 {
-    return cache_lock(&results, key);
+    return host_view_is_rooted() ? -1 : cache_lock(&results, key);
 }
 
 int setup_cache_open(uint64_t key)
 {
     char name[NAME_SIZE];
-    return cache_open(&results, name_of(key, name));
+    return host_view_is_rooted() ? -1 : cache_open(&results, name_of(key, name));
 }
 
 static bool warn(const char *reason)
@@ -45,6 +46,9 @@ bool setup_cache_store(uint64_t key, const void *data, size_t size)
     char path[PATH_MAX];
     char name[NAME_SIZE];
     struct err err = {0};
+    if (host_view_is_rooted()) {
+        return false;
+    }
     if (!cache_path(&results, name_of(key, name), path)) {
         return warn(CACHE_MISSING);
     }

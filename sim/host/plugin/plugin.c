@@ -7,6 +7,7 @@
 #include "sim/host/plugin/plugin.h"
 
 #include "sim/base/arena.h"
+#include "sim/base/host_view.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/foreign_calls.h"
 #include "sim/host/plugin/load_address.h"
@@ -17,6 +18,7 @@
 
 #include <assert.h>
 #include <dlfcn.h>
+#include <link.h>
 #include <stddef.h>
 #include <string.h>
 #include <unistd.h>
@@ -139,20 +141,33 @@ bool plugin_check(const struct sq_model *model, const char *path, struct err *er
     return true;
 }
 
+/* The libraries that a plugin has brought follow it in the dynamic linker's list. */
+static void note_libraries(void *object)
+{
+    struct link_map *map = NULL;
+    if (dlinfo(object, RTLD_DI_LINKMAP, (void *)&map) == 0) {
+        for (map = map->l_next; map != NULL; map = map->l_next) {
+            host_view_note(HOST_READ, map->l_name);
+        }
+    }
+}
+
 void *plugin_open(const char *path, const char *symbol, struct err *err)
 {
-    if (access(path, R_OK) != 0) {
+    const char *real = host_view_read(path);
+    if (access(real, R_OK) != 0) {
         err_set(err, ERR_INPUT, "cannot read plugin '%s'", path);
         return NULL;
     }
     struct load_address address;
     load_address_init(&address, path);
-    void *object = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+    void *object = dlopen(real, RTLD_NOW | RTLD_LOCAL);
     load_address_release(&address);
     if (object == NULL) {
         err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
         return NULL;
     }
+    note_libraries(object);
     void *found = dlsym(object, symbol);
     if (found == NULL) {
         err_set(err, ERR_INPUT, "plugin '%s' does not export %s()", path, symbol);

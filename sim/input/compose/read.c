@@ -4,6 +4,7 @@
 #include "sim/input/compose/read.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -25,13 +26,13 @@ struct chain {
 static bool is_file(const char *path)
 {
     struct stat status;
-    return stat(path, &status) == 0 && !S_ISDIR(status.st_mode);
+    return stat(host_view_examine(path), &status) == 0 && !S_ISDIR(status.st_mode);
 }
 
 static bool is_directory(const char *path)
 {
     struct stat status;
-    return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+    return stat(host_view_examine(path), &status) == 0 && S_ISDIR(status.st_mode);
 }
 
 static const char *parent_of(const struct reading *reading, const char *path)
@@ -74,7 +75,7 @@ static const struct yaml_node *parse_file(struct reading *reading, const struct 
         return reading_fail(reading, path, MISTAKE_TOO_MANY,
                             "the Compose project reads more than %d files", FILES_MAX);
     }
-    if (stat(path->text, &status) != 0) {
+    if (stat(host_view_examine(path->text), &status) != 0) {
         return reading_fail(reading, path, MISTAKE_UNREADABLE_FILE,
                             "cannot read the Compose file '%s': %s", path->text, strerror(errno));
     }
@@ -424,7 +425,7 @@ const struct yaml_node *compose_read(const struct compose_request *request, stru
     ASSERT(request->file_count > 0);
     ASSERT(request->variables == NULL || request->variables->kind == YAML_MAPPING);
     char directory[PATH_MAX];
-    if (getcwd(directory, sizeof(directory)) == NULL) {
+    if (host_view_getcwd(directory) == NULL) {
         diag_error(diag, (struct spec_place){0}, 1, MISTAKE_UNREADABLE_FILE,
                    "cannot find the current directory: %s", strerror(errno));
         return NULL;

@@ -2,6 +2,7 @@
  *
  * Completes a merged Compose project. It applies profiles, env files and defaults, adds the implied
  * dependencies, and removes unused resources. */
+#include "sim/base/host_view.h"
 #include "sim/base/vec.h"
 #include "sim/input/compose/read.h"
 
@@ -91,7 +92,8 @@ static const struct yaml_node *fold_env_files(struct reading *reading, const str
             return reading_fail(reading, yaml_find(file, "format"), MISTAKE_UNKNOWN_VALUE,
                                 "unknown format '%s' of an env file: only 'raw' exists", format);
         }
-        if (!has_text(file, "required", "false") || access(path->text, F_OK) == 0) {
+        if (!has_text(file, "required", "false") ||
+            access(host_view_examine(path->text), F_OK) == 0) {
             reading_load_variables(reading, path, format != NULL, &loaded);
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Interpolates variables in Compose files, and reads env files. */
+#include "sim/base/host_view.h"
 #include "sim/input/compose/read.h"
 
 #include <errno.h>
@@ -409,7 +410,7 @@ void reading_load_variables(struct reading *reading, const struct yaml_node *pat
     if (strcmp(path->text, "/dev/null") == 0 || !reading_spend(reading, path)) {
         return;
     }
-    if (stat(path->text, &status) != 0) {
+    if (stat(host_view_examine(path->text), &status) != 0) {
         reading_fail(reading, path, MISTAKE_UNREADABLE_FILE, "cannot read the env file '%s': %s",
                      path->text, strerror(errno));
         return;

@@ -4,6 +4,7 @@
  * scenario's changes to their groups. */
 #include "sim/input/compose/system.h"
 
+#include "sim/base/host_view.h"
 #include "sim/input/base_groups.h"
 #include "sim/input/compose/compose.h"
 #include "sim/input/compose/map.h"
@@ -362,8 +363,9 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
         return tree;
     }
     char real[PATH_MAX];
-    struct compose_map map = {
-        .arena = arena, .diag = diag, .folder = realpath(folder, real) != NULL ? real : ""};
+    struct compose_map map = {.arena = arena,
+                              .diag = diag,
+                              .folder = host_view_realpath(folder, real) != NULL ? real : ""};
     const struct yaml_node *changes = changes_of(&map, system);
     if (changes == NULL || !read_project(&map, yaml_find(system, "compose"), folder)) {
         return NULL;

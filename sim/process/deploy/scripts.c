@@ -4,6 +4,7 @@
 #include "sim/process/deploy/scripts.h"
 
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/base/script_mark.h"
 #include "sim/host/fs/fs.h"
 
@@ -42,7 +43,7 @@ static uint64_t copy_script(struct process *process, const char *path)
 {
     struct sq_env *env = process->env;
     struct stat status;
-    const long file = syscall(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+    const long file = syscall(SYS_openat, AT_FDCWD, host_view_read(path), O_RDONLY | O_CLOEXEC);
     if (file < 0 || syscall(SYS_fstat, file, &status) != 0) {
         note_host_error(process, path, strerror(errno));
     }

@@ -3,6 +3,7 @@
  * Finds and hashes the shared libraries that a program needs at startup (DT_NEEDED). Like
  * ld.so(8), it searches the program's own run path and then the system directories. It does not
  * see libraries loaded with dlopen(3). */
+#include "sim/base/host_view.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/process.h"
 #include "sim/base/hash.h"
@@ -155,6 +156,9 @@ static uint64_t hash_contents(const struct object *object, const struct stat *st
 uint64_t elf_deps_hash(const char *path, uint64_t hash)
 {
     static struct libraries libraries;
+    if (host_view_is_rooted()) { /* nothing of a bundle is stored or reused */
+        return hash;
+    }
     libraries.count = 0;
     add(&libraries, path);
     for (uint32_t i = 0; i < libraries.count; i++) {

@@ -2,6 +2,7 @@
  *
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
+#include "sim/base/host_view.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/requires.h"
@@ -15,8 +16,9 @@
 
 #define WORDS_MAX 4
 
-static bool has_valid_segments(int file, const Elf64_Ehdr *header, uint64_t size)
+static bool read_segments(int file, const Elf64_Ehdr *header, uint64_t size, char linker[PATH_SIZE])
 {
+    linker[0] = '\0';
     for (uint32_t i = 0; i < header->e_phnum; i++) {
         Elf64_Phdr segment;
         if (pread(file, &segment, sizeof(segment),
@@ -25,11 +27,16 @@ static bool has_valid_segments(int file, const Elf64_Ehdr *header, uint64_t size
              segment.p_offset + segment.p_filesz > size)) {
             return false;
         }
+        if (segment.p_type == PT_INTERP && segment.p_filesz < PATH_SIZE) {
+            const ssize_t length = pread(file, linker, segment.p_filesz, (off_t)segment.p_offset);
+            linker[length > 0 ? length : 0] = '\0';
+            host_view_note(HOST_READ, linker);
+        }
     }
     return header->e_phnum > 0 && header->e_phnum <= PROGRAM_SEGMENTS;
 }
 
-static const char *look_at_program(int file)
+static const char *look_at_program(int file, struct executable *program)
 {
     Elf64_Ehdr header;
     struct stat status = {.st_size = 0};
@@ -43,7 +50,7 @@ static const char *look_at_program(int file)
     if (fstat(file, &status) == 0 && (status.st_mode & (S_ISUID | S_ISGID)) != 0) {
         return "runs as another user (setuid), which squall does not allow";
     }
-    return has_valid_segments(file, &header, (uint64_t)status.st_size)
+    return read_segments(file, &header, (uint64_t)status.st_size, program->linker)
                ? NULL
                : "is not a valid ELF executable";
 }
@@ -86,10 +93,10 @@ const char *executable_find(const struct sq_value *options, const char *name,
             return reason;
         }
         add_front(program, program->word_count == 0 ? wanted : program->path);
-        const int file = open(program->path, O_RDONLY | O_CLOEXEC);
+        const int file = open(host_view_read(program->path), O_RDONLY | O_CLOEXEC);
         const ssize_t length = file < 0 ? -1 : pread(file, line, sizeof(line) - 1, 0);
         if (length < 2 || memcmp(line, "#!", 2) != 0) {
-            const char *wrong = file < 0 ? "cannot be read" : look_at_program(file);
+            const char *wrong = file < 0 ? "cannot be read" : look_at_program(file, program);
             close(file);
             snprintf(reason, sizeof(reason), "command: '%s' %s", program->path,
                      wrong != NULL ? wrong : "");

@@ -5,6 +5,7 @@
  * They share one real process group, and get no new privileges and the same environment and limits
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
+#include "sim/base/host_view.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
@@ -34,6 +35,7 @@
 #define SLICE_NS   100000 /* the kernel's shortest time slice */
 
 #define PROGRAM_DESCRIPTOR 3
+#define LINKER_DESCRIPTOR  4
 
 /* Looks next to squall, then where `make install` puts the file. */
 static const char *find_part(const char *name, char path[PATH_SIZE])
@@ -57,6 +59,16 @@ const char *launch_loader(void)
 {
     static char path[PATH_SIZE];
     return find_part(LOADER, path);
+}
+
+const char *launch_own_directory(void)
+{
+    static char path[PATH_SIZE];
+    const bool is_found = find_part(LOADER, path) != NULL;
+    if (is_found) {
+        *strrchr(path, '/') = '\0';
+    }
+    return host_view_value(HOST_OWN_DIRECTORY, is_found ? path : NULL);
 }
 
 /* The argv and envp for execve(2). */
@@ -191,8 +203,14 @@ static void add_variables(struct process *process, struct start *start, const ch
     }
 }
 
-static void add_handoff(struct process *process, struct start *start, const char *name,
-                        uint32_t slot)
+/* The loader opens the dynamic linker itself, unless that is in a bundle. */
+static bool passes_linker(const struct process *process, const struct executable *program)
+{
+    return host_view_is_rooted() && !process->shm->has_image && program->linker[0] != '\0';
+}
+
+static void add_handoff(struct process *process, struct start *start,
+                        const struct executable *program, uint32_t slot)
 {
     static char variable[HANDOFF_SIZE];
     const struct shm_process *own = &process->shm->process[process->shm->thread[slot].process];
@@ -200,14 +218,14 @@ static void add_handoff(struct process *process, struct start *start, const char
                               .squall = (int32_t)syscall(SYS_getpid),
                               .memory = process->shm->memory,
                               .program = process->shm->has_image ? -1 : PROGRAM_DESCRIPTOR,
-                              .linker = -1,
+                              .linker = passes_linker(process, program) ? LINKER_DESCRIPTOR : -1,
                               .tid = process->shm->thread[slot].tid,
                               .slot = slot,
                               .credentials = {own->user.users.real, own->user.groups.real}};
     handoff.effective = handoff.credentials;
     handoff.random[0] = shm_random(&process->shm->entropy);
     handoff.random[1] = shm_random(&process->shm->entropy);
-    handoff_build(variable, &handoff, name);
+    handoff_build(variable, &handoff, program->path);
     append_variable(process, start, variable, "");
 }
 
@@ -268,6 +286,13 @@ static void child_require(struct launch *launch, bool condition, const char *fai
     }
 }
 
+/* executable_find has recorded the file. The child has closed the descriptor of the records. */
+static bool opens_as(const char *path, int descriptor)
+{
+    const char *real = host_view_is_rooted() ? host_view_read(path) : path;
+    return syscall(SYS_openat, AT_FDCWD, real, O_RDONLY) == descriptor;
+}
+
 /* Runs in the child, which shares squall's memory and suspends squall until execve
  * (CLONE_VFORK). */
 static int exec_child(void *argument)
@@ -285,7 +310,8 @@ static int exec_child(void *argument)
                   "the host refuses prctl. Allow it in the container's seccomp profile");
     child_require(launch, setpgid(0, process->pid) == 0 && getppid() == launch->squall,
                   "it cannot join the process group of its node");
-    child_require(launch, chdir("/") == 0, "the root directory is inaccessible");
+    child_require(launch, chdir(host_view_is_rooted() ? host_view_root() : "/") == 0,
+                  "the root directory is inaccessible");
     shorten_time_slice();
     set_soft_limit(RLIMIT_NOFILE, process->shm->file_limit);
     set_soft_limit(RLIMIT_STACK, SHM_STACK_LIMIT);
@@ -300,9 +326,12 @@ static int exec_child(void *argument)
                   "the host refuses close_range. Use Linux 5.9 or later, and allow the call in the "
                   "container's seccomp profile");
     child_require(launch,
-                  process->shm->has_image || syscall(SYS_openat, AT_FDCWD, launch->program->path,
-                                                     O_RDONLY) == PROGRAM_DESCRIPTOR,
+                  process->shm->has_image || opens_as(launch->program->path, PROGRAM_DESCRIPTOR),
                   "its file cannot be read. Give this user read permission");
+    child_require(launch,
+                  !passes_linker(process, launch->program) ||
+                      opens_as(launch->program->linker, LINKER_DESCRIPTOR),
+                  "the bundle lacks its dynamic linker");
     execve(process->shm->loader, launch->start->words, launch->start->variables);
     child_require(launch, false, "the host cannot execute " LOADER);
     return 0;
@@ -368,6 +397,8 @@ void launch_begin(struct process *process)
     cpu_pin_acquire();
     shm->memory = memory;
     (void)snprintf(shm->loader, sizeof(shm->loader), "%s", loader);
+    _Static_assert(sizeof(shm->host_root) > HOST_VIEW_ROOT_MAX, "the root is never cut");
+    (void)snprintf(shm->host_root, sizeof(shm->host_root), "%s", host_view_root());
     fill_shm(process, shm);
 }
 
@@ -386,7 +417,7 @@ static void start_real(struct process *process, const struct executable *program
                                        values[OPTION_ENVIRONMENT].number + count_of(lists[1]))};
     add_words(process, &start, program, lists[0]);
     add_variables(process, &start, lists[1]);
-    add_handoff(process, &start, program->path, slot);
+    add_handoff(process, &start, program, slot);
     char **operand = start.words + 1;
     while (*operand != NULL && (*operand)[0] == '-') {
         operand++;
@@ -413,7 +444,7 @@ static void start_real(struct process *process, const struct executable *program
     own->real_pid = pid;
     own->is_required =
         lists[0] == NULL || startup_is_setup(env) || strcmp(lists[0][0], CONTAINER_SHELL) == 0;
-    if (process->shm->has_image || realpath(program->path, own->program) == NULL) {
+    if (process->shm->has_image || host_view_realpath(program->path, own->program) == NULL) {
         snprintf(own->program, sizeof(own->program), "%s", program->path);
     }
     process->pid = process->pid != 0 ? process->pid : pid;

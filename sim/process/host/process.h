@@ -124,6 +124,8 @@ static inline const char *next_text(const char *text)
 
 /* The path of the loader, or NULL if the file is missing. */
 const char *launch_loader(void);
+/* The loader's directory in the view of the host (sim/base/host_view.h), or NULL. */
+const char *launch_own_directory(void);
 /* Create the shared memory, and start the option `command` as shm->main_pid. A failure is a host
  * error, which does not return. */
 void launch_begin(struct process *process);
@@ -168,7 +170,8 @@ _Noreturn void note_assertion(struct process *process, const struct shm_assertio
 
 /* A resolved command: the file, preceded by the interpreters that it names. */
 struct executable {
-    char path[PATH_SIZE]; /* the file for execve(2) */
+    char path[PATH_SIZE];   /* the file for execve(2) */
+    char linker[PATH_SIZE]; /* its dynamic linker; "": it has none */
     char words[4][PATH_SIZE];
     uint32_t word_count; /* words before the arguments, including the program */
 };

@@ -4,9 +4,9 @@
 #include "sim/process/host/requires.h"
 
 #include "models/models.h"
+#include "sim/base/host_view.h"
 #include "sim/process/host/container.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -15,7 +15,8 @@
 static bool is_program(const char *path)
 {
     struct stat status;
-    return access(path, X_OK) == 0 && stat(path, &status) == 0 && S_ISREG(status.st_mode);
+    const char *real = host_view_examine(path);
+    return access(real, X_OK) == 0 && stat(real, &status) == 0 && S_ISREG(status.st_mode);
 }
 
 static bool find_in_path(const char *directories, const char *name, char path[PATH_SIZE])
@@ -34,14 +35,12 @@ static bool find_in_path(const char *directories, const char *name, char path[PA
 /* Debian keeps PostgreSQL's server programs outside PATH. The newest version wins. */
 static bool find_in_postgresql(const char *name, char path[PATH_SIZE])
 {
-    glob_t found;
     bool is_found = false;
-    if (glob("/usr/lib/postgresql/[0-9][0-9]/bin", 0, NULL, &found) == 0) {
-        for (size_t i = found.gl_pathc; i > 0 && !is_found; i--) {
-            is_found = find_in_path(found.gl_pathv[i - 1], name, path);
-        }
+    for (int version = 99; version >= 10 && !is_found; version--) {
+        char directory[48];
+        (void)snprintf(directory, sizeof(directory), "/usr/lib/postgresql/%d/bin", version);
+        is_found = find_in_path(directory, name, path);
     }
-    globfree(&found);
     return is_found;
 }
 
@@ -50,13 +49,12 @@ static bool find_in_build(const char *name, char path[PATH_SIZE])
 {
     char relative[PATH_SIZE + 32];
     char directory[PATH_SIZE];
-    const char *loader = launch_loader();
-    if (loader == NULL) {
+    const char *own = launch_own_directory();
+    if (own == NULL) {
         return false;
     }
-    const int length = (int)(strrchr(loader, '/') - loader);
-    snprintf(relative, sizeof(relative), "%.*s/../servers/bin", length, loader);
-    return realpath(relative, directory) != NULL && find_in_path(directory, name, path);
+    snprintf(relative, sizeof(relative), "%s/../servers/bin", own);
+    return host_view_realpath(relative, directory) != NULL && find_in_path(directory, name, path);
 }
 
 static bool find_in_program_path(const struct sq_value *options, const char *name,
@@ -81,8 +79,8 @@ bool requires_find_program(const struct sq_value *options, const char *name, cha
     }
     return find_in_program_path(options, name, path) ||
            find_in_path(MODELS_SYSTEM_PATH, name, path) ||
-           find_in_path(getenv("PATH"), name, path) || find_in_postgresql(name, path) ||
-           find_in_build(name, path);
+           find_in_path(host_view_value(HOST_SEARCH_PATH, getenv("PATH")), name, path) ||
+           find_in_postgresql(name, path) || find_in_build(name, path);
 }
 
 uint64_t requires_hash(const struct sq_value *options, uint64_t hash)
@@ -128,7 +126,7 @@ void requires_search_path(const struct sq_value *options, char list[PATH_SIZE])
         if (strchr(name, '/') == NULL && requires_find_program(options, name, path)) {
             add_directory(list, path);
             /* A link to a server: its tools are in the same directory. */
-            if (realpath(path, target) != NULL) {
+            if (host_view_realpath(path, target) != NULL) {
                 add_directory(list, target);
             }
         }
@@ -162,7 +160,7 @@ static void resolve(const struct sq_value *options, struct models_program *progr
     const bool is_name = strchr(name, '/') == NULL;
     if (is_required && name[0] == '/') {
         program->is_selected = true;
-        program->path = access(name, R_OK) == 0 ? name : "";
+        program->path = access(host_view_examine(name), R_OK) == 0 ? name : "";
         return;
     }
     /* A script finds a required program in the node's PATH, which `environment` can replace. */

@@ -5,6 +5,7 @@
 #include "sim/process/host/root.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/host/assertions.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/operator.h"
@@ -301,7 +302,7 @@ static void describe_shared(struct sq_env *env, const char *source, struct fs_po
     point->seed_inode = PACK_ROOT;
     /* Two spellings of one path name the same volume. The node's heap lasts until it crashes. */
     char *path = env->mem->alloc(env, PATH_SIZE);
-    if (realpath(source + strlen(SHARED), path) != NULL) {
+    if (host_view_realpath(source + strlen(SHARED), path) != NULL) {
         point->shared_name = path;
     }
 }

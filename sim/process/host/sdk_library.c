@@ -4,6 +4,7 @@
 #include "sim/process/host/sdk_library.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/process.h"
 
@@ -16,13 +17,12 @@
 static const char *find_library(void)
 {
     static char path[PATH_SIZE + sizeof(LIBRARY)];
-    const char *loader = launch_loader();
-    if (loader == NULL) {
+    const char *directory = launch_own_directory();
+    if (directory == NULL) {
         return NULL;
     }
-    (void)snprintf(path, sizeof(path), "%.*s/" LIBRARY, (int)(strrchr(loader, '/') - loader),
-                   loader);
-    return access(path, R_OK) == 0 ? path : NULL;
+    (void)snprintf(path, sizeof(path), "%s/" LIBRARY, directory);
+    return access(host_view_examine(path), R_OK) == 0 ? path : NULL;
 }
 
 const struct pack *sdk_library_pack(void)

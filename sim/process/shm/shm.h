@@ -117,6 +117,7 @@ struct shm {
     struct shm_meter meter;
     int32_t memory; /* squall's descriptor of this memory */
     char loader[PROGRAM_PATH];
+    char host_root[256]; /* of a bundle's files; "": the host's own root */
     struct shm_assertion assertion;
     uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */
     bool is_file_limit_own; /* the scenario has not chosen it */

@@ -5,6 +5,7 @@
  * are replaced. Most calls on them stay out of the digest. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/fs/host_root.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -25,8 +26,7 @@ static long path_of(long descriptor, char name[FS_PATH_SIZE])
         append_decimal(stpcpy(link, "/proc/self/fd/"), (uint32_t)descriptor);
     }
     const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(link), ARG(name), FS_PATH_SIZE - 1);
-    name[length > 0 ? length : 0] = '\0';
-    return length == -ENOENT ? -EBADF : length;
+    return host_root_rename(name, length == -ENOENT ? -EBADF : length);
 }
 
 /* Python tries to write its caches wherever it runs, and does without them. */
@@ -74,7 +74,9 @@ static long open_readable(const struct path *path, long flags)
 {
     SHM_ASSERT((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0);
     struct stat status;
-    const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(path->text), flags));
+    char room[FS_PATH_SIZE];
+    const char *real = host_root_locate(path->text, (flags & O_NOFOLLOW) == 0, room);
+    const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
     const bool has_content =
         file >= 0 && (flags & O_PATH) == 0 && REAL(SYS_fstat, file, ARG(&status)) == 0;
     if (has_content && kind_of_device(&status) != FD_FREE) {
@@ -95,8 +97,7 @@ static long open_readable(const struct path *path, long flags)
 static bool is_directory(const char *name)
 {
     struct stat status = {0};
-    return REAL(SYS_newfstatat, AT_FDCWD, ARG(name), ARG(&status), 0) == 0 &&
-           S_ISDIR(status.st_mode);
+    return host_root_stat(name, &status, 0) == 0 && S_ISDIR(status.st_mode);
 }
 
 static long open_host(struct path *path, const struct fs_call *call)
@@ -160,8 +161,7 @@ static long stat_host(struct path *path, const struct fs_call *call)
     } else if (python_is_hidden(path->text)) {
         error = -ENOENT;
     } else {
-        error = REAL(SYS_newfstatat, AT_FDCWD, ARG(path->text), ARG(status),
-                     call->flags & AT_SYMLINK_NOFOLLOW);
+        error = host_root_stat(path->text, status, call->flags & AT_SYMLINK_NOFOLLOW);
         outbox_input(path->text, false);
     }
     if (error == 0) {
@@ -175,6 +175,7 @@ static long stat_host(struct path *path, const struct fs_call *call)
 static long access_host(struct path *path, const struct fs_call *call)
 {
     struct stat status = {0};
+    char room[FS_PATH_SIZE];
     const uint32_t flags = call->flags & ~(uint32_t)AT_EACCESS;
     const long error = stat_host(path, &(struct fs_call){.flags = flags, .data = &status});
     if (error != 0 || ((call->mode & W_OK) != 0 && !S_ISCHR(status.st_mode))) {
@@ -182,7 +183,8 @@ static long access_host(struct path *path, const struct fs_call *call)
     }
     return path->text == NULL || call->mode == F_OK
                ? 0
-               : REAL(SYS_faccessat, AT_FDCWD, ARG(path->text), call->mode);
+               : REAL(SYS_faccessat, AT_FDCWD, ARG(host_root_locate(path->text, true, room)),
+                      call->mode);
 }
 
 static long readlink_host(struct path *path, const struct fs_call *call)
@@ -192,18 +194,27 @@ static long readlink_host(struct path *path, const struct fs_call *call)
     }
     syscall_uncounted();
     outbox_input(path->text, false);
-    return REAL(SYS_readlinkat, AT_FDCWD, ARG(path->text), ARG(call->data), call->size);
+    char room[FS_PATH_SIZE];
+    const char *real = host_root_locate(path->text, false, room);
+    if (real == path->text || call->size <= 0) {
+        return REAL(SYS_readlinkat, AT_FDCWD, ARG(real), ARG(call->data), call->size);
+    }
+    /* The links in /proc/self/fd lead into the bundle. */
+    const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(real), ARG(room), sizeof(room) - 1);
+    return file_put_link(call, room, host_root_rename(room, length));
 }
 
 /* The host's kernel keeps this working directory. */
 static long enter_host(struct path *path, const struct fs_call *call)
 {
+    char room[FS_PATH_SIZE];
     (void)call;
     if (path->text != NULL) {
         outbox_input(path->text, false);
     }
-    const long error =
-        path->text != NULL ? REAL(SYS_chdir, ARG(path->text)) : REAL(SYS_fchdir, path->descriptor);
+    const long error = path->text != NULL
+                           ? REAL(SYS_chdir, ARG(host_root_locate(path->text, true, room)))
+                           : REAL(SYS_fchdir, path->descriptor);
     if (error == 0) {
         path_enter(path, FS_ROOT);
     }

@@ -5,6 +5,7 @@
  * Installed modules would therefore be compiled at every start, so the header gets that date too.
  * Other caches exist only if a user ran the program natively, so they are hidden. */
 #include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/fs/host_root.h"
 
 #include <fcntl.h>
 
@@ -50,7 +51,7 @@ static bool is_current(const char *path, const struct cache_header *header)
     const char *name = directory + strlen(CACHE_DIRECTORY);
     char *end = mempcpy(source, path, (size_t)(directory - path));
     stpcpy(mempcpy(end, name, strcspn(name, ".")), ".py");
-    return REAL(SYS_stat, ARG(source), ARG(&status)) == 0 &&
+    return host_root_stat(source, &status, 0) == 0 &&
            (uint32_t)status.st_mtim.tv_sec == header->modified_s;
 }
 

@@ -3,6 +3,7 @@
  * The mounts whose files are in squall (sim/host/fs/): the simulated disk, and the file systems in
  * memory. Each operation becomes a request to squall. */
 #include "sim/process/preload/fs/file.h"
+#include "sim/process/preload/fs/host_root.h"
 
 #include <fcntl.h>
 #include <sys/statfs.h>
@@ -209,7 +210,7 @@ static void claim_overlay(struct path *path, const char *rest)
     struct stat status;
     first_name(path->upper, rest, text);
     outbox_input(text, false);
-    if (REAL(SYS_stat, ARG(text), ARG(&status)) != 0 || !S_ISDIR(status.st_mode)) {
+    if (host_root_stat(text, &status, 0) != 0 || !S_ISDIR(status.st_mode)) {
         path->mount = path->upper;
         path->upper = NULL;
         look_up_node(path, rest);

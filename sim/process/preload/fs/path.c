@@ -3,6 +3,7 @@
  * Resolves paths to mounts (mount.h) and calls their operations. It also keeps the working
  * directory and the umask of each process. */
 #include "sim/process/preload/fs/exec.h"
+#include "sim/process/preload/fs/host_root.h"
 
 #include <fcntl.h>
 
@@ -381,15 +382,20 @@ long sys_fchdir(const long *arg)
     return error != 0 ? error : path_call(&path, MOUNT_ENTER, &(struct fs_call){.op = FS_ENTER});
 }
 
+/* The host's kernel keeps a working directory among its files. */
+static long name_host_directory(char name[FS_PATH_SIZE])
+{
+    const long size = REAL(SYS_getcwd, ARG(name), FS_PATH_SIZE);
+    syscall_uncounted();
+    return size < 0 ? size : host_root_rename(name, size - 1);
+}
+
 long sys_getcwd(const long *arg)
 {
     struct path path;
     path_of_directory(&path, process_self());
-    if (path.mount->ops->name == NULL) {
-        syscall_uncounted();
-        return REAL(SYS_getcwd, arg[0], arg[1]);
-    }
-    const long length = path.mount->ops->name(&path, path.buffer);
+    const long length = path.mount->ops->name != NULL ? path.mount->ops->name(&path, path.buffer)
+                                                      : name_host_directory(path.buffer);
     if (length < 0 || (size_t)length >= (size_t)arg[1]) {
         return length < 0 ? length : -ERANGE;
     }

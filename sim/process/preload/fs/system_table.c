@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/sysinfo.h"
+#include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_sockets.h"
 
@@ -508,7 +509,7 @@ static bool put_mapping(const struct mapping *mapping, void *context)
         put(text, mapping->name[0] == '/' ? "08:02 1 " : "00:00 0 ");
         put(text, mapping->end == STACK_END        ? "[stack]"
                   : mapping->start == HEAP_ADDRESS ? "[heap]"
-                                                   : mapping->name);
+                                                   : host_root_name(mapping->name));
         put(text, "\n");
     }
     return true;

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The records go to a file, because runs fork, and the code under test may end the process. */
+#include "sim/base/host_view.h"
+
+#include "sim/base/base.h"
+#include "sim/base/rooted_path.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static_assert(ROOTED_PATH_SIZE == PATH_MAX, "a result fits a caller's buffer");
+
+static struct host_view current = {.root = ""};
+static int records = -1;
+
+void host_view_record(int file)
+{
+    records = file;
+}
+
+void host_view_enter(const struct host_view *view)
+{
+    ASSERT(view->root[0] == '/' && strlen(view->root) <= HOST_VIEW_ROOT_MAX);
+    current = *view;
+}
+
+const char *host_view_root(void)
+{
+    return current.root;
+}
+
+bool host_view_is_rooted(void)
+{
+    return current.root[0] != '\0';
+}
+
+char *host_view_getcwd(char directory[PATH_MAX])
+{
+    if (!host_view_is_rooted()) {
+        return getcwd(directory, PATH_MAX);
+    }
+    (void)snprintf(directory, PATH_MAX, "%s", current.directory);
+    return directory;
+}
+
+/* False: the path is empty or too long, so it names no file. */
+static bool make_absolute(const char *path, char absolute[PATH_MAX])
+{
+    absolute[0] = '\0';
+    if (path[0] == '\0' || (path[0] != '/' && host_view_getcwd(absolute) == NULL)) {
+        return false;
+    }
+    const size_t used = strlen(absolute);
+    return (size_t)snprintf(absolute + used, PATH_MAX - used, "%s%s", used > 0 ? "/" : "", path) <
+           PATH_MAX - used;
+}
+
+/* A plugin's node may be running, and write(2) would then go to its disk. */
+static void append(enum host_record kind, const char *text)
+{
+    const char letter = (char)kind;
+    const long size = (long)strlen(text) + 1;
+    if (syscall(SYS_write, records, &letter, 1) != 1 ||
+        syscall(SYS_write, records, text, size) != size) {
+        machine_refused("cannot record the files for the bundle: %s", strerror(errno));
+    }
+}
+
+void host_view_note(enum host_record use, const char *path)
+{
+    char absolute[PATH_MAX];
+    if (records >= 0 && make_absolute(path, absolute)) {
+        append(use, absolute);
+    }
+}
+
+static long read_link(void *context, const char *path, char *target, size_t size)
+{
+    (void)context;
+    const ssize_t length = readlink(path, target, size);
+    return length < 0 ? -errno : length;
+}
+
+static const char *locate(enum host_record use, const char *path)
+{
+    static char real[PATH_MAX];
+    char rest[PATH_MAX];
+    host_view_note(use, path);
+    if (!host_view_is_rooted()) {
+        return path;
+    }
+    if (!make_absolute(path, rest)) {
+        return "";
+    }
+    (void)rooted_path_resolve(&(struct rooted_lookup){current.root, true, read_link, NULL}, rest,
+                              real, rest);
+    return real;
+}
+
+const char *host_view_examine(const char *path)
+{
+    return locate(HOST_EXAMINED, path);
+}
+
+const char *host_view_read(const char *path)
+{
+    return locate(HOST_READ, path);
+}
+
+char *host_view_realpath(const char *path, char resolved[PATH_MAX])
+{
+    if (realpath(host_view_examine(path), resolved) == NULL) {
+        return NULL;
+    }
+    const char *inside = rooted_path_inside(current.root, resolved);
+    return memmove(resolved, inside, strlen(inside) + 1);
+}
+
+const char *host_view_value(enum host_record name, const char *own)
+{
+    ASSERT(name == HOST_SEARCH_PATH || name == HOST_OWN_DIRECTORY);
+    if (host_view_is_rooted()) {
+        return name == HOST_SEARCH_PATH ? current.search_path : current.own_directory;
+    }
+    if (records >= 0 && own != NULL) {
+        append(name, own);
+    }
+    return own;
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The host's files as a scenario and its programs see them. Every path that comes from a scenario
+ * passes through this module.
+ *
+ * Usually the view is the host itself. While a bundle (sim/image/run_bundle.h) is being made, the
+ * view also records each path. In the replay of a bundle, the view is rooted: it shows the bundle's
+ * files at their original paths, and no file of the host. */
+#ifndef SQUALL_BASE_HOST_VIEW_H
+#define SQUALL_BASE_HOST_VIEW_H
+
+#include <limits.h>
+#include <stdbool.h>
+
+#define HOST_VIEW_ROOT_MAX 255 /* bytes */
+
+/* A record is one of these characters, a text and a NUL. */
+enum host_record {
+    HOST_EXAMINED = 'e',      /* the text is an absolute path, whose status was used */
+    HOST_READ = 'r',          /* and its contents, if it is a file */
+    HOST_LISTED = 'l',        /* and its entries */
+    HOST_LINK = 'k',          /* a symbolic link that was not followed */
+    HOST_SEARCH_PATH = 'P',   /* the variable PATH */
+    HOST_OWN_DIRECTORY = 'S', /* the directory of squall-load */
+};
+
+struct host_view {
+    const char *root;      /* an absolute path without links */
+    const char *directory; /* the working directory */
+    const char *search_path;
+    const char *own_directory;
+};
+
+/* From now on, this process and its forks append their records to the descriptor. */
+void host_view_record(int file);
+/* Roots the view. The texts must outlive the process. */
+void host_view_enter(const struct host_view *view);
+/* "" unless the view is rooted. */
+const char *host_view_root(void);
+bool host_view_is_rooted(void);
+
+/* Records the use of a path. */
+void host_view_note(enum host_record use, const char *path);
+/* Both record the use, and return the path for a system call that follows links. It is valid until
+ * the next call of this module. */
+const char *host_view_examine(const char *path);
+const char *host_view_read(const char *path);
+/* As realpath(3) and getcwd(3). */
+char *host_view_realpath(const char *path, char resolved[PATH_MAX]);
+char *host_view_getcwd(char directory[PATH_MAX]);
+/* Returns `own`, which may be NULL, or in a rooted view the value that was recorded. */
+const char *host_view_value(enum host_record name, const char *own);
+
+#endif

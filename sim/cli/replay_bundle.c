@@ -1,0 +1,398 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Both replays of --pack run in other processes, because the code under test may end them. Each
+ * reports through --format json. The second is a new squall that gets nothing but the bundle. */
+#include "sim/cli/replay_bundle.h"
+
+#include "analysis/results/software_rows.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/json.h"
+#include "sim/base/outfile.h"
+#include "sim/core/engine.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/cpu_features.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/programs.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define NAMED_FILES_MAX 5  /* of one directory; more are counted */
+#define LINES_MAX       30 /* for files outside the system's directories */
+
+struct packing {
+    struct replay_arguments *arguments;
+    const struct run_spec *spec;
+    struct run_bundle bundle;
+    struct run_bundle_contents contents;
+    struct vec images; /* struct software_image, without repeated digests */
+    struct outfile file;
+    struct arena arena;
+    struct err err;
+};
+
+static const char *destination; /* the value of --pack */
+static int records = -1;        /* forks share its position */
+static const struct run_bundle *replayed;
+
+const struct run_bundle *replay_bundle_original(void)
+{
+    return replayed;
+}
+
+int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened)
+{
+    const struct plan_options options = {.sets = arguments->sets,
+                                         .set_count = arguments->set_count};
+    const struct run_bundle *bundle = NULL;
+    if (arguments->label != NULL || arguments->out != NULL) {
+        diagnostics_error(
+            MISTAKE_CONFLICTING_OPTIONS,
+            "a bundle has one configuration and no results, so omit --cell and --out");
+        return EXIT_USAGE;
+    }
+    const int status = open_bundle(opened, arguments->scenario, &options, &bundle);
+    if (status != EXIT_HELD) {
+        return status;
+    }
+    arguments->seed = arguments->has_seed ? arguments->seed : bundle->seed;
+    arguments->has_seed = true;
+    if (arguments->seed == bundle->seed && arguments->set_count == 0 && arguments->order == 0 &&
+        arguments->arm == ARM_TRIGGER && !arguments->has_episode && arguments->expected == NULL) {
+        replayed = bundle;
+        arguments->expected = bundle->digest[0] != '\0' ? bundle->digest : NULL;
+    }
+    return EXIT_HELD;
+}
+
+/* ------------------------------------------------------------------------------------- replays */
+
+static int create_memory_file(unsigned flags)
+{
+    const int file = memfd_create("squall-bundle", flags);
+    if (file < 0) {
+        machine_refused("cannot create a file in memory: %s", strerror(errno));
+    }
+    return file;
+}
+
+/* Returns the contents, followed by a NUL, and closes the file. `size` may be NULL. */
+static const char *take_memory_file(int file, struct arena *arena, size_t *size)
+{
+    struct stat status = {0};
+    (void)fstat(file, &status);
+    char *data = arena_alloc(arena, (size_t)status.st_size + 1);
+    const ssize_t got = pread(file, data, (size_t)status.st_size, 0);
+    close(file);
+    if (size != NULL) {
+        *size = got > 0 ? (size_t)got : 0;
+    }
+    return data;
+}
+
+void replay_bundle_parse(struct argp_state *state, const char *path)
+{
+    struct err err = {0};
+    if (!outfile_check(path, OUTFILE_OUTPUT, &err)) {
+        usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
+    }
+    destination = path;
+    records = records >= 0 ? records : create_memory_file(MFD_CLOEXEC);
+    host_view_record(records);
+}
+
+void replay_bundle_check(struct argp_state *state, const struct replay_arguments *arguments)
+{
+    if (destination != NULL &&
+        (is_bundle(arguments->scenario) || arguments->until_ns != INT64_MAX ||
+         arguments->until_event != UINT64_MAX || arguments->is_stopping || arguments->is_debugged ||
+         arguments->has_arm || arguments->has_episode || arguments->order != 0 ||
+         arguments->path != NULL || arguments->inspection.option != NULL)) {
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--pack takes the whole run of a scenario or of results. To stop it or "
+                    "select a part, pass those options when you replay the bundle");
+    }
+}
+
+static pid_t start_child(void)
+{
+    (void)fflush(NULL);
+    const pid_t pid = fork();
+    if (pid < 0) {
+        machine_refused("cannot start a process: %s", strerror(errno));
+    }
+    if (pid == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+    }
+    return pid;
+}
+
+static int await_child(pid_t pid)
+{
+    int status = 0;
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_INTERNAL;
+}
+
+static const char *member_of(const char *json, const char *key, struct arena *arena)
+{
+    const char *value = json_find(json, key);
+    char *decoded = value != NULL ? json_string(value) : NULL;
+    const char *text = arena_strdup(arena, decoded != NULL ? decoded : "");
+    free(decoded);
+    return text;
+}
+
+/* The verdict is "" if the replay has not come to its end. */
+static void read_outcome(const char *json, struct arena *arena, struct run_bundle *bundle)
+{
+    bundle->digest = member_of(json, "digest", arena);
+    bundle->verdict = member_of(json, "verdict", arena);
+    bundle->reason = member_of(json, "reason", arena);
+}
+
+/* `file` has the JSON of the child. */
+static int await_original(struct packing *packing, pid_t pid, int file)
+{
+    const struct replay_arguments *arguments = packing->arguments;
+    const int status = await_child(pid);
+    const char *json = take_memory_file(file, &packing->arena, NULL);
+    read_outcome(json, &packing->arena, &packing->bundle);
+    if (arguments->json_stream != NULL) {
+        (void)fputs(json, arguments->json_stream);
+    } else if (arguments->json != NULL && json[0] != '\0' &&
+               !outfile_write(arguments->json, OUTFILE_OUTPUT, json, strlen(json), &packing->err)) {
+        return fail(&packing->err);
+    }
+    return status;
+}
+
+static _Noreturn void become_verifier(struct packing *packing, int json, int errors)
+{
+    const int bundle = fileno(packing->file.stream);
+    const char *words[] = {"squall",
+                           "replay",
+                           arena_printf(&packing->arena, "/proc/self/fd/%d", dup(bundle)),
+                           arena_printf(&packing->arena, "--format=json=/proc/self/fd/%d", json),
+                           catalog_allows_programs() ? "--allow-processes" : NULL,
+                           NULL};
+    (void)dup2(create_memory_file(MFD_CLOEXEC), STDOUT_FILENO); /* nobody reads it */
+    (void)dup2(errors, STDERR_FILENO);
+    (void)unsetenv("SQUALL_DIAGNOSTICS");
+    execv("/proc/self/exe", (char *const *)(uintptr_t)words);
+    perror("squall: cannot start itself");
+    _exit(EXIT_INTERNAL);
+}
+
+static int verify(struct packing *packing)
+{
+    const struct run_bundle *original = &packing->bundle;
+    struct run_bundle again;
+    const int json = create_memory_file(0);
+    const int errors = create_memory_file(MFD_CLOEXEC);
+    const pid_t pid = start_child();
+    if (pid == 0) {
+        become_verifier(packing, json, errors);
+    }
+    (void)await_child(pid);
+    read_outcome(take_memory_file(json, &packing->arena, NULL), &packing->arena, &again);
+    const char *messages = take_memory_file(errors, &packing->arena, NULL);
+    if (strcmp(again.digest, original->digest) == 0 &&
+        strcmp(again.verdict, original->verdict) == 0 &&
+        strcmp(again.reason, original->reason) == 0) {
+        return EXIT_HELD;
+    }
+    (void)fputs(messages, stderr);
+    if (again.verdict[0] == '\0') {
+        diagnostics_error(MISTAKE_SYSTEM_ERROR,
+                          "no bundle was written, because its replay has failed");
+        return EXIT_INTERNAL;
+    }
+    diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
+                      "no bundle was written, because its replay gives another run (%s, digest "
+                      "%s). A file may have changed. Otherwise run `squall doctor`",
+                      again.verdict, again.digest[0] != '\0' ? again.digest : "none");
+    return EXIT_NONDETERMINISM;
+}
+
+/* ------------------------------------------------------------------------------------- summary */
+
+/* /etc and /usr/local hold the user's own settings and programs. */
+static bool is_of_system(const char *path)
+{
+    static const char *const patterns[] = {"/usr/*", "/bin/*",   "/sbin/*",
+                                           "/lib/*", "/lib64/*", "/etc/ld.so.cache"};
+    bool matches = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(patterns); i++) {
+        matches = matches || text_glob(patterns[i], path);
+    }
+    return matches && !text_glob("/usr/local/*", path);
+}
+
+static void print_own_files(const struct vec *files)
+{
+    const char *const *paths = (const char *const *)files->items;
+    uint32_t lines = 0;
+    uint32_t omitted = 0;
+    for (uint32_t first = 0, end = 0; first < files->count; first = end) {
+        const int length = (int)(strrchr(paths[first], '/') - paths[first]) + 1;
+        while (end < files->count && strncmp(paths[end], paths[first], (size_t)length) == 0 &&
+               strchr(paths[end] + length, '/') == NULL) {
+            end++;
+        }
+        end = end - first > NAMED_FILES_MAX ? end : first + 1;
+        if (is_of_system(paths[first])) {
+            continue;
+        }
+        if (lines++ == 0) {
+            puts("  files outside the system's directories:");
+        }
+        if (lines > LINES_MAX) {
+            omitted += end - first;
+        } else if (end - first > 1) {
+            printf("    %u files in %.*s\n", end - first, length, paths[first]);
+        } else {
+            printf("    %s\n", paths[first]);
+        }
+    }
+    if (omitted > 0) {
+        printf("    and %u more files\n", omitted);
+    }
+}
+
+static void print_summary(const struct packing *packing, int64_t size)
+{
+    const struct run_bundle_contents *contents = &packing->contents;
+    const char *path = destination;
+    printf("\nwrote %s (%.1f MB), and verified that its replay gives the same run\n", path,
+           (double)size / 1e6);
+    printf("  It contains the scenario with its settings and variables, %u file%s, and %u "
+           "image%s (%.1f MB).\n",
+           contents->files.count, contents->files.count == 1 ? "" : "s", packing->images.count,
+           packing->images.count == 1 ? "" : "s", (double)contents->bytes / 1e6);
+    printf("  It also has the names of %u other files, and of %u directories and links.\n",
+           contents->listed_count, contents->other_count);
+    for (uint32_t i = 0; i < packing->images.count; i++) {
+        printf("  image %s\n", ((const struct software_image *)vec_at(&packing->images, i))->name);
+    }
+    print_own_files(&contents->files);
+    (void)fputs("  Check it for secrets before you send it: tar -tvf ", stdout);
+    print_quoted(stdout, path);
+    (void)fputs("\n  To replay it: squall replay ", stdout);
+    print_quoted(stdout, path);
+    puts(catalog_runs_programs(packing->spec) ? " --allow-processes" : "");
+}
+
+/* ------------------------------------------------------------------------------------- packing */
+
+/* Bind mounts are among the recorded files. */
+static void find_images(struct packing *packing, struct run_bundle_sources *sources)
+{
+    struct vec all;
+    vec_init(&all, sizeof(struct software_image), UINT32_MAX);
+    programs_list_images(packing->spec, &all);
+    const char **digests =
+        (const char **)arena_alloc_array(&packing->arena, all.count + 1, sizeof(*digests));
+    for (uint32_t i = 0; i < all.count; i++) {
+        const struct software_image *image = vec_at(&all, i);
+        uint32_t known = 0;
+        while (known < sources->image_count && strcmp(digests[known], image->digest) != 0) {
+            known++;
+        }
+        if (known == sources->image_count && strcmp(image->kind, "image") == 0) {
+            digests[sources->image_count++] = image->digest;
+            vec_append(&packing->images, image);
+        }
+    }
+    sources->images = digests;
+    vec_release(&all);
+}
+
+static int write_bundle(struct packing *packing)
+{
+    struct run_bundle_sources sources = {0};
+    struct stat written = {0};
+    host_view_record(-1);
+    sources.records = take_memory_file(records, &packing->arena, &sources.records_size);
+    find_images(packing, &sources);
+    if (!outfile_open(&packing->file, destination, OUTFILE_OUTPUT, &packing->err)) {
+        return fail(&packing->err);
+    }
+    const int file = fileno(packing->file.stream);
+    const bool is_written =
+        ((fstat(file, &written) == 0 && S_ISREG(written.st_mode)) ||
+         err_input(&packing->err, MISTAKE_INVALID_VALUE,
+                   "--pack needs a regular file, because squall verifies the bundle")) &&
+        run_bundle_write(file, &packing->bundle, &sources, &packing->arena, &packing->contents,
+                         &packing->err);
+    const int status = is_written ? verify(packing) : fail(&packing->err);
+    (void)fstat(file, &written);
+    if (status != EXIT_HELD) {
+        outfile_discard(&packing->file);
+        return status;
+    }
+    if (!outfile_commit(&packing->file, &packing->err)) {
+        return fail(&packing->err);
+    }
+    print_summary(packing, written.st_size);
+    return EXIT_HELD;
+}
+
+static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t pid, int json)
+{
+    char directory[PATH_MAX];
+    const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
+    struct packing packing = {
+        .arguments = arguments,
+        .spec = spec,
+        .bundle = {.version = build_version(),
+                   .engine = ENGINE_NUMBER,
+                   .scenario = spec->canonical,
+                   .file = scenario_file(opened->scenario),
+                   .models = bundle_models(spec, &opened->plan.arena),
+                   .seed = arguments->seed,
+                   .cpu_features = cpu_features_of_host(),
+                   .view.directory = host_view_getcwd(directory) != NULL ? directory : "/"}};
+    arena_init(&packing.arena);
+    vec_init(&packing.contents.files, sizeof(const char *), UINT32_MAX);
+    vec_init(&packing.images, sizeof(struct software_image), UINT32_MAX);
+    int status = await_original(&packing, pid, json);
+    if (packing.bundle.verdict[0] != '\0' &&
+        (status == EXIT_HELD || status == EXIT_CHECK_FAILED || status == EXIT_UNKNOWN)) {
+        status = write_bundle(&packing);
+    } else {
+        (void)fputs("squall: no bundle was written\n", stderr);
+        status = status == EXIT_HELD ? EXIT_INTERNAL : status;
+    }
+    vec_release(&packing.images);
+    vec_release(&packing.contents.files);
+    arena_release(&packing.arena);
+    return status;
+}
+
+bool replay_bundle_pack(struct replay_arguments *arguments, struct opened *opened, int *status)
+{
+    static char json_path[32];
+    if (destination == NULL) {
+        return false;
+    }
+    const int json = create_memory_file(MFD_CLOEXEC);
+    const pid_t pid = start_child();
+    if (pid == 0) {
+        (void)snprintf(json_path, sizeof(json_path), "/proc/self/fd/%d", json);
+        arguments->json = json_path;
+        arguments->json_stream = NULL;
+        return false;
+    }
+    *status = pack(arguments, opened, pid, json);
+    close_plan(opened);
+    return true;
+}
