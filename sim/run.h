@@ -24,8 +24,8 @@ enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_e
 /* Closes the history (open operations become INFO). Once, after the last world_run. */
 void world_finish(struct world *world);
 
-/* Replaces world_finish, for a user who inspects the nodes. From now on no fault begins or ends,
- * the loads start no operation, the observer hears nothing, and time.cpuLimit counts anew. */
+/* Replaces world_finish, so that a user can inspect the nodes. From now on no fault begins or ends,
+ * the loads start no operation, the observer hears nothing, and time.cpuLimit restarts. */
 void world_hold(struct world *world);
 /* Fires the next event of a held run, whatever its limits. False: none is due by `until_ns`. */
 bool world_fire_held(struct world *world, int64_t until_ns);

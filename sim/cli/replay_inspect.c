@@ -297,7 +297,7 @@ static int run_command(struct node *node, const struct replay_arguments *argumen
            "  no fault begins or ends, the loads start no request, and nothing is checked.\n",
            subject, node->env.name, moment);
     if (has_terminal) {
-        puts("  Virtual time stands still while the shell waits for you. Ctrl-D ends the replay.");
+        puts("  Virtual time pauses while the shell waits for you. Ctrl-D ends the replay.");
     }
     struct log_lines log;
     const int64_t start_ns = world_now(world);
@@ -385,10 +385,11 @@ int replay_inspect(const struct failure_trace *run, const struct replay_argument
         return rerun_status;
     }
     char time[32];
-    char moment[64];
+    char moment[96];
     struct err err = {0};
-    (void)snprintf(moment, sizeof(moment), "%s (event %" PRIu64 ")",
-                   units_format_instant(world_now(world), time, sizeof(time)), world_event(world));
+    (void)snprintf(moment, sizeof(moment), "%s%s (event %" PRIu64 ")",
+                   units_format_instant(world_now(world), time, sizeof(time)),
+                   world->startup != NULL ? " of the startup" : "", world_event(world));
     world_hold(world);
     if (inspection->directory == NULL) {
         return run_command(&world->nodes[inspection->node], arguments, moment);

@@ -78,6 +78,24 @@ expect 0 -- "${replay[@]}" --until 1200ms --copy-files durable --durable
 expect 0 -- test -s durable/n1/deep/er/kept -a -s durable/n2/deep/er/kept -a ! -s durable/n1/lost -a ! -e outside
 expect 2 @protected-file -- "${early[@]}" --copy-files seen
 expect 2 @unwritable-file -- "${early[@]}" --copy-files node.yaml
+cat >mapped.c <<'END'
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+int main(void)
+{
+    const int file = open("mapped", O_RDWR | O_CREAT, 0600);
+    if (write(file, "old\n", 4) != 4) return 1;
+    sync();
+    memcpy(mmap(NULL, 4, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0), "new", 3);
+    return pause();
+}
+END
+${CC:-cc} -o mapped mapped.c || exit 2
+expect 0 -- "${early[@]}" --set 'system.options.command=[./mapped]' --copy-files map-seen
+expect 0 -- "${early[@]}" --set 'system.options.command=[./mapped]' --copy-files map-durable --durable
+expect 0 '^map-seen/mapped:new$' '^map-durable/mapped:old$' -- grep -r . map-seen map-durable
 expect 0 -- squall replay tiny.yaml --seed 1 --until 1s --node n1 --copy-files model
 expect 0 '^[1-9]' -- sqlite3 model/store.db 'SELECT count(*) FROM kv'
 cat >names.c <<'END'

@@ -1,7 +1,7 @@
 """terminal.py STEP... -- COMMAND...: runs a command on a pseudo-terminal, and prints what it writes.
 
-A step `>TEXT` types the text, with Python's escapes. A step `<PATTERN` waits for a regular expression. The exit status is that of
-the command, or 99 if a pattern never comes or the terminal's modes are not restored.
+A step `>TEXT` types the text, with Python's escapes. A step `<PATTERN` waits for a regular expression.
+The exit status is that of the command, or 99 if a pattern never comes or the terminal's modes are not restored.
 """
 import fcntl
 import os

@@ -74,9 +74,12 @@ static long read_terminal(struct shm_description *description, const struct fd_i
                       : (long)queue_read(&socket->queue, (struct queue_span){io, 0, io->size});
 }
 
+/* The user sees the output immediately, even if the process then computes for a long time. */
 static long write_terminal(struct shm_description *description, const struct fd_io *io)
 {
-    return console_ops.write(description, io);
+    const long size = console_ops.write(description, io);
+    scheduler_flush_outbox();
+    return size;
 }
 
 static uint32_t poll_terminal(struct shm_description *description)
@@ -102,6 +105,7 @@ static long set_modes(const struct shm_description *description, const void *mod
                                     .output = {.spawned_pid = (int32_t)description->state[0],
                                                .stream = SHM_STREAM_MODES}},
                &shm->terminal.modes);
+    scheduler_flush_outbox();
     return 0;
 }
 
