@@ -110,9 +110,9 @@ const char *host_view_read(const char *path)
     return locate(HOST_READ, path);
 }
 
-char *host_view_realpath(const char *path, char resolved[PATH_MAX])
+char *host_view_realpath(const char *name, char resolved[PATH_MAX])
 {
-    if (realpath(host_view_examine(path), resolved) == NULL) {
+    if (realpath(host_view_examine(name), resolved) == NULL) {
         return NULL;
     }
     const char *inside = rooted_path_inside(current.root, resolved);

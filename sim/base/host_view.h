@@ -46,7 +46,7 @@ void host_view_note(enum host_record use, const char *path);
 const char *host_view_examine(const char *path);
 const char *host_view_read(const char *path);
 /* As realpath(3) and getcwd(3). */
-char *host_view_realpath(const char *path, char resolved[PATH_MAX]);
+char *host_view_realpath(const char *name, char resolved[PATH_MAX]);
 char *host_view_getcwd(char directory[PATH_MAX]);
 /* Returns `own`, which may be NULL, or in a rooted view the value that was recorded. */
 const char *host_view_value(enum host_record name, const char *own);

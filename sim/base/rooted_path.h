@@ -29,9 +29,17 @@ static inline size_t rooted_path_parent(const char *real, size_t length, size_t 
     return length;
 }
 
+/* Writes a path for which the kernel reports ELOOP. It must not follow the links in the root. */
+static inline void rooted_path_loop(char real[ROOTED_PATH_SIZE])
+{
+    for (unsigned i = 0; i < ROOTED_LINKS_MAX; i++) {
+        real = stpcpy(real, "/proc/self/root");
+    }
+}
+
 /* Writes the host's path of the absolute `path`. A failing lookup ends at the component that fails,
  * so a system call on the result fails too. Returns what followed that component, or "". The result
- * points into `rest`. `real` is "" if the path is too long or has too many links. */
+ * points into `rest`. `real` is "" if the path is too long. */
 static inline const char *rooted_path_resolve(const struct rooted_lookup *lookup, const char *path,
                                               char real[ROOTED_PATH_SIZE],
                                               char rest[ROOTED_PATH_SIZE])
@@ -51,7 +59,11 @@ static inline const char *rooted_path_resolve(const struct rooted_lookup *lookup
         at += strspn(at, "/");
         const size_t name = strcspn(at, "/");
         const size_t dots = name <= 2 && strspn(at, ".") == name ? name : 0;
-        if (length + name + 3 > ROOTED_PATH_SIZE || links > ROOTED_LINKS_MAX) {
+        if (links > ROOTED_LINKS_MAX) {
+            rooted_path_loop(real);
+            return "";
+        }
+        if (length + name + 3 > ROOTED_PATH_SIZE) {
             real[0] = '\0';
             return "";
         }

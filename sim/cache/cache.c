@@ -3,6 +3,7 @@
  * A file's modification time is that of its last use. */
 #include "sim/cache/cache.h"
 
+#include "sim/base/host_view.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
@@ -134,7 +135,7 @@ static int scratch_in(const char *directory)
 int cache_scratch(const struct cache *cache)
 {
     char path[PATH_MAX];
-    const bool has_cache = cache_path(cache, "", path);
+    const bool has_cache = !host_view_is_rooted() && cache_path(cache, "", path);
     const char *const directories[] = {has_cache ? path : NULL, getenv("TMPDIR"), "/var/tmp",
                                        "/tmp"};
     int file = -1;

@@ -27,7 +27,8 @@ int cache_open(const struct cache *cache, const char *name);
 /* Removes the least recently used files until one more of this size fits. */
 void cache_make_room(const struct cache *cache, int64_t size);
 /* Returns a descriptor of an empty file without a name, or -1 with errno. The file is in the
- * cache's directory if that is writable, else in $TMPDIR, /var/tmp or /tmp. */
+ * cache's directory if that is writable, else in $TMPDIR, /var/tmp or /tmp. The replay of a bundle
+ * leaves the cache alone. */
 int cache_scratch(const struct cache *cache);
 
 #endif

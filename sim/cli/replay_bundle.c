@@ -8,6 +8,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/json.h"
 #include "sim/base/outfile.h"
+#include "sim/cache/cache.h"
 #include "sim/core/engine.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/cpu_features.h"
@@ -33,7 +34,8 @@ struct packing {
     struct run_bundle bundle;
     struct run_bundle_contents contents;
     struct vec images; /* struct software_image, without repeated digests */
-    struct outfile file;
+    int file;          /* the bundle until it is verified */
+    off_t bytes;       /* published so far */
     struct arena arena;
     struct err err;
 };
@@ -114,7 +116,7 @@ void replay_bundle_check(struct argp_state *state, const struct replay_arguments
         (is_bundle(arguments->scenario) || arguments->until_ns != INT64_MAX ||
          arguments->until_event != UINT64_MAX || arguments->is_stopping || arguments->is_debugged ||
          arguments->has_arm || arguments->has_episode || arguments->order != 0 ||
-         arguments->path != NULL || arguments->inspection.option != NULL)) {
+         arguments->path != NULL)) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--pack takes the whole run of a scenario or of results. To stop it or "
                     "select a part, pass those options when you replay the bundle");
@@ -177,14 +179,13 @@ static int await_original(struct packing *packing, pid_t pid, int file)
 
 static _Noreturn void become_verifier(struct packing *packing, int json, int errors)
 {
-    const int bundle = fileno(packing->file.stream);
     const char *words[] = {"squall",
                            "replay",
-                           arena_printf(&packing->arena, "/proc/self/fd/%d", dup(bundle)),
+                           arena_printf(&packing->arena, "/proc/self/fd/%d", dup(packing->file)),
                            arena_printf(&packing->arena, "--format=json=/proc/self/fd/%d", json),
                            catalog_allows_programs() ? "--allow-processes" : NULL,
                            NULL};
-    (void)dup2(create_memory_file(MFD_CLOEXEC), STDOUT_FILENO); /* nobody reads it */
+    (void)dup2(create_memory_file(MFD_CLOEXEC), STDOUT_FILENO); /* discards the text */
     (void)dup2(errors, STDERR_FILENO);
     (void)unsetenv("SQUALL_DIAGNOSTICS");
     execv("/proc/self/exe", (char *const *)(uintptr_t)words);
@@ -268,12 +269,12 @@ static void print_own_files(const struct vec *files)
     }
 }
 
-static void print_summary(const struct packing *packing, int64_t size)
+static void print_summary(const struct packing *packing)
 {
     const struct run_bundle_contents *contents = &packing->contents;
     const char *path = destination;
     printf("\nwrote %s (%.1f MB), and verified that its replay gives the same run\n", path,
-           (double)size / 1e6);
+           (double)packing->bytes / 1e6);
     printf("  It contains the scenario with its settings and variables, %u file%s, and %u "
            "image%s (%.1f MB).\n",
            contents->files.count, contents->files.count == 1 ? "" : "s", packing->images.count,
@@ -316,34 +317,51 @@ static void find_images(struct packing *packing, struct run_bundle_sources *sour
     vec_release(&all);
 }
 
+static bool publish(struct packing *packing)
+{
+    struct outfile out;
+    char chunk[16384];
+    if (!outfile_open(&out, destination, OUTFILE_OUTPUT, &packing->err)) {
+        return false;
+    }
+    (void)fflush(stdout); /* the destination may be the same pipe */
+    ssize_t got = 0;
+    while ((got = pread(packing->file, chunk, sizeof(chunk), packing->bytes)) > 0) {
+        (void)fwrite(chunk, 1, (size_t)got, out.stream); /* outfile_commit reports a failure */
+        packing->bytes += got;
+    }
+    if (got < 0) {
+        err_system(&packing->err, MISTAKE_SYSTEM_ERROR, "cannot read a temporary file: %s",
+                   strerror(errno));
+        outfile_discard(&out);
+    }
+    return got == 0 && outfile_commit(&out, &packing->err);
+}
+
+/* The destination may be a pipe, so the verification needs a temporary file. */
 static int write_bundle(struct packing *packing)
 {
     struct run_bundle_sources sources = {0};
-    struct stat written = {0};
     host_view_record(-1);
     sources.records = take_memory_file(records, &packing->arena, &sources.records_size);
     find_images(packing, &sources);
-    if (!outfile_open(&packing->file, destination, OUTFILE_OUTPUT, &packing->err)) {
+    packing->file = cache_scratch(&(struct cache){.name = "bundles"});
+    if (packing->file < 0) {
+        err_system(&packing->err, MISTAKE_UNWRITABLE_FILE,
+                   "cannot create a temporary file: %s. Set TMPDIR to a writable directory",
+                   strerror(errno));
         return fail(&packing->err);
     }
-    const int file = fileno(packing->file.stream);
-    const bool is_written =
-        ((fstat(file, &written) == 0 && S_ISREG(written.st_mode)) ||
-         err_input(&packing->err, MISTAKE_INVALID_VALUE,
-                   "--pack needs a regular file, because squall verifies the bundle")) &&
-        run_bundle_write(file, &packing->bundle, &sources, &packing->arena, &packing->contents,
-                         &packing->err);
-    const int status = is_written ? verify(packing) : fail(&packing->err);
-    (void)fstat(file, &written);
-    if (status != EXIT_HELD) {
-        outfile_discard(&packing->file);
-        return status;
+    int status = run_bundle_write(packing->file, &packing->bundle, &sources, &packing->arena,
+                                  &packing->contents, &packing->err)
+                     ? verify(packing)
+                     : fail(&packing->err);
+    status = status == EXIT_HELD && !publish(packing) ? fail(&packing->err) : status;
+    close(packing->file);
+    if (status == EXIT_HELD) {
+        print_summary(packing);
     }
-    if (!outfile_commit(&packing->file, &packing->err)) {
-        return fail(&packing->err);
-    }
-    print_summary(packing, written.st_size);
-    return EXIT_HELD;
+    return status;
 }
 
 static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t pid, int json)

@@ -20,7 +20,7 @@ int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened
 /* The bundle whose own run is being replayed, or NULL. */
 const struct run_bundle *replay_bundle_original(void);
 
-/* False: the caller goes on to replay the run. With --pack, it does so in a child process. The
+/* False: the caller replays the run. With --pack, it does so in a child process. The
  * parent then writes and verifies the bundle, closes `opened`, sets `status`, and returns true. */
 bool replay_bundle_pack(struct replay_arguments *arguments, struct opened *opened, int *status);
 

@@ -165,9 +165,11 @@ static bool check_version(struct reader *reader, const char *json, uint64_t engi
                      bundle->version, bundle->engine, format, engine, RUN_BUNDLE_FORMAT);
 }
 
-static bool read_manifest(struct reader *reader, uint64_t engine, struct run_bundle *bundle)
+static bool read_manifest(struct reader *reader, int file, uint64_t engine,
+                          struct run_bundle *bundle)
 {
-    if (!next_member(reader) || strcmp(reader->member.name, RUN_BUNDLE_MANIFEST) != 0) {
+    if (libarchive.read_open_fd(reader->archive, file, RUN_BUNDLE_CHUNK_BYTES) != ARCHIVE_OK ||
+        !next_member(reader) || strcmp(reader->member.name, RUN_BUNDLE_MANIFEST) != 0) {
         return err_input(reader->err, MISTAKE_INVALID_BUNDLE,
                          "the file is damaged, or it is not a bundle of `squall replay --pack`");
     }
@@ -326,7 +328,7 @@ static bool create_hard_link(const struct reader *reader, const struct place *pl
     return is_linked;
 }
 
-/* A directory stays accessible to its owner, who must fill and remove it. */
+/* A directory stays accessible to its owner, so that squall can fill and remove it. */
 static bool create(struct reader *reader, const struct place *place)
 {
     const struct run_bundle_member *member = &reader->member;
@@ -443,11 +445,9 @@ bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
     image_digest_init(&reader.hash);
     vec_init(&reader.images, sizeof(const char *), RUN_BUNDLE_MEMBERS_MAX);
     (void)libarchive.read_support_filter_gzip(reader.archive);
-    const bool is_read =
-        (libarchive.read_open_fd(reader.archive, file, RUN_BUNDLE_CHUNK_BYTES) == ARCHIVE_OK ||
-         damaged(&reader, libarchive_error(reader.archive))) &&
-        read_manifest(&reader, engine, bundle) && read_scenario(&reader, bundle) &&
-        open_directory(&reader, bundle) && unpack_members(&reader) && adopt_images(&reader);
+    const bool is_read = read_manifest(&reader, file, engine, bundle) &&
+                         read_scenario(&reader, bundle) && open_directory(&reader, bundle) &&
+                         unpack_members(&reader) && adopt_images(&reader);
     (void)libarchive.read_free(reader.archive);
     vec_release(&reader.images);
     close(reader.directory);

@@ -30,6 +30,12 @@ if ! command -v redis-server >/dev/null; then
     exit
 fi
 
+mkdir sender
+cp "$root"/scenarios/servers/redis{-sentinel.yaml,-sentinel-partition.yaml,_client.py} sender
+expect 0 -- squall replay sender/redis-sentinel-partition.yaml --allow-processes --seed 1 --pack sentinel.tgz
+rm -r sender
+expect_replay 1 .identical .failure_recurred -- like-docker squall replay sentinel.tgz --allow-processes
+
 # ---------------------------------------------------------------------------------------------- RESP
 linearizable='{consistency: linearizable}'
 cat >redis.yaml <<'END'

@@ -93,13 +93,15 @@ PARTS = {
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
-          'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h']
+          'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
+          'sim/base/rooted_path.h']
 # Every part may include the tables of options, which are plain data.
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():
     is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/', 'voidstar/'))
     outside = SHARED if is_in_program else ENGINE + OPTIONS
     LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + outside
+LAYERS[PROCESS + 'omitted.c'].append('sim/image/run_bundle.h')  # it stands in for sim/image too
 # A part may reach a higher one only through these: a table of handlers or operations, or a function that each
 # executable defines for itself.
 CALLBACKS = re.compile(r'sys_\w+|\w+_ops|shm_assert_failed|loader_main')

@@ -79,6 +79,7 @@ static long open_readable(const struct path *path, long flags)
     const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(real), flags));
     const bool has_content =
         file >= 0 && (flags & O_PATH) == 0 && REAL(SYS_fstat, file, ARG(&status)) == 0;
+    outbox_input(path->text, has_content && S_ISDIR(status.st_mode));
     if (has_content && kind_of_device(&status) != FD_FREE) {
         return fd_adopt(file, &(struct shm_description){.kind = kind_of_device(&status),
                                                         .flags = (uint32_t)flags});
@@ -87,7 +88,6 @@ static long open_readable(const struct path *path, long flags)
         REAL(SYS_close, file);
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
-    outbox_input(path->text, has_content && S_ISDIR(status.st_mode));
     if (has_content) {
         python_redate(path->text, file, flags);
     }
@@ -97,7 +97,11 @@ static long open_readable(const struct path *path, long flags)
 static bool is_directory(const char *name)
 {
     struct stat status = {0};
-    return host_root_stat(name, &status, 0) == 0 && S_ISDIR(status.st_mode);
+    const bool is_found = host_root_stat(name, &status, 0) == 0 && S_ISDIR(status.st_mode);
+    if (is_found) {
+        outbox_input(name, false);
+    }
+    return is_found;
 }
 
 static long open_host(struct path *path, const struct fs_call *call)

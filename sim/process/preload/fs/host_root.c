@@ -26,7 +26,7 @@ static const char *resolve(const char *text, bool follows, char real[FS_PATH_SIZ
     const size_t length = strlen(name);
     if ((path_is_of_kernel(name) || mount_after(name, "dev") != NULL) &&
         strstr(rest, "..") == NULL && length + strlen(rest) < FS_PATH_SIZE) {
-        stpcpy((char *)memmove(real, name, length) + length, rest);
+        stpcpy((char *)memmove(real, name, length + 1) + length, rest);
     }
     return real;
 }
