@@ -10,6 +10,7 @@
 
 static const char lane_kind[] = "lane";
 static const char rest_kind[] = "left-out";
+static const char explanation_kind[] = "explanation";
 
 static struct result_moment *push(struct vec *moments, const char *kind)
 {
@@ -35,6 +36,19 @@ static void push_event(const struct story *story, const struct story_event *even
     }
 }
 
+static void push_explanation(const struct story *story, struct vec *moments)
+{
+    for (const char *line = text_of(&story->explanation); *line != '\0';) {
+        const size_t length = strcspn(line, "\n");
+        struct result_moment *moment = push(moments, explanation_kind);
+        if (moment != NULL) {
+            result_copy_text(moment->text, sizeof(moment->text), line);
+            moment->text[strcspn(moment->text, "\n")] = '\0';
+        }
+        line += length + (line[length] != '\0');
+    }
+}
+
 void moments_of(const struct story *story, struct vec *moments)
 {
     for (uint32_t i = 0; i < story->lanes.count; i++) {
@@ -52,6 +66,7 @@ void moments_of(const struct story *story, struct vec *moments)
             moment->start_ns = story->left_out[i];
         }
     }
+    push_explanation(story, moments);
     for (uint32_t i = 0; i < story->events.count; i++) {
         push_event(story, story_at(story, i), moments);
     }
@@ -108,6 +123,8 @@ void moments_read(const struct vec *moments, struct story *story)
             if (story_kind_find(moment->who, &kind)) {
                 story->left_out[kind] = (uint32_t)moment->start_ns;
             }
+        } else if (strcmp(moment->kind, explanation_kind) == 0) {
+            text_printf(&story->explanation, "%s\n", moment->text);
         } else if (story_kind_find(moment->kind, &kind)) {
             read_event(moment, kind, story);
         }

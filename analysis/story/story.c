@@ -21,6 +21,7 @@ void story_init(struct story *story)
     vec_init(&story->lanes, sizeof(struct story_lane), LANES_MAX);
     vec_init(&story->events, sizeof(struct story_event), STORY_EVENTS_MAX);
     text_init(&story->texts);
+    text_init(&story->explanation);
     text_add_bytes(&story->texts, "", 1); /* text 0 is that of an event without any */
 }
 
@@ -29,6 +30,7 @@ void story_release(struct story *story)
     vec_release(&story->lanes);
     vec_release(&story->events);
     text_release(&story->texts);
+    text_release(&story->explanation);
 }
 
 void story_clear(struct story *story)
@@ -36,6 +38,7 @@ void story_clear(struct story *story)
     vec_clear(&story->lanes);
     vec_clear(&story->events);
     text_clear(&story->texts);
+    text_clear(&story->explanation);
     text_add_bytes(&story->texts, "", 1);
     memset(story->left_out, 0, sizeof(story->left_out));
 }
@@ -75,6 +78,24 @@ struct story_event *story_add(struct story *story, enum story_kind kind, uint32_
     event->start_ns = at_ns;
     event->end_ns = at_ns;
     return event;
+}
+
+void story_insert(struct story *story, const struct story_event *model, const char *text)
+{
+    uint64_t order = 0;
+    for (uint32_t i = 0; i < story->events.count; i++) {
+        const struct story_event *other = story_at(story, i);
+        if (other->start_ns < model->start_ns && other->start_order > order) {
+            order = other->start_order;
+        }
+    }
+    struct story_event *event = story_add(story, model->kind, model->who, model->start_ns);
+    if (event != NULL) {
+        event->is_pinned = true;
+        event->start_order = order;
+        event->end_order = order;
+        story_set_text(story, event, text);
+    }
 }
 
 void story_set_text(struct story *story, struct story_event *event, const char *text)
@@ -238,7 +259,11 @@ void story_choose(const struct story *whole, uint32_t most, struct story *chosen
         const uint32_t share = (most * shares[weight] + 15) / 16;
         room -= mark(whole, (enum story_weight)weight, share < room ? share : room, is_chosen);
     }
+    for (uint32_t i = 0; i < whole->events.count; i++) {
+        is_chosen[i] = is_chosen[i] || story_at(whole, i)->is_pinned;
+    }
     copy(whole, is_chosen, chosen);
+    text_add(&chosen->explanation, text_of(&whole->explanation));
     join_operations(chosen);
     free(is_chosen);
 }

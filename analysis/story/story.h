@@ -60,7 +60,8 @@ struct story_event {
     uint32_t handling;  /* MESSAGE: the event that handles it, or NOBODY */
     bool
         is_lost; /* MESSAGE: dropped; LIFE: the node is down; OPERATION: cut off by the run's end */
-    size_t text; /* story_text */
+    bool is_pinned; /* story_choose keeps it, in addition to those that it chooses */
+    size_t text;    /* story_text */
     int64_t value;
 };
 
@@ -75,6 +76,7 @@ struct story {
     struct vec events;
     struct text texts;                   /* one after another, each with its NUL */
     uint32_t left_out[STORY_KIND_COUNT]; /* omitted events, by kind */
+    struct text explanation; /* of the violation: lines of text. A heading ends with a colon */
 };
 
 void story_init(struct story *story);
@@ -87,6 +89,8 @@ uint32_t story_lane_of(struct story *story, const char *name, bool is_client);
  * omitted and returns NULL. */
 struct story_event *story_add(struct story *story, enum story_kind kind, uint32_t who,
                               int64_t at_ns);
+/* Adds a pinned, instantaneous event after the run. Only `kind`, `who` and `start_ns` are read. */
+void story_insert(struct story *story, const struct story_event *model, const char *text);
 void story_set_text(struct story *story, struct story_event *event, const char *text);
 static inline const char *story_text(const struct story *story, const struct story_event *event)
 {

@@ -81,6 +81,15 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     text_add(text, "</div><div class=\"narrow\">");
     story_write_svg(&story, STORY_NARROW, text);
     text_add(text, "</div></figure>\n");
+    if (story.explanation.length > 0) {
+        text_add(text, "<p class=\"cause\">");
+        for (size_t i = 0; i < story.explanation.length; i++) {
+            story.explanation.data[i] =
+                story.explanation.data[i] == '\n' ? ' ' : story.explanation.data[i];
+        }
+        html_escape(text, text_of(&story.explanation));
+        text_add(text, "</p>\n");
+    }
     story_release(&story);
 }
 

@@ -85,6 +85,17 @@ static void print_who(const struct story *story, const struct story_event *event
     }
 }
 
+/* Copies the next line of the explanation. False: there is none. */
+static bool next_line(const char **rest, struct text *line)
+{
+    const size_t length = strcspn(*rest, "\n");
+    const bool has_line = **rest != '\0';
+    text_clear(line);
+    text_add_bytes(line, *rest, length);
+    *rest += length + ((*rest)[length] != '\0');
+    return has_line;
+}
+
 void story_write_text(const struct story *story, struct text *out)
 {
     struct text who;
@@ -114,6 +125,14 @@ void story_write_text(const struct story *story, struct text *out)
     story_add_left_out(story, &who);
     if (who.length > 0) {
         text_printf(out, "    %s\n", text_of(&who));
+    }
+    bool has_heading = false;
+    for (const char *rest = text_of(&story->explanation); next_line(&rest, &who);) {
+        const bool is_heading = who.length > 0 && who.data[who.length - 1] == ':';
+        text_add(out, has_heading && !is_heading ? "    " : "  ");
+        add_plain(out, text_of(&who));
+        text_add(out, "\n");
+        has_heading = has_heading || is_heading;
     }
     text_release(&who);
 }
@@ -176,6 +195,13 @@ void story_write_mermaid(const struct story *story, struct text *out)
     }
     struct text left;
     text_init(&left);
+    for (const char *rest = text_of(&story->explanation);
+         story->lanes.count > 0 && next_line(&rest, &left);) {
+        text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
+        add_mermaid(out, text_of(&left));
+        text_add(out, "\n");
+    }
+    text_clear(&left);
     story_add_left_out(story, &left);
     if (left.length > 0) {
         text_printf(out, "    %%%% %s\n", text_of(&left));

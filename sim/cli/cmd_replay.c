@@ -490,7 +490,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     struct text story;
     text_init(&story);
     if (is_whole && !arguments->has_episode && !arguments->is_traced && arguments->record == NULL) {
-        replay_stories_write(&run, &result, &story);
+        replay_stories_write(&run, &result, arguments, &story);
     }
     if (is_judged) {
         judge_arms(&runner, &arms, cell, &result);
@@ -625,6 +625,7 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
         status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
     }
     crash_on_death(NULL, NULL);
+    text_release(&arguments.disk_cause);
     if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
         !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {
         failure_suggest(&opened.plan, arguments.out, arguments.seed, arguments.cell);

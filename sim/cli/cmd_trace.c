@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
+#include "sim/cli/replay_stories.h"
 
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
@@ -22,17 +23,20 @@ static const char doc[] =
     "the name of a scenario that was run.\n\n"
     "Without --window, the formats text, mermaid and svg show the events that led to the first "
     "violation, or to the violation of --check. They include the operations involved, their "
-    "messages, the faults, and node crashes and restarts.\n\n"
+    "messages, the faults, and node crashes and restarts. A lost write also gets its cause on "
+    "disk.\n\n"
     "The formats perfetto and shiviz contain all events. Open them at https://ui.perfetto.dev and "
     "https://bestchai.bitbucket.io/shiviz.\n\n"
     "Exit status: 0 on success; 3 if no check fails, so there is nothing to show.";
 
-enum { KEY_TO = 256, KEY_WINDOW };
+enum { KEY_TO = 256, KEY_WINDOW, KEY_RERUNS };
 
 static const struct argp_option options[] = {
     {"to", KEY_TO, "FORMAT", 0, "text (default), mermaid, svg, perfetto or shiviz", 0},
     {"window", KEY_WINDOW, "FROM..TO", 0, "show all events in this time range, such as 30s..35s",
      0},
+    {"reruns", KEY_RERUNS, "N", 0,
+     "use at most N reruns to confirm a failure's cause on disk (default: 24)", 0},
     {0},
 };
 
@@ -45,6 +49,7 @@ struct arguments {
     int64_t from_ns;
     int64_t until_ns;
     bool has_window;
+    uint32_t reruns;
 };
 
 static void parse_form(struct argp_state *state, const char *text)
@@ -96,6 +101,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case KEY_WINDOW:
         parse_window(state, argument);
         return 0;
+    case KEY_RERUNS:
+        arguments->reruns = replay_stories_parse_reruns(state, argument);
+        return 0;
     default:
         return ARGP_ERR_UNKNOWN;
     }
@@ -120,17 +128,18 @@ static void record(const struct failure_trace *telling, const struct arguments *
     telling->runner->cell = NULL;
 }
 
-/* Finds the events that led to the violation of `check`, or to the first violation if it is NULL.
+/* Finds the events that led to the violation of --check, or else to the first violation.
  * Returns false if there is no such violation. */
-static bool tell(const struct failure_trace *telling, const char *check, struct story *story)
+static bool tell(const struct failure_trace *telling, const struct arguments *arguments,
+                 struct story *story)
 {
     struct run_result result;
     result_init(&result);
     runner_run(telling->runner, telling->cell, telling->seed, &result);
-    const struct result_violation *first = result_find_violation(&result, check);
+    const struct result_violation *first = result_find_violation(&result, arguments->failure.check);
     const bool is_found = first != NULL;
     if (is_found) {
-        failure_trace_make(telling, first, story);
+        failure_trace_make(telling, first, (struct cause_search){arguments->reruns, NULL}, story);
     }
     result_release(&result);
     return is_found;
@@ -186,7 +195,7 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     if (!is_drawn || arguments->has_window) {
         record(&telling, arguments, &whole);
         story_choose(&whole, DRAWN_MAX, &shown);
-    } else if (!tell(&telling, arguments->failure.check, &shown)) {
+    } else if (!tell(&telling, arguments, &shown)) {
         diagnostics_warn(MISTAKE_NO_FAILURE,
                          "%s with seed 0x%llx; use --window 30s..35s to show all events in a time "
                          "range",
@@ -213,7 +222,8 @@ int cmd_trace(int argc, char **argv)
     static const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children,
                                      NULL,    NULL};
     struct arguments arguments = {.failure = {.takes_any = true, .takes_bundles = true},
-                                  .until_ns = INT64_MAX};
+                                  .until_ns = INT64_MAX,
+                                  .reruns = FAILURE_TRACE_RERUNS};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct failure failure;
     int status = failure_open(&failure, &arguments.failure);

@@ -7,6 +7,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/replay_stories.h"
 #include "sim/cli/replay_bundle.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
@@ -43,6 +44,7 @@ enum {
     KEY_PROGRAM_LOG,
     KEY_GIT,
     KEY_ORDER,
+    KEY_RERUNS,
     KEY_PACK,
     KEY_NODE,
     KEY_FORMAT
@@ -67,6 +69,8 @@ static const struct argp_option options[] = {
      "use this delivery order of the check 'confluence'. Requests and faults stay the same, but "
      "messages between nodes arrive differently",
      0},
+    {"reruns", KEY_RERUNS, "N", 0,
+     "use at most N reruns to confirm a failure's cause on disk (default: 24)", 0},
     {"until", KEY_UNTIL, "TIME|EVENT", 0,
      "stop at a simulated time (12.5s) or after a number of events (120000)", 0},
     {"stop-before-failure", KEY_STOP, "CHECK", OPTION_ARG_OPTIONAL,
@@ -240,6 +244,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         arguments->is_stopping = true;
         arguments->check = argument;
         return 0;
+    case KEY_RERUNS:
+        arguments->reruns = replay_stories_parse_reruns(state, argument);
+        return 0;
     case KEY_NODE:
         arguments->node = argument;
         return 0;
@@ -359,7 +366,10 @@ void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
     const struct argp_child children[] = {
         {&replay_inspect_argp, 0, NULL, 0}, trust_options[0], {0}};
     const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children, NULL, NULL};
-    *arguments = (struct replay_arguments){
-        .until_ns = INT64_MAX, .until_event = UINT64_MAX, .heap_fill = -1, .argv = argv};
+    *arguments = (struct replay_arguments){.until_ns = INT64_MAX,
+                                           .until_event = UINT64_MAX,
+                                           .heap_fill = -1,
+                                           .reruns = FAILURE_TRACE_RERUNS,
+                                           .argv = argv};
     argp_parse(&argp, argc, argv, 0, NULL, arguments);
 }

@@ -6,6 +6,7 @@
 
 #include "analysis/result.h"
 #include "sim/cli/replay_inspect.h"
+#include "sim/base/text.h"
 #include "sim/worker/episodes.h"
 
 #include <stdio.h>
@@ -49,6 +50,8 @@ struct replay_arguments {
     const char *git; /* directory */
     struct result_violation failure;
     bool has_failure;
+    uint32_t reruns;        /* that look for the cause on disk */
+    struct text disk_cause; /* the JSON of that search; empty: there was none */
     uint32_t heap_slot;
     int heap_fill;
 };

@@ -3,13 +3,21 @@
 
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
+#include "sim/cli/cli.h"
+
+#include <string.h>
+
+uint32_t replay_stories_parse_reruns(struct argp_state *state, const char *text)
+{
+    return strcmp(text, "0") == 0 ? 0 : (uint32_t)parse_count(state, text, UINT16_MAX);
+}
 
 static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
-                      struct text *out)
+                      struct cause_search search, struct text *out)
 {
     struct story story;
     story_init(&story);
-    failure_trace_make(telling, violation, &story);
+    failure_trace_make(telling, violation, search, &story);
     text_printf(out, "  events that led to the failure of %s:\n", violation->check);
     story_write_text(&story, out);
     story_release(&story);
@@ -22,7 +30,7 @@ static void add_story(const struct failure_trace *telling, const struct result_v
         story_init(&story);
         failure_trace_make(
             &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
-            &story);
+            search, &story);
         text_printf(out, "  the same events in delivery order %llu (--order)\n",
                     (unsigned long long)other.delivery_order);
         story_write_text(&story, out);
@@ -31,10 +39,11 @@ static void add_story(const struct failure_trace *telling, const struct result_v
 }
 
 void replay_stories_write(const struct failure_trace *telling, const struct run_result *result,
-                          struct text *out)
+                          struct replay_arguments *arguments, struct text *out)
 {
     const struct result_violation *first = result_first_violation(result);
     const struct result_violation *seen = NULL;
+    const struct cause_search search = {arguments->reruns, &arguments->disk_cause};
     struct text later;
     text_init(&later);
     for (uint32_t i = 0; i < result->violations.count && seen == NULL; i++) {
@@ -42,10 +51,10 @@ void replay_stories_write(const struct failure_trace *telling, const struct run_
         seen = violation->operation_count > 0 && !violation->is_known ? violation : NULL;
     }
     if (seen != NULL && seen != first) {
-        add_story(telling, seen, &later);
+        add_story(telling, seen, search, &later);
     }
     if (first != NULL) {
-        add_story(telling, first, out);
+        add_story(telling, first, search, out);
     }
     text_add(out, text_of(&later));
     text_release(&later);

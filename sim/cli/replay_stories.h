@@ -4,11 +4,17 @@
 #ifndef SQUALL_CLI_REPLAY_STORIES_H
 #define SQUALL_CLI_REPLAY_STORIES_H
 
+#include "sim/cli/replay_arguments.h"
 #include "sim/worker/failure_trace.h"
 
+#include <argp.h>
+
 /* Appends the stories of the first violation, and of the first one that clients saw. Each story
- * repeats the run. */
+ * repeats the run, and so does the search for its cause on disk. */
 void replay_stories_write(const struct failure_trace *telling, const struct run_result *result,
-                          struct text *out);
+                          struct replay_arguments *arguments, struct text *out);
+
+/* The value of --reruns. */
+uint32_t replay_stories_parse_reruns(struct argp_state *state, const char *text);
 
 #endif

@@ -161,6 +161,7 @@ void disk_reset(struct disk *disk, const struct spec_disk *spec, struct rng rng)
     disk->handle_free = LIST_END;
     disk->rng = rng;
     disk->filters = NULL;
+    disk->power.watch = NULL;
     disk->syncs = 0;
     disk_use_spec(disk, spec);
 }
@@ -635,7 +636,10 @@ static void end_read(struct disk *disk, struct disk_call *call)
         uint64_t bytes = disk_inode_uncached_bytes(&disk->inodes, inode, call->offset, call->size);
         if (bytes > 0) {
             uint64_t bit = rng_below(&disk->rng, 8 * bytes);
-            disk_inode_flip(&disk->inodes, inode, call->offset, bit);
+            struct disk_watch *watch = disk->power.watch;
+            if (watch == NULL || watch->may_flip(watch, call, inode)) {
+                disk_inode_flip(&disk->inodes, inode, call->offset, bit);
+            }
         }
     }
     call->got = disk_inode_read(inode, call->data, call->size, call->offset);
@@ -812,11 +816,11 @@ void disk_filter_add(struct disk *disk, struct disk_filter *filter)
     ASSERT(filter != NULL);
     ASSERT(filter->apply != NULL);
     struct disk_filter **end = &disk->filters;
-    while (*end != NULL) {
+    while (*end != NULL && *end != (struct disk_filter *)disk->power.watch) {
         ASSERT(*end != filter);
         end = &(*end)->next;
     }
-    filter->next = NULL;
+    filter->next = *end;
     *end = filter;
 }
 

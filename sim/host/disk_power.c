@@ -137,6 +137,41 @@ static enum disk_fate fate_of(struct disk_power *power, uint64_t draw)
     return power->operation++ == choice->operation ? choice->odd : choice->rest;
 }
 
+/* `left` counts the operation and those after it. */
+static bool is_spared(const struct loss *loss, const struct disk_undo *undo, uint32_t left)
+{
+    struct disk_watch *watch = loss->power->watch;
+    return watch != NULL &&
+           watch->spares(watch, &(struct disk_unsynced){.inode = loss->inode,
+                                                        .undo = undo,
+                                                        .number = loss->inode->sequence - left});
+}
+
+static bool has_spared(const struct loss *loss)
+{
+    struct disk_undo *undo = NULL;
+    for (uint32_t left = loss->inode->undo_count; loss->power->watch != NULL && left > 0; left--) {
+        undo = undo == NULL ? disk_inode_first(loss->inode) : disk_undo_next(undo);
+        if (is_spared(loss, undo, left)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The inode's last operation is about to be undone, and is missing from the medium. */
+static void discard_last(const struct loss *loss, bool is_torn)
+{
+    struct disk_watch *watch = loss->power->watch;
+    loss->power->has_discarded = true;
+    if (watch != NULL) {
+        watch->on_lost(watch, &(struct disk_unsynced){.inode = loss->inode,
+                                                      .undo = disk_inode_last(loss->inode),
+                                                      .number = loss->inode->sequence - 1,
+                                                      .is_torn = is_torn});
+    }
+}
+
 /* Draws the fates, one draw an operation, oldest first; the result is the size of the file
  * afterwards. */
 static uint64_t draw_fates(const struct loss *loss, struct rng *rng)
@@ -146,9 +181,10 @@ static uint64_t draw_fates(const struct loss *loss, struct rng *rng)
     for (uint32_t left = loss->inode->undo_count; left > 0; left--) {
         undo->draw = rng_u64(rng);
         const enum disk_fate fate = fate_of(loss->power, undo->draw);
-        undo->fate = (uint16_t)(undo->kind == DISK_UNDO_SYNCED ? DISK_FATE_WHOLE
-                                : loss->keeps_only_synced      ? DISK_FATE_LOST
-                                                               : fate);
+        const bool is_whole = undo->kind == DISK_UNDO_SYNCED || is_spared(loss, undo, left);
+        undo->fate = (uint16_t)(is_whole                  ? DISK_FATE_WHOLE
+                                : loss->keeps_only_synced ? DISK_FATE_LOST
+                                                          : fate);
         if (undo->kind == DISK_UNDO_TRUNCATE) {
             size = undo->fate == DISK_FATE_LOST ? size : undo->offset;
         } else {
@@ -264,7 +300,10 @@ static void lose_some(struct loss *loss, struct rng *rng)
     ASSERT(size <= DISK_FILE_BYTES_MAX);
     for (struct disk_undo *undo; (undo = disk_inode_last(inode)) != NULL;) {
         decide(loss, undo);
-        loss->power->has_discarded = loss->power->has_discarded || is_discarded(loss, undo);
+        if (is_discarded(loss, undo)) {
+            discard_last(loss,
+                         undo->kind == DISK_UNDO_WRITE && reach_of(undo, loss->sector_bytes) > 0);
+        }
         disk_inode_undo_last(loss->inodes, inode);
     }
     disk_inode_lay_stale(loss->inodes, inode);
@@ -290,16 +329,20 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
             continue;
         }
         inode->dirty_bytes = 0;
-        struct loss loss = {power, inodes, inode, spec->sector_bytes, UINT64_MAX,
-                            survival == SPEC_SURVIVAL_NOTHING};
+        struct loss loss = {power,      inodes,
+                            inode,      spec->sector_bytes,
+                            UINT64_MAX, survival == SPEC_SURVIVAL_NOTHING};
         if (survival == SPEC_SURVIVAL_EVERYTHING) {
             disk_inode_settle(inodes, inode, inode->sequence);
         } else if ((survival == SPEC_SURVIVAL_SUBSET && inode->undo_count > 0) ||
                    disk_inode_last_synced(inode) > 0) {
             lose_some(&loss, rng);
+        } else if (has_spared(&loss)) {
+            struct rng unused = *rng; /* without the watch, nothing would be drawn */
+            lose_some(&loss, &unused);
         }
         while (inode->undo_count > 0) {
-            power->has_discarded = true;
+            discard_last(&loss, false);
             disk_inode_undo_last(inodes, inode);
         }
         disk_inode_lay_stale(inodes, inode);
@@ -357,6 +400,26 @@ static void lose_last_changes(const struct disk_power *power, struct disk_direct
     left = power->choice != NULL ? power->choice->names : left;
     disk_directory_settle(directory, left < pending ? disk_directory_change(directory, left)->number
                                                     : directory->sequence);
+}
+
+/* Shows the lost changes to the watch, and applies those that it spares. No later change of the
+ * same names has survived, so the order does not matter. */
+static void watch_changes(struct disk_watch *watch, struct disk_directory *directory,
+                          bool are_lost_marked)
+{
+    for (uint32_t i = 0; i < disk_directory_pending(directory); i++) {
+        struct disk_change *change = disk_directory_change(directory, i);
+        const struct disk_unsynced operation = {.change = change, .number = change->number};
+        if (are_lost_marked && !change->is_marked) {
+            continue;
+        }
+        if (watch->spares(watch, &operation)) {
+            change->contents = 0; /* they have been decided */
+            disk_directory_apply(directory, change);
+        } else {
+            watch->on_lost(watch, &operation);
+        }
+    }
 }
 
 /* ------------------------------------------------------------------------------------------------
@@ -452,6 +515,9 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
 {
     ASSERT(spec->sector_bytes >= 512);
     ASSERT(DISK_PAGE_BYTES % spec->sector_bytes == 0);
+    if (power->watch != NULL) {
+        power->watch->on_power_loss(power->watch, rng);
+    }
     if (survival == SPEC_SURVIVAL_DRAWN) {
         survival = (enum spec_survival)(SPEC_SURVIVAL_NOTHING + rng_below(rng, 3));
     }
@@ -481,6 +547,9 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
         lose_some_changes(power, directory, rng);
     } else if (disk_directory_pending(directory) > 0) {
         power->has_discarded = true;
+    }
+    if (power->watch != NULL) {
+        watch_changes(power->watch, directory, survival == SPEC_SURVIVAL_SUBSET && !is_journalled);
     }
     disk_directory_revert(directory);
     power->choice = NULL;

@@ -4,20 +4,21 @@
 #ifndef SQUALL_SIM_DISK_POWER_H
 #define SQUALL_SIM_DISK_POWER_H
 
-#include "sim/host/disk_directory.h"
+#include "sim/host/disk_watch.h"
 #include "sim/spec/run.h"
 
 struct disk_choice;
 
 /* Scratch memory of disk_power_lose. */
 struct disk_power {
-    struct map by_page; /* index of a page -> index in patches */
-    struct vec patches; /* struct disk_patch */
-    uint64_t state;     /* SPEC_SURVIVAL_CHOSEN: below disk_power_states */
+    struct map by_page;               /* index of a page -> index in patches */
+    struct vec patches;               /* struct disk_patch */
+    uint64_t state;                   /* SPEC_SURVIVAL_CHOSEN: below disk_power_states */
     const struct disk_choice *choice; /* what that means; NULL: chance decides */
     uint64_t operation;               /* the next to be decided */
     bool had_unsynced;                /* at the last power loss */
     bool has_discarded;               /* some of that */
+    struct disk_watch *watch;         /* NULL: none */
 };
 
 void disk_power_init(struct disk_power *power);

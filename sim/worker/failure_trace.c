@@ -6,7 +6,11 @@
 #include "sim/worker/failure_trace.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/disk_cause_text.h"
 #include "sim/worker/recorder.h"
+#include "sim/worker/role_lines.h"
 
 #include <string.h>
 
@@ -14,13 +18,44 @@
 #define EVENTS_MAX 2000000 /* events per run, which take a second or two */
 #define RUNS_EACH  20      /* runs per additional trace of a longer run */
 
+/* The cost of real programs is not known from their events, and results must not depend on the
+ * speed of the machine. */
+uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t events)
+{
+    return catalog_runs_programs(spec)
+               ? 0
+               : (uint32_t)min_u64(FAILURE_TRACE_RERUNS, EVENTS_MAX / (events + 1));
+}
+
+static void add_causes(const struct failure_trace *telling,
+                       const struct result_violation *violation, const struct disk_survey *survey,
+                       struct cause_search search, struct story *story)
+{
+    struct symptom symptom;
+    struct disk_causes causes;
+    if ((survey->damages.count == 0 && !survey->is_full) ||
+        !symptom_init(&symptom, violation, survey)) {
+        return;
+    }
+    disk_causes_find(telling, &symptom, search.reruns_max, &causes);
+    disk_causes_add_to_story(&causes, story);
+    if (search.json != NULL && search.json->length == 0) {
+        disk_causes_write_json(&causes, search.json);
+    }
+    disk_causes_release(&causes);
+}
+
 void failure_trace_make(const struct failure_trace *telling,
-                        const struct result_violation *violation, struct story *story)
+                        const struct result_violation *violation, struct cause_search search,
+                        struct story *story)
 {
     struct world *world = telling->runner->world;
     struct focus focus;
     struct recorder recorder;
+    struct disk_survey survey;
+    struct role_lines lines;
     struct story whole;
+    const bool is_surveyed = telling->spec->fault_count > 0 && symptom_is_possible(violation);
     char text[RESULT_NAME_SIZE + 16];
     focus_init(&focus, world, violation);
     story_init(&whole);
@@ -28,8 +63,18 @@ void failure_trace_make(const struct failure_trace *telling,
     telling->runner->seed = telling->seed;
     world_reset(world, telling->spec, telling->seed, NULL);
     recorder_begin(&recorder, world, &whole, &focus);
+    role_lines_begin(&lines, world, &focus);
+    if (is_surveyed) {
+        disk_survey_begin(&survey, world, NULL);
+    }
     world_run(world, INT64_MAX, UINT64_MAX); /* the recorder ends it */
     recorder_end(&recorder, world);
+    role_lines_end(&lines, &whole);
+    if (is_surveyed) {
+        disk_survey_end(&survey);
+        add_causes(telling, violation, &survey, search, &whole);
+        disk_survey_release(&survey);
+    }
     telling->runner->cell = NULL;
     const uint32_t who = violation->node < world->node_count ? violation->node : STORY_NOBODY;
     struct story_event *finding = story_add(&whole, STORY_FINDING, who, violation->time_ns);

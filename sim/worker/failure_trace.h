@@ -11,6 +11,7 @@
 #include "sim/worker/runner.h"
 
 #define FAILURE_TRACE_EVENTS 32
+#define FAILURE_TRACE_RERUNS 24 /* the default of cause_search.reruns_max */
 
 struct failure_trace {
     struct runner *runner; /* its world has just made the run */
@@ -19,9 +20,19 @@ struct failure_trace {
     uint64_t seed;
 };
 
-/* Fills an initialised story. */
+/* The search for a violation's cause on disk. */
+struct cause_search {
+    uint32_t reruns_max;
+    struct text *json; /* NULL, or a text that gets the result of the first search */
+};
+
+/* The reruns that a campaign can afford for the story of a run with this number of events. */
+uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t events);
+
+/* Fills an initialised story. Afterwards the world may hold another run. */
 void failure_trace_make(const struct failure_trace *telling,
-                        const struct result_violation *violation, struct story *story);
+                        const struct result_violation *violation, struct cause_search search,
+                        struct story *story);
 
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and stores them
  * with their runs. `pool` has the plan and its settings. Sets `err` on failure. */

@@ -6,7 +6,10 @@
 
 Each bug gets $TRIALS trials (5) of at most $LIMIT CPU seconds (30). Each repaired server must then pass $SEEDS seeds
 (200). A pattern selects servers by name, such as 'log/*' or '*/repaired'. The template is unedited, apart from the
-server's command and, for the replicated engine, its number of nodes. CPU time includes squall and all programs."""
+server's command and, for the replicated engine, its number of nodes. CPU time includes squall and all programs.
+
+The first failing seed of each bug is then replayed, and storage_causes.py scores the cause on disk in its story."""
+import collections
 import fnmatch
 import json
 import os
@@ -16,6 +19,8 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+
+import storage_causes
 
 ROOT = Path(__file__).resolve().parents[2]
 TRIALS = int(os.environ.get('TRIALS', '5'))
@@ -42,13 +47,17 @@ def cpu_seconds():
     return usage.ru_utime + usage.ru_stime
 
 
+def settings(engine, bug):
+    return ['storage-server.yaml', '--allow-processes', '--format=json',
+            f'--set=system.groups.db.options.command=[./{engine}, {bug}]',
+            *(['--set=system.groups.db.nodes=2'] if engine == 'mirror' else [])]
+
+
 def run(squall, engine, bug, seeds, *options):
     """Returns the outcome of a campaign."""
     with tempfile.TemporaryDirectory() as out:
         done = subprocess.run(
-            [squall, 'run', 'storage-server.yaml', '--allow-processes', '--format=json', '--recheck=0%', f'--out={out}',
-             f'--seed={seeds}', f'--set=system.groups.db.options.command=[./{engine}, {bug}]',
-             *(['--set=system.groups.db.nodes=2'] if engine == 'mirror' else []), *options],
+            [squall, 'run', *settings(engine, bug), '--recheck=0%', f'--out={out}', f'--seed={seeds}', *options],
             capture_output=True, text=True)
     if done.returncode not in (0, 1, 3):
         sys.exit(done.stderr)
@@ -56,20 +65,37 @@ def run(squall, engine, bug, seeds, *options):
 
 
 def trial(squall, engine, bug, first):
-    """Returns the CPU seconds until the first failure, and its check. A miss takes infinitely long."""
+    """Returns the CPU seconds until the first failure, its check and its seed. A miss takes infinitely long."""
     start = cpu_seconds()
     outcome = run(squall, engine, bug, f'{first}..{first + TRIAL_SEEDS - 1}', '--fail-fast', '--jobs=1',
                   f'--time-budget={LIMIT_S:g}s')
     spent = cpu_seconds() - start
-    return (spent, outcome['findings'][0]['check']) if outcome['findings'] and spent <= LIMIT_S else (float('inf'), '')
+    if not outcome['findings'] or spent > LIMIT_S:
+        return float('inf'), '', None
+    return spent, outcome['findings'][0]['check'], outcome['failures'][0]['seed']
 
 
-def measure(squall, engine, bug):
+def explain(squall, engine, bug, seed):
+    """Returns the score of the seed's story."""
+    start = cpu_seconds()
+    done = subprocess.run([squall, 'replay', *settings(engine, bug), f'--seed={seed}'], capture_output=True, text=True)
+    if done.returncode != 1:
+        sys.exit(done.stderr)
+    found = json.loads(done.stdout)['disk_cause'] or {'reruns': 0, 'causes': []}
+    score = storage_causes.score(f'{engine}/{bug}', found)
+    print(f'  story: {score:9} {found["reruns"]:2} reruns {cpu_seconds() - start:5.1f} s ',
+          '; '.join(map(storage_causes.describe, found['causes'])), flush=True)
+    return score
+
+
+def measure(squall, engine, bug, scores):
     trials = [trial(squall, engine, bug, 1 + number * TRIAL_SEEDS) for number in range(TRIALS)]
-    median = statistics.median(seconds for seconds, _ in trials)
-    checks = [check for _, check in trials if check]
+    median = statistics.median(seconds for seconds, _, _ in trials)
+    checks = [check for _, check, _ in trials if check]
     print(f'{engine + "/" + bug:46} {median:6.1f} s  {len(checks)} of {TRIALS}  {", ".join(sorted(set(checks)))}',
           flush=True)
+    seeds = [seed for _, _, seed in trials if seed]
+    scores.update(explain(squall, engine, bug, seed) for seed in seeds[:1])
     return median <= LIMIT_S
 
 
@@ -87,6 +113,7 @@ def is_selected(engine, bug):
 def main():
     squall = os.path.abspath(sys.argv[1])
     found = {False: [], True: []}
+    scores = {False: collections.Counter(), True: collections.Counter()}
     are_repaired = True
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
@@ -94,12 +121,13 @@ def main():
         for engine, bugs in BUGS.items():
             subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-iquote', ROOT, '-o', engine,
                             *(ROOT / f'tests/bench/storage/{name}.c' for name in ('server', engine))], check=True)
-            found[engine == HELD_OUT] += [measure(squall, engine, bug) for bug in bugs.split()
-                                          if is_selected(engine, bug)]
+            found[engine == HELD_OUT] += [measure(squall, engine, bug, scores[engine == HELD_OUT])
+                                          for bug in bugs.split() if is_selected(engine, bug)]
             are_repaired &= not is_selected(engine, 'repaired') or passes_repaired(squall, engine)
     print(f'Found within {LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} bugs, '
           f'and {sum(found[True])} of {len(found[True])} held-out bugs')
-    return 0 if are_repaired else 1
+    print(f'Stories: {dict(scores[False])}, and of the held-out bugs {dict(scores[True])}')
+    return 0 if are_repaired and not any(count['WRONG'] for count in scores.values()) else 1
 
 
 if __name__ == '__main__':

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Describes the causes on disk of a violation. */
+#ifndef SQUALL_WORKER_DISK_CAUSE_TEXT_H
+#define SQUALL_WORKER_DISK_CAUSE_TEXT_H
+
+#include "sim/worker/disk_cause.h"
+
+/* Adds an event for each cause to a story that has a lane for each node, and the sentences of its
+ * explanation. */
+void disk_causes_add_to_story(const struct disk_causes *causes, struct story *story);
+/* Appends an object, as docs/reference/stories.md describes it. */
+void disk_causes_write_json(const struct disk_causes *causes, struct text *out);
+
+#endif
