@@ -273,10 +273,10 @@ static void print_summary(const struct packing *packing)
 {
     const struct run_bundle_contents *contents = &packing->contents;
     const char *path = destination;
-    printf("\nwrote %s (%.1f MB), and verified that its replay gives the same run\n", path,
+    printf("\nwrote %s (%.2f MB), and verified that its replay gives the same run\n", path,
            (double)packing->bytes / 1e6);
     printf("  It contains the scenario with its settings and variables, %u file%s, and %u "
-           "image%s (%.1f MB).\n",
+           "image%s (%.2f MB).\n",
            contents->files.count, contents->files.count == 1 ? "" : "s", packing->images.count,
            packing->images.count == 1 ? "" : "s", (double)contents->bytes / 1e6);
     printf("  It also has the names of %u other files, and of %u directories and links.\n",

@@ -3,6 +3,7 @@
  * The command leads a session as in setsid(2), which identifies its descendants. */
 #include "sim/process/deploy/session.h"
 
+#include "sim/base/host_view.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/spawn.h"
 
@@ -128,8 +129,11 @@ static void spawn(struct process *process, struct session *session, const char *
                                          .on_exit = on_command_exit,
                                          .context = session});
     if (pid < 0) {
-        session->failure =
-            pid == -EAGAIN ? "it has too many processes" : "this machine has no " CONTAINER_SHELL;
+        session->failure = pid == -EAGAIN ? "it has too many processes"
+                           : host_view_is_rooted()
+                               ? "the bundle has no " CONTAINER_SHELL
+                                 ". Pack the run with --exec and the commands that you need"
+                               : "this machine has no " CONTAINER_SHELL;
         return;
     }
     session->pid = pid;
