@@ -12,6 +12,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 #include <stdlib.h>
 
 #define FAILURES_OPEN 5 /* the others are in a fold */
@@ -83,9 +84,8 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     text_add(text, "</div></figure>\n");
     if (story.explanation.length > 0) {
         text_add(text, "<p class=\"cause\">");
-        for (size_t i = 0; i < story.explanation.length; i++) {
-            story.explanation.data[i] =
-                story.explanation.data[i] == '\n' ? ' ' : story.explanation.data[i];
+        for (char *at = story.explanation.data; (at = strchr(at, '\n')) != NULL;) {
+            *at = ' ';
         }
         html_escape(text, text_of(&story.explanation));
         text_add(text, "</p>\n");

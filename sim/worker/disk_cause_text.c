@@ -51,8 +51,9 @@ static bool is_parent(const char *directory, const char *path)
     return strncmp(directory, path, length) == 0 && (slash == NULL || slash[1] == '\0');
 }
 
-static bool is_sync_of(const struct survey_call *sync, const struct survey_call *call)
+static bool is_sync_of(const struct survey_call *sync, const struct survey_damage *damage)
 {
+    const struct survey_call *call = &damage->call;
     if (sync->disk != call->disk) {
         return false;
     }
@@ -77,7 +78,7 @@ static struct sync find_sync(const struct disk_survey *survey, const struct surv
     struct sync sync = {SYNC_MISSING, 0};
     for (uint32_t i = 0; i < damage->call_count; i++) {
         const struct survey_call *call = vec_at(&survey->calls, i);
-        if (!follows(damage, i, call) || !is_sync_of(call, own)) {
+        if (!follows(damage, i, call) || !is_sync_of(call, damage)) {
             continue;
         }
         if (call->size == 0 ||

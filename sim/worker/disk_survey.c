@@ -399,6 +399,7 @@ static struct survey_call describe_unsynced(const struct survey_disk *disk,
                                                               : SURVEY_RENAME;
         return call;
     }
+    ASSERT(operation->undo != NULL && operation->inode != NULL);
     const uint64_t *made_ns = map_find(&survey->times, key_of(disk, operation));
     const bool is_write = operation->undo->kind == DISK_UNDO_WRITE;
     call.at_ns = made_ns != NULL ? (int64_t)*made_ns : 0;

@@ -36,7 +36,8 @@ EXPECTED = {
     'mirror/skips-corrupt-record': ('corrupted read log', None),
     'mirror/truncates-healthy-replica': ('corrupted read log', None),
     'segments/segment-without-directory-fsync': (r'undone create segment-\d+', None),
-    'segments/manifest-in-place': ('interrupted truncate manifest', '(undone|torn|short|failed) (write|fsync) manifest'),
+    'segments/manifest-in-place': ('interrupted truncate manifest',
+                                   '(undone|torn|short|failed) (write|fsync) manifest'),
     'segments/deletes-before-manifest': (r'interrupted unlink segment-\d+', r'(undone|failed) \w+ manifest\.new'),
     'segments/recovery-trusts-page-cache': (r'(undone|torn) write segment-\d+|failed fsync segment-\d+', None),
     'segments/appends-after-partial-record': (r'short write segment-\d+', None),
@@ -48,7 +49,7 @@ def describe(cause):
 
 
 def score(bug, disk_cause):
-    """Returns 'confirmed' or 'named' if the story has the bug's operation, 'WRONG' if it confirms another, or 'missed'."""
+    """Returns 'confirmed' or 'named' for the bug's operation, 'WRONG' if another is confirmed, or 'missed'."""
     own, needed = EXPECTED[bug]
     causes = disk_cause['causes'] if disk_cause else []
 
