@@ -31,6 +31,7 @@ enum verdict {
 #define RESULT_NAME_SIZE      64
 #define RESULT_TARGET_SIZE    128
 #define RESULT_MESSAGE_SIZE   512
+#define RESULT_STACK_SIZE     1024
 #define RESULT_METRIC_SIZE    192
 #define RESULT_WORDS_SIZE     256
 #define RESULT_EVENT_NONE     UINT64_MAX
@@ -45,6 +46,8 @@ struct result_violation {
     char node_name[RESULT_NAME_SIZE]; /* "" with SQ_NODE_NONE */
     char message[RESULT_MESSAGE_SIZE];
     struct signature signature;
+    /* Lines with the top of a program's stack, or "". They depend on the host's debug files. */
+    char stack[RESULT_STACK_SIZE];
     bool is_known; /* a known defect of the code under test (spec->known): does not fail the run */
     uint32_t operation_count;                   /* 0: it is not about operations of clients */
     uint32_t operations[RESULT_OPERATIONS_MAX]; /* ids of those that show it */

@@ -68,8 +68,8 @@ static const struct field scalar_fields[] = {
 #define RECORD struct result_violation
 static const struct field violations_fields[] = {
     FIELD(check), FIELD(time_ns), FIELD(event), FIELD(node), FIELD(node_name), FIELD(message),
-    FIELD(signature.text), FIELD(is_known), BELOW(operation_count, RESULT_OPERATIONS_MAX + 1),
-    FIELD(operations), {0}};
+    FIELD(signature.text), FIELD(stack), FIELD(is_known),
+    BELOW(operation_count, RESULT_OPERATIONS_MAX + 1), FIELD(operations), {0}};
 #undef RECORD
 
 #define RECORD struct result_fault

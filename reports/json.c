@@ -316,6 +316,7 @@ static void add_finding(struct text *out, const struct outcome_finding *finding)
     add_integer(out, "events", example->events);
     add_number(out, "at_s", example->at_s);
     add_string(out, "message", example->message);
+    add_string(out, "stack", finding->stack);
     add_string(out, "replay", example->replay);
     add_string(out, "struck", example->struck);
     text_add(out, "}");

@@ -32,7 +32,8 @@ enum {
     AT_KNOWN,
     AT_FIRST,
     AT_VERDICT,
-    AT_SIGNATURE
+    AT_SIGNATURE,
+    AT_STACK
 };
 
 /* Violations are ordered by time. Of simultaneous ones, the known ones come first, and then the
@@ -41,11 +42,11 @@ static const char violations_sql[] =
     "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
     "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
     "(w.sim_ns, w.ord)<(v.sim_ns, v.ord), w.sim_ns<v.sim_ns+w.known)), r.verdict, "
-    "json_extract(v.detail, '$.signature') "
+    "json_extract(v.detail, '$.signature'), ifnull(json_extract(v.detail, '$.stack'), '') "
     "FROM violation v CROSS JOIN run r "
     "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
-    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL FROM run r WHERE verdict<>'pass' "
-    "AND verdict='error'";
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict, NULL, '' FROM run r "
+    "WHERE verdict<>'pass' AND verdict='error'";
 
 static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
                         bool is_death)
@@ -112,6 +113,7 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
         run.message = judging_text(judging, values[AT_MESSAGE].text);
         run.replay = judging_replay(judging, cell, values[AT_SEED].text);
         finding->example = run;
+        finding->stack = judging_text(judging, values[AT_STACK].text);
     }
 }
 

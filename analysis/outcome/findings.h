@@ -18,6 +18,7 @@ struct outcome_finding {
     const char *counts; /* both numbers in words */
     /* The shortest run in which it came first, or else the shortest. `reason` is the check. */
     struct outcome_failure example;
+    const char *stack; /* lines with the top of the program's stack in that run, or "" */
 };
 
 struct outcome_findings {

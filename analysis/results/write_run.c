@@ -113,7 +113,8 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
         sqlite3_stmt *statement = store_write(
             results,
             "INSERT INTO violation(run_id,ord,invariant,sim_ns,event_no,node,message,known,detail) "
-            "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,json_object('signature',?9))",
+            "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,iif(?10='',json_object('signature',?9),"
+            "json_object('signature',?9,'stack',?10)))",
             err);
         if (statement == NULL) {
             return false;
@@ -129,6 +130,7 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
         bind_integer(statement, 8, violation->is_known);
         bind_text(statement, 9,
                   violation->signature.text[0] == '\0' ? NULL : violation->signature.text);
+        bind_text(statement, 10, violation->stack);
         if (!store_finish(results, statement, err)) {
             return false;
         }

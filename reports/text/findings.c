@@ -44,6 +44,20 @@ static void print_reason(const struct outcome_failure *failure, FILE *out)
     fputc('\n', out);
 }
 
+static void print_stack(const char *stack, FILE *out)
+{
+    struct text line;
+    text_init(&line);
+    for (const char *at = stack; *at != '\0'; at += *at == '\n') {
+        text_clear(&line);
+        text_add_bytes(&line, at, strcspn(at, "\n"));
+        print_text(*at == '#' ? "        " : "      ", text_of(&line), out);
+        fputc('\n', out);
+        at += line.length;
+    }
+    text_release(&line);
+}
+
 /* In single quotes, the line can be pasted into `knownDefects` as YAML. */
 static void print_signature(const char *signature, FILE *out)
 {
@@ -59,6 +73,7 @@ static void print_finding(const struct asked *asked, const struct outcome_findin
                           FILE *out)
 {
     print_reason(&finding->example, out);
+    print_stack(finding->stack, out);
     fprintf(out, "      %s%s\n", finding->counts,
             finding->example.is_expected ? ", as expected" : "");
     if (strcmp(finding->signature, finding->example.reason) != 0) {

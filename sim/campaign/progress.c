@@ -2,6 +2,7 @@
 #include "sim/campaign/progress.h"
 
 #include "sim/worker/machine.h"
+#include "sim/worker/startup_wait.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,6 +41,7 @@ void progress_init(struct progress *progress, uint64_t total, bool is_quiet)
         .is_quiet = is_quiet, .unit = "seeds", .total = total, .deadline_ns = INT64_MAX};
     progress->is_terminal =
         isatty(STDERR_FILENO) && ci == NULL && (term == NULL || strcmp(term, "dumb") != 0);
+    startup_wait_share();
     progress->started_ns = real_wall_ns();
     progress->shown_ns = progress->started_ns;
 }
@@ -95,6 +97,7 @@ static void show_failing(const struct progress *progress)
 void progress_tick(struct progress *progress)
 {
     int64_t now = real_wall_ns();
+    const char *wait = startup_wait_find_long(now);
     if (progress->is_quiet ||
         now - progress->shown_ns < (progress->is_terminal ? REDRAW_NS : PLAIN_NS)) {
         return;
@@ -120,7 +123,10 @@ void progress_tick(struct progress *progress)
     if (left_s >= 0) {
         show_eta(left_s);
     }
-    show_failing(progress); /* last: a narrow terminal cuts the line */
+    show_failing(progress); /* late: a narrow terminal cuts the line */
+    if (wait != NULL) {
+        fprintf(stderr, "  %.*s", (int)strcspn(wait, "\n"), wait);
+    }
     if (progress->is_terminal) {
         control_terminal(LINE_END);
     } else {

@@ -12,6 +12,7 @@
 #include "sim/cli/replay_comparison.h"
 #include "sim/cli/replay_failure.h"
 #include "sim/cli/replay_gdb.h"
+#include "sim/cli/replay_stacks.h"
 #include "sim/cli/replay_stories.h"
 
 #include "analysis/metastability.h"
@@ -241,6 +242,7 @@ static void open_runner(struct runner *runner, const struct replay_arguments *ar
 {
     runner_init(runner, arguments->sets, arguments->set_count);
     runner->world->cpu_clock_ns = NULL; /* tracing is slow: time.cpuLimit is for campaigns */
+    runner->world->wants_stacks = true;
     runner->world->heap_slot = arguments->heap_slot;
     runner->world->heap_fill = arguments->heap_fill;
 }
@@ -439,6 +441,20 @@ static void print_and_release(struct text *text)
     text_release(text);
 }
 
+/* Initializes `stacks` with the stack traces of the run. */
+static void finish_run(struct runner *runner, struct replay_arguments *arguments,
+                       struct readers *readers, struct run_result *result, struct text *stacks)
+{
+    replay_stacks_collect(runner->world, arguments->wants_stacks);
+    runner_finish(runner, 0, result);
+    log_lines_end(&readers->log, runner->world); /* the end of the run prints incomplete lines */
+    text_init(stacks);
+    replay_stacks_write(runner->world, result, stacks, &arguments->stacks);
+    if (arguments->wants_stacks && stacks->length == 0) {
+        diagnostics_warn(MISTAKE_NO_EFFECT, "--stacks has no effect: no real program is running");
+    }
+}
+
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
@@ -485,10 +501,8 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     tell_swarm(&derived, runner.world, &swarm);
     stop_trace(&readers.trace, arguments, is_whole);
     const uint64_t digest = world_digest(runner.world);
-    runner_finish(&runner, 0, &result);
-    log_lines_end(&readers.log, runner.world); /* the end of the run prints incomplete lines */
     struct text story;
-    text_init(&story);
+    finish_run(&runner, arguments, &readers, &result, &story);
     if (is_whole && !arguments->has_episode && !arguments->is_traced && arguments->record == NULL) {
         replay_stories_write(&run, &result, arguments, &story);
     }
@@ -626,6 +640,7 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     }
     crash_on_death(NULL, NULL);
     text_release(&arguments.disk_cause);
+    text_release(&arguments.stacks);
     if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
         !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {
         failure_suggest(&opened.plan, arguments.out, arguments.seed, arguments.cell);

@@ -43,6 +43,7 @@ enum {
     KEY_NO_SYSCALLS,
     KEY_PROGRAM_LOG,
     KEY_GIT,
+    KEY_STACKS,
     KEY_ORDER,
     KEY_RERUNS,
     KEY_PACK,
@@ -81,6 +82,8 @@ static const struct argp_option options[] = {
     {"gdb", KEY_GDB, NULL, 0,
      "open gdb in the code that causes the failure, or at the point given by --until", 0},
     {"halt-at", KEY_HALT, "RECORD", OPTION_HIDDEN, "the point at which gdb stops", 0},
+    {"stacks", KEY_STACKS, NULL, 0,
+     "print the stack of every thread of the real programs where the replay stops", 0},
     {"trace", KEY_TRACE, "text|none", 0, "print every event", 0},
     {"log", KEY_LOG, "node=NAME,...|all", 0,
      "print the log of these nodes: their output and library logs, such as libraft's. For the "
@@ -215,6 +218,7 @@ static void check_together(struct argp_state *state, const struct replay_argumen
                         : arguments->is_stopping    ? "--stop-before-failure"
                         : arguments->is_debugged    ? "--gdb"
                         : arguments->record != NULL ? "--record"
+                        : arguments->wants_stacks   ? "--stacks"
                         : arguments->git != NULL    ? "--git"
                         : arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX
                             ? "--until"
@@ -258,6 +262,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
             usage_error(state, err_kind_or(&err, MISTAKE_INVALID_VALUE), "%s", err.text);
         }
         arguments->git = argument;
+        return 0;
+    case KEY_STACKS:
+        arguments->wants_stacks = true;
         return 0;
     case KEY_NO_SYSCALLS:
         arguments->hides_syscalls = true;

@@ -40,6 +40,8 @@ struct replay_arguments {
     const char *logged; /* names of nodes */
     bool hides_syscalls;
     bool is_traced;
+    bool wants_stacks;  /* of all threads */
+    struct text stacks; /* the items of the JSON array */
     int64_t from_ns;
     const char *expected;
     const char *json;    /* the file of --format json; "-": standard output; NULL: none */

@@ -319,6 +319,7 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     add_comparison(&out, comparison);
     const char *cause = text_of(&arguments->disk_cause);
     text_printf(&out, ",\n\"disk_cause\":%s", cause[0] != '\0' ? cause : "null");
+    text_printf(&out, ",\n\"stacks\":[%s]", text_of(&arguments->stacks));
     text_add(&out, "}\n");
     if (arguments->json_stream != NULL) {
         (void)fputs(text_of(&out), arguments->json_stream);

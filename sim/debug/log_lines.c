@@ -56,6 +56,9 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     if (lines->nodes == NULL ? record->word == TRACE_PRINTED : is_named(lines->nodes, name)) {
         printf("%4" PRId64 ".%09" PRId64 "  %-8s %s\n", record->time_ns / 1000000000,
                record->time_ns % 1000000000, name, (const char *)subject);
+        if (!is_syscall(record->word, subject)) { /* the replay may hang and be killed */
+            (void)fflush(stdout);
+        }
     }
 }
 

@@ -456,6 +456,12 @@ static void note_unfinished_stops(struct world *world)
     }
 }
 
+const struct operator_ops *operator_ops_of(const struct node *node)
+{
+    const struct operator_state *state = node->world->operator_state;
+    return state != NULL ? state->nodes[node->index].ops : NULL;
+}
+
 void operator_finish(struct world *world)
 {
     struct operator_state *state = world->operator_state;

@@ -9,6 +9,7 @@
 #ifndef SQUALL_SIM_OPERATOR_H
 #define SQUALL_SIM_OPERATOR_H
 
+#include "sim/host/stacks.h"
 #include "sim/host/program_memory.h"
 #include "sim/host/session.h"
 #include "squall.h"
@@ -69,6 +70,8 @@ struct operator_ops {
     void (*limit_memory)(struct sq_env *env, void *unused);
     /* Kills the largest process. */
     void (*oom_kill)(struct sq_env *env, void *unused);
+    /* Adds a report of the node's threads. The program does not notice it. */
+    void (*inspect)(struct sq_env *env, enum stack_request request);
 };
 
 struct operator_stalls {
@@ -160,5 +163,7 @@ bool operator_begin_closing(struct world *world);
 bool operator_has_closed(const struct world *world);
 /* Reports the commands, stops, restarts, checks and comparisons that have not finished. */
 void operator_finish(struct world *world);
+/* NULL: the node has run no program. */
+const struct operator_ops *operator_ops_of(const struct node *node);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/host/program.h"
 
 #include "sim/base/base.h"
+#include "sim/host/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/usage.h"
 
@@ -152,6 +153,18 @@ void program_print(struct sq_env *env, const char *line)
         trace_tell(&world->trace,
                    &(struct trace_record){world_now(world), TRACE_LOG, env->self, TRACE_OUTPUT, 0});
     }
+}
+
+size_t program_peek_file(struct sq_env *env, const char *path, void *data, size_t size)
+{
+    const struct disk_name *name = disk_directory_find(&node_of(env)->disk->directory, path);
+    if (name == NULL || name->cached == NULL) {
+        return 0;
+    }
+    if (size > 0) {
+        (void)disk_inode_read(name->cached, data, size, 0);
+    }
+    return name->cached->size;
 }
 
 bool program_is_observed(struct sq_env *env)

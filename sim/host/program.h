@@ -47,6 +47,10 @@ void program_escape(const char *data, size_t size, char *out);
 /* Adds an escaped line to the node's log. */
 void program_print(struct sq_env *env, const char *line);
 
+/* Copies the start of a file on the node's disk, without any effect on the run. Returns the size of
+ * the file, or 0 if there is none. The path is relative to the disk's root. */
+size_t program_peek_file(struct sq_env *env, const char *path, void *data, size_t size);
+
 /* False while the nodes of a finished run are removed. Their options may be gone by then. */
 bool program_is_observed(struct sq_env *env);
 /* Hits a probe without triggering the faults that wait for it. */

@@ -18,6 +18,7 @@
 #include "sim/process/host/container.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/images.h"
+#include "sim/process/host/inspect.h"
 #include "sim/process/host/root.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/deploy/health.h"
@@ -174,6 +175,7 @@ static void end(struct sq_env *env)
     if (process_of(env)->shm != NULL) {
         timestamp_restore();
     }
+    inspect_release(process_of(env));
     launch_stop(process_of(env));
 }
 

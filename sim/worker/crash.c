@@ -15,6 +15,8 @@
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
 #include "sim/worker/fatal_signal.h"
+#include "sim/worker/limit_note.h"
+#include "sim/worker/stack_text.h"
 #include "sim/worker/symbol.h"
 
 #include <execinfo.h>
@@ -26,6 +28,7 @@
 
 #define STACK_BYTES 65536
 #define FRAMES_MAX  64
+#define CUT_LIMIT_S 20 /* after which SIGALRM ends an interrupted replay that has not stopped */
 
 static char handler_stack[STACK_BYTES];
 static const struct runner *watched;
@@ -33,6 +36,8 @@ static struct outfile *kept;
 static uint64_t last_event;
 static void (*death_function)(void *user, const char *reason);
 static void *death_user;
+static struct sigaction old_term; /* the action of SIGTERM before a replay began */
+static volatile sig_atomic_t interruption; /* the signal; 0: none has come */
 
 /* Which function under test was running: of a loop without end that is all there is to know. */
 static void print_function(void)
@@ -79,7 +84,45 @@ static _Noreturn void tell(const char *what, int status)
         death_function(death_user, what + strlen("error, "));
         fflush(stdout);
     }
+    if (interruption == SIGTERM) {
+        sigaction(SIGTERM, &old_term, NULL);
+        (void)raise(SIGTERM);
+    }
     _exit(status);
+}
+
+/* The run has ended at the interruption, so the programs' last output has been printed. */
+static void tell_cut(void)
+{
+    struct world *world = watched->world;
+    struct text text;
+    text_init(&text);
+    limit_note_collect_stack(world);
+    for (const struct stack_report *report = world->stacks; report != NULL; report = report->next) {
+        stack_text_add(world, report, &text);
+    }
+    if (world->startup != NULL && world->startup_wait[0] != '\0') {
+        text_printf(&text, "  not all nodes are ready: %s\n", world->startup_wait);
+    }
+    (void)fputs(text_of(&text), stdout);
+    text_release(&text);
+    tell("interrupted", EXIT_INTERRUPTED);
+}
+
+/* A replay of programs first ends its run as the CPU limit would. A second signal does not wait. */
+static void interrupt(int number)
+{
+    struct world *world = watched->world;
+    const bool is_first = interruption == 0;
+    interruption = number;
+    if (!is_first || !world->wants_stacks || !world->is_advancing ||
+        !spec_runs_only_programs(world->spec)) {
+        tell("interrupted", EXIT_INTERRUPTED);
+    }
+    (void)alarm(CUT_LIMIT_S);
+    world->on_cut = tell_cut;
+    world->is_cpu_spent = true;
+    world->is_cpu_due = true;
 }
 
 static void on_signal(int number)
@@ -89,8 +132,9 @@ static void on_signal(int number)
         raise(number);
         return;
     }
-    if (number == SIGINT) {
-        tell("interrupted", EXIT_INTERRUPTED);
+    if (number == SIGINT || number == SIGTERM) {
+        interrupt(number);
+        return;
     }
     int status = sq_env_current() != NULL ? EXIT_CHECK_FAILED : EXIT_INTERNAL;
     if (number != SIGPROF) {
@@ -127,6 +171,7 @@ void crash_watch(const struct runner *runner, int64_t cpu_limit_ns)
                                .sa_flags = SA_ONSTACK | SA_NODEFER | SA_RESTART};
     sigaction(SIGPROF, &action, NULL);
     sigaction(SIGINT, &action, NULL);
+    sigaction(SIGTERM, runner->world->wants_stacks ? &action : NULL, &old_term);
     int64_t limit_ns = cpu_limit_ns < NS_PER_S ? NS_PER_S : cpu_limit_ns;
     struct timeval interval = {limit_ns / NS_PER_S, limit_ns % NS_PER_S / 1000};
     setitimer(ITIMER_PROF, &(struct itimerval){interval, interval}, NULL);
@@ -153,5 +198,8 @@ void crash_unwatch(void)
     kept = NULL;
     setitimer(ITIMER_PROF, &(struct itimerval){0}, NULL);
     signal(SIGINT, SIG_DFL);
+    if (watched != NULL && watched->world->wants_stacks) {
+        sigaction(SIGTERM, &old_term, NULL);
+    }
     watched = NULL;
 }

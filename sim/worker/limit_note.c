@@ -4,6 +4,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
+#include "sim/worker/stack_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,17 +19,44 @@ static struct result_note cpu_note(const struct run_spec *spec, const char *deta
 }
 
 /* The node whose programs used the most CPU time; NULL: no program ran. */
-static const char *busiest_node(const struct world *world)
+static const struct sq_env *busiest_node(const struct world *world)
 {
-    const char *name = NULL;
+    const struct sq_env *node = NULL;
     int64_t most_ns = 0;
     for (uint32_t i = 0; world->node_cpu_ns != NULL && i < world->node_count; i++) {
         if (world->node_cpu_ns[i] > most_ns) {
             most_ns = world->node_cpu_ns[i];
-            name = world->nodes[i].env.name;
+            node = &world->nodes[i].env;
         }
     }
-    return name;
+    return node;
+}
+
+void limit_note_collect_stack(struct world *world)
+{
+    const struct sq_env *node = world->end == WORLD_CPU_LIMIT ? busiest_node(world) : NULL;
+    if (node != NULL && stacks_find(world, STACK_CPU_LIMIT) == NULL) {
+        stacks_collect(world, node->self, STACKS_OF_BUSIEST);
+    }
+}
+
+/* Names the busiest node or its thread, and returns that node; NULL: no program ran. */
+static const char *add_cause(const struct world *world, struct text *detail)
+{
+    const struct sq_env *busiest = busiest_node(world);
+    const struct stack_report *running = stacks_find(world, STACK_CPU_LIMIT);
+    const struct stack_report *report =
+        running != NULL ? running : stacks_find(world, STACK_BUSIEST);
+    if (busiest == NULL) {
+        return NULL;
+    }
+    if (report == NULL || report->node != busiest->self) {
+        text_printf(detail, ", and the busiest node was %.63s", busiest->name);
+    } else {
+        text_add(detail, running != NULL ? ", while it ran " : ", and the busiest was ");
+        stack_text_add_place(world, report, detail);
+    }
+    return busiest->name;
 }
 
 static void doubt_checks(struct run_result *result)
@@ -49,20 +77,24 @@ void limit_note_add(const struct world *world, struct run_result *result)
     if (world->end != WORLD_CPU_LIMIT && world->end != WORLD_EVENT_LIMIT) {
         return;
     }
-    const char *node = world->end == WORLD_CPU_LIMIT ? busiest_node(world) : NULL;
     char now[32];
-    char detail[160];
-    (void)snprintf(detail, sizeof(detail), " %s%s%s%.63s",
-                   world->is_startup_cut ? "before all nodes were ready" : "at virtual time ",
-                   world->is_startup_cut ? ""
-                                         : units_format_instant(world_now(world), now, sizeof(now)),
-                   node != NULL ? ", and the busiest node was " : "", node != NULL ? node : "");
-    struct result_note note = cpu_note(world->spec, detail);
+    struct text detail;
+    text_init(&detail);
+    text_printf(&detail, " %s%s",
+                world->is_startup_cut ? "before all nodes were ready" : "at virtual time ",
+                world->is_startup_cut ? ""
+                                      : units_format_instant(world_now(world), now, sizeof(now)));
+    const char *node = world->end == WORLD_CPU_LIMIT ? add_cause(world, &detail) : NULL;
+    if (world->is_startup_cut && world->startup_wait[0] != '\0') {
+        text_printf(&detail, " (%s)", world->startup_wait);
+    }
+    struct result_note note = cpu_note(world->spec, text_of(&detail));
     if (world->end == WORLD_EVENT_LIMIT) {
         note.kind = interference_note(INTERFERENCE_EVENT_LIMIT);
-        (void)snprintf(note.text, sizeof(note.text), "a run used up its %" PRIu64 " events%s",
-                       world->spec->event_limit, detail);
+        (void)snprintf(note.text, sizeof(note.text), "a run used up its %" PRIu64 " events%.200s",
+                       world->spec->event_limit, text_of(&detail));
     }
+    text_release(&detail);
     result_copy_text(note.node, sizeof(note.node), node);
     result_add_note(result, &note);
     if (world->is_startup_cut) {

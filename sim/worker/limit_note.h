@@ -7,6 +7,9 @@
 #include "analysis/result.h"
 #include "sim/core/world.h"
 
+/* Call it before world_finish. If time.cpuLimit has ended the run while no program was running, it
+ * adds the stack of the busiest thread. */
+void limit_note_collect_stack(struct world *world);
 /* Adds the note to the result of a finished run, if a limit ended it. If the nodes were not ready
  * by then, no check has passed. */
 void limit_note_add(const struct world *world, struct run_result *result);

@@ -34,6 +34,9 @@ uint64_t registers_instruction_pointer(const struct registers *registers);
 uint64_t registers_stack_pointer(const struct registers *registers);
 /* An argument of the current system call, from 0 to 5. */
 uint64_t registers_argument(const struct registers *registers, uint32_t index);
+/* Leaves a function at its first instruction. The instruction pointer then lies within the call
+ * that precedes `caller`, the return address. */
+void registers_return_to_call(struct registers *registers, uint64_t caller);
 /* Writes them in the order of their DWARF numbers. */
 void registers_to_dwarf(const struct registers *registers, uint64_t values[REGISTERS_DWARF]);
 

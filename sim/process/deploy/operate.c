@@ -9,6 +9,7 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
 #include "sim/process/host/container.h"
+#include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/first_boot.h"
@@ -276,6 +277,9 @@ void operate_exit(struct process *process)
     (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", name, process->end,
                    signal != 0 ? PHRASE_STOPPING : "", cause, fatal != NULL ? "; its error: " : "",
                    fatal != NULL ? fatal : "", log_last_line(process));
+    if (!is_correct && !is_completed) {
+        (void)inspect_blame_crash(process);
+    }
     if (signal != 0 && first_boot_is_trial(env)) {
         trial_end(process, is_orderly);
     } else if (signal != 0) { /* the fault restarts the node, however the program has ended */
@@ -327,7 +331,8 @@ void operate_begin(struct process *process)
                                             .update_session = session_update,
                                             .session_need = session_need_of,
                                             .limit_memory = memory_apply_limit,
-                                            .oom_kill = memory_oom_kill};
+                                            .oom_kill = memory_oom_kill,
+                                            .inspect = inspect_node};
     process->memory = operator_memory_of(process->env);
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, swaps);

@@ -16,6 +16,7 @@
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
+#include "sim/process/host/inspect.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -166,6 +167,7 @@ static void report(struct process *process, const char *phrase)
     char text[READY_NAME_SIZE + VIOLATION_BYTES];
     ready_name_waiter(process->env, name, sizeof(name));
     (void)snprintf(text, sizeof(text), "%s %.420s", name, phrase);
+    inspect_unready(process);
     ready_fail(process, text, (struct signature_program){.phrase = phrase});
 }
 
@@ -293,6 +295,26 @@ static void test_health(struct process *process)
     }
 }
 
+/* `index` is that of find_unmet. */
+static void note_wait(struct process *process, uint32_t index)
+{
+    const struct sq_value *conditions = ready_of(process)->conditions;
+    char text[96];
+    if (index < count_of(conditions)) {
+        const struct condition condition = condition_at(conditions, index);
+        (void)snprintf(text, sizeof(text),
+                       is_kind(condition, "port")  ? "a listener on port %.60s"
+                       : is_kind(condition, "log") ? "the log line '%.60s'"
+                                                   : "the command '%.60s' to succeed",
+                       condition.value);
+        startup_note_wait(process->env, text);
+    } else if (lacks_health(process)) {
+        startup_note_wait(process->env, "its health check");
+    } else if (lifecycle_must_complete(process->env)) {
+        startup_note_wait(process->env, "its program to complete");
+    }
+}
+
 static void test_conditions(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
@@ -302,6 +324,7 @@ static void test_conditions(struct sq_env *env, void *unused)
         return;
     }
     const uint32_t index = find_unmet(process);
+    note_wait(process, index);
     if (process->dns != NULL) { /* the answer may depend on other nodes */
         first_boot_decline(env, "the node queried the name server");
     }

@@ -83,6 +83,7 @@ struct process {
     struct shell *shells;           /* a list of the running shell commands */
     struct health *health;          /* NULL: the node has no health check */
     struct ready *ready;            /* NULL: this start need not become ready */
+    struct crash *crash;            /* NULL: no process has crashed (inspect.c) */
     struct operator_stalls *stalls;
     struct program_memory *memory;
     sq_time exhausted_at;    /* when a memory fault last failed an allocation or killed */
@@ -95,6 +96,7 @@ struct process {
     int end_status;          /* as from wait(2) */
     bool has_status;         /* false: a protocol has ended the program, or it is running */
     bool has_sent;           /* data to another node or a client */
+    bool is_killed;          /* on the host, because the run was cut */
     bool is_running;
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */

@@ -5,11 +5,13 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
 #include "sim/process/host/dns.h"
+#include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
+#include "sim/process/host/threads.h"
 #include "sim/host/program.h"
 #include "sim/host/program_load.h"
 
@@ -108,6 +110,24 @@ static void reap(struct process *process, pid_t pid)
     process->shm->unreaped--;
 }
 
+static void read_last_output(struct process *process);
+
+/* Ends the run in the middle of a turn, or before its outbox is read. */
+_Noreturn static void cut_run(struct process *process)
+{
+    if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
+        inspect_running(process);
+    }
+    if (__atomic_load_n(&process->shm->holder, __ATOMIC_SEQ_CST) != SHM_THREADS) {
+        kill(-process->pid, SIGKILL);
+        process->is_killed = true;
+    }
+    read_last_output(process);
+    for (;;) {
+        process->env->fiber->park(process->env);
+    }
+}
+
 /* Charges the programs' real CPU time to time.cpuLimit, and returns how much they have used since
  * the last call. Does not return once the limit is exceeded. */
 static int64_t meter_cpu(struct process *process)
@@ -122,10 +142,7 @@ static int64_t meter_cpu(struct process *process)
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
     if (!program_charge_cpu(process->env, used_ns)) {
-        kill(-process->pid, SIGKILL);
-        for (;;) {
-            process->env->fiber->park(process->env);
-        }
+        cut_run(process);
     }
     return used_ns;
 }
@@ -141,6 +158,21 @@ static bool sample_thread(struct shm *shm)
         const pid_t pid = shm->process[shm->thread[running - 1].process].real_pid;
         syscall(SYS_tgkill, pid, pid, SHM_SAMPLE_SIGNAL);
         return true;
+    }
+    return false;
+}
+
+/* False: a program still has the turn. One that crashes wakes squall without returning it. */
+static bool take_turn(struct process *process)
+{
+    struct shm *shm = process->shm;
+    while (shm_take(&shm->squall)) {
+        if (shm->crash.signal == 0) {
+            return true;
+        }
+        inspect_crash(process);
+        shm->crash.signal = 0;
+        threads_resume(shm);
     }
     return false;
 }
@@ -161,7 +193,7 @@ static void give_turn(struct process *process, uint32_t thread)
     if (shm_give(shm_turn_of(shm, thread))) {
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
     }
-    while (process->end[0] == '\0' && !shm_take(&shm->squall)) {
+    while (process->end[0] == '\0' && !take_turn(process)) {
         if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &wait, NULL, 0) == 0 ||
             errno != ETIMEDOUT) {
             continue;
@@ -265,6 +297,22 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_EXIT:
         set_status(process, record->ended.status);
         return;
+    }
+}
+
+/* The last lines of a program that hangs often explain the hang. */
+static void read_last_output(struct process *process)
+{
+    const struct shm *shm = process->shm;
+    const uint32_t size = __atomic_load_n(&shm->outbox_size, __ATOMIC_SEQ_CST);
+    struct shm_record record;
+    process->has_ended_log = true;
+    for (uint32_t at = 0; at + sizeof(record) <= size; at += shm_record_bytes(&record)) {
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        if ((record.kind == RECORD_LOG && !record.log.is_assertions) ||
+            record.kind == RECORD_OUTPUT || record.kind == RECORD_CALL) {
+            read_record(process, &record, shm->outbox + at + sizeof(record));
+        }
     }
 }
 

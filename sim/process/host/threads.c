@@ -64,7 +64,7 @@ uint32_t threads_halt(struct shm *shm)
     __atomic_store_n(&shm->halt, HALT_ASKED, __ATOMIC_SEQ_CST);
     for (uint32_t attempt = 0; attempt < HALT_ATTEMPTS; attempt++) {
         const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);
-        if (holder >= SHM_THREADS || __atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_DONE) {
+        if (holder >= SHM_THREADS || __atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) != HALT_ASKED) {
             break;
         }
         const pid_t pid = shm->process[shm->thread[holder].process].real_pid;

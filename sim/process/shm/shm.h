@@ -119,6 +119,7 @@ struct shm {
     char loader[PROGRAM_PATH];
     char host_root[256]; /* of a bundle's files; "": the host's own root */
     struct shm_assertion assertion;
+    struct shm_crash crash;
     uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */
     bool is_file_limit_own; /* the scenario has not chosen it */
     bool lacks_files;       /* that limit, or a full table, has refused a descriptor or a socket */

@@ -6,6 +6,7 @@
 #ifndef SQUALL_PROCESS_SHM_ENTRY_H
 #define SQUALL_PROCESS_SHM_ENTRY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* How a thread last entered the node's kernel. It determines the layout of the saved registers. */
@@ -24,11 +25,29 @@ struct shm_entry {
     uint64_t address;
 };
 
+/* The latest instruction of a thread that has raised a signal. */
+struct shm_fault {
+    int32_t signal; /* 0: there is none */
+    int32_t code;
+    uint64_t address;
+    uint64_t instruction;
+    uint64_t stack;
+    bool is_handled;
+};
+
+/* A process that dies of a signal such as SIGSEGV first wakes squall, and waits for it. It
+ * keeps the turn. */
+struct shm_crash {
+    int32_t signal; /* 0: none waits */
+    uint32_t slot;  /* of the thread that has caused or received the signal */
+};
+
 /* A futex word with which squall halts a running thread. */
 enum shm_halt {
     HALT_NONE,
-    HALT_ASKED, /* the next SHM_SAMPLE_SIGNAL halts the holder of the turn */
-    HALT_DONE,  /* it waits until the word changes */
+    HALT_ASKED,   /* the next SHM_SAMPLE_SIGNAL halts the holder of the turn */
+    HALT_DONE,    /* it waits until the word changes */
+    HALT_CRASHED, /* the same for struct shm_crash */
 };
 
 #endif

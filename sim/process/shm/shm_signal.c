@@ -201,6 +201,9 @@ static bool post(struct shm *shm, const struct shm_signal *signal)
     const bool is_unblocked = thread != NULL && (thread->blocked & SIGNAL_BIT(number)) == 0;
     if (effect == SIGNAL_TERMINATES && is_unblocked &&
         (!process->is_stopped || number == SIGKILL)) {
+        const bool is_own =
+            shm->holder < SHM_THREADS && is_member(&shm->thread[shm->holder], signal->process);
+        process->fatal_slot = is_own ? shm->holder : (uint32_t)(thread - shm->thread);
         doom(shm, process, number);
         return true;
     }

@@ -89,6 +89,8 @@ struct shm_thread {
     bool polls_console; /* its current poll(2) or select(2) includes the input of a console */
 
     struct shm_entry entry;
+    struct shm_fault fault;
+    int64_t blocked_ns;      /* when its current system call first blocked; SHM_NEVER: it has not */
     uint64_t thread_pointer; /* to its thread-local storage, when it last stopped running */
 };
 
@@ -152,6 +154,7 @@ struct shm_process {
     int32_t event;         /* CLD_EXITED or similar, until the parent has waited for it; 0: none */
     int32_t event_status;  /* the exit status or the signal */
     int32_t fatal_signal;  /* the next thread that runs ends the process; 0: none */
+    uint32_t fatal_slot;   /* the thread that has sent that signal to its process, or received it */
     int32_t exit_signal;   /* for the parent */
     int32_t orphan_signal; /* of PR_SET_PDEATHSIG */
     int32_t nice;

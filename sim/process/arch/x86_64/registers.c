@@ -145,6 +145,12 @@ uint64_t registers_argument(const struct registers *registers, uint32_t index)
     return arguments[index];
 }
 
+void registers_return_to_call(struct registers *registers, uint64_t caller)
+{
+    registers->general.rip = caller - 1;
+    registers->general.rsp += sizeof(caller);
+}
+
 void registers_to_dwarf(const struct registers *registers, uint64_t values[REGISTERS_DWARF])
 {
     const struct user_regs_struct *from = &registers->general;

@@ -123,6 +123,7 @@ long syscall_run(long number, const struct syscall_args *args)
     shm->call = (uint32_t)number;
     own->is_uncounted = false;
     own->unlocks = 0;
+    thread_self()->blocked_ns = SHM_NEVER;
     syscall_entries++;
     if (linker_is_starting) {
         return run_handler(number, args->arg);

@@ -117,6 +117,18 @@ void scheduler_flush_outbox(void)
     switch_to(SHM_THREADS);
 }
 
+void scheduler_show_crash(int signal, uint32_t slot)
+{
+    shm->crash = (struct shm_crash){signal, slot};
+    __atomic_store_n(&shm->halt, HALT_CRASHED, __ATOMIC_SEQ_CST);
+    if (shm_give(&shm->squall)) {
+        REAL(SYS_futex, ARG(&shm->squall), FUTEX_WAKE, 1);
+    }
+    while (__atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_CRASHED) {
+        REAL(SYS_futex, ARG(&shm->halt), FUTEX_WAIT, HALT_CRASHED);
+    }
+}
+
 void scheduler_leave(bool to_squall)
 {
     SHM_ASSERT(thread_self()->state == THREAD_FREE);
@@ -139,6 +151,7 @@ static void block(enum shm_thread_state state)
     struct shm_thread *thread = thread_self();
     SHM_ASSERT(thread->state == THREAD_READY);
     thread->state = state;
+    thread->blocked_ns = thread->blocked_ns == SHM_NEVER ? shm->now_ns : thread->blocked_ns;
     scheduler_yield();
     thread->state = THREAD_READY;
 }

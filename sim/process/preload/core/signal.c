@@ -205,11 +205,19 @@ void signal_deliver(ucontext_t *context, long restart)
 void signal_fault(ucontext_t *context, const siginfo_t *info)
 {
     SHM_ASSERT(info->si_code > 0);
+    struct shm_thread *thread = thread_self();
+    thread->fault =
+        (struct shm_fault){.signal = info->si_signo,
+                           .code = info->si_code,
+                           .address = (uintptr_t)info->si_addr,
+                           .instruction = arch_instruction_pointer(&context->uc_mcontext),
+                           .stack = arch_stack_pointer(&context->uc_mcontext)};
     if (shm_signal_effect(own_process(), info->si_signo) != SIGNAL_IS_HANDLED ||
-        (thread_self()->blocked & SIGNAL_BIT(info->si_signo)) != 0) {
+        (thread->blocked & SIGNAL_BIT(info->si_signo)) != 0) {
         task_end(CLD_KILLED, info->si_signo);
     }
     enter_handler(context, info);
+    thread->fault.is_handled = true;
 }
 
 /* ------------------------------------------------------------------------------------- sending */

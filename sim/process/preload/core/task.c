@@ -341,6 +341,19 @@ static void orphan_children(void)
     }
 }
 
+static void show_crash(int signal)
+{
+    const uint64_t crashes = SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGBUS) | SIGNAL_BIT(SIGFPE) |
+                             SIGNAL_BIT(SIGILL) | SIGNAL_BIT(SIGTRAP) | SIGNAL_BIT(SIGABRT);
+    const struct shm_process *process = own_process();
+    const struct shm_thread *cause = &shm->thread[process->fatal_slot];
+    const bool has_cause = process->fatal_signal == signal && cause->state != THREAD_FREE &&
+                           cause->process == process_self();
+    if (signal > 0 && (SIGNAL_BIT(signal) & crashes) != 0) {
+        scheduler_show_crash(signal, has_cause ? process->fatal_slot : (uint32_t)self);
+    }
+}
+
 void task_end(int event, int status)
 {
     SHM_ASSERT(event == CLD_EXITED || event == CLD_KILLED);
@@ -348,6 +361,7 @@ void task_end(int event, int status)
     struct shm_process *process = own_process();
     const bool is_first = process->pid == shm->main_pid && !shm->outlives_main;
     SHM_ASSERT(process->state == PROCESS_LIVE);
+    show_crash(event == CLD_KILLED ? status : 0);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         struct shm_thread *thread = &shm->thread[slot];
         if (thread->state != THREAD_FREE && thread->process == index && slot != (uint32_t)self) {

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Adds the stack traces of a node's programs to the run (sim/host/stacks.h). The programs do not
+ * notice it. */
+#ifndef SQUALL_PROCESS_INSPECT_H
+#define SQUALL_PROCESS_INSPECT_H
+
+#include "sim/host/stacks.h"
+#include "sim/process/host/process.h"
+
+/* For the process in shm->crash, which waits for squall. Many crashes are no failures, so outside a
+ * replay this only unwinds the stack. */
+void inspect_crash(struct process *process);
+/* The node is about to report a failure. A recent crash of any of its processes explains that.
+ * False: there was none. */
+bool inspect_blame_crash(struct process *process);
+/* The same for a node that is not ready. Without such a crash, its threads explain it. */
+void inspect_unready(struct process *process);
+/* A program has the turn, and the run is cut. The thread that runs stays halted. */
+void inspect_running(struct process *process);
+/* The member of struct operator_ops. */
+void inspect_node(struct sq_env *env, enum stack_request request);
+void inspect_release(struct process *process);
+
+#endif

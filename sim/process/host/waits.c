@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The kernel sees only the address of a futex. The memory around it tells the kind of lock, because
+ * glibc stores the owner there. A wrong guess only changes a description. */
+#include "sim/process/host/waits.h"
+
+#include "sim/process/shm/shm_socket.h"
+
+#include <linux/futex.h>
+#include <sys/syscall.h>
+
+#define STUCK_NS  INT64_C(1000000000)
+#define CONTENDED 2 /* a locked mutex with waiters, in glibc and in Rust */
+
+/* The offsets of the futexes and of the writer in glibc's pthread_rwlock_t. */
+#define RWLOCK_PHASE   8
+#define RWLOCK_WRITERS 12
+#define RWLOCK_WRITER  24
+#define RWLOCK_WAITERS 3 /* the value of its futexes while a writer holds it */
+
+/* The start of glibc's pthread_mutex_t, and its recursive lock for streams. */
+union lock {
+    struct {
+        uint32_t word;
+        uint32_t count;
+        int32_t owner;
+        uint32_t users;
+    } mutex;
+    struct {
+        uint32_t word;
+        uint32_t count;
+        uint64_t owner; /* a thread pointer */
+    } stream;
+};
+
+static const struct shm_thread *find_thread(const struct shm *shm, int32_t tid)
+{
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        if (shm->thread[slot].state != THREAD_FREE && shm->thread[slot].tid == tid) {
+            return &shm->thread[slot];
+        }
+    }
+    return NULL;
+}
+
+static bool is_tid(const struct shm *shm, int32_t number)
+{
+    return number >= shm->main_pid && number <= shm->last_id;
+}
+
+static void find_rwlock(const struct threads *threads, struct stack_thread *thread)
+{
+    for (uint64_t offset = RWLOCK_PHASE; offset <= RWLOCK_WRITERS; offset += sizeof(uint32_t)) {
+        const uint64_t lock = thread->lock - offset;
+        int32_t writer = 0;
+        if (lock % sizeof(uint64_t) == 0 &&
+            threads_read(threads, lock + RWLOCK_WRITER, &writer, sizeof(writer)) > 0 &&
+            find_thread(threads->shm, writer) != NULL) {
+            thread->state = STACK_LOCK;
+            thread->lock = lock;
+            thread->owner = writer;
+            return;
+        }
+    }
+}
+
+static void describe_futex(const struct threads *threads, const struct registers *registers,
+                           struct stack_thread *thread)
+{
+    const struct shm *shm = threads->shm;
+    const uint32_t expected = (uint32_t)registers_argument(registers, 2);
+    const bool is_plain = (registers_argument(registers, 1) & FUTEX_CMD_MASK) == FUTEX_WAIT;
+    union lock lock = {{0}};
+    thread->state = STACK_FUTEX;
+    thread->lock = registers_argument(registers, 0);
+    (void)threads_read(threads, thread->lock, &lock, sizeof(lock));
+    const int32_t robust_owner = (int32_t)(expected & FUTEX_TID_MASK);
+    if (expected == CONTENDED && is_tid(shm, lock.mutex.owner) && lock.mutex.users > 0) {
+        thread->state = STACK_LOCK;
+        thread->owner = lock.mutex.owner;
+    } else if ((expected & FUTEX_WAITERS) != 0 && is_tid(shm, robust_owner) &&
+               robust_owner == lock.mutex.owner) {
+        thread->state = STACK_LOCK;
+        thread->owner = robust_owner;
+    } else if (expected == RWLOCK_WAITERS && !is_plain) {
+        find_rwlock(threads, thread);
+    }
+    for (uint32_t slot = 0; slot < shm->threads && thread->state == STACK_FUTEX; slot++) {
+        const struct shm_thread *other = &shm->thread[slot];
+        if (threads_has(threads, slot) && other->clear_tid == thread->lock &&
+            expected == (uint32_t)other->tid) {
+            thread->state = STACK_JOIN;
+            thread->owner = other->tid;
+        } else if (threads_has(threads, slot) && expected == CONTENDED && is_plain &&
+                   lock.stream.owner != 0 && other->thread_pointer == lock.stream.owner) {
+            thread->state = STACK_LOCK;
+            thread->owner = other->tid;
+        }
+    }
+    thread->has_owner_exited = thread->owner != 0 && find_thread(shm, thread->owner) == NULL;
+}
+
+static bool takes_descriptor(int32_t call)
+{
+    static const int32_t calls[] = {
+        SYS_read,   SYS_readv,   SYS_recvfrom, SYS_recvmsg,  SYS_write,    SYS_writev,
+        SYS_sendto, SYS_sendmsg, SYS_accept,   SYS_accept4,  SYS_connect,  SYS_flock,
+        SYS_fcntl,  SYS_fsync,   SYS_pread64,  SYS_pwrite64, SYS_fdatasync};
+    for (size_t i = 0; i < sizeof(calls) / sizeof(calls[0]); i++) {
+        if (calls[i] == call) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void waits_describe(const struct threads *threads, uint32_t slot, struct stack_thread *thread)
+{
+    const struct shm *shm = threads->shm;
+    const struct shm_thread *own = &shm->thread[slot];
+    const bool is_blocked = own->state == THREAD_BLOCKED && !shm_is_due(shm, own);
+    struct registers registers;
+    thread->state = own->is_stopped                                   ? STACK_STOPPED
+                    : slot == shm->holder                             ? STACK_RUNNING
+                    : !is_blocked || own->entry.call == ENTRY_NO_CALL ? STACK_RUNNABLE
+                                                                      : STACK_IN_CALL;
+    thread->descriptor = -1;
+    if (thread->state != STACK_IN_CALL) {
+        return;
+    }
+    thread->waited_ns = shm->now_ns - own->blocked_ns;
+    thread->has_timeout = own->until_ns != SHM_NEVER && own->awaits_disk == 0;
+    if (!threads_registers(threads, slot, &registers)) {
+        return;
+    }
+    if (own->futex != 0) {
+        describe_futex(threads, &registers, thread);
+    } else if (takes_descriptor(own->entry.call)) {
+        thread->descriptor = (int32_t)registers_argument(&registers, 0);
+    }
+}
+
+/* The thread that must act before this one continues; NULL: none is known. */
+static const struct stack_thread *blocker_of(const struct stack_thread *thread,
+                                             const struct stack_thread *threads, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && !thread->has_timeout; i++) {
+        if (threads[i].tid == thread->owner) {
+            return &threads[i];
+        }
+    }
+    return NULL;
+}
+
+void waits_find_cycles(struct stack_thread *threads, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        const struct stack_thread *at = blocker_of(&threads[i], threads, count);
+        for (uint32_t steps = 0; at != NULL && at != &threads[i] && steps < count; steps++) {
+            at = blocker_of(at, threads, count);
+        }
+        threads[i].is_deadlocked = at == &threads[i];
+    }
+}
+
+bool waits_is_stuck(const struct stack_thread *thread)
+{
+    return thread->is_deadlocked || (thread->state == STACK_LOCK && thread->waited_ns >= STUCK_NS);
+}
+
+uint32_t waits_count_unserved(const struct shm *shm)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        if (shm->thread[slot].state != THREAD_FREE && shm->thread[slot].awaits_disk != 0) {
+            return 0; /* a healthy server reads no input during fsync either */
+        }
+    }
+    for (uint32_t i = 1; i <= shm->net.socket_end; i++) {
+        const struct shm_socket *socket = &shm->net.socket[i];
+        if (shm_is_tcp(socket) && socket->state == SOCKET_LISTENING) {
+            count += socket->backlog_count;
+        } else if (shm_is_tcp(socket) && socket->state == SOCKET_OPEN && socket->description != 0 &&
+                   socket->tcp.is_accepted) {
+            count += socket->queue.size > 0 || socket->tcp.has_fin || socket->error != 0;
+        }
+    }
+    return count;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Writes the stack traces of a run (sim/host/stacks.h) as text. */
+#ifndef SQUALL_WORKER_STACK_TEXT_H
+#define SQUALL_WORKER_STACK_TEXT_H
+
+#include "analysis/result.h"
+#include "sim/base/text.h"
+#include "sim/core/world.h"
+#include "sim/host/stacks.h"
+
+/* Adds all threads and frames of a report, as indented lines. */
+void stack_text_add(const struct world *world, const struct stack_report *report, struct text *out);
+/* Adds "thread 1001 (worker) of n1 in parse (server.c:12)" for the first thread of a report. */
+void stack_text_add_place(const struct world *world, const struct stack_report *report,
+                          struct text *out);
+/* Gives each violation that a report explains the top of its stack. */
+void stack_text_explain(const struct world *world, struct run_result *result);
+
+#endif
