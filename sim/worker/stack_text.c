@@ -155,7 +155,7 @@ static void add_frames(const struct stack_report *report, const struct stack_thr
                        struct text *out)
 {
     for (const struct stack_thread *other = report->threads; other < thread; other++) {
-        if (has_same_frames(other, thread)) {
+        if (has_same_frames(thread, other)) {
             text_printf(out, "      the same stack as thread %" PRId32 "\n", other->tid);
             return;
         }

@@ -267,7 +267,7 @@ static void report_threads(const struct job *job)
 {
     struct process *process = job->process;
     struct stack_report *report = stacks_new(process->env, job->kind);
-    uint32_t slots[SHM_THREADS];
+    uint32_t slots[SHM_THREADS] = {0};
     list_threads(job, report, slots);
     report->unserved = waits_count_unserved(process->shm);
     if (job->kind == STACK_NOT_READY) {

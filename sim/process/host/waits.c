@@ -159,7 +159,7 @@ void waits_find_cycles(struct stack_thread *threads, uint32_t count)
         for (uint32_t steps = 0; at != NULL && at != &threads[i] && steps < count; steps++) {
             at = blocker_of(at, threads, count);
         }
-        threads[i].is_deadlocked = at == &threads[i];
+        threads[i].is_deadlocked = at != NULL && at == &threads[i];
     }
 }
 
