@@ -150,16 +150,26 @@ static bool has_same_frames(const struct stack_thread *one, const struct stack_t
     return is_same;
 }
 
-/* A recursion, and the idle threads of a pool, would repeat many lines. */
-static void add_frames(const struct stack_report *report, const struct stack_thread *thread,
-                       struct text *out)
+/* The threads of a pool wait in the same place, and only the first of them is shown. */
+static bool is_alike(const struct stack_thread *one, const struct stack_thread *other)
 {
-    for (const struct stack_thread *other = report->threads; other < thread; other++) {
-        if (has_same_frames(thread, other)) {
-            text_printf(out, "      the same stack as thread %" PRId32 "\n", other->tid);
-            return;
-        }
+    return one->pid == other->pid && one->state == other->state && one->owner == other->owner &&
+           !one->is_deadlocked && !other->is_deadlocked && has_same_frames(one, other);
+}
+
+static uint32_t count_alike(const struct stack_thread *thread, const struct stack_thread *list,
+                            uint32_t count)
+{
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        found += is_alike(thread, &list[i]);
     }
+    return found;
+}
+
+/* A recursion would repeat many lines. */
+static void add_frames(const struct stack_thread *thread, struct text *out)
+{
     for (uint32_t i = 0, end = 0; i < thread->frame_count; i = end) {
         while (end < thread->frame_count &&
                is_same_frame(&thread->frames[i], &thread->frames[end])) {
@@ -226,13 +236,20 @@ void stack_text_add(const struct world *world, const struct stack_report *report
     text_add(out, "\n");
     for (uint32_t i = 0; i < report->thread_count; i++) {
         const struct stack_thread *thread = &report->threads[i];
+        if (count_alike(thread, report->threads, i) > 0) {
+            continue;
+        }
         if (report->kind != STACK_CRASH && (i == 0 || thread->pid != thread[-1].pid)) {
             text_printf(out, "   process %" PRId32 " (%s)\n", thread->pid, thread->program);
         }
         if (report->kind != STACK_CRASH) {
             add_thread(thread, out);
         }
-        add_frames(report, thread, out);
+        add_frames(thread, out);
+        const uint32_t more = count_alike(thread, thread + 1, report->thread_count - i - 1);
+        if (more > 0) {
+            text_printf(out, "      threads with the same stack: %" PRIu32 " more\n", more);
+        }
     }
     if (report->problem[0] != '\0') {
         text_printf(out, "    no stack trace: %s\n", report->problem);
