@@ -218,6 +218,36 @@ static void on_dropped(void *context, uint32_t load, sq_time now)
     }
 }
 
+/* Does `knownDefects` have a pattern that matches only the released form of the signature? */
+static bool lists_released_form(const struct run_spec *spec, const struct signature *signature)
+{
+    for (uint32_t i = 0; i < spec->known_count; i++) {
+        const struct spec_known *known = &spec->known[i];
+        if ((known->signature != NULL && signature_matches(known->signature, signature->released) &&
+             !signature_matches(known->signature, signature->text)) ||
+            (signature_is_consequence(known, signature->released) &&
+             !signature_is_consequence(known, signature->text))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A failure keeps its released signature in a scenario that lists it. Everything that reads the
+ * results then agrees with the scenario. */
+static void choose_signature(struct judge *judge, struct judge_finding *finding, const char *alias)
+{
+    if (finding->signature.released[0] == '\0' ||
+        !lists_released_form(judge->run.spec, &finding->signature)) {
+        return;
+    }
+    struct judge_finding released = *finding;
+    memcpy(released.signature.text, finding->signature.released, SIGNATURE_SIZE);
+    if (judge_is_accepted(judge, &released, alias) || !judge_is_accepted(judge, finding, alias)) {
+        *finding = released;
+    }
+}
+
 static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
                       const char *text)
 {
@@ -232,8 +262,9 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     const char *alias = is_death ? NULL : check_table[CHECK_model_always].name;
     const struct signature *given =
         judge->signature_source != NULL ? *judge->signature_source : NULL;
-    const struct judge_finding finding = {cut, &place, text,
-                                          given != NULL ? *given : signature_of_stored(cut, text)};
+    struct judge_finding finding = {cut, &place, text,
+                                    given != NULL ? *given : signature_of_stored(cut, text)};
+    choose_signature(judge, &finding, alias);
     const bool is_known = judge_is_accepted(judge, &finding, alias);
     if (!signature_is_among(&judge->violations, &finding.signature, is_known)) {
         judge_add_violation(judge, &finding, is_known);

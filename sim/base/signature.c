@@ -43,7 +43,7 @@ static void trim(struct draft *draft)
 /* A text that is too long ends before a whole character. */
 static struct signature finish(struct draft *draft)
 {
-    struct signature signature = {{0}};
+    struct signature signature = {.text = ""};
     trim(draft);
     size_t length = draft->length;
     if (length >= SIGNATURE_SIZE) {
@@ -158,7 +158,7 @@ static const char *skip_timestamp(const char *line)
     return line;
 }
 
-struct signature signature_of_program(const struct signature_program *program)
+static struct signature sign_program(const struct signature_program *program, const char *error)
 {
     struct draft draft = {.length = 0};
     char status[32];
@@ -168,7 +168,7 @@ struct signature signature_of_program(const struct signature_program *program)
         add(&draft, status);
     }
     add_normalized(&draft, program->phrase != NULL ? program->phrase : "");
-    const char *line = program->error != NULL ? program->error : "";
+    const char *line = error != NULL ? error : "";
     /* A program explains its exit or abort. Another signal interrupts it after any line. */
     if (*line == '\0' && program->last_line != NULL &&
         (program->has_exited || program->has_aborted)) {
@@ -180,6 +180,17 @@ struct signature signature_of_program(const struct signature_program *program)
         add_normalized(&draft, line);
     }
     return finish(&draft);
+}
+
+struct signature signature_of_program(const struct signature_program *program)
+{
+    const struct signature released = sign_program(program, program->error);
+    if (program->uncaught == NULL) {
+        return released;
+    }
+    struct signature signature = sign_program(program, program->uncaught);
+    memcpy(signature.released, released.text, sizeof(signature.released));
+    return signature;
 }
 
 struct signature signature_of_command(const char *check, const struct signature_command *command)

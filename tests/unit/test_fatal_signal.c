@@ -108,7 +108,8 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     seen.deaths++;
     snprintf(seen.name, sizeof(seen.name), "%s", name);
     snprintf(seen.text, sizeof(seen.text), "%s", text);
-    seen.signature = running->signature != NULL ? *running->signature : (struct signature){""};
+    seen.signature =
+        running->signature != NULL ? *running->signature : (struct signature){.text = ""};
 }
 
 static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)

@@ -107,8 +107,8 @@ TEST(signature, accepted_violations_hide_no_new_one)
 {
     struct vec violations;
     vec_init(&violations, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
-    const struct result_violation accepted = {.signature = {"own"}, .is_known = true};
-    const struct signature own = {"own"};
+    const struct result_violation accepted = {.signature = {.text = "own"}, .is_known = true};
+    const struct signature own = {.text = "own"};
     while (signature_has_room(&violations, true)) {
         vec_append(&violations, &accepted);
     }

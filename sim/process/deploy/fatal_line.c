@@ -8,7 +8,8 @@
 
 #include <stdio.h>
 
-#define RECENT_NS INT64_C(1000000000)
+#define RECENT_NS        INT64_C(1000000000)
+#define PYTHON_LINES_MAX 10 /* after an exception: the rest of its message, and exit handlers */
 
 enum { RANK_FATAL = 1, RANK_SIGNAL, RANK_PANIC };
 enum {
@@ -17,9 +18,14 @@ enum {
     AWAIT_WHAT,
     AWAIT_GOROUTINE,
     AWAIT_GO_FRAME,
-    AWAIT_JAVA_FRAME
+    AWAIT_JAVA_FRAME,
+    AWAIT_DOTNET_FRAME,
+    AWAIT_JS_SOURCE,
+    AWAIT_JS_ERROR,
+    AWAIT_JS_FRAME
 };
 enum { TRACE_NONE, TRACE_AFTER_ERROR, TRACE_OPEN };
+enum { PYTHON_NONE, PYTHON_OPEN, PYTHON_IGNORED };
 
 static const struct {
     const char *text;
@@ -122,6 +128,13 @@ static void read_rest(struct fatal_line *fatal, const char *line)
     } else if (fatal->awaited == AWAIT_JAVA_FRAME && starts(text, "at ") && call != NULL &&
                !starts(text, "at java.") && !starts(text, "at jdk.") && !starts(text, "at sun.")) {
         append(fatal, " in ", text + strlen("at "), (size_t)(call - text) - strlen("at "));
+    } else if (fatal->awaited == AWAIT_DOTNET_FRAME && starts(text, "at ") &&
+               !starts(text, "at System.") && !starts(text, "at Microsoft.") &&
+               !starts(text, "at Interop.")) {
+        append(fatal, " in ", text + strlen("at "), strcspn(text + strlen("at "), "("));
+    } else if (fatal->awaited == AWAIT_JS_FRAME && starts(text, "at ") && call != NULL &&
+               call > text + strlen("at ") && !starts(call, "(node:") && !starts(call, "(<")) {
+        append(fatal, " in ", text + strlen("at "), (size_t)(call - 1 - text) - strlen("at "));
     }
 }
 
@@ -197,4 +210,113 @@ void fatal_line_explain(const struct fatal_line *fatal, const char *last_line, s
     } else {
         (void)snprintf(text, FATAL_LINE_SIZE, "%s", line != NULL ? line : "");
     }
+}
+
+/* ------------------------------------------------------------------------------ uncaught errors */
+
+/* RANK_PANIC: the runtime ends the program after this report. RANK_FATAL: it may be a consequence,
+ * or the program may have handled the error. */
+static void find(struct uncaught_line *uncaught, const char *line, uint32_t rank, uint32_t awaited,
+                 sq_time now)
+{
+    if (fatal_line_of(&uncaught->found, now) == NULL || rank >= uncaught->found.rank) {
+        uncaught->found = (struct fatal_line){.rank = rank, .time = now, .awaited = awaited};
+        uncaught->lines_after = 0;
+        keep(&uncaught->found, line);
+    }
+}
+
+/* Is it a place such as /app/main.js:12 or node:fs:573? */
+static bool is_js_place(const char *line)
+{
+    if (*line != '/' && !starts(line, "node:") && !starts(line, "file://") &&
+        !starts(line, "[eval") && !starts(line, "[stdin]") && !starts(line, "<anonymous")) {
+        return false;
+    }
+    const char *colon = strrchr(line, ':');
+    return colon != NULL && colon[1] != '\0' && colon[1 + strspn(colon + 1, "0123456789")] == '\0';
+}
+
+/* Node.js prints the place, its source line, a caret, the error, the stack and its version. */
+static void read_node_js(struct uncaught_line *uncaught, const char *line, sq_time now)
+{
+    struct fatal_line *error = &uncaught->node_js;
+    if (starts(line, "Node.js v") && fatal_line_of(error, now) != NULL) {
+        find(uncaught, error->text, RANK_PANIC, AWAIT_NOTHING, now);
+    } else if (is_js_place(line)) {
+        *error = (struct fatal_line){.awaited = AWAIT_JS_SOURCE};
+    } else if (error->awaited == AWAIT_JS_SOURCE) {
+        error->awaited = AWAIT_JS_ERROR;
+    } else if (error->awaited == AWAIT_JS_ERROR && line[strspn(line, " \t^")] != '\0') {
+        *error = (struct fatal_line){.rank = RANK_PANIC, .time = now, .awaited = AWAIT_JS_FRAME};
+        keep(error, line);
+    } else if (error->awaited == AWAIT_JS_FRAME) {
+        read_rest(error, line);
+    }
+}
+
+static bool is_log_record(const char *line)
+{
+    return (*line >= '0' && *line <= '9') || strstr(line, "INFO") != NULL ||
+           strstr(line, "WARN") != NULL || strstr(line, "ERROR") != NULL ||
+           strstr(line, "CRITICAL") != NULL;
+}
+
+/* The exception is the first line without an indent after a traceback. A program that continues
+ * logging has handled it. */
+static void read_python(struct uncaught_line *uncaught, const char *line, sq_time now)
+{
+    if (uncaught->found.rank == RANK_FATAL &&
+        (++uncaught->lines_after > PYTHON_LINES_MAX || is_log_record(line))) {
+        uncaught->found.rank = 0;
+    }
+    if (strcmp(line, "Traceback (most recent call last):") == 0) {
+        uncaught->python =
+            starts(uncaught->previous, "Exception ignored ") ? PYTHON_IGNORED : PYTHON_OPEN;
+    } else if (uncaught->python != PYTHON_NONE && *line != ' ') {
+        if (uncaught->python == PYTHON_OPEN) {
+            find(uncaught, line, RANK_FATAL, AWAIT_NOTHING, now);
+        }
+        uncaught->python = PYTHON_NONE;
+    }
+}
+
+void uncaught_line_read(struct uncaught_line *uncaught, const char *line, sq_time now)
+{
+    const char *previous = uncaught->previous;
+    if (uncaught->found.awaited != AWAIT_NOTHING && fatal_line_of(&uncaught->found, now) != NULL) {
+        read_rest(&uncaught->found, line);
+    }
+    read_node_js(uncaught, line, now);
+    read_python(uncaught, line, now);
+    if (strcmp(line, "Process terminated.") == 0) { /* .NET */
+        find(uncaught, line, RANK_PANIC, AWAIT_MESSAGE, now);
+    } else if (starts(line, "Unhandled exception. ") || starts(line, "Process terminated. ") ||
+               strcmp(line, "Stack overflow.") == 0) {
+        find(uncaught, line, RANK_PANIC, AWAIT_DOTNET_FRAME, now);
+    } else if (starts(line, "escript: exception ")) { /* Erlang */
+        find(uncaught, line, RANK_PANIC, AWAIT_NOTHING, now);
+    } else if (starts(line, "Crash dump is being written") && *previous != '\0') {
+        find(uncaught, previous, RANK_PANIC, AWAIT_NOTHING, now);
+    } else if (starts(line, "PC=0x") && starts(previous, "SIG")) { /* Go */
+        find(uncaught, previous, RANK_SIGNAL, AWAIT_NOTHING, now);
+    }
+    size_t length = strnlen(line, sizeof(uncaught->previous) - 1);
+    while (length > 0 && ((unsigned char)line[length] & 0xc0) == 0x80) {
+        length--; /* do not split a character */
+    }
+    memcpy(uncaught->previous, line, length);
+    uncaught->previous[length] = '\0';
+}
+
+const char *uncaught_line_of(const struct uncaught_line *uncaught, const struct fatal_line *fatal,
+                             sq_time now)
+{
+    const char *other = fatal_line_of(fatal, now);
+    /* Unlike Java, Python names only the thread in this line, and without quotes. */
+    const bool is_python_thread = other != NULL && starts(other, "Exception in thread ") &&
+                                  !starts(other, "Exception in thread \"");
+    return uncaught->found.rank == RANK_PANIC || other == NULL || is_python_thread
+               ? fatal_line_of(&uncaught->found, now)
+               : NULL;
 }

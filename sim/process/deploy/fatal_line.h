@@ -27,4 +27,20 @@ const char *fatal_line_of(const struct fatal_line *fatal, sq_time now);
 void fatal_line_explain(const struct fatal_line *fatal, const char *last_line, sq_time now,
                         char text[FATAL_LINE_SIZE]);
 
+/* The report of an uncaught error by Node.js, .NET, Erlang or Python, or of a signal by Go. It is
+ * separate from struct fatal_line, which still decides the released signature. Zeroed at first. */
+struct uncaught_line {
+    struct fatal_line found;
+    struct fatal_line node_js; /* becomes `found` when Node.js prints its version */
+    uint32_t python;           /* the position in a traceback */
+    uint32_t lines_after;      /* since `found` */
+    char previous[FATAL_LINE_SIZE];
+};
+
+/* `line` is not empty. */
+void uncaught_line_read(struct uncaught_line *uncaught, const char *line, sq_time now);
+/* NULL if there is no recent report, or if `fatal` explains the end better. */
+const char *uncaught_line_of(const struct uncaught_line *uncaught, const struct fatal_line *fatal,
+                             sq_time now);
+
 #endif

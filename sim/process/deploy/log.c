@@ -10,7 +10,9 @@
 #include "sim/host/first_boot.h"
 #include "sim/host/program.h"
 
+#include <signal.h>
 #include <stdio.h>
+#include <sys/wait.h>
 
 #define KEPT_LINES     10
 #define KEPT_SIZE      256
@@ -29,6 +31,7 @@ struct log {
     uint64_t kept;          /* count of nonempty lines */
     char last[KEPT_LINES][KEPT_SIZE];
     struct fatal_line fatal;
+    struct uncaught_line uncaught;
 };
 
 /* The text is valid until the next call. */
@@ -162,6 +165,7 @@ static void on_line(struct process *process, void *context, const char *line)
     if (line[0] != '\0') {
         keep_line(process->log, line);
         fatal_line_read(&process->log->fatal, line, program_now(process->env));
+        uncaught_line_read(&process->log->uncaught, line, program_now(process->env));
     }
     ready_see_line(process, line);
     roles_read_line(process, line);
@@ -254,6 +258,18 @@ const char *log_fatal_line(const struct process *process)
 {
     return process->log == NULL ? NULL
                                 : fatal_line_of(&process->log->fatal, program_now(process->env));
+}
+
+const char *log_uncaught_line(const struct process *process)
+{
+    const struct log *log = process->log;
+    const int status = process->end_status;
+    /* Any other signal interrupts a program after any line. */
+    if (log == NULL || !process->has_status ||
+        (WIFEXITED(status) ? WEXITSTATUS(status) == 0 : WTERMSIG(status) != SIGABRT)) {
+        return NULL;
+    }
+    return uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env));
 }
 
 void log_last_lines(const struct process *process, char *text, size_t room)

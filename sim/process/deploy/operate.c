@@ -246,6 +246,7 @@ static struct signature sign_exit(const struct process *process)
                    process->stop_signal != 0 ? PHRASE_STOPPING : "");
     program.phrase = phrase;
     program.error = log_fatal_line(process);
+    program.uncaught = log_uncaught_line(process);
     program.last_line = log_last_line(process);
     return signature_of_program(&program);
 }
@@ -271,7 +272,8 @@ void operate_exit(struct process *process)
                    : is_correct && !is_orderly ? ", as expected"
                                                : "");
     print_event(process, "squall", text);
-    const char *fatal = log_fatal_line(process);
+    const char *uncaught = log_uncaught_line(process);
+    const char *fatal = uncaught != NULL ? uncaught : log_fatal_line(process);
     char name[READY_NAME_SIZE];
     ready_name_waiter(env, name, sizeof(name));
     (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", name, process->end,
