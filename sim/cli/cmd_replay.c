@@ -109,6 +109,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
                (unsigned long long)result->ok);
     }
     putchar('\n');
+    const int compared = replay_gdb_compare(&arguments->gdb, result);
     if (is_arm && is_whole) {
         puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
     }
@@ -117,9 +118,10 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
                        : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
                        : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
                                                                       : EXIT_CHECK_FAILED;
-    return replay_compare(arguments, &opened->plan,
-                          &(struct replayed){verdict, result->reason, result->digest, status,
-                                             is_whole, whole_digest, result});
+    return exit_worse(compared,
+                      replay_compare(arguments, &opened->plan,
+                                     &(struct replayed){verdict, result->reason, result->digest,
+                                                        status, is_whole, whole_digest, result}));
 }
 
 struct crash_context {
@@ -158,7 +160,7 @@ static void look_ahead(const struct failure_trace *run, struct replay_arguments 
         arguments->is_stopping = replay_find_stop(run, arguments->check, failure);
         arguments->has_failure = arguments->is_stopping;
     } else if (arguments->git != NULL && is_whole) {
-        arguments->has_failure = replay_find_failure(run, NULL, failure, NULL);
+        arguments->has_failure = replay_find_failure(run, NULL, failure);
     }
     if (arguments->is_stopping) {
         const struct disk_history_place end = replay_place_before(failure);
@@ -168,10 +170,14 @@ static void look_ahead(const struct failure_trace *run, struct replay_arguments 
 }
 
 /* The run, up to where it is to end. False: its disks could not be written. */
-static bool run_to_end(const struct failure_trace *run, const struct replay_arguments *arguments,
+static bool run_to_end(const struct failure_trace *run, struct replay_arguments *arguments,
                        struct err *err)
 {
     const struct disk_history_place until = {arguments->until_ns, arguments->until_event};
+    if (arguments->gdb.is_prepared) {
+        replay_gdb_run(run, &arguments->gdb);
+        return true;
+    }
     if (arguments->git == NULL) {
         runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
         world_run(run->runner->world, until.ns, until.event);
@@ -479,7 +485,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
     crash_watch(&runner, is_judged ? cpu_limit_of_arms(spec) : derived.cpu_limit_ns);
     if (arguments->is_debugged && arguments->halt == 0) {
-        return replay_gdb(&run, arguments); /* what this process has goes with it */
+        return replay_gdb(&run, arguments);
     }
     print_mix(&derived, seed, arguments->is_traced ? stderr : stdout);
     look_ahead(&run, arguments, is_whole);
@@ -637,6 +643,9 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
         replay_inspect_prepare(&arguments, &opened.plan.cells[arguments.cell].spec, is_estimate);
     if (status == EXIT_HELD) {
         status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
+    }
+    if (arguments.gdb.is_prepared) {
+        status = replay_gdb_close(&arguments.gdb, replay(&arguments, &opened));
     }
     crash_on_death(NULL, NULL);
     text_release(&arguments.disk_cause);

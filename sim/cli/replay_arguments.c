@@ -80,7 +80,9 @@ static const struct argp_option options[] = {
      0},
     {"node", KEY_NODE, "NODE", 0, "the node for --shell, --exec, --copy-files or --gdb", 0},
     {"gdb", KEY_GDB, NULL, 0,
-     "open gdb in the code that causes the failure, or at the point given by --until", 0},
+     "open gdb at a crash, in a hang, in the code that causes the failure, or at the point given "
+     "by --until",
+     0},
     {"halt-at", KEY_HALT, "RECORD", OPTION_HIDDEN, "the point at which gdb stops", 0},
     {"stacks", KEY_STACKS, NULL, 0,
      "print the stack of every thread of the real programs where the replay stops", 0},
@@ -287,6 +289,7 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_INIT:
         state->child_inputs[0] = arguments;
+        state->child_inputs[1] = arguments;
         return 0;
     case ARGP_KEY_SUCCESS:
         if (arguments->halt != 0) { /* `halt` replaces the parent's stop condition */
@@ -371,7 +374,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
 {
     const struct argp_child children[] = {
-        {&replay_inspect_argp, 0, NULL, 0}, trust_options[0], {0}};
+        {&replay_inspect_argp, 0, NULL, 0}, {&replay_gdb_argp, 0, NULL, 0}, trust_options[0], {0}};
     const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children, NULL, NULL};
     *arguments = (struct replay_arguments){.until_ns = INT64_MAX,
                                            .until_event = UINT64_MAX,

@@ -5,6 +5,7 @@
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
 #include "analysis/result.h"
+#include "sim/cli/replay_gdb.h"
 #include "sim/cli/replay_inspect.h"
 #include "sim/base/text.h"
 #include "sim/worker/episodes.h"
@@ -35,6 +36,7 @@ struct replay_arguments {
     const char *node;  /* the node to inspect; NULL: none was named */
     struct replay_inspection inspection;
     bool is_debugged;
+    struct replay_gdb gdb;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
     const char *logged; /* names of nodes */

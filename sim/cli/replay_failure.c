@@ -12,8 +12,33 @@ void replay_run_whole(const struct failure_trace *run, struct run_result *result
     runner_finish(run->runner, 0, result);
 }
 
-bool replay_find_failure(const struct failure_trace *run, const char *check,
-                         struct result_violation *violation, bool *is_judged)
+static bool has_check(const struct run_result *result, const char *check)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < result->checks.count; i++) {
+        const struct result_check *row = vec_at(&result->checks, i);
+        is_found = is_found || strcmp(row->name, check) == 0;
+    }
+    return is_found;
+}
+
+void replay_print_stop(const struct run_result *result, const char *check)
+{
+    const struct result_violation *violation = result_find_violation(result, check);
+    if (violation != NULL) {
+        printf("%s violation: %s: %s\n", check == NULL ? "first" : "the", violation->check,
+               violation->message);
+    } else if (check == NULL) {
+        puts("no failure to stop before: no check fails");
+    } else if (has_check(result, check)) {
+        puts("no failure to stop before: that check passes");
+    } else {
+        printf("no failure to stop before: the run has no check '%s'\n", check);
+    }
+}
+
+static bool find(const struct failure_trace *run, const char *check,
+                 struct result_violation *violation, bool prints)
 {
     struct run_result result;
     result_init(&result);
@@ -22,30 +47,23 @@ bool replay_find_failure(const struct failure_trace *run, const char *check,
     if (found != NULL) {
         *violation = *found;
     }
-    for (uint32_t i = 0; is_judged != NULL && i < result.checks.count; i++) {
-        const struct result_check *row = vec_at(&result.checks, i);
-        *is_judged = *is_judged || check == NULL || strcmp(row->name, check) == 0;
+    if (prints) {
+        replay_print_stop(&result, check);
     }
     result_release(&result);
     return found != NULL;
 }
 
+bool replay_find_failure(const struct failure_trace *run, const char *check,
+                         struct result_violation *violation)
+{
+    return find(run, check, violation, false);
+}
+
 bool replay_find_stop(const struct failure_trace *run, const char *check,
                       struct result_violation *violation)
 {
-    bool is_judged = false;
-    const bool is_found = replay_find_failure(run, check, violation, &is_judged);
-    if (is_found) {
-        printf("%s violation: %s: %s\n", check == NULL ? "first" : "the", violation->check,
-               violation->message);
-    } else if (check == NULL) {
-        puts("no failure to stop before: no check fails");
-    } else if (is_judged) {
-        puts("no failure to stop before: that check passes");
-    } else {
-        printf("no failure to stop before: the run has no check '%s'\n", check);
-    }
-    return is_found;
+    return find(run, check, violation, true);
 }
 
 struct disk_history_place replay_place_before(const struct result_violation *violation)

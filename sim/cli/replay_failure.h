@@ -8,13 +8,14 @@
 #include "sim/worker/failure_trace.h"
 
 void replay_run_whole(const struct failure_trace *run, struct run_result *result);
-/* Finds the violation of this check, or the first one if `check` is NULL. False: there is none.
- * `is_judged`, unless NULL, is set if the run has such a check. */
+/* Finds the violation of this check, or the first one if `check` is NULL. False: there is none. */
 bool replay_find_failure(const struct failure_trace *run, const char *check,
-                         struct result_violation *violation, bool *is_judged);
+                         struct result_violation *violation);
 /* The same, and it prints the violation or the reason why there is none. */
 bool replay_find_stop(const struct failure_trace *run, const char *check,
                       struct result_violation *violation);
+/* Only prints that, for a run that has ended. */
+void replay_print_stop(const struct run_result *result, const char *check);
 /* The last place where the violation has not happened yet. */
 struct disk_history_place replay_place_before(const struct result_violation *violation);
 

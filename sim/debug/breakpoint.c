@@ -46,7 +46,10 @@ static void on_complete(struct breakpoint_search *search, const struct trace_rec
     const struct result_violation *violation = search->violation;
     for (uint32_t i = 0; i < violation->operation_count; i++) {
         if (operation != NULL && violation->operations[i] == operation->id &&
-            record->time_ns <= violation->time_ns && search->answer != 0) {
+            record->time_ns <= violation->time_ns && search->answer != 0 &&
+            (search->only == SQ_NODE_NONE || search->only == operation->replied_by)) {
+            search->node = operation->replied_by;
+            search->request_ns = operation->invoked;
             search->record = search->answer << SINCE_BITS;
             search->has_answer = true;
         }
@@ -74,14 +77,18 @@ static void look(struct trace_sink *sink, uint64_t number, const struct trace_re
     } else if (record->kind == TRACE_COMPLETE && violation != NULL) {
         on_complete(search, record, subject);
     }
-    if (node == NULL || node->running == NULL) {
+    if (node == NULL || node->running == NULL ||
+        (search->only != SQ_NODE_NONE && search->only != node->index)) {
         return;
     }
     if (violation == NULL) {
         search->is_certain = is_due(search, record);
         search->record = search->is_certain ? place : 0;
+        search->node = node->index;
     } else if (!search->has_answer && record->time_ns <= violation->time_ns &&
-               (violation->node == SQ_NODE_NONE || violation->node == node->index)) {
+               (violation->node == SQ_NODE_NONE || violation->node == node->index ||
+                search->only != SQ_NODE_NONE)) {
+        search->node = node->index;
         search->record = place;
     }
 }
@@ -201,7 +208,8 @@ static bool write_script(bool has_crashed, char *path, size_t size)
            dprintf(file, "%s%s%s", to_record, has_crashed ? to_crash : to_code, help) > 0;
 }
 
-bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err *err)
+bool breakpoint_debug(char **argv, const char *const *commands, uint64_t record, bool has_crashed,
+                      struct err *err)
 {
     char program[4096];
     char path[64];
@@ -213,11 +221,14 @@ bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err
     }
     program[length] = '\0';
     snprintf(place, sizeof(place), "--halt-at=%llu", (unsigned long long)record);
-    const char *const begin[] = {"gdb", "-q", "-x", path, "--args", program, "replay", place};
+    const char *const begin[] = {"gdb", "-q", "-x", path};
+    const char *const replay[] = {"--args", program, "replay", place};
     vec_init(&words, sizeof(char *), UINT32_MAX);
-    for (uint32_t i = 0; i < ARRAY_COUNT(begin); i++) {
-        vec_append(&words, &begin[i]);
+    vec_append_all(&words, begin, ARRAY_COUNT(begin));
+    for (; *commands != NULL; commands++) {
+        vec_append_all(&words, (const char *[]){"-ex", *commands}, 2);
     }
+    vec_append_all(&words, replay, ARRAY_COUNT(replay));
     for (char **word = argv + 1; *word != NULL; word++) {
         vec_append(&words, word);
     }

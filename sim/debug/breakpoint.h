@@ -24,10 +24,13 @@ struct breakpoint_search {
     const struct result_violation *violation; /* NULL: from an instant or an event on */
     int64_t from_ns;
     uint64_t from_event;
-    uint64_t record; /* the record found; 0: none yet */
-    bool is_certain; /* no later record can replace it */
-    uint64_t answer; /* send record of the response being delivered to a client */
-    bool has_answer; /* the record is that of the response that shows the violation */
+    sq_node only;       /* the node whose code must run; SQ_NODE_NONE: any */
+    sq_node node;       /* whose code has caused the record */
+    int64_t request_ns; /* with `has_answer`: when the client sent its request */
+    uint64_t record;    /* the record found; 0: none yet */
+    bool is_certain;    /* no later record can replace it */
+    uint64_t answer;    /* send record of the response being delivered to a client */
+    bool has_answer;    /* the record is that of the response that shows the violation */
 };
 
 /* Searches a run that runner_begin_spec has begun, until breakpoint_search_end. */
@@ -45,7 +48,9 @@ struct breakpoint {
 void breakpoint_at(struct breakpoint *halt, struct world *world, uint64_t record);
 
 /* Replaces this process with gdb, which runs `squall replay` with these arguments up to the record,
- * or to the crash after it. Returns only on failure. */
-bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err *err);
+ * or to the crash after it. gdb then runs the commands, which end with NULL. Returns only on
+ * failure. */
+bool breakpoint_debug(char **argv, const char *const *commands, uint64_t record, bool has_crashed,
+                      struct err *err);
 
 #endif

@@ -24,6 +24,7 @@
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
+#include "sim/process/host/watcher.h"
 #include "sim/process/protocol/protocol.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/setup.h"
@@ -171,6 +172,9 @@ static enum sq_status boot(struct sq_env *env)
 
 static void end(struct sq_env *env)
 {
+    if (run_watcher != NULL) {
+        run_watcher->on_kill(process_of(env));
+    }
     operate_end(env);
     if (process_of(env)->shm != NULL) {
         timestamp_restore();

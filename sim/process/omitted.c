@@ -3,6 +3,7 @@
  * Replaces sim/process in a build that omits it. No node can have this model, because the
  * catalog refuses its name. Stored results of programs are still read with it. */
 #include "models/models.h"
+#include "sim/process/debug/debugger.h"
 #include "sim/base/mistakes.h"
 #include "sim/image/run_bundle.h"
 
@@ -94,4 +95,53 @@ const struct meter_totals *models_meter_read(const struct sq_env *env)
 {
     (void)env;
     abort();
+}
+
+void debugger_begin_survey(struct world *world, const char *process)
+{
+    (void)world, (void)process;
+    abort();
+}
+
+void debugger_end_survey(void)
+{
+    abort();
+}
+
+bool debugger_find_crash(const struct debugger_failure *failure)
+{
+    (void)failure;
+    abort();
+}
+
+void debugger_begin(struct world *world, const struct debugger_order *order)
+{
+    (void)world, (void)order;
+    abort();
+}
+
+void debugger_stop(void)
+{
+    abort();
+}
+
+bool debugger_end(struct err *err)
+{
+    (void)err;
+    abort();
+}
+
+bool debugger_has_changed_run(void)
+{
+    abort();
+}
+
+void debugger_close(void)
+{
+    abort();
+}
+
+sq_node debugger_find_hang(void)
+{
+    return SQ_NODE_NONE;
 }

@@ -12,6 +12,7 @@
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/threads.h"
+#include "sim/process/host/watcher.h"
 #include "sim/host/program.h"
 #include "sim/host/program_load.h"
 
@@ -30,6 +31,8 @@
 #define STUCK_NS      INT64_C(60000000000) /* of waiting without any CPU use */
 #define AHEAD_MAX_NS  2000000              /* for which a program may run ahead */
 #define METER_TURNS   1024 /* turns between two readings of the programs' CPU time */
+
+const struct watcher *run_watcher;
 
 /* Does not return after a failed assertion or a host error. The program's later behavior is not
  * a finding. */
@@ -69,7 +72,8 @@ static void check_alive(struct process *process, const struct shm_process *holde
     siginfo_t info = {.si_pid = 0};
     char text[96];
     if (waitid(P_PID, (id_t)holder->real_pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
-        info.si_pid == 0 || holder->state != PROCESS_LIVE || holder->real_pid != info.si_pid) {
+        info.si_pid == 0 || info.si_code == CLD_TRAPPED || holder->state != PROCESS_LIVE ||
+        holder->real_pid != info.si_pid) {
         return;
     }
     check_host(process);
@@ -141,7 +145,8 @@ static int64_t meter_cpu(struct process *process)
     }
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
-    if (!program_charge_cpu(process->env, used_ns)) {
+    const bool counts = run_watcher == NULL || run_watcher->counts_cpu();
+    if (!program_charge_cpu(process->env, counts ? used_ns : 0)) {
         cut_run(process);
     }
     return used_ns;
@@ -177,6 +182,17 @@ static bool take_turn(struct process *process)
     return false;
 }
 
+/* True: the wait has timed out. */
+static bool await_turn(struct process *process, const struct timespec *wait)
+{
+    if (run_watcher != NULL) {
+        return run_watcher->wait(process, wait->tv_nsec);
+    }
+    return syscall(SYS_futex, &process->shm->squall, FUTEX_WAIT, TURN_AWAITED, wait, NULL, 0) !=
+               0 &&
+           errno == ETIMEDOUT;
+}
+
 /* Gives a thread the turn and waits until it returns to squall. If it never will, process->end
  * gives the reason. */
 static void give_turn(struct process *process, uint32_t thread)
@@ -187,6 +203,9 @@ static void give_turn(struct process *process, uint32_t thread)
     int64_t idle_ns = 0;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
+    if (run_watcher != NULL) {
+        run_watcher->on_turn(process);
+    }
     shm_scans_share(&scans, &shm->scans);
     shm->holder = thread;
     shm->is_sampling = 0;
@@ -194,8 +213,7 @@ static void give_turn(struct process *process, uint32_t thread)
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
     }
     while (process->end[0] == '\0' && !take_turn(process)) {
-        if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &wait, NULL, 0) == 0 ||
-            errno != ETIMEDOUT) {
+        if (!await_turn(process, &wait)) {
             continue;
         }
         const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);

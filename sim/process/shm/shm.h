@@ -10,6 +10,7 @@
 
 #include "sim/process/shm/shm_compute.h"
 #include "sim/process/shm/shm_container.h"
+#include "sim/process/shm/shm_debug.h"
 #include "sim/process/shm/shm_dns.h"
 #include "sim/process/shm/shm_file.h"
 #include "sim/process/shm/shm_handoff.h"
@@ -115,6 +116,7 @@ struct shm {
     struct shm_memory memory_use;
     struct shm_compute compute;
     struct shm_meter meter;
+    struct shm_debug debug;
     int32_t memory; /* squall's descriptor of this memory */
     char loader[PROGRAM_PATH];
     char host_root[256]; /* of a bundle's files; "": the host's own root */

@@ -174,6 +174,7 @@ struct shm_process {
     int64_t children_cpu_ns;
     struct shm_process_memory memory;
     struct shm_start start;
+    uint64_t auxiliary_vector; /* its address; 0: no program has started */
     struct shm_limit limit[SHM_LIMITS];
     struct shm_action action[SHM_SIGNAL_MAX + 1]; /* by signal number */
     char name[SHM_TASK_NAME];                     /* of its main thread, which may have ended */

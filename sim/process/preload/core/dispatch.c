@@ -193,7 +193,8 @@ void syscall_count_trap(long number, const ucontext_t *context)
     static uint8_t traps[SITE_COUNTERS];
     const uintptr_t site = arch_instruction_pointer(&context->uc_mcontext);
     linker_is_starting = linker_is_starting && linker_is_caller();
-    if (may_bypass_trap(number) && ++traps[site % SITE_COUNTERS] % TRAPS_PER_PATCH == 0) {
+    if (may_bypass_trap(number) && !shm->debug.avoids_patches &&
+        ++traps[site % SITE_COUNTERS] % TRAPS_PER_PATCH == 0) {
         arch_patch(context);
     }
 }

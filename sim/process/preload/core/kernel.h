@@ -100,6 +100,11 @@ bool syscall_run_patched(long number, const struct syscall_args *args, long *res
 /* The number of syscall_run calls in this process. */
 extern uint64_t syscall_entries;
 
+/* ------------------------------------------------------------------------------------ report.c */
+
+/* Waits for the debugger, if there is one. */
+void report_send(struct shm_report report);
+
 /* --------------------------------------------------------------------------------- scheduler.c */
 
 /* Waits for the first turn of a new process. */

@@ -134,11 +134,14 @@ void loader_main(long *stack)
     require(trap_begin(resident->handoff.slot), START_NO_MEMORY);
     loader_load();
     join();
-    shm->running = (uint32_t)self + 1;
     if (resident->handoff.program < 0) {
+        shm->running = (uint32_t)self + 1;
         arch_enter_program(resident->stack, (uintptr_t)container_enter);
     }
     const bool is_static = resident->program.interpreter == NULL;
-    arch_enter_program(resident->stack,
-                       is_static ? resident->program.entry : resident->linker.entry);
+    const uint64_t entry = is_static ? resident->program.entry : resident->linker.entry;
+    own_process()->auxiliary_vector = (uintptr_t)resident->vector;
+    report_send((struct shm_report){REPORT_START, (uint32_t)self, entry});
+    shm->running = (uint32_t)self + 1;
+    arch_enter_program(resident->stack, entry);
 }

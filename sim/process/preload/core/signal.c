@@ -212,6 +212,7 @@ void signal_fault(ucontext_t *context, const siginfo_t *info)
                            .address = (uintptr_t)info->si_addr,
                            .instruction = arch_instruction_pointer(&context->uc_mcontext),
                            .stack = arch_stack_pointer(&context->uc_mcontext)};
+    report_send((struct shm_report){REPORT_FAULT, (uint32_t)self, (uint64_t)info->si_signo});
     if (shm_signal_effect(own_process(), info->si_signo) != SIGNAL_IS_HANDLED ||
         (thread->blocked & SIGNAL_BIT(info->si_signo)) != 0) {
         task_end(CLD_KILLED, info->si_signo);

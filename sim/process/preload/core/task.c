@@ -135,6 +135,7 @@ static void start_process(struct shm_process *child, const struct clone_args *re
     }
     memcpy(child->name, thread_self()->name, sizeof(child->name));
     stpcpy(child->program, parent->program);
+    child->auxiliary_vector = parent->auxiliary_vector;
     fd_fork(process_self(), index);
     file_task_ops.fork(process_self(), index);
 }
@@ -231,6 +232,9 @@ static long create(const struct clone_args *request)
         start_process(&shm->process[index], request);
         shm->thread[slot].owed_ns = shm->compute.cost_ns[COST_PROCESS];
     }
+    if (!is_thread) {
+        report_send((struct shm_report){REPORT_FORK, (uint32_t)self, 0});
+    }
     const int64_t before_ns = meter_clock();
     const long real_pid = trap_clone(&(struct trap_clone){
         .slot = slot,
@@ -251,6 +255,9 @@ static long create(const struct clone_args *request)
     }
     if (!is_thread && (request->flags & CLONE_VFORK) != 0) {
         await_release(&shm->process[index], id);
+    }
+    if (!is_thread) {
+        report_send((struct shm_report){REPORT_FORKED, (uint32_t)self, 0});
     }
     return id;
 }
@@ -341,16 +348,19 @@ static void orphan_children(void)
     }
 }
 
-static void show_crash(int signal)
+static void show_end(int event, int status)
 {
+    const int signal = event == CLD_KILLED ? status : 0;
     const uint64_t crashes = SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGBUS) | SIGNAL_BIT(SIGFPE) |
                              SIGNAL_BIT(SIGILL) | SIGNAL_BIT(SIGTRAP) | SIGNAL_BIT(SIGABRT);
     const struct shm_process *process = own_process();
     const struct shm_thread *cause = &shm->thread[process->fatal_slot];
     const bool has_cause = process->fatal_signal == signal && cause->state != THREAD_FREE &&
                            cause->process == process_self();
+    const uint32_t slot = has_cause && signal != 0 ? process->fatal_slot : (uint32_t)self;
+    report_send((struct shm_report){REPORT_END, slot, (uint64_t)status << (signal == 0 ? 8 : 0)});
     if (signal > 0 && (SIGNAL_BIT(signal) & crashes) != 0) {
-        scheduler_show_crash(signal, has_cause ? process->fatal_slot : (uint32_t)self);
+        scheduler_show_crash(signal, slot);
     }
 }
 
@@ -361,7 +371,7 @@ void task_end(int event, int status)
     struct shm_process *process = own_process();
     const bool is_first = process->pid == shm->main_pid && !shm->outlives_main;
     SHM_ASSERT(process->state == PROCESS_LIVE);
-    show_crash(event == CLD_KILLED ? status : 0);
+    show_end(event, status);
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         struct shm_thread *thread = &shm->thread[slot];
         if (thread->state != THREAD_FREE && thread->process == index && slot != (uint32_t)self) {
