@@ -158,6 +158,21 @@ static int64_t begin_ns(const struct search *search, const struct survey_damage 
                : damage->call.at_ns;
 }
 
+/* An acknowledgement relies on earlier operations, but not on those of a process that had ended
+ * before the write was invoked. */
+static bool backs_acknowledgement(const struct search *search, const struct survey_damage *damage)
+{
+    const struct symptom *symptom = search->symptom;
+    for (uint32_t i = 0; i < symptom->mark_count; i++) {
+        const struct survey_mark *mark = vec_at(&search->survey->marks, i);
+        if (mark->node == damage->call.node && mark->life == damage->life &&
+            survey_is_end(mark->what) && mark->at_ns < symptom->invoked_ns) {
+            return false;
+        }
+    }
+    return begin_ns(search, damage) <= symptom->acknowledged_ns;
+}
+
 /* A program that stops at a failed sync has not ignored it. If it had already built on the writes
  * of that sync, the failure has only exposed that it synced them too late. */
 static bool find_exposed(const struct search *search, const struct survey_damage *damage,
@@ -184,8 +199,7 @@ static bool was_relied_on(const struct search *search, const struct survey_damag
 {
     struct survey_damage exposed;
     return damage->fate == SURVEY_CORRUPTED || find_exposed(search, damage, &exposed) ||
-           is_in_fatal_life(search, damage) ||
-           begin_ns(search, damage) <= search->symptom->acknowledged_ns ||
+           is_in_fatal_life(search, damage) || backs_acknowledgement(search, damage) ||
            survey_find_successor(search->survey, damage) != NULL;
 }
 

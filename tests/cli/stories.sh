@@ -68,6 +68,9 @@ expect_replay 1 "$(has failed fsync log)" '.disk_cause.causes[0].error == "EIO"'
 # The undone write of the next record would hide this bug, but is not its cause.
 given 'log, drops-last-record' "{$power, unsynced: lost, when: {io: '*', calls: write, ignoreFor: 300ms}}"
 expect_replay 1 '.disk_cause | .complete and .causes == []' -- replay
+# With this seed, so would a record that a failed fsync had lost before the write was invoked.
+expect_replay 1 'all(.disk_cause.causes[]; .confirmed | not)' -- squall replay storage-server.yaml --allow-processes \
+    --seed 9 --out none --set 'system.groups.db.options.command=[./kv-log, drops-last-record]'
 
 # --------------------------------------------------------------------------------------------------- roles
 # The line that sets a role is shown with the change.
