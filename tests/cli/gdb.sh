@@ -46,6 +46,8 @@ if ! gdb -q -batch -ex run --args true 2>&1 | grep -q 'exited normally'; then
     finish
     exit
 fi
+cc -D_GNU_SOURCE -I"$root" -o like_docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
+expect 5 @missing-tool ptrace -- ./like_docker "${replay[@]}" --gdb --until 1ms
 mkdir empty
 expect 5 @missing-tool -- env PATH="$work/empty" "$(command -v squall)" "${replay[@]:1}" --gdb --until 1ms
 
@@ -89,6 +91,8 @@ expect 1 '^#0 .*write_nowhere ' 'exited with code 013' -- failing handled backtr
 expect 0 '^#[0-9]+ .*abort ' '^#[0-9]+ .* in fail ' -- failing abort backtrace
 expect 0 '^#[0-9]+ .* in fail ' -- failing exit backtrace
 expect 0 '^#0 .*write_nowhere ' -- script backtrace -- --set 'system.options.command=[sh, -c, "./debugged crash; exit 1"]'
+expect 0 '^#0 .*write_nowhere ' -- script backtrace -- --set "system.options.command=[sh, -c, 'cp $work/debugged own; ./own crash']"
+expect 0 'in unlock_mutex ' 'in add ' -- script 'break add' continue 'tbreak pthread_mutex_unlock' continue backtrace -- --until 100ms
 expect 1 'Breakpoint 1, fail ' 'received signal SIGSEGV' -- script 'break fail' continue continue continue -- \
     --set 'system.options.arguments={n2: crash}' --stop-before-failure
 expect 3 '^#0 .*loop_forever ' -- script backtrace detach -- --set 'system.options.arguments={n2: hang}' --set time.cpuLimit=1s

@@ -9,6 +9,7 @@
 #include "sim/host/first_boot.h"
 #include "sim/host/node.h"
 #include "sim/host/startup.h"
+#include "sim/process/debug/objects.h"
 #include "sim/process/debug/server.h"
 #include "sim/process/debug/survey.h"
 #include "sim/process/host/watcher.h"
@@ -177,6 +178,7 @@ static void attach(uint32_t index)
     files_init(&server->files, debugger.process, tracee());
     server->pid = debugger.process->shm->process[index].pid;
     server->describe = describe;
+    server->remote.has_local_files = objects_are_local(tracee());
     debugger.phase = PHASE_ATTACHED;
 }
 

@@ -4,8 +4,11 @@
  * corrupted it, so every loop has a limit. */
 #include "sim/process/debug/objects.h"
 
+#include "sim/base/host_view.h"
+
 #include <limits.h>
 #include <link.h>
+#include <unistd.h>
 
 #define OBJECTS_MAX 4096
 #define VDSO_NAME   "linux-vdso.so.1"
@@ -124,10 +127,27 @@ void objects_add_xml(struct text *xml, const char *string)
     }
 }
 
-static void add_library(const struct object *object, uint64_t list, struct text *xml)
+bool objects_are_local(const struct tracee *tracee)
 {
+    return !tracee->threads.shm->has_image && !host_view_is_rooted();
+}
+
+void objects_add_name(const struct tracee *tracee, const char *path, struct text *name)
+{
+    const bool is_on_host = path[0] == '/' && access(path, R_OK) == 0;
+    text_add(name, objects_are_local(tracee) && !is_on_host ? "target:" : "");
+    text_add(name, path);
+}
+
+static void add_library(const struct tracee *tracee, const struct object *object, uint64_t list,
+                        struct text *xml)
+{
+    struct text name;
+    text_init(&name);
+    objects_add_name(tracee, object->path, &name);
     text_add(xml, "<library name=\"");
-    objects_add_xml(xml, object->path);
+    objects_add_xml(xml, text_of(&name));
+    text_release(&name);
     text_printf(xml, "\" lm=\"0x%llx\" l_addr=\"0x%llx\" l_ld=\"0x%llx\" lmid=\"0x%llx\"/>",
                 (unsigned long long)object->address, (unsigned long long)object->map.base,
                 (unsigned long long)object->map.dynamic, (unsigned long long)list);
@@ -147,12 +167,12 @@ void objects_list(const struct tracee *tracee, struct text *xml)
     while (next_object(tracee, &object)) {
         if (object.number > 1 && object.path[0] != '\0' && strcmp(object.path, VDSO_NAME) != 0 &&
             strcmp(object.path, MUSL_VDSO) != 0) {
-            add_library(&object, list, xml);
+            add_library(tracee, &object, list, xml);
         }
     }
     /* gdb adds the dynamic linker by itself only to an empty list. */
     if (first != 0 || auxiliary_value(tracee, AT_BASE) == 0) {
-        add_library(&kernel, list, xml);
+        add_library(tracee, &kernel, list, xml);
     }
     text_add(xml, "</library-list-svr4>");
 }

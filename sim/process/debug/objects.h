@@ -15,6 +15,10 @@
 
 /* Reads the auxiliary vector without the vDSO, and returns its size in bytes. */
 size_t objects_read_vector(const struct tracee *tracee, Elf64_auxv_t vector[OBJECTS_VECTOR_MAX]);
+/* True if gdb can open the host's files by itself, which avoids a message for each file. */
+bool objects_are_local(const struct tracee *tracee);
+/* Adds the name under which gdb opens a file. */
+void objects_add_name(const struct tracee *tracee, const char *path, struct text *name);
 /* Adds the XML document of qXfer:libraries-svr4. */
 void objects_list(const struct tracee *tracee, struct text *xml);
 /* An address inside the program or library with this path; 0: it is not loaded. */

@@ -33,24 +33,24 @@ static const char digits[] = "0123456789abcdef";
 /* ------------------------------------------------------------------------------------------ gdb */
 
 /* The pipe hides a line for each file that gdb reads. */
-static _Noreturn void become_gdb(int directory, const char *const *commands)
+static _Noreturn void become_gdb(const struct remote *remote, int directory,
+                                 const char *const *commands)
 {
-    static const char *const start[] = {
-        "gdb", "-q",
-        "-ex", "set pagination off",
-        "-ex", "set confirm off",
-        "-ex", "set sysroot target:",
-        "-ex", "set remotetimeout 600",
-        "-ex", "set breakpoint pending on",
-        "-ex", "set print thread-events off",
-        "-ex", "pipe target remote /proc/self/fd/3/gdb | cat >/dev/null"};
-    const char *const option = "-ex";
+    const char *const setup[] = {"set pagination off",
+                                 "set confirm off",
+                                 remote->has_local_files ? "set sysroot" : "set sysroot target:",
+                                 "set remotetimeout 600",
+                                 "set breakpoint pending on",
+                                 "set print thread-events off",
+                                 "pipe target remote /proc/self/fd/3/gdb | cat >/dev/null"};
     struct vec words;
     vec_init(&words, sizeof(char *), UINT32_MAX);
-    vec_append_all(&words, start, ARRAY_COUNT(start));
+    vec_append_all(&words, (const char *[]){"gdb", "-q"}, 2);
+    for (size_t i = 0; i < ARRAY_COUNT(setup); i++) {
+        vec_append_all(&words, (const char *[]){"-ex", setup[i]}, 2);
+    }
     for (; *commands != NULL; commands++) {
-        vec_append(&words, &option);
-        vec_append(&words, commands);
+        vec_append_all(&words, (const char *[]){"-ex", *commands}, 2);
     }
     vec_push(&words);
     debug_allow_counter();
@@ -95,7 +95,7 @@ static bool start_in(struct remote *remote, int directory, const char *const *co
     (void)signal(SIGINT, SIG_IGN);
     remote->gdb = is_started ? fork() : -1;
     if (remote->gdb == 0) {
-        become_gdb(directory, commands);
+        become_gdb(remote, directory, commands);
     }
     is_started = remote->gdb > 0 ? accept_gdb(remote, listener, err)
                                  : err_system(err, MISTAKE_MISSING_TOOL, "cannot start gdb: %s",

@@ -12,8 +12,9 @@
 #define REMOTE_PACKET_BYTES 0x20000
 
 struct remote {
-    pid_t gdb;  /* 0: it has not started */
-    int socket; /* -1: the connection has ended */
+    pid_t gdb;            /* 0: it has not started */
+    int socket;           /* -1: the connection has ended */
+    bool has_local_files; /* set before remote_open; false: gdb reads all files through squall */
     bool acknowledges;
     bool is_interrupted; /* Ctrl-C has crossed a stop, such as that of a false condition */
     size_t input_at;

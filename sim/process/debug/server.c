@@ -90,8 +90,12 @@ static void answer_stop(struct server *server, const char *request, struct text 
     (void)request;
     text_printf(reply, "T%02x", gdb_signal(stop->signal));
     if (stop->is_exec) {
+        struct text name;
+        text_init(&name);
+        objects_add_name(&server->tracee, program_of(server), &name);
         text_add(reply, "exec:");
-        remote_add_hex(reply, program_of(server), strlen(program_of(server)));
+        remote_add_hex(reply, text_of(&name), strlen(text_of(&name)));
+        text_release(&name);
         text_add(reply, ";");
     } else if (stop->event == TRACEE_BREAKPOINT) {
         text_add(reply, "swbreak:;");
@@ -256,7 +260,7 @@ static void answer_transfer(struct server *server, const char *request, struct t
     } else if (remote_take(&request, "libraries-svr4:read:")) {
         objects_list(&server->tracee, &text);
     } else if (remote_take(&request, "exec-file:read:")) {
-        text_add(&text, program_of(server));
+        objects_add_name(&server->tracee, program_of(server), &text);
     }
     if (text_of(&text)[0] != '\0') {
         answer_part(text_of(&text), strlen(text_of(&text)), request, reply);
