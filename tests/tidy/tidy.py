@@ -22,7 +22,8 @@ BANNED = re.compile(
     r'getenv|secure_getenv|setlocale|pthread_create|localtime|localtime_r|gmtime|exp|log|log2|log10|pow|sin|cos|'
     r'log1p|expm1|exp2|gsl_ran_.*|qsort|system|popen|strtod|setenv|putenv)(@.*)?$')
 # Where a program is that a node will run is a question to the system, before anything runs.
-ASKED = {('sim/process/host/requires.o', 'getenv')}
+# The directory of gdb's socket has no effect on a run.
+ASKED = {('sim/process/host/requires.o', 'getenv'), ('sim/process/debug/remote.o', 'getenv')}
 SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'models/']
 # Calls that create, change or replace a file of the host. Commands use sim/base/outfile.h instead.
 WRITES = re.compile(
