@@ -198,6 +198,11 @@ static void print_match(const char *whose)
 static void print_expected(const struct comparison *comparison)
 {
     const char *expected = comparison->arguments->expected;
+    if (comparison->meets_expected && strcmp(comparison->hex, expected) != 0 &&
+        !comparison->replayed->is_whole && replay_bundle_original() != NULL) {
+        puts("  the whole run has the bundle's digest, so this is a part of the original run");
+        return;
+    }
     if (comparison->meets_expected) {
         print_match(replay_bundle_original() != NULL ? "bundle's" : "expected");
         return;
