@@ -18,11 +18,8 @@ void replay_stacks_collect(struct world *world, bool wants_all)
 /* A healthy server can have unread input or a contended lock at any instant. */
 static bool is_shown(const struct stack_report *report, const struct run_result *result)
 {
-    bool has_deadlock = false;
-    for (uint32_t i = 0; i < report->thread_count; i++) {
-        has_deadlock = has_deadlock || report->threads[i].is_deadlocked;
-    }
-    return report->kind != STACK_HANG || has_deadlock || result->ok < result->offered / 2 ||
+    return report->kind != STACK_HANG || stacks_is_deadlock(report) ||
+           result->ok < result->offered / 2 ||
            (result->verdict != VERDICT_PASS && result->ok < result->offered);
 }
 

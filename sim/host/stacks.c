@@ -75,3 +75,12 @@ const struct stack_report *stacks_find(const struct world *world, enum stack_kin
     }
     return found;
 }
+
+bool stacks_is_deadlock(const struct stack_report *report)
+{
+    bool has_deadlock = false;
+    for (uint32_t i = 0; report->kind == STACK_HANG && i < report->thread_count; i++) {
+        has_deadlock = has_deadlock || report->threads[i].is_deadlocked;
+    }
+    return has_deadlock;
+}

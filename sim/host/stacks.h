@@ -94,6 +94,7 @@ struct stack_report {
 enum stack_request {
     STACKS_OF_ALL,
     STACKS_OF_BUSIEST,
+    STACKS_IF_DEADLOCKED,
     STACKS_IF_LOCKED,   /* if a thread has long been waiting for a lock */
     STACKS_IF_UNSERVED, /* the same, or if the node has unserved connections */
 };
@@ -121,5 +122,7 @@ void stacks_call_outside(struct sq_env *env, void (*function)(void *context), vo
 void stacks_collect(struct world *world, sq_node node, enum stack_request request);
 /* The latest report of a kind; NULL: there is none. */
 const struct stack_report *stacks_find(const struct world *world, enum stack_kind kind);
+/* True for a STACK_HANG whose threads wait for each other. */
+bool stacks_is_deadlock(const struct stack_report *report);
 
 #endif

@@ -5,6 +5,7 @@
 #include "sim/host/node.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #define TOP_FRAMES  6 /* of a crash in a summary */
@@ -316,14 +317,49 @@ static struct result_violation *find_explained(const struct stack_report *report
     return NULL;
 }
 
+/* A deadlock at the end of a run belongs to the first violation that no stack explains. */
+static struct result_violation *find_unexplained(const struct stack_report *report,
+                                                 const struct run_result *result)
+{
+    for (uint32_t i = 0; stacks_is_deadlock(report) && i < result->violations.count; i++) {
+        struct result_violation *violation = vec_at(&result->violations, i);
+        if (violation->stack[0] == '\0') {
+            return violation;
+        }
+    }
+    return NULL;
+}
+
+/* A deadlock is the likely reason why a check lacks evidence. */
+static void explain_undecided(const char *node, struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->checks.count; i++) {
+        struct result_check *check = vec_at(&result->checks, i);
+        const size_t length = strlen(check->why);
+        if (length > 0) {
+            (void)snprintf(check->why + length, sizeof(check->why) - length,
+                           ". The run ended with a DEADLOCK in %s, which a replay shows", node);
+        }
+    }
+}
+
 void stack_text_explain(const struct world *world, struct run_result *result)
 {
     for (const struct stack_report *report = world->stacks; report != NULL; report = report->next) {
-        struct result_violation *violation =
-            report->explains_failure ? find_explained(report, result) : NULL;
+        struct result_violation *violation = report->explains_failure
+                                                 ? find_explained(report, result)
+                                                 : find_unexplained(report, result);
         struct text text;
+        if (stacks_is_deadlock(report)) {
+            explain_undecided(world->nodes[report->node].env.name, result);
+        }
         if (violation != NULL) {
             text_init(&text);
+            if (report->kind == STACK_HANG) {
+                text_printf(&text,
+                            "When the run ended, threads of %s were waiting for each other:\n",
+                            world->nodes[report->node].env.name);
+            }
             (report->kind == STACK_CRASH ? add_top_of_crash : add_lock_waiters)(report, &text);
             result_copy_text(violation->stack, sizeof(violation->stack), text_of(&text));
             text_release(&text);

@@ -276,7 +276,9 @@ static void report_threads(const struct job *job)
     bool is_wanted = job->request == STACKS_OF_ALL || job->request == STACKS_OF_BUSIEST ||
                      (job->request == STACKS_IF_UNSERVED && report->unserved > 0);
     for (uint32_t i = 0; i < report->thread_count; i++) {
-        is_wanted = is_wanted || waits_is_stuck(&report->threads[i]);
+        is_wanted = is_wanted ||
+                    (job->request == STACKS_IF_DEADLOCKED ? report->threads[i].is_deadlocked
+                                                          : waits_is_stuck(&report->threads[i]));
     }
     if (is_wanted && report->thread_count > 0) {
         add_frames(process, report, slots);
