@@ -28,7 +28,7 @@ struct stack_report *stacks_new(struct sq_env *env, enum stack_kind kind)
     *report = (struct stack_report){.kind = kind,
                                     .node = env->self,
                                     .time_ns = world->startup != NULL ? 0 : world_now(world),
-                                    .signal = {"", "", ""},
+                                    .signal = {.name = "", .fault = "", .code = ""},
                                     .problem = ""};
     return report;
 }
