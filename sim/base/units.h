@@ -22,6 +22,8 @@
 
 #define UNITS_BYTES 256 /* for any plain spelling */
 
+#define UNITS_RATIO_ONE 1000000 /* 100%, as UNITS_RATIO holds it */
+
 enum units_family {
     UNITS_DURATION,  /* "250us", "2m30s", "0"; may be negative: ns. Units ns, us, ms, s, m, h, d;
                         several of them descend */

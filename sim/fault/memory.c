@@ -4,10 +4,9 @@
  * them (sim/process/shm/shm_memory.h). */
 #include "sim/fault/process.h"
 
+#include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
-
-#define RATIO_ONE 1000000
 
 static uint64_t limit_of(const struct spec_fault *fault, struct node *node)
 {
@@ -16,7 +15,7 @@ static uint64_t limit_of(const struct spec_fault *fault, struct node *node)
     }
     const uint64_t total = node->group->host.memory_bytes;
     const uint64_t size = (uint64_t)fault->memory_size;
-    const uint64_t taken = fault->is_size_ratio ? total * size / RATIO_ONE : size;
+    const uint64_t taken = fault->is_size_ratio ? total * size / UNITS_RATIO_ONE : size;
     const uint64_t limit =
         !fault->has_size ? operator_memory(node)->committed_bytes + (uint64_t)fault->headroom_bytes
         : taken < total  ? total - taken

@@ -13,8 +13,6 @@
 
 #include <string.h>
 
-#define ALL_REQUESTS 1000000 /* in millionths */
-
 /* What applies to one load; each part may be NULL. */
 struct caller {
     const char *name;
@@ -212,7 +210,8 @@ static void put_delay(struct import *import, const struct yaml_node *route, bool
     }
     const struct yaml_node *fixed = import_find(from, "fixedDelay");
     const int64_t share = share_of(import, from);
-    if (share <= 0 || share > ALL_REQUESTS || import_number(import, fixed, IMPORT_DURATION) <= 0) {
+    if (share <= 0 || share > UNITS_RATIO_ONE ||
+        import_number(import, fixed, IMPORT_DURATION) <= 0) {
         account_miss(&import->account, from, "a delay needs a fixedDelay and a percentage", true);
         return;
     }
@@ -227,9 +226,9 @@ static void put_delay(struct import *import, const struct yaml_node *route, bool
     outline_put(fault, "at", "10s", "placeholder");
     outline_put(fault, "duration", "30s", "placeholder");
     import_copy(import, outline_at(fault, "delay"), "latency", fixed, IMPORT_DURATION);
-    if (share < ALL_REQUESTS) {
+    if (share < UNITS_RATIO_ONE) {
         char text[UNITS_BYTES];
-        units_format(UNITS_RATIO, ALL_REQUESTS - share, text, sizeof(text));
+        units_format(UNITS_RATIO, UNITS_RATIO_ONE - share, text, sizeof(text));
         outline_put(outline_at(fault, "delay"), "reorder", arena_strdup(import->arena, text),
                     "the requests that are not delayed");
     }

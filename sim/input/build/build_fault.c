@@ -8,6 +8,7 @@
  * one; `between` alone lasts the whole span. */
 #include "sim/input/build/build.h"
 
+#include "sim/base/units.h"
 #include "sim/input/build/build_dns.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
@@ -31,7 +32,6 @@ struct kind_row {
     bool is_usual; /* its first action is meant where none is written */
 };
 
-#define RATIO_ONE        1000000
 #define UPGRADE_GRACE_NS (30 * NS_PER_S) /* as in Kubernetes */
 
 static const struct action_row action_rows[] = {
@@ -600,7 +600,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
 
 static void read_others(struct build *build, struct view view, struct spec_fault *fault)
 {
-    fault->factor = (uint32_t)view_number(view, "factor", RATIO_ONE);
+    fault->factor = (uint32_t)view_number(view, "factor", UNITS_RATIO_ONE);
     read_program_fault(build, view, fault);
     build_membership_fault(build, view, fault);
     if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_CPU) {
@@ -613,7 +613,7 @@ static void read_others(struct build *build, struct view view, struct spec_fault
         build_scale(build, view, fault);
     } else if (fault->action == SPEC_ACTION_POLICY) {
         build_policy(build, view, fault);
-    } else if (fault->action == SPEC_ACTION_CAPACITY && fault->factor > RATIO_ONE) {
+    } else if (fault->action == SPEC_ACTION_CAPACITY && fault->factor > UNITS_RATIO_ONE) {
         build_complain(build, view, "factor", MISTAKE_TOO_LARGE,
                        "the remaining capacity must be at most 100%%");
     }

@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-#define RATIO_ONE 1000000
-
 void build_memory_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const char *size = view_text(view, "size");
@@ -19,7 +17,7 @@ void build_memory_fault(struct build *build, struct view view, struct spec_fault
     fault->has_size = true;
     fault->is_size_ratio = strchr(size, '%') != NULL;
     if (fault->is_size_ratio
-            ? !units_ratio(size, &fault->memory_size, NULL) || fault->memory_size > RATIO_ONE
+            ? !units_ratio(size, &fault->memory_size, NULL) || fault->memory_size > UNITS_RATIO_ONE
             : !units_size(size, &fault->memory_size, NULL)) {
         build_complain(build, view, "size", MISTAKE_INVALID_VALUE,
                        "'size' must be a size such as 256MiB, or a percentage up to 100%%");
