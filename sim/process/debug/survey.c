@@ -6,6 +6,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/process/shm/shm_signal.h"
 
 #include <stdlib.h>
 #include <sys/wait.h>
@@ -34,12 +35,6 @@ void survey_release(struct survey *survey)
     vec_release(&survey->ends);
 }
 
-static bool is_crash_signal(int signal)
-{
-    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL ||
-           signal == SIGTRAP || signal == SIGABRT;
-}
-
 static const struct survey_point *find_fault(const struct survey *survey,
                                              const struct survey_point *end)
 {
@@ -58,9 +53,9 @@ static const struct survey_point *find_fault(const struct survey *survey,
 static void add_end(struct survey *survey, struct survey_point end, int status, bool is_wanted)
 {
     end.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-    const bool has_failed = end.signal != 0 ? is_crash_signal(end.signal) : status != 0;
+    const bool has_failed = end.signal != 0 ? shm_is_crash_signal(end.signal) : status != 0;
     const struct survey_point *fault = has_failed ? find_fault(survey, &end) : NULL;
-    end.is_crash = fault != NULL || is_crash_signal(end.signal);
+    end.is_crash = fault != NULL || shm_is_crash_signal(end.signal);
     end.number = fault != NULL ? fault->number : end.number;
     if ((end.is_crash || is_wanted) && survey->ends.count < ENDS_MAX) {
         vec_append(&survey->ends, &end);

@@ -8,6 +8,8 @@
 
 #include "sim/process/shm/shm.h"
 
+#include <signal.h>
+
 enum signal_effect {
     SIGNAL_IS_IGNORED,
     SIGNAL_IS_HANDLED,
@@ -28,6 +30,13 @@ bool shm_signal_take(struct shm *shm, uint32_t slot, uint64_t signals, siginfo_t
 void shm_signal_discard(struct shm *shm, uint32_t process, uint64_t signals);
 /* Wakes other threads for the process's pending signals, after a thread blocked them or exited. */
 void shm_signal_retarget(struct shm *shm, uint32_t process);
+
+/* True for the signals with which a program's own bug ends it. */
+static inline bool shm_is_crash_signal(int signal)
+{
+    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL ||
+           signal == SIGTRAP || signal == SIGABRT;
+}
 
 /* Stops all threads of a process until SIGCONT or SIGKILL. */
 void shm_process_stop(struct shm *shm, struct shm_process *process, int signal);

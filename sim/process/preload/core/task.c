@@ -351,15 +351,13 @@ static void orphan_children(void)
 static void show_end(int event, int status)
 {
     const int signal = event == CLD_KILLED ? status : 0;
-    const uint64_t crashes = SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGBUS) | SIGNAL_BIT(SIGFPE) |
-                             SIGNAL_BIT(SIGILL) | SIGNAL_BIT(SIGTRAP) | SIGNAL_BIT(SIGABRT);
     const struct shm_process *process = own_process();
     const struct shm_thread *cause = &shm->thread[process->fatal_slot];
     const bool has_cause = process->fatal_signal == signal && cause->state != THREAD_FREE &&
                            cause->process == process_self();
     const uint32_t slot = has_cause && signal != 0 ? process->fatal_slot : (uint32_t)self;
     report_send((struct shm_report){REPORT_END, slot, (uint64_t)status << (signal == 0 ? 8 : 0)});
-    if (signal > 0 && (SIGNAL_BIT(signal) & crashes) != 0) {
+    if (shm_is_crash_signal(signal)) {
         scheduler_show_crash(signal, slot);
     }
 }
