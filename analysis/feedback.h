@@ -11,10 +11,8 @@
 #include "analysis/result.h"
 #include "sim/spec/run.h"
 
-/* The prefix, then "CALLER -> GROUP:PORT". */
-#define FEEDBACK_CONNECTIONS_AFTER                                                                 \
-    "feedback.connections_after " /* per second; every hop has it                                  \
-                                   */
+/* The prefix, then "CALLER -> GROUP:PORT". Every hop has the first, which is per second. */
+#define FEEDBACK_CONNECTIONS_AFTER  "feedback.connections_after "
 #define FEEDBACK_CONNECTIONS_BEFORE "feedback.connections_before "
 #define FEEDBACK_RATE_AFTER         "feedback.rate_after " /* requests per second */
 #define FEEDBACK_RATE_BEFORE        "feedback.rate_before "

@@ -64,8 +64,8 @@ enum stack_kind {
 /* The cause of STACK_CRASH. */
 struct stack_signal {
     const char *name; /* "SIGSEGV" */
-    const char
-        *fault;       /* the signal of the faulting instruction, which a handler may have changed */
+    /* The signal of the faulting instruction, which a handler may have changed. */
+    const char *fault;
     const char *code; /* "SEGV_MAPERR". `fault` and `code` are "" if no instruction has faulted. */
     uint64_t address;
     uint64_t instruction;
