@@ -38,15 +38,15 @@ static void push_event(const struct story *story, const struct story_event *even
 
 static void push_explanation(const struct story *story, struct vec *moments)
 {
-    for (const char *line = text_of(&story->explanation); *line != '\0';) {
-        const size_t length = strcspn(line, "\n");
+    struct text line;
+    text_init(&line);
+    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &line);) {
         struct result_moment *moment = push(moments, explanation_kind);
         if (moment != NULL) {
-            result_copy_text(moment->text, sizeof(moment->text), line);
-            moment->text[strcspn(moment->text, "\n")] = '\0';
+            result_copy_text(moment->text, sizeof(moment->text), text_of(&line));
         }
-        line += length + (line[length] != '\0');
     }
+    text_release(&line);
 }
 
 void moments_of(const struct story *story, struct vec *moments)

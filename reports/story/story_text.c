@@ -85,17 +85,6 @@ static void print_who(const struct story *story, const struct story_event *event
     }
 }
 
-/* Copies the next line of the explanation. False: there is none. */
-static bool next_line(const char **rest, struct text *line)
-{
-    const size_t length = strcspn(*rest, "\n");
-    const bool has_line = **rest != '\0';
-    text_clear(line);
-    text_add_bytes(line, *rest, length);
-    *rest += length + ((*rest)[length] != '\0');
-    return has_line;
-}
-
 void story_write_text(const struct story *story, struct text *out)
 {
     struct text who;
@@ -127,7 +116,7 @@ void story_write_text(const struct story *story, struct text *out)
         text_printf(out, "    %s\n", text_of(&who));
     }
     bool has_heading = false;
-    for (const char *rest = text_of(&story->explanation); next_line(&rest, &who);) {
+    for (const char *rest = text_of(&story->explanation); text_next_line(&rest, &who);) {
         const bool is_heading = who.length > 0 && who.data[who.length - 1] == ':';
         text_add(out, has_heading && !is_heading ? "    " : "  ");
         add_plain(out, text_of(&who));
@@ -196,7 +185,7 @@ void story_write_mermaid(const struct story *story, struct text *out)
     struct text left;
     text_init(&left);
     for (const char *rest = text_of(&story->explanation);
-         story->lanes.count > 0 && next_line(&rest, &left);) {
+         story->lanes.count > 0 && text_next_line(&rest, &left);) {
         text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
         add_mermaid(out, text_of(&left));
         text_add(out, "\n");

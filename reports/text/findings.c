@@ -48,12 +48,9 @@ static void print_stack(const char *stack, FILE *out)
 {
     struct text line;
     text_init(&line);
-    for (const char *at = stack; *at != '\0'; at += *at == '\n') {
-        text_clear(&line);
-        text_add_bytes(&line, at, strcspn(at, "\n"));
-        print_text(*at == '#' ? "        " : "      ", text_of(&line), out);
+    while (text_next_line(&stack, &line)) {
+        print_text(text_of(&line)[0] == '#' ? "        " : "      ", text_of(&line), out);
         fputc('\n', out);
-        at += line.length;
     }
     text_release(&line);
 }

@@ -353,3 +353,23 @@ bool text_glob(const char *pattern, const char *string)
     }
     return *pattern == '\0';
 }
+
+bool text_next_line(const char **rest, struct text *line)
+{
+    const size_t length = strcspn(*rest, "\n");
+    const bool has_line = **rest != '\0';
+    text_clear(line);
+    text_add_bytes(line, *rest, length);
+    *rest += length + ((*rest)[length] != '\0');
+    return has_line;
+}
+
+void text_add_json_member(struct text *text, const char *name, const char *value)
+{
+    text_printf(text, ",\"%s\":", name);
+    if (value == NULL) {
+        text_add(text, "null");
+    } else {
+        text_add_json(text, value);
+    }
+}

@@ -49,4 +49,9 @@ const char *text_nearest(const char *word, const char *const *candidates, uint32
 /* Shell-style glob with * and ?; * matches '/' too. */
 bool text_glob(const char *pattern, const char *string);
 
+/* Replaces `line` with the next line of `*rest`, without its line break. False: there is none. */
+bool text_next_line(const char **rest, struct text *line);
+/* Appends a comma and a member of a JSON object. A NULL value becomes null. */
+void text_add_json_member(struct text *text, const char *name, const char *value);
+
 #endif

@@ -25,12 +25,7 @@ static bool is_shown(const struct stack_report *report, const struct run_result 
 
 static void add_text(struct text *out, const char *name, const char *value)
 {
-    text_printf(out, ",\"%s\":", name);
-    if (value[0] == '\0') {
-        text_add(out, "null");
-    } else {
-        text_add_json(out, value);
-    }
+    text_add_json_member(out, name, value[0] != '\0' ? value : NULL);
 }
 
 static void add_number(struct text *out, const char *name, int64_t value)

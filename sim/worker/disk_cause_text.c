@@ -356,16 +356,6 @@ void disk_causes_add_to_story(const struct disk_causes *causes, struct story *st
 
 /* ---------------------------------------------------------------------------------------- JSON */
 
-static void add_member(struct text *out, const char *name, const char *value)
-{
-    text_printf(out, ",\"%s\":", name);
-    if (value == NULL) {
-        text_add(out, "null");
-    } else {
-        text_add_json(out, value);
-    }
-}
-
 static void add_json_cause(struct text *out, const struct disk_causes *causes,
                            const struct disk_cause *cause)
 {
@@ -373,26 +363,27 @@ static void add_json_cause(struct text *out, const struct disk_causes *causes,
     const struct survey_call *call = &damage->call;
     struct text words;
     text_printf(out, "{\"confirmed\":%s", cause->outcome == SYMPTOM_CURED ? "true" : "false");
-    add_member(out, "doubt",
-               cause->outcome == SYMPTOM_CURED      ? NULL
-               : cause->outcome == SYMPTOM_DIVERGED ? "diverged"
-                                                    : "untested");
-    add_member(out, "node", node_of_damage(causes, damage));
-    add_member(out, "fate", fate_names[damage->fate]);
-    add_member(out, "operation", operation_names[call->operation]);
-    add_member(out, "file", call->path);
-    add_member(out, "to", call->path_to);
-    add_member(out, "error", call->status != SQ_OK ? error_of(call) : NULL);
-    add_member(out, "sync",
-               survey_is_power(damage) ? sync_names[find_sync(causes->symptom.survey, damage).state]
-                                       : NULL);
+    text_add_json_member(out, "doubt",
+                         cause->outcome == SYMPTOM_CURED      ? NULL
+                         : cause->outcome == SYMPTOM_DIVERGED ? "diverged"
+                                                              : "untested");
+    text_add_json_member(out, "node", node_of_damage(causes, damage));
+    text_add_json_member(out, "fate", fate_names[damage->fate]);
+    text_add_json_member(out, "operation", operation_names[call->operation]);
+    text_add_json_member(out, "file", call->path);
+    text_add_json_member(out, "to", call->path_to);
+    text_add_json_member(out, "error", call->status != SQ_OK ? error_of(call) : NULL);
+    text_add_json_member(out, "sync",
+                         survey_is_power(damage)
+                             ? sync_names[find_sync(causes->symptom.survey, damage).state]
+                             : NULL);
     text_printf(out,
                 ",\"offset\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"time_ns\":%" PRId64
                 ",\"fault_time_ns\":%" PRId64,
                 call->offset, call->size, call->at_ns, damage->at_ns);
     text_init(&words);
     add_damage(&words, causes, cause);
-    add_member(out, "text", text_of(&words));
+    text_add_json_member(out, "text", text_of(&words));
     text_release(&words);
     text_add(out, "}");
 }
@@ -401,7 +392,7 @@ void disk_causes_write_json(const struct disk_causes *causes, struct text *out)
 {
     text_printf(out, "{\"reruns\":%u,\"ruled_out\":%u,\"complete\":%s", causes->reruns,
                 causes->ruled_out, causes->is_incomplete ? "false" : "true");
-    add_member(out, "check", causes->symptom.violation->check);
+    text_add_json_member(out, "check", causes->symptom.violation->check);
     text_add(out, ",\"causes\":[");
     for (uint32_t i = 0; i < causes->count; i++) {
         text_add(out, i > 0 ? ",\n" : "\n");
