@@ -432,7 +432,7 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
         "The faults in scenario syntax (`squall explain faults` describes the keys):\n";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, seed) : -1;
+        const int variant = fault->mixed != NULL ? spec_mix_variant(spec, fault, seed) : -1;
         if (variant >= 0) {
             fprintf(out, "%s  - %s\n", introduction, fault->mixed->texts[variant]);
             introduction = "";

@@ -91,7 +91,7 @@ static const struct spec_fault *enabled_variant(const struct world *world,
                                                 const struct spec_fault *fault)
 {
     if (fault->mixed != NULL) {
-        const int variant = spec_mix_variant(fault, world->seed);
+        const int variant = spec_mix_variant(world->spec, fault, world->seed);
         return variant < 0 ? NULL : &fault->mixed->variants[variant];
     }
     struct rng coin = fault_stream(world, fault, 0, "swarm");
@@ -126,7 +126,7 @@ const struct spec_group *fault_draw_group(struct world *world, uint32_t index)
     for (uint32_t i = 0; i < mix->varied_count; i++) {
         const struct spec_varied *varied = &mix->varied[i];
         if (index - varied->first_group < varied->group_count) {
-            const struct sq_value *value = spec_mix_value(varied, world->seed);
+            const struct sq_value *value = spec_mix_value(world->spec, varied, world->seed);
             struct sq_value *option = &options[varied->option];
             *option = varied->entry == NULL
                           ? *value

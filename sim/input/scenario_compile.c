@@ -219,6 +219,9 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     arena_init(&scratch);
     tree = complete(scenario, tree, EXPAND_WRITTEN, &scratch, diag);
     ASSERT(diag->count == before);
+    if (!spec_shares_boots(spec)) { /* the runs keep the identity that they have without the key */
+        tree = scenario_without(&scratch, tree, "seedsPerBoot");
+    }
     spec->file = scenario->file;
     spec->canonical = print_tree(tree, arena);
     arena_release(&scratch);

@@ -176,7 +176,7 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
     }
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, seed) : -1;
+        const int variant = fault->mixed != NULL ? spec_mix_variant(spec, fault, seed) : -1;
         if (variant >= 0) {
             const struct yaml_node *item = yaml_parse_own(fault->mixed->texts[variant], arena);
             items[count++] = tree_edit_with(arena, item, "swarm", "false");
@@ -185,7 +185,7 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
     tree = tree_edit_put_node(arena, tree, "faults", tree_edit_list(arena, items, count));
     for (uint32_t i = 0; i < spec->mix->varied_count; i++) {
         const struct spec_varied *varied = &spec->mix->varied[i];
-        const char *value = arena_strdup(arena, spec_mix_value(varied, seed)->text);
+        const char *value = arena_strdup(arena, spec_mix_value(spec, varied, seed)->text);
         tree = tree_edit_put_node(arena, tree, arena_strdup(arena, varied->path),
                                   yaml_scalar_new(arena, (struct spec_place){0}, value));
     }

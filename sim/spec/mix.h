@@ -48,16 +48,19 @@ static inline bool spec_mix_is_repair(const struct spec_fault *fault)
     return fault->mixed != NULL && fault->has_at;
 }
 
-static inline const struct sq_value *spec_mix_value(const struct spec_varied *varied, uint64_t seed)
+/* Options belong to the boot, so seeds that share one have the same values. */
+static inline const struct sq_value *spec_mix_value(const struct run_spec *spec,
+                                                    const struct spec_varied *varied, uint64_t seed)
 {
-    struct rng rng = rng_stream(seed, varied->label, 0, "mix option");
+    struct rng rng = rng_stream(spec_boot_seed(spec, seed), varied->label, 0, "mix option");
     return &varied->values[rng_below(&rng, varied->value_count)];
 }
 
 /* The index of the fault's variant, or -1 if the seed disables the fault. A seed enables 1, 2 or 3
  * in 6 sets: some bugs need many kinds of faults together, and others a system that progresses.
  */
-static inline int spec_mix_variant(const struct spec_fault *fault, uint64_t seed)
+static inline int spec_mix_variant(const struct run_spec *spec, const struct spec_fault *fault,
+                                   uint64_t seed)
 {
     const struct spec_mixed *mixed = fault->mixed;
     struct rng density = rng_stream(seed, "mix", 0, "density");
@@ -65,7 +68,7 @@ static inline int spec_mix_variant(const struct spec_fault *fault, uint64_t seed
     const uint64_t sixths = 1 + rng_below(&density, 3);
     if ((mixed->set[0] != '\0' && rng_below(&coin, 6) >= sixths) ||
         (mixed->unless != NULL &&
-         strcmp(spec_mix_value(mixed->unless, seed)->text, mixed->unless_value) == 0)) {
+         strcmp(spec_mix_value(spec, mixed->unless, seed)->text, mixed->unless_value) == 0)) {
         return -1;
     }
     struct rng variant = rng_stream(seed, fault->name, 0, "mix variant");
@@ -89,12 +92,13 @@ static inline int64_t spec_mix_largest(const struct run_spec *spec, uint32_t gro
 }
 
 /* "preVote=true, snapshotThreshold=8" */
-static inline void spec_mix_describe_options(const struct spec_mix *mix, uint64_t seed,
+static inline void spec_mix_describe_options(const struct run_spec *spec, uint64_t seed,
                                              struct text *out)
 {
+    const struct spec_mix *mix = spec->mix;
     for (uint32_t i = 0; i < mix->varied_count; i++) {
         text_printf(out, "%s%s=%s", i > 0 ? ", " : "", mix->varied[i].label,
-                    spec_mix_value(&mix->varied[i], seed)->text);
+                    spec_mix_value(spec, &mix->varied[i], seed)->text);
     }
 }
 
@@ -105,14 +109,14 @@ static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed,
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->mixed != NULL && fault->mixed->set[0] != '\0' &&
-            strcmp(fault->mixed->set, last) != 0 && spec_mix_variant(fault, seed) >= 0) {
+            strcmp(fault->mixed->set, last) != 0 && spec_mix_variant(spec, fault, seed) >= 0) {
             text_printf(out, "%s%s", last[0] == '\0' ? "these faults: " : ", ", fault->mixed->set);
             last = fault->mixed->set;
         }
     }
     text_add(out, last[0] == '\0' ? "no faults" : "");
     text_add(out, spec->mix->varied_count > 0 ? ". It set these options: " : "");
-    spec_mix_describe_options(spec->mix, seed, out);
+    spec_mix_describe_options(spec, seed, out);
 }
 
 #endif

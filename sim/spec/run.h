@@ -325,6 +325,8 @@ struct run_spec {
     const struct spec_mix *mix; /* NULL: the scenario has no fault mix */
     bool is_quorum_spared;      /* by faults with a coin: a majority of each group */
     bool has_one_history; /* that of seed 1, up to where a fault with is_every_state strikes */
+    /* 0 or 1: each seed boots by itself. It is above 1 only if spec_can_share_boots (boot.h). */
+    uint32_t seeds_per_boot;
     struct spec_check *checks;
     uint32_t check_count;
     struct spec_known *known;
@@ -376,12 +378,25 @@ static inline bool spec_load_is_surge(const struct run_spec *spec, uint32_t load
            spec_load_end(one) < spec->limit_ns;
 }
 
+static inline bool spec_shares_boots(const struct run_spec *spec)
+{
+    return spec->seeds_per_boot > 1;
+}
+
+/* The seed that a run uses until time 0. With N seeds per boot, seeds 1..N boot as seed 1, and
+ * N+1..2N as seed N+1. Seed 0 boots alone, and the last group ends early at UINT64_MAX. */
+static inline uint64_t spec_boot_seed(const struct run_spec *spec, uint64_t seed)
+{
+    return spec_shares_boots(spec) && seed > 0 ? seed - (seed - 1) % spec->seeds_per_boot : seed;
+}
+
 /* The index of the seed's file system. Each round of seeds starts with the next one, because
- * `crashAt` also has a period of 4 seeds. */
+ * `crashAt` also has a period of 4 seeds. The file system belongs to the boot. */
 static inline uint32_t spec_filesystem_index(const struct run_spec *spec, uint64_t seed)
 {
     const uint64_t count = spec->filesystem_count;
-    return (uint32_t)(((seed - 1) % count + (seed - 1) / count) % count);
+    const uint64_t turn = spec_boot_seed(spec, seed) - 1;
+    return (uint32_t)((turn % count + turn / count) % count);
 }
 
 static inline const struct spec_disk *spec_disk_of(const struct run_spec *spec, sq_node node,

@@ -12,6 +12,7 @@
 #include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/version.h"
+#include "sim/spec/boot.h"
 #include "sim/spec/fault_ports.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
@@ -151,9 +152,11 @@ static bool is_default(struct lint *lint, const struct schema_key *key,
             return true;
         }
     }
-    const char *initial = strcmp(at->path, "system.nodes") == 0          ? "3"
-                          : strcmp(at->path, "system.nodesPerHost") == 0 ? "1"
-                                                                         : key->initial;
+    const char *initial =
+        strcmp(at->path, "system.nodes") == 0 ? "3"
+        : strcmp(at->path, "system.nodesPerHost") == 0 || strcmp(at->path, "seedsPerBoot") == 0
+            ? "1"
+            : key->initial;
     return initial != NULL && is_same_scalar(key, initial, node->text);
 }
 
@@ -329,7 +332,7 @@ static const char *why_unused_by_faults(const struct run_spec *spec, const char 
 }
 
 /* Keys whose effect depends on another part of the scenario. */
-static void apply_context(const struct lint *lint, struct position *at)
+static void apply_context(struct lint *lint, struct position *at)
 {
     const struct run_spec *spec = lint->cell->spec;
     const bool has_groups = yaml_find(yaml_find(lint->cell->complete, "system"), "groups") != NULL;
@@ -349,6 +352,8 @@ static void apply_context(const struct lint *lint, struct position *at)
         at->name = at->path;
     } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
         at->why = ": only built-in models and plugins are charged for operations";
+    } else if (strcmp(at->path, "seedsPerBoot") == 0 && !spec_can_share_boots(spec)) {
+        at->why = arena_printf(&lint->arena, ": %s", spec_boot_obstacle(spec));
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
         at->why = ": no fault is enabled at random by 'swarm'";
     } else if (strcmp(at->path, "system.nodes") == 0 && (lint->campaign & RUNS) == 0 &&
