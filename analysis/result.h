@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What came out of one run, as plain data: the judge fills it, a worker sends it through a pipe,
- * results.sqlite keeps it. Everything but cpu_ns is a function of (spec, seed). Texts are stored in
+ * results.sqlite keeps it. All but CPU time is a function of (spec, seed). Texts are stored in
  * place and cut to fit, never overrun. */
 #ifndef SQUALL_ANALYSIS_RESULT_H
 #define SQUALL_ANALYSIS_RESULT_H
@@ -393,7 +393,9 @@ struct run_result {
     /* from the end of the last fault until goodput was back for good; -1 = never; -2 = no fault
      * struck; -3 = not known (goodput_recovery.h) */
     int64_t recovery_ns;
-    int64_t cpu_ns;        /* real processor time of the run: not deterministic */
+    int64_t cpu_ns;          /* real processor time of the run: not deterministic */
+    int64_t programs_cpu_ns; /* the same of real programs, in addition */
+    int64_t boot_cpu_ns;     /* the part of both before time 0 */
     struct vec violations; /* struct result_violation, in order of discovery, one for each check */
     struct vec faults;     /* struct result_fault, in order of start */
     struct vec effects; /* struct result_effect, in the order of the scenario; empty: not counted */

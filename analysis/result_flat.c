@@ -61,7 +61,8 @@ static const struct field scalar_fields[] = {
     FIELD(unanswered), FIELD(cut_off), FIELD(dropped), FIELD(timeouts), FIELD(unwanted),
     FIELD(up_ns), FIELD(measured_ns), FIELD(is_cut), FIELD(fault_total),
     BELOW(metastability, METASTABILITY_COUNT), FIELD(is_metastable), FIELD(baseline_per_1000s),
-    FIELD(recovery_ns), FIELD(cpu_ns), FIELD(latency), FIELD(visibility), {0}};
+    FIELD(recovery_ns), FIELD(cpu_ns), FIELD(programs_cpu_ns), FIELD(boot_cpu_ns),
+    FIELD(latency), FIELD(visibility), {0}};
 #undef RECORD
 
 /* `other_order` is not sent. */

@@ -13,6 +13,7 @@
  * elsewhere), numbers come before words, in their own order. */
 #include "reports/data.h"
 
+#include "analysis/results/boot_rows.h"
 #include "reports/level.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -189,7 +190,14 @@ static bool load_cells(struct loading *loading, struct err *err)
         " FROM cell c LEFT JOIN r ON r.cell_id = c.cell_id"
         " WHERE c.scenario_id = ?1 AND c.build_id = ?2 GROUP BY c.cell_id ORDER BY c.label, "
         "c.cell_id LIMIT 10000";
-    return query_with(loading, sql, loading->scenario_id, loading->build_id, on_cell, err);
+    static const struct boot_figure down = {"(r.measured_ns-r.up_ns)/1e9", "r.measured_ns/1e9"};
+    bool is_fine = query_with(loading, sql, loading->scenario_id, loading->build_id, on_cell, err);
+    for (uint32_t i = 0; i < loading->places.count && is_fine; i++) {
+        struct report_cell *cell = &((struct place *)vec_at(&loading->places, i))->cell;
+        is_fine =
+            boot_rows_regroup(loading->data->results, cell->cell_id, &down, &cell->share, err);
+    }
+    return is_fine;
 }
 
 /* --------------------------------------------------------------------------- order of the sweep */

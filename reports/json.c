@@ -131,6 +131,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     add_integer(out, "spared", (int64_t)cell->spared);
     add_integer(out, "missing", (int64_t)cell->missing);
     add_integer(out, "runs", cell->runs);
+    add_integer(out, "boots", cell->boots);
     add_integer(out, "pass", cell->pass);
     add_integer(out, "fail", cell->fail);
     add_integer(out, "unknown", cell->unknown);
@@ -531,6 +532,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_integer(out, "missing", (int64_t)outcome->missing);
     add_integer(out, "spared", (int64_t)outcome->spared);
     add_integer(out, "runs", outcome->runs);
+    add_integer(out, "boots", outcome->boots);
     add_integer(out, "failing", outcome->failing);
     add_integer(out, "nondeterministic", outcome->nondeterministic);
     add_bool(out, "estimate", outcome->is_estimate);

@@ -12,7 +12,8 @@
  * remaining 1.875% covers all measured quantities in all cells, and checks that are violated less
  * often (permutation_test.h).
  *
- * Cells share a seed's randomness, so seeds are counted, and not runs. */
+ * Cells share a seed's randomness, so seeds are counted, and not runs. Seeds that share a boot
+ * count as one. */
 #include "analysis/outcome/pairs.h"
 
 #include "analysis/measure/threshold.h"
@@ -120,42 +121,15 @@ static void test(struct changes *changes)
 
 /* ---------------------------------------------------------------------------------- by how much */
 
-struct sums {
-    double *differences;
-    double *wholes; /* the totals that the differences are relative to */
-    uint64_t count;
-};
-
-static double share_of(void *context, const uint64_t *items, uint64_t count)
-{
-    const struct sums *sums = context;
-    double difference = 0;
-    double whole = 0;
-    for (uint64_t i = 0; i < count; i++) {
-        difference += sums->differences[items[i]];
-        whole += sums->wholes[items[i]];
-    }
-    return difference == 0 ? 0 : difference / whole;
-}
-
 /* Lists the differences of a check. An item is a seed with all its runs. */
-static void list_check(const struct changes *changes, uint32_t place, struct sums *sums)
+static void list_check(const struct pairs *pairs, uint32_t place, struct boot_sample *sample)
 {
-    const struct pairs *pairs = &changes->pairs;
-    sums->count = pairs->seeds.count + pairs->alike;
-    for (uint64_t i = 0; i < sums->count; i++) {
-        sums->differences[i] =
+    const uint64_t count = pairs->seeds.count + pairs->alike;
+    for (uint64_t i = 0; i < count; i++) {
+        const double difference =
             i < pairs->seeds.count ? pairs->differences[i * pairs->compared.count + place] : 0;
-        sums->wholes[i] = (double)pairs->sum.pairs / (double)sums->count;
-    }
-}
-
-static void list_measured(const struct changes *changes, const struct compared *compared,
-                          struct sums *sums)
-{
-    sums->count = pairs_list(&changes->pairs, compared, sums->differences, sums->wholes);
-    for (uint64_t i = 0; i < sums->count && threshold_is_share(&compared->quantity->as); i++) {
-        sums->wholes[i] = 1;
+        boot_sample_add(sample, BOOT_UNSHARED, difference,
+                        (double)pairs->sum.pairs / (double)count);
     }
 }
 
@@ -163,25 +137,24 @@ static void list_measured(const struct changes *changes, const struct compared *
 static void measure(const struct changes *changes, uint32_t place, struct change *change)
 {
     const struct compared *compared = vec_at(&changes->pairs.compared, place);
-    const uint64_t room = changes->pairs.sum.pairs;
-    struct sums sums = {calloc(room, sizeof(double)), calloc(room, sizeof(double)), 0};
-    ASSERT(sums.differences != NULL && sums.wholes != NULL);
+    struct boot_sample sample;
+    boot_sample_init(&sample);
     if (compared->quantity == NULL) {
-        list_check(changes, place, &sums);
+        list_check(&changes->pairs, place, &sample);
     } else {
-        list_measured(changes, compared, &sums);
+        pairs_list(&changes->pairs, compared, &sample);
     }
-    const uint64_t most = DRAWS_MAX / (sums.count + 1);
+    const uint64_t count = sample.parts.count;
+    const uint64_t most = DRAWS_MAX / (count + 1);
     const uint32_t drawn = most > DRAWN_MAX   ? DRAWN_MAX
                            : most < DRAWN_MIN ? DRAWN_MIN
                                               : (uint32_t)most;
-    if (sums.count >= 2) {
-        const struct mean mean = bootstrap(share_of, &sums, sums.count, drawn, 0, .95);
+    if (count >= 2) {
+        const struct mean mean = bootstrap(boot_sample_resampled, &sample, count, drawn, 0, .95);
         change->value = mean.mean;
         change->interval = mean.interval;
     }
-    free(sums.differences);
-    free(sums.wholes);
+    boot_sample_release(&sample);
 }
 
 /* --------------------------------------------------------------------------------------- changes
@@ -213,7 +186,7 @@ static struct change change_of(const struct changes *changes, uint32_t place)
         change.word = is_worse(compared) ? WORD_WORSE : WORD_BETTER;
     } else if (is_too_few(changes, compared)) {
         change.word = WORD_UNCLEAR;
-        change.needed = SEEDS_MIN;
+        change.needed = SEEDS_MIN * changes->pairs.block;
     } else if (compared->quantity != NULL && answer->alone <= HINT && is_worse(compared)) {
         const double rare = isfinite(changes->critical) ? changes->critical : SCORE_RARE;
         const double factor = fmax(rare + SCORE_LOST, answer->score) / answer->score;
@@ -319,6 +292,7 @@ static void claim_checks(const struct changes *changes)
                             .interval = {NAN, NAN}};
     if (!is_worse) {
         change.needed =
+            changes->pairs.block *
             (uint64_t)ceil((double)seeds * DEFECTS_SEEN / (double)(changes->more - changes->fewer));
     }
     judging_claim(
@@ -329,8 +303,9 @@ static void claim_checks(const struct changes *changes)
             .topic = words[change.word],
             .name = "all checks together",
             .observed = arena_printf(
-                arena, "%llu of %llu seeds fail more checks than before, and %llu fail fewer%s",
-                (unsigned long long)changes->more, seeds, (unsigned long long)changes->fewer,
+                arena, "%llu of %llu %s fail more checks than before, and %llu fail fewer%s",
+                (unsigned long long)changes->more, seeds,
+                changes->pairs.block > 1 ? "boots" : "seeds", (unsigned long long)changes->fewer,
                 write_change(arena, &change)),
             .value = NAN,
             .interval = {NAN, NAN},
@@ -402,7 +377,8 @@ static void claim_pairs(const struct changes *changes)
     changes->judging->obstacles = obstacles[0] != '\0' ? obstacles + strlen(SEPARATOR) : NULL;
     const bool is_few = pairs->seeds.count > 0 && seeds < SEEDS_MIN;
     const char *power =
-        is_few ? arena_printf(arena, "a comparison needs at least %d seeds", SEEDS_MIN)
+        is_few ? arena_printf(arena, "a comparison needs at least %d %s", SEEDS_MIN,
+                              pairs->block > 1 ? "boots" : "seeds")
         : pairs->seeds.count == 0
             ? ""
             : arena_printf(
@@ -422,7 +398,7 @@ static void claim_pairs(const struct changes *changes)
                                      (unsigned long long)pairs->sum.same, obstacles),
             .value = NAN,
             .interval = {NAN, NAN},
-            .needed = is_few ? SEEDS_MIN : 0,
+            .needed = is_few ? SEEDS_MIN * pairs->block : 0,
             .status = obstacles[0] != '\0' || is_few ? EXIT_UNKNOWN : EXIT_HELD,
             .is_open = is_few,
             .message = power,

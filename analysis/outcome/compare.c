@@ -10,10 +10,12 @@
  * is corrected for looking at many pairs. */
 #include "analysis/outcome/compare.h"
 
+#include "analysis/results/boot_rows.h"
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -142,6 +144,9 @@ static bool is_variant(const struct comparing *comparing, uint32_t left, uint32_
 struct seeds {
     struct vec left; /* double */
     struct vec right;
+    struct boot_sample differences;
+    uint64_t boots[2]; /* of the latest pair of runs */
+    uint64_t group;    /* pairs are in one group while either cell keeps its boot */
 };
 
 static bool on_seed(void *context, const struct results_row *row)
@@ -149,6 +154,15 @@ static bool on_seed(void *context, const struct results_row *row)
     struct seeds *seeds = context;
     vec_append(&seeds->left, &row->values[0].real);
     vec_append(&seeds->right, &row->values[1].real);
+    bool is_linked = false;
+    for (uint32_t side = 0; side < 2 && row->count > 2; side++) { /* estimates have no boots */
+        const uint64_t boot = boot_rows_read(&row->values[2 + side]);
+        is_linked |= boot != BOOT_UNSHARED && boot == seeds->boots[side];
+        seeds->boots[side] = boot;
+    }
+    seeds->group += is_linked ? 0 : 1;
+    boot_sample_add(&seeds->differences, seeds->group, row->values[0].real - row->values[1].real,
+                    1);
     return true;
 }
 
@@ -157,9 +171,10 @@ static bool compare_by(struct results *results, const char *sql,
                        const struct compare_question *question, struct paired *paired,
                        struct err *err)
 {
-    struct seeds seeds;
+    struct seeds seeds = {.group = 0};
     char ids[2][24];
     const char *parameters[] = {ids[0], ids[1], question->service};
+    boot_sample_init(&seeds.differences);
     vec_init(&seeds.left, sizeof(double), SEEDS_MAX);
     vec_init(&seeds.right, sizeof(double), SEEDS_MAX);
     snprintf(ids[0], sizeof(ids[0]), "%lld", (long long)question->left_id);
@@ -170,6 +185,13 @@ static bool compare_by(struct results *results, const char *sql,
         *paired = paired_difference(seeds.left.items, seeds.right.items, seeds.left.count,
                                     question->confidence);
     }
+    if (is_fine && boot_sample_is_shared(&seeds.differences)) {
+        const bool is_constant = paired->difference.deviation == 0;
+        paired->difference = boot_sample_ratio(&seeds.differences, question->confidence);
+        paired->difference.deviation *= is_constant ? 0 : 1; /* without rounding errors */
+        paired->gain = NAN;
+    }
+    boot_sample_release(&seeds.differences);
     vec_release(&seeds.left);
     vec_release(&seeds.right);
     return is_fine;
@@ -189,7 +211,9 @@ bool compare_two(struct results *results, const struct compare_question *questio
              "AND a.method<>'decompose' AND a.hours>0 AND b.hours>0 ORDER BY r.seed";
     static const char runs[] =
         "SELECT 1.0*(a.measured_ns-a.up_ns)/a.measured_ns, 1.0*(b.measured_ns-b.up_ns)/"
-        "b.measured_ns FROM run a JOIN run b ON b.seed=a.seed WHERE a.cell_id=CAST(?1 AS INTEGER) "
+        "b.measured_ns, x.boot_seed, y.boot_seed FROM run a JOIN run b ON b.seed=a.seed "
+        "LEFT JOIN run_boot x ON x.run_id=a.run_id LEFT JOIN run_boot y ON y.run_id=b.run_id "
+        "WHERE a.cell_id=CAST(?1 AS INTEGER) "
         "AND b.cell_id=CAST(?2 AS INTEGER) AND a.measured_ns>0 AND b.measured_ns>0 ORDER BY a.seed";
     ASSERT(question->confidence > 0 && question->confidence < 1);
     return compare_by(results, question->service == NULL ? runs : estimates, question, paired, err);

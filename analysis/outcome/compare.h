@@ -38,7 +38,7 @@ struct compare_question {
     const char *service; /* of a fleet; NULL: what clients saw in runs */
     double confidence;
 };
-/* paired->difference.count: seeds that both have. */
+/* paired->difference.count: seeds that both have, or their boots if they share boots. */
 bool compare_two(struct results *results, const struct compare_question *question,
                  struct paired *paired, struct err *err);
 

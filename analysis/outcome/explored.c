@@ -16,13 +16,14 @@
 /* The runs that the seeds sampled, over all cells. */
 struct seen {
     int64_t runs;
-    int64_t least; /* of the cell with the fewest */
+    int64_t least; /* boots of the cell with the fewest */
     int64_t different;
     int64_t once; /* of the different ones, those that one run only was */
 };
 
-static void add_cell(struct seen *seen, struct vec *runs)
+static void add_cell(struct seen *seen, struct cell_sums *sums)
 {
+    struct vec *runs = &sums->digests;
     const uint64_t *digests = runs->items;
     const uint32_t count = runs->count;
     if (count == 0) {
@@ -35,7 +36,8 @@ static void add_cell(struct seen *seen, struct vec *runs)
         seen->different += is_first;
         seen->once += is_first && is_last;
     }
-    seen->least = seen->runs == 0 || count < seen->least ? count : seen->least;
+    seen->least =
+        seen->runs == 0 || sums->boots_ended < seen->least ? sums->boots_ended : seen->least;
     seen->runs += count;
 }
 
@@ -92,10 +94,10 @@ void judge_explored(struct judging *judging)
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         const struct run_spec *spec = judging->asked->cells[i].spec;
         if (!asked_is_estimate(spec) && !asked_has_crashes(spec)) {
-            add_cell(&seen, &judging->sums[i].digests);
+            add_cell(&seen, &judging->sums[i]);
         }
     }
-    if (seen.runs == 0) {
+    if (seen.least == 0) {
         return;
     }
     struct text text;

@@ -36,10 +36,24 @@ static struct outcome_filesystem *row_of(struct outcome_filesystems *all, const 
     return &all->items[all->count++];
 }
 
+/* Failures of one boot have the same file system anyway, so only the first is evidence. */
+struct repeats {
+    uint32_t cell; /* of the latest failure */
+    uint64_t boot_seed;
+    int64_t count;
+};
+
 static void take_run(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    const char *name = spec_varied_filesystem(judging->asked->cells[cell].spec,
-                                              strtoull(row->values[1].text, NULL, 16));
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const uint64_t seed = strtoull(row->values[1].text, NULL, 16);
+    const char *name = spec_varied_filesystem(spec, seed);
+    struct repeats *repeats = judging->context;
+    if (row->values[2].integer != 0) {
+        repeats->count += repeats->cell == cell && repeats->boot_seed == spec_boot_seed(spec, seed);
+        repeats->cell = cell;
+        repeats->boot_seed = spec_boot_seed(spec, seed);
+    }
     if (name != NULL) {
         struct outcome_filesystem *filesystem = row_of(&judging->outcome->filesystems, name);
         filesystem->runs++;
@@ -62,13 +76,13 @@ static void add_fixed(struct outcome_filesystems *all, const struct run_spec *sp
     }
 }
 
-static void find_needed(struct judging *judging)
+static void find_needed(struct judging *judging, int64_t repeats)
 {
     struct outcome_filesystems *all = &judging->outcome->filesystems;
     const char *names = "";
     int64_t runs = 0;
     int64_t exposed = 0;
-    int64_t failed = 0;
+    int64_t failed = -repeats;
     for (uint32_t i = 0; i < all->count; i++) {
         const struct outcome_filesystem *row = &all->items[i];
         runs += row->runs;
@@ -118,10 +132,13 @@ void judge_filesystems(struct judging *judging)
         }
     }
     if (is_varied) {
+        struct repeats repeats = {.cell = OUTCOME_WHOLE};
+        judging->context = &repeats;
         judging_ask(judging,
                     "SELECT cell_id, seed, verdict IN ('fail', 'error') FROM run ORDER BY 1, 2",
                     take_run);
-        find_needed(judging);
+        judging->context = NULL;
+        find_needed(judging, repeats.count);
     }
     if (all->count > 0) {
         all->description = describe(judging, is_varied);

@@ -54,6 +54,7 @@ struct cell_sums {
     int64_t cut_accepted; /* of these: the scenario accepts that limit */
     double observed_s;    /* the shortest observation of a run that failed the recovery test */
     struct vec digests;   /* uint64_t, of runs that ended by themselves */
+    int64_t boots_ended;  /* the boots of those runs */
 };
 
 struct judging {
@@ -115,6 +116,8 @@ void judge_reach(struct judging *judging);
 void judge_weak_pass(struct judging *judging);
 /* software.c: the programs, libraries and hosts of the runs. */
 void judge_software(struct judging *judging);
+/* boots.c: shared boots. It needs the sums of the cells. */
+void judge_boots(struct judging *judging);
 /* filesystems.c: the tested file systems. */
 void judge_filesystems(struct judging *judging);
 /* checks.c: invariants and probes. */

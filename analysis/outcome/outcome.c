@@ -330,6 +330,7 @@ static void load_cells(struct judging *judging)
                 "recovery_ns, faults>0, iif(faults>0, EXISTS(SELECT 1 FROM metric m WHERE "
                 "m.run_id=r.run_id AND m.name='" RESULT_UNKNOWN_RECOVERY "'), 0) FROM run r",
                 take_run);
+    judge_boots(judging);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         struct outcome_cell *cell = &judging->outcome->cells[i];
         const struct cell_sums *sums = &judging->sums[i];

@@ -119,6 +119,7 @@ struct outcome_cell {
     uint64_t spared;     /* of these, not needed: their estimate is precise enough */
     uint64_t missing;    /* not run, and needed */
     int64_t runs;        /* evaluated */
+    int64_t boots;       /* of those runs; fewer only with seedsPerBoot */
     int64_t pass;        /* 0 if a check of the cell lacks its evidence: those count as unknown */
     int64_t fail;
     int64_t unknown;
@@ -285,6 +286,8 @@ struct outcome {
     uint64_t needed; /* missing runs of the cells that do not yet have enough */
     uint64_t spared;
     int64_t runs;             /* evaluated */
+    int64_t boots;            /* of those runs */
+    const char *boots_text;   /* NULL: no runs could share a boot */
     int64_t nondeterministic; /* runs whose rerun gave another digest */
     uint32_t nondeterministic_cell;
     const char *nondeterministic_seed; /* of the shortest, as in the results file; NULL: none */

@@ -5,7 +5,9 @@
  * because models report those outside the events. */
 #include "analysis/outcome/pairs.h"
 
+#include "analysis/measure/threshold.h"
 #include "sim/base/base.h"
+#include "sim/spec/boot.h"
 #include "sim/spec/judging.h"
 
 #include <math.h>
@@ -65,6 +67,24 @@ static bool is_same(const struct pair *pair)
 
 /* ---------------------------------------------------------------------------------------- seeds */
 
+/* The least common multiple of the cells' seeds per boot, or more than any campaign has seeds. */
+static uint64_t find_block(const struct asked *asked)
+{
+    uint64_t block = 1;
+    for (uint32_t i = 0; i < asked->cell_count && block < UINT32_MAX; i++) {
+        const uint64_t step = block;
+        while (block % spec_boot_size(asked->cells[i].spec) != 0) {
+            block += step;
+        }
+    }
+    return block;
+}
+
+static uint64_t block_of(const struct pairs *pairs, uint64_t seed)
+{
+    return seed == 0 ? 0 : (seed - 1) / pairs->block + 1;
+}
+
 /* Sorts, and keeps one of each. */
 static void unite(struct vec *seeds)
 {
@@ -90,9 +110,10 @@ static void count_pairs(struct pairs *pairs)
         while (next_pair(&walk, &pair)) {
             counts->pairs++;
             counts->same += is_same(&pair) ? 1 : 0;
-            vec_append(&all, &pair.now->seed);
+            const uint64_t block = block_of(pairs, pair.now->seed);
+            vec_append(&all, &block);
             if (!is_same(&pair)) {
-                vec_append(&pairs->seeds, &pair.now->seed);
+                vec_append(&pairs->seeds, &block);
             }
         }
         counts->only_before = walk.only_before;
@@ -109,8 +130,9 @@ static void count_pairs(struct pairs *pairs)
 /* The differences of a seed. */
 static double *row_of(const struct pairs *pairs, uint64_t seed)
 {
+    const uint64_t block = block_of(pairs, seed);
     const uint64_t *found =
-        bsearch(&seed, pairs->seeds.items, pairs->seeds.count, sizeof(seed), compare_u64);
+        bsearch(&block, pairs->seeds.items, pairs->seeds.count, sizeof(block), compare_u64);
     ASSERT(found != NULL);
     return pairs->differences +
            (size_t)(found - (const uint64_t *)pairs->seeds.items) * pairs->compared.count;
@@ -228,28 +250,28 @@ static void add_values(struct pairs *pairs, uint32_t cell)
                 compared->before += before;
                 compared->now += now;
                 if (row != NULL) {
-                    row[first + i] = now - before;
+                    row[first + i] += now - before;
                 }
             }
         }
     }
 }
 
-uint64_t pairs_list(const struct pairs *pairs, const struct compared *compared, double *differences,
-                    double *before)
+void pairs_list(const struct pairs *pairs, const struct compared *compared,
+                struct boot_sample *sample)
 {
     ASSERT(compared->quantity != NULL);
     struct walk walk = walk_of(pairs, compared->cell);
     struct pair pair;
-    uint64_t count = 0;
+    const bool is_share = threshold_is_share(&compared->quantity->as);
     while (next_pair(&walk, &pair)) {
+        double before;
         double now;
-        if (values_of(&pair, compared->quantity, &before[count], &now)) {
-            differences[count] = now - before[count];
-            count++;
+        if (values_of(&pair, compared->quantity, &before, &now)) {
+            boot_sample_add(sample, block_of(pairs, pair.now->seed), now - before,
+                            is_share ? 1 : before);
         }
     }
-    return count;
 }
 
 /* --------------------------------------------------------------------------------------- public */
@@ -262,7 +284,7 @@ bool pairs_open(struct pairs *pairs, struct judging *judging)
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         ids[i] = asked->cells[i].id;
     }
-    *pairs = (struct pairs){.baseline = asked->baseline};
+    *pairs = (struct pairs){.baseline = asked->baseline, .block = find_block(asked)};
     ASSERT(asked->baseline->runs.cell_count == asked->cell_count);
     if (!baseline_runs_load(&pairs->now, judging->results, ids, asked->cell_count, judging->err)) {
         return false;

@@ -4,6 +4,7 @@
 #ifndef SQUALL_ANALYSIS_PAIRS_H
 #define SQUALL_ANALYSIS_PAIRS_H
 
+#include "analysis/boot_sample.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"
 
@@ -33,6 +34,8 @@ struct pairs {
     struct baseline_runs now;
     struct paired_cell *cells;
     struct paired_cell sum;
+    /* This many consecutive seeds may share a boot in some cell. Below, they count as one seed. */
+    uint64_t block;
     struct vec seeds;     /* uint64_t, ascending: their runs differ in some cell */
     uint64_t alike;       /* other seeds that both have */
     struct vec compared;  /* struct compared, checks first */
@@ -45,9 +48,9 @@ struct pairs {
 bool pairs_open(struct pairs *pairs, struct judging *judging);
 void pairs_release(struct pairs *pairs);
 
-/* The difference of each pair that has it, and its value before: `differences` and `before` have
- * room for all pairs. Returns how many there are. */
-uint64_t pairs_list(const struct pairs *pairs, const struct compared *compared, double *differences,
-                    double *before);
+/* Adds the difference of each pair that has it. Its whole is 1 for a share, else the value before.
+ */
+void pairs_list(const struct pairs *pairs, const struct compared *compared,
+                struct boot_sample *sample);
 
 #endif

@@ -4,7 +4,8 @@
  *
  * A run that alone shows some feature would have been new after all the others. The fraction of
  * such runs therefore estimates the probability that one more run is new (Good, "The population
- * frequencies of species", Biometrika 40, 1953). */
+ * frequencies of species", Biometrika 40, 1953). With shared boots, the unit is the boot. A
+ * feature then counts as unique if its runs could all belong to one boot. */
 #include "analysis/outcome/reach.h"
 
 #include "analysis/check/signature.h"
@@ -14,6 +15,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/probe_name.h"
 #include "sim/base/text.h"
+#include "sim/spec/boot.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
 #include "sim/spec/model.h"
@@ -28,7 +30,8 @@
 
 struct entry {
     struct reach_probe probe;
-    uint64_t run;   /* identifies a run that hit it */
+    uint32_t cell; /* of a run that hit it */
+    uint64_t seed;
     int64_t starts; /* of a test command */
 };
 
@@ -61,7 +64,8 @@ static void take_probe(struct judging *judging, uint32_t cell, const struct resu
     struct entry *entry = entry_for(judging, row->values[1].text);
     entry->probe.runs += row->values[2].integer;
     if (row->values[2].integer > 0) {
-        entry->run = hash_mix(cell, strtoull(row->values[3].text, NULL, 16));
+        entry->cell = cell;
+        entry->seed = strtoull(row->values[3].text, NULL, 16);
     }
 }
 
@@ -219,14 +223,18 @@ static uint32_t count_unique_runs(const struct judging *judging, const struct ve
     map_init(&runs);
     for (uint32_t i = 0; i < entries->count; i++) {
         const struct entry *entry = vec_at(entries, i);
-        if (entry->probe.runs == 1) {
-            map_put(&runs, entry->run, 0);
+        const struct run_spec *spec = judging->asked->cells[entry->cell].spec;
+        if (entry->probe.runs > 0 && (uint64_t)entry->probe.runs <= spec_boot_size(spec)) {
+            map_put(&runs, hash_mix(entry->cell, spec_boot_seed(spec, entry->seed)), 0);
         }
     }
     for (uint32_t i = 0; i < findings->count; i++) {
         const struct outcome_finding *finding = &findings->items[i];
-        if (finding->runs == 1) {
-            map_put(&runs, hash_mix(finding->example.cell, finding->example.seed), 0);
+        const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
+        if ((uint64_t)finding->runs <= spec_boot_size(spec)) {
+            map_put(&runs,
+                    hash_mix(finding->example.cell, spec_boot_seed(spec, finding->example.seed)),
+                    0);
         }
     }
     const uint32_t count = (uint32_t)runs.count;
@@ -237,21 +245,22 @@ static uint32_t count_unique_runs(const struct judging *judging, const struct ve
 static void estimate_novelty(struct judging *judging, const struct vec *entries,
                              struct outcome_reach *reach)
 {
-    const long long runs = judging->outcome->runs;
+    const long long boots = judging->outcome->boots;
+    const char *unit = boots < judging->outcome->runs ? "boot" : "run";
     const uint32_t unique = count_unique_runs(judging, entries);
     const char *what = reach->function_count > 0
                            ? "finds a new kind of failure, or reaches a new code point or function"
                            : "finds a new kind of failure or reaches a new code point";
     struct arena *arena = &judging->outcome->arena;
-    reach->novelty = (double)unique / (double)runs;
+    reach->novelty = (double)unique / (double)boots;
     reach->novelty_text =
         unique == 0
             ? arena_printf(arena,
-                           "The estimated probability that one more run %s is below 1 in "
+                           "The estimated probability that one more %s %s is below 1 in "
                            "%lld.",
-                           what, runs)
-            : arena_printf(arena, "The estimated probability that one more run %s is %u in %lld.",
-                           what, unique, runs);
+                           unit, what, boots)
+            : arena_printf(arena, "The estimated probability that one more %s %s is %u in %lld.",
+                           unit, what, unique, boots);
 }
 
 /* -1: no run knew the probe. */
@@ -397,8 +406,12 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
             judging->reach->weakness = "unused-command";
             return arena_printf(&outcome->arena,
                                 "the test command %s never ran. Run more seeds. A finally_ command "
-                                "also needs a run in which no command is killed.",
-                                reach->commands[i].name);
+                                "also needs a run in which no command is killed.%s",
+                                reach->commands[i].name,
+                                spec_shares_boots(spec)
+                                    ? " The boots use all templates only if the number of "
+                                      "templates has no common factor with seedsPerBoot."
+                                    : "");
         }
     }
     const long long split = runs_of(reach, "leader.several-at-end");
@@ -470,7 +483,7 @@ void judge_reach(struct judging *judging)
     }
     judging->context = NULL;
     list_entries(judging, &tally.entries, reach);
-    if (!asked_has_crashes(spec) && outcome->runs > 1) {
+    if (!asked_has_crashes(spec) && outcome->boots > 1) {
         estimate_novelty(judging, &tally.entries, reach);
     }
     map_release(&tally.index);

@@ -29,6 +29,7 @@ static bool take_run(void *context, const struct results_row *row)
     struct threshold_data *data = context;
     const struct results_value *values = row->values;
     const struct threshold_run run = {
+        .boot = boot_rows_read(&values[10]),
         .offered = (uint64_t)values[0].integer,
         .attempts = (uint64_t)values[1].integer,
         .ok = (uint64_t)values[2].integer,
@@ -56,7 +57,8 @@ bool threshold_data_load_region(struct threshold_data *data, struct results *res
     return results_query_runs(
         results,
         "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
-        "r.faults, g.recovered, g.recovery_ns, g.latency FROM region g JOIN run r "
+        "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
+        " FROM region g JOIN run r "
         "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
         "r.seed",
         parameters, 2, take_run, data, err);

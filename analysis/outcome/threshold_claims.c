@@ -7,6 +7,7 @@
 #include "analysis/outcome/compare.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
+#include "sim/spec/boot.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -97,7 +98,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         .observed = judging_text(judging, threshold_format(&limit->spec->limit, judged->observed,
                                                            observed, sizeof(observed))),
         .value = judged->observed,
-        .needed = judged->trials_needed,
+        .needed = judged->trials_needed * spec_boot_size(cell->spec),
         .status = is_expected ? EXIT_HELD : statuses[judged->verdict],
         .is_expected = is_expected,
         .is_open = judged->verdict == THRESHOLD_UNDECIDED,

@@ -7,7 +7,7 @@
  *
  * Runs are the units of all intervals. Operations of one run share its faults and queues, so
  * treating them as independent would give intervals that are far too short; where only operations
- * could be counted there is no interval. */
+ * could be counted there is no interval. Runs that share a boot form one unit (boot_sample.h). */
 #include "analysis/outcome/threshold_data.h"
 
 #include "analysis/fleet/decompose.h"
@@ -30,6 +30,8 @@ void threshold_data_init(struct threshold_data *data)
     vec_init(&data->runs, sizeof(struct threshold_run), RUNS_MAX);
     vec_init(&data->values, sizeof(double), RUNS_MAX);
     vec_init(&data->wholes, sizeof(double), RUNS_MAX);
+    vec_init(&data->boots, sizeof(uint64_t), RUNS_MAX);
+    boot_sample_init(&data->readers);
     threshold_data_clear(data);
 }
 
@@ -39,6 +41,8 @@ void threshold_data_release(struct threshold_data *data)
     vec_release(&data->runs);
     vec_release(&data->values);
     vec_release(&data->wholes);
+    vec_release(&data->boots);
+    boot_sample_release(&data->readers);
 }
 
 void threshold_data_clear(struct threshold_data *data)
@@ -46,11 +50,14 @@ void threshold_data_clear(struct threshold_data *data)
     ASSERT(data != NULL);
     vec_clear(&data->runs);
     vec_clear(&data->values);
+    vec_clear(&data->boots);
     vec_clear(&data->wholes);
     data->is_of_hop = false;
     data->why_absent = NULL;
     histogram_sum_clear(&data->latency);
     histogram_sum_clear(&data->visibility);
+    boot_sample_release(&data->readers);
+    boot_sample_init(&data->readers);
     data->has_estimate = false;
     data->episodes = NULL;
     data->difference = (struct mean){.count = 0};
@@ -89,6 +96,7 @@ static bool take_run(void *context, const struct results_row *row)
     int64_t recovery_ns =
         values[8].type == RESULTS_NULL ? RESULT_RECOVERY_NEVER : values[8].integer;
     struct threshold_run run = {
+        .boot = boot_rows_read(&values[13]),
         .is_failed = is_error || strcmp(verdict, verdict_name(VERDICT_FAIL)) == 0,
         .four_arms = tally_class(values[1].text, values[9].text),
         .offered = (uint64_t)values[2].integer,
@@ -123,7 +131,9 @@ bool threshold_data_load_times(struct threshold_data *data, struct results *resu
     return results_query_id(results,
                             "SELECT lo, n, metric FROM hist WHERE cell_id=CAST(?1 AS INTEGER) AND "
                             "metric IN('latency','visibility') AND phase=''",
-                            cell_id, take_bin, data, err);
+                            cell_id, take_bin, data, err) &&
+           (data->visibility.count == 0 ||
+            boot_rows_load(results, cell_id, &boot_figure_runs, &data->readers, err));
 }
 
 bool threshold_data_load(struct threshold_data *data, struct results *results, int64_t cell_id,
@@ -138,7 +148,8 @@ bool threshold_data_load(struct threshold_data *data, struct results *results, i
                "SELECT r.verdict, m.verdict, r.offered, r.attempts, r.ok, r.up_ns, "
                "r.measured_ns, r.faults, r.recovery_ns, d.outcome, "
                "iif(r.faults>0, (SELECT value FROM metric u WHERE u.run_id=r.run_id AND "
-               "u.name='" RESULT_UNKNOWN_RECOVERY "'), NULL), k.value, x.value FROM run r "
+               "u.name='" RESULT_UNKNOWN_RECOVERY "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN
+               " FROM run r "
                "LEFT JOIN metastability m USING(run_id) "
                "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
                "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='cut_off' "
@@ -151,6 +162,7 @@ static bool take_value(void *context, const struct results_row *row)
 {
     struct threshold_data *data = context;
     vec_append(&data->values, &row->values[0].real);
+    vec_append(&data->boots, &(uint64_t){boot_rows_read(&row->values[1])});
     return true;
 }
 
@@ -161,8 +173,10 @@ bool threshold_data_load_values(struct threshold_data *data, struct results *res
     snprintf(id, sizeof(id), "%lld", (long long)cell_id);
     const char *parameters[] = {id, name};
     vec_clear(&data->values);
+    vec_clear(&data->boots);
     return results_query_runs(results,
-                              "SELECT m.value FROM metric m JOIN run r USING(run_id) WHERE "
+                              "SELECT m.value, " BOOT_ROWS_OF_RUN
+                              " FROM metric m JOIN run r USING(run_id) WHERE "
                               "r.cell_id=CAST(?1 AS INTEGER) AND m.name=?2 AND m.value IS NOT NULL "
                               "ORDER BY r.seed",
                               parameters, 2, take_value, data, err);
@@ -329,21 +343,27 @@ static struct threshold_outcome outcome_of(struct mean estimate)
     return outcome;
 }
 
-static struct threshold_outcome share_of_runs(const struct threshold *threshold, uint64_t hits,
-                                              uint64_t trials)
+static uint64_t boot_of_value(const struct threshold_data *data, uint32_t index)
+{
+    return data->boots.count == 0 ? BOOT_UNSHARED : *(const uint64_t *)vec_at(&data->boots, index);
+}
+
+static struct threshold_outcome share_of_runs(const struct threshold *threshold,
+                                              const struct boot_sample *sample)
 {
     struct threshold_outcome outcome = nothing();
-    if (trials == 0) {
+    if (sample->runs == 0) {
         return outcome;
     }
     double confidence = threshold->confidence > 0 ? threshold->confidence : 0.95;
-    outcome.observed = (double)hits / (double)trials;
-    outcome.interval = (struct interval){bound_lower(hits, trials, confidence),
-                                         bound_upper(hits, trials, confidence)};
-    if (threshold->confidence > 0 && is_upper_limit(threshold) && hits == 0 &&
+    const struct boot_trials trials = boot_sample_trials(sample);
+    outcome.observed = boot_sample_share(sample).part / (double)sample->runs;
+    outcome.interval = (struct interval){bound_lower(trials.hits_min, trials.count, confidence),
+                                         bound_upper(trials.hits_max, trials.count, confidence)};
+    if (threshold->confidence > 0 && is_upper_limit(threshold) && outcome.observed == 0 &&
         threshold->value > 0 && threshold->value < 1) {
         outcome.trials_needed = trials_to_claim(threshold->value, threshold->confidence);
-    } else if (threshold->confidence > 0 && !is_upper_limit(threshold) && hits == trials &&
+    } else if (threshold->confidence > 0 && !is_upper_limit(threshold) && outcome.observed == 1 &&
                threshold->value > 0 && threshold->value < 1) {
         outcome.trials_needed = trials_to_claim(1 - threshold->value, threshold->confidence);
     }
@@ -352,10 +372,11 @@ static struct threshold_outcome share_of_runs(const struct threshold *threshold,
 
 /* When all runs were perfect, or none was good for anything, more of the same settle it. */
 static struct threshold_outcome share_of(const struct threshold *threshold,
-                                         const struct share *share)
+                                         const struct boot_sample *sample)
 {
+    const struct share share = boot_sample_share(sample);
     const double confidence = threshold->confidence > 0 ? threshold->confidence : 0.95;
-    const struct share_interval interval = share_bounds_of(share, confidence);
+    const struct share_interval interval = share_bounds_of(&share, confidence);
     const double limit = is_upper_limit(threshold) ? threshold->value : 1 - threshold->value;
     struct threshold_outcome outcome = nothing();
     outcome.observed = interval.estimate;
@@ -367,46 +388,64 @@ static struct threshold_outcome share_of(const struct threshold *threshold,
     return outcome;
 }
 
+static struct threshold_outcome ratio_of(const struct threshold *threshold,
+                                         const struct boot_sample *sample)
+{
+    return threshold_is_share(threshold)
+               ? share_of(threshold, sample)
+               : outcome_of(boot_sample_ratio(sample, two_sided(threshold)));
+}
+
 /* sum(part) / sum(whole) over runs. */
 static struct threshold_outcome ratio(const struct threshold *threshold,
-                                      const struct threshold_data *data)
+                                      const struct threshold_data *data, struct boot_sample *sample)
 {
-    const uint32_t count = data->runs.count;
-    double *part = calloc(count + 1, sizeof(*part));
-    double *whole = calloc(count + 1, sizeof(*whole));
-    struct share share = {0};
-    ASSERT(part != NULL);
-    ASSERT(whole != NULL);
-    for (uint32_t i = 0; i < count; i++) {
+    const bool is_share = threshold_is_share(threshold);
+    for (uint32_t i = 0; i < data->runs.count; i++) {
         const struct threshold_run *run = vec_at(&data->runs, i);
         bool is_time = threshold->metric == THRESHOLD_AVAILABILITY;
         bool is_goodput = threshold->metric == THRESHOLD_GOODPUT;
         bool is_amplification = threshold->metric == THRESHOLD_AMPLIFICATION;
         const uint64_t dropped = threshold->metric == THRESHOLD_DROPPED ? run->dropped : 0;
-        part[i] = is_time                                   ? (double)run->up_ns
-                  : threshold->metric == THRESHOLD_FAILURES ? (double)run->failed
-                  : threshold->metric == THRESHOLD_DROPPED  ? (double)run->dropped
-                  : is_amplification                        ? (double)run->attempts
-                                                            : (double)run->ok;
-        whole[i] = is_time                                     ? (double)run->measured_ns
-                   : is_goodput                                ? (double)run->measured_ns / 1e9
-                   : threshold->aggregation == THRESHOLD_COUNT ? 1
-                                                               : (double)(run->offered + dropped);
-        share_add(&share, fmin(part[i], whole[i]), whole[i]);
+        const double part = is_time                                   ? (double)run->up_ns
+                            : threshold->metric == THRESHOLD_FAILURES ? (double)run->failed
+                            : threshold->metric == THRESHOLD_DROPPED  ? (double)run->dropped
+                            : is_amplification                        ? (double)run->attempts
+                                                                      : (double)run->ok;
+        const double whole = is_time      ? (double)run->measured_ns
+                             : is_goodput ? (double)run->measured_ns / 1e9
+                             : threshold->aggregation == THRESHOLD_COUNT
+                                 ? 1
+                                 : (double)(run->offered + dropped);
+        boot_sample_add(sample, run->boot, is_share ? fmin(part, whole) : part, whole);
     }
-    const bool is_share = threshold_is_share(threshold);
-    const struct threshold_outcome outcome =
-        is_share ? share_of(threshold, &share)
-                 : outcome_of(ratio_of_sums(part, whole, count, two_sided(threshold)));
-    free(part);
-    free(whole);
-    return outcome;
+    return ratio_of(threshold, sample);
 }
 
-/* Of values in ascending order. */
-static struct threshold_outcome trend(const struct threshold *threshold, const double *sorted,
-                                      uint32_t count)
+static struct threshold_outcome average(const struct threshold *threshold, const double *sorted,
+                                        const struct boot_sample *sample)
 {
+    return outcome_of(boot_sample_is_shared(sample)
+                          ? boot_sample_ratio(sample, two_sided(threshold))
+                          : mean_of(sorted, sample->runs, two_sided(threshold)));
+}
+
+static struct threshold_outcome quantile(const struct threshold *threshold, const double *sorted,
+                                         const struct boot_sample *sample, double p)
+{
+    const uint64_t count = sample->runs;
+    const struct quantile_ranks ranks = boot_sample_ranks(sample, count, p, two_sided(threshold));
+    struct mean estimate = quantile_of_sorted(sorted, count, p, two_sided(threshold));
+    estimate.interval.low = ranks.low > 0 ? sorted[ranks.low - 1] : -INFINITY;
+    estimate.interval.high = ranks.high <= count ? sorted[ranks.high - 1] : INFINITY;
+    return outcome_of(estimate);
+}
+
+/* `sorted` has the values of the sample's runs in ascending order. */
+static struct threshold_outcome trend(const struct threshold *threshold, const double *sorted,
+                                      const struct boot_sample *sample)
+{
+    const uint64_t count = sample->runs;
     struct threshold_outcome outcome = nothing();
     if (count == 0) {
         return outcome;
@@ -417,7 +456,7 @@ static struct threshold_outcome trend(const struct threshold *threshold, const d
             outcome.observed = INFINITY;
             return outcome;
         }
-        return outcome_of(mean_of(sorted, count, two_sided(threshold)));
+        return average(threshold, sorted, sample);
     case THRESHOLD_MIN:
         outcome.observed = sorted[0];
         return outcome;
@@ -425,14 +464,13 @@ static struct threshold_outcome trend(const struct threshold *threshold, const d
         outcome.observed = sorted[count - 1];
         return outcome;
     case THRESHOLD_MED:
-        return outcome_of(quantile_of_sorted(sorted, count, 0.5, two_sided(threshold)));
+        return quantile(threshold, sorted, sample, 0.5);
     case THRESHOLD_PERCENTILE:
-        return outcome_of(quantile_of_sorted(
-            sorted, count, (double)threshold->percentile_milli / 100000, two_sided(threshold)));
+        return quantile(threshold, sorted, sample, (double)threshold->percentile_milli / 100000);
     case THRESHOLD_RATE:
     case THRESHOLD_LAST:
     case THRESHOLD_COUNT:
-        return outcome_of(mean_of(sorted, count, two_sided(threshold)));
+        return average(threshold, sorted, sample);
     case THRESHOLD_VALUE:
         break;
     }
@@ -440,15 +478,16 @@ static struct threshold_outcome trend(const struct threshold *threshold, const d
 }
 
 static struct threshold_outcome shown(const struct threshold *threshold,
-                                      const struct threshold_data *data)
+                                      const struct threshold_data *data, struct boot_sample *sample)
 {
-    if (threshold_is_share(threshold) && threshold->aggregation == THRESHOLD_RATE) {
-        struct share share = {0};
-        for (uint32_t i = 0; i < data->values.count; i++) {
-            const double *value = vec_at(&data->values, i);
-            share_add(&share, fmin(fmax(*value, 0), 1), 1);
-        }
-        return share_of(threshold, &share);
+    const bool is_share = threshold_is_share(threshold) && threshold->aggregation == THRESHOLD_RATE;
+    for (uint32_t i = 0; i < data->values.count; i++) {
+        const double value = *(const double *)vec_at(&data->values, i);
+        boot_sample_add(sample, boot_of_value(data, i), is_share ? fmin(fmax(value, 0), 1) : value,
+                        1);
+    }
+    if (is_share) {
+        return share_of(threshold, sample);
     }
     struct threshold mean = *threshold; /* of the percentiles of the runs */
     if (mean.aggregation == THRESHOLD_MED || mean.aggregation == THRESHOLD_PERCENTILE) {
@@ -460,33 +499,34 @@ static struct threshold_outcome shown(const struct threshold *threshold,
         vec_append(&values, vec_at(&data->values, i));
     }
     vec_sort(&values, compare_doubles);
-    struct threshold_outcome outcome = trend(&mean, values.items, values.count);
+    struct threshold_outcome outcome = trend(&mean, values.items, sample);
     vec_release(&values);
     return outcome;
 }
 
 static struct threshold_outcome recovery(const struct threshold *threshold,
-                                         const struct threshold_data *data)
+                                         const struct threshold_data *data,
+                                         struct boot_sample *sample)
 {
     double *values = calloc((size_t)data->runs.count + 1, sizeof(*values));
     ASSERT(values != NULL);
     uint32_t count = 0;
-    uint64_t recovered = 0;
+    const bool is_rate = threshold->aggregation == THRESHOLD_RATE;
     for (uint32_t i = 0; i < data->runs.count; i++) {
         const struct threshold_run *run = vec_at(&data->runs, i);
         if (run->recovery_ns != RESULT_RECOVERY_NO_FAULT &&
             run->recovery_ns != RESULT_RECOVERY_UNKNOWN) {
             bool is_never = run->recovery_ns == RESULT_RECOVERY_NEVER;
             values[count++] = is_never ? INFINITY : (double)run->recovery_ns;
-            recovered += !is_never;
+            boot_sample_add(sample, run->boot, is_rate ? !is_never : values[count - 1], 1);
         }
     }
     struct threshold_outcome outcome;
-    if (threshold->aggregation == THRESHOLD_RATE) {
-        outcome = share_of_runs(threshold, recovered, count);
+    if (is_rate) {
+        outcome = share_of_runs(threshold, sample);
     } else {
         sort_stable(values, count, sizeof(*values), compare_doubles);
-        outcome = trend(threshold, values, count);
+        outcome = trend(threshold, values, sample);
     }
     free(values);
     return outcome;
@@ -552,14 +592,15 @@ static double histogram_rank(const struct histogram_sum *histogram, uint64_t ran
 }
 
 static struct threshold_outcome visibility(const struct threshold *threshold,
-                                           const struct histogram_sum *histogram)
+                                           const struct threshold_data *data)
 {
+    const struct histogram_sum *histogram = &data->visibility;
     struct threshold_outcome outcome = latency(threshold, histogram);
     const bool is_median = threshold->aggregation == THRESHOLD_MED;
     if (histogram->count > 0 && (is_median || threshold->aggregation == THRESHOLD_PERCENTILE)) {
         const double p = is_median ? 0.5 : (double)threshold->percentile_milli / 100000;
         const struct quantile_ranks ranks =
-            quantile_ranks(histogram->count, p, two_sided(threshold));
+            boot_sample_ranks(&data->readers, histogram->count, p, two_sided(threshold));
         outcome.interval.low = histogram_rank(histogram, ranks.low, false);
         outcome.interval.high = histogram_rank(histogram, ranks.high, true);
     }
@@ -622,16 +663,18 @@ static struct threshold_outcome difference(const struct threshold *threshold,
 
 /* Maxima and percentiles of a hop are those of the worst run. The rest are ratios of sums. */
 static struct threshold_outcome of_hop(const struct threshold *threshold,
-                                       const struct threshold_data *data)
+                                       const struct threshold_data *data,
+                                       struct boot_sample *sample)
 {
     const double *parts = data->values.items;
     const double *wholes = data->wholes.items;
     struct threshold_outcome worst = nothing();
-    struct share share = {0};
+    const bool is_share = threshold_is_share(threshold);
     double whole = 0;
     for (uint32_t i = 0; i < data->values.count; i++) {
         worst.observed = fmax(worst.observed, parts[i]);
-        share_add(&share, fmin(parts[i], wholes[i]), wholes[i]);
+        boot_sample_add(sample, boot_of_value(data, i),
+                        is_share ? fmin(parts[i], wholes[i]) : parts[i], wholes[i]);
         whole += wholes[i];
     }
     if (data->why_absent != NULL || whole == 0) {
@@ -641,43 +684,49 @@ static struct threshold_outcome of_hop(const struct threshold *threshold,
         threshold->aggregation == THRESHOLD_PERCENTILE) {
         return worst;
     }
-    return threshold_is_share(threshold)
-               ? share_of(threshold, &share)
-               : outcome_of(ratio_of_sums(parts, wholes, data->values.count, two_sided(threshold)));
+    return ratio_of(threshold, sample);
 }
 
-static struct threshold_outcome observe(const struct threshold *threshold,
-                                        const struct threshold_data *data)
+/* The share of failed runs, or that of stuck runs among the conclusive ones. */
+static struct threshold_outcome bad_runs(const struct threshold *threshold,
+                                         const struct threshold_data *data,
+                                         struct boot_sample *sample)
 {
-    uint64_t failed = 0;
-    uint64_t stuck = 0;
-    uint64_t told = 0;
+    for (uint32_t i = 0; i < data->runs.count; i++) {
+        const struct threshold_run *run = vec_at(&data->runs, i);
+        if (threshold_rule(threshold)->source == SOURCE_FAILED_RUNS) {
+            boot_sample_add(sample, run->boot, run->is_failed, 1);
+        } else if (run->four_arms == TALLY_STUCK || run->four_arms == TALLY_STABLE) {
+            boot_sample_add(sample, run->boot, run->four_arms == TALLY_STUCK, 1);
+        }
+    }
+    return share_of_runs(threshold, sample);
+}
+
+/* Adds the runs that it uses to the empty `sample`. */
+static struct threshold_outcome observe(const struct threshold *threshold,
+                                        const struct threshold_data *data,
+                                        struct boot_sample *sample)
+{
     if (threshold->is_difference) {
         return difference(threshold, &data->difference);
     }
-    for (uint32_t i = 0; i < data->runs.count; i++) {
-        const struct threshold_run *run = vec_at(&data->runs, i);
-        failed += run->is_failed;
-        stuck += run->four_arms == TALLY_STUCK ? 1 : 0;
-        told += run->four_arms == TALLY_STUCK || run->four_arms == TALLY_STABLE ? 1 : 0;
-    }
     switch (data->is_of_hop ? SOURCE_HOP : threshold_rule(threshold)->source) {
     case SOURCE_HOP:
-        return of_hop(threshold, data);
+        return of_hop(threshold, data, sample);
     case SOURCE_LATENCY:
         return latency(threshold, &data->latency);
     case SOURCE_VISIBILITY:
-        return visibility(threshold, &data->visibility);
+        return visibility(threshold, data);
     case SOURCE_RECOVERY:
-        return recovery(threshold, data);
+        return recovery(threshold, data, sample);
     case SOURCE_STUCK_RUNS:
-        return share_of_runs(threshold, stuck, told);
     case SOURCE_FAILED_RUNS:
-        return share_of_runs(threshold, failed, data->runs.count);
+        return bad_runs(threshold, data, sample);
     case SOURCE_TOTALS:
-        return ratio(threshold, data);
+        return ratio(threshold, data, sample);
     case SOURCE_RUN_METRIC:
-        return shown(threshold, data);
+        return shown(threshold, data, sample);
     case SOURCE_ESTIMATE:
         return estimated(threshold, data);
     }
@@ -708,7 +757,10 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
 {
     ASSERT(threshold != NULL);
     ASSERT(data != NULL);
-    struct threshold_outcome outcome = observe(threshold, data);
+    struct boot_sample sample;
+    boot_sample_init(&sample);
+    struct threshold_outcome outcome = observe(threshold, data, &sample);
+    boot_sample_release(&sample);
     if (is_cut_short(threshold, data)) {
         outcome.reason = "most requests were in flight when their runs ended: raise time.limit";
     } else if (isnan(outcome.observed) && data->is_of_hop) {

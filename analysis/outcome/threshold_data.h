@@ -8,7 +8,7 @@
 #include "analysis/fleet/estimate.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/result.h"
-#include "analysis/results/results.h"
+#include "analysis/results/boot_rows.h"
 #include "analysis/statistics.h"
 #include "analysis/tally.h"
 
@@ -17,6 +17,7 @@ struct decompose_report;
 
 /* What thresholds are judged on: the runs of one cell. */
 struct threshold_run {
+    uint64_t boot; /* its boot seed, or BOOT_UNSHARED */
     bool is_failed;
     enum tally_class four_arms; /* how it came out of them; UNDECIDED where none were run */
     uint64_t offered;
@@ -34,9 +35,11 @@ struct threshold_data {
     struct vec values; /* double: of the metric that is asked about, one for each run that has it */
     bool is_of_hop;    /* the value of run i is then values[i] / wholes[i] */
     struct vec wholes; /* double */
+    struct vec boots;  /* uint64_t, of each value; empty: no boots are shared */
     const char *why_absent; /* why the hop has no value; NULL: it may have one */
     struct histogram_sum latency;
     struct histogram_sum visibility;
+    struct boot_sample readers; /* the runs behind `visibility`, if they share boots */
     bool has_estimate;
     struct estimate_sums estimate;           /* of the service that is asked about */
     const struct decompose_report *episodes; /* behind that estimate; NULL: it has none */
@@ -97,7 +100,7 @@ struct threshold_outcome {
     double observed; /* NaN: nothing was observed; infinity: never recovered */
     /* NaN where there is none. Its ends are those of the one-sided judgement. */
     struct interval interval;
-    uint64_t trials_needed; /* shares with no hit: runs that would settle it; 0: not known */
+    uint64_t trials_needed; /* shares with no hit: boots that would settle it; 0: not known */
     const char *reason;     /* why it is undecided, where that has to be said; else NULL */
 };
 struct threshold_outcome threshold_judge(const struct threshold *threshold,

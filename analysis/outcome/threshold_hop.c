@@ -63,7 +63,7 @@ struct loading {
     bool lacks_whole;
 };
 
-/* hops, hops whose requests were counted, part, whole */
+/* hops, hops whose requests were counted, part, whole, boot */
 static bool take_run(void *context, const struct results_row *row)
 {
     struct loading *loading = context;
@@ -74,6 +74,7 @@ static bool take_run(void *context, const struct results_row *row)
     if (values[2].type != RESULTS_NULL && values[3].type != RESULTS_NULL) {
         vec_append(&loading->data->values, &values[2].real);
         vec_append(&loading->data->wholes, &values[3].real);
+        vec_append(&loading->data->boots, &(uint64_t){boot_rows_read(&values[4])});
     }
     return true;
 }
@@ -101,7 +102,8 @@ bool threshold_data_load_hop(struct threshold_data *data, struct results *result
     (void)snprintf(port, sizeof(port), "%u", asked->hop.port);
     const int length =
         snprintf(sql, sizeof(sql),
-                 "SELECT count(h.ord), count(h.requests), 1.0*%s, 1.0*%s FROM run r LEFT JOIN hop "
+                 "SELECT count(h.ord), count(h.requests), 1.0*%s, 1.0*%s, " BOOT_ROWS_OF_RUN
+                 " FROM run r LEFT JOIN hop "
                  "h ON h.run_id=r.run_id AND h.caller=?2 AND h.callee=?3 AND "
                  "CAST(?4 AS INTEGER) IN (0, h.port) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
                  "r.verdict<>'error' GROUP BY r.run_id ORDER BY r.seed",

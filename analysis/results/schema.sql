@@ -342,3 +342,6 @@ CREATE TABLE IF NOT EXISTS cell_image(
 CREATE TABLE IF NOT EXISTS shard_host(
   shard_id INTEGER NOT NULL REFERENCES shard, name TEXT NOT NULL, version TEXT NOT NULL,
   PRIMARY KEY(shard_id,name)) STRICT, WITHOUT ROWID;
+-- the seed that a run used until time 0, only in configurations with seedsPerBoot. Never hashed
+CREATE TABLE IF NOT EXISTS run_boot(
+  run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, boot_seed TEXT NOT NULL) STRICT;

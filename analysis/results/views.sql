@@ -18,14 +18,17 @@ SELECT c.label, c.replicas, a.*,
        (1-avail_time)*31557600.0 downtime_s_per_year,
        r.struck, r.never_recovered          -- recovery_s is the mean of the others
 FROM a JOIN r USING(cell_id) JOIN cell c USING(cell_id);
-  -- Wilson 95 % interval of P(fail), no extension needed
+  -- Wilson 95 % interval of P(fail), no extension needed. n: the runs, or the effective number of shared boots
+DROP VIEW IF EXISTS v_failure_rate;
 CREATE VIEW IF NOT EXISTS v_failure_rate AS
-SELECT label, replicas, runs, fail, 1.0*fail/runs p,
-       (1.0*fail/runs + 3.8416/(2*runs) - 1.96*sqrt((1.0*fail/runs)*(1-1.0*fail/runs)/runs +
-         3.8416/(4.0*runs*runs)))/(1+3.8416/runs) lo95,
-       (1.0*fail/runs + 3.8416/(2*runs) + 1.96*sqrt((1.0*fail/runs)*(1-1.0*fail/runs)/runs +
-         3.8416/(4.0*runs*runs)))/(1+3.8416/runs) hi95
-FROM v_cell;
+WITH b AS (SELECT cell_id, count(*) size FROM run_boot JOIN run USING(run_id) GROUP BY cell_id, boot_seed),
+     e AS (SELECT cell_id, 1.0*sum(size)*sum(size)/sum(size*size) n FROM b GROUP BY cell_id),
+     c AS (SELECT label, replicas, runs, fail, 1.0*fail/runs p, coalesce(e.n, runs) n
+           FROM v_cell LEFT JOIN e USING(cell_id))
+SELECT label, replicas, runs, fail, p,
+       (p + 3.8416/(2*n) - 1.96*sqrt(p*(1-p)/n + 3.8416/(4.0*n*n)))/(1+3.8416/n) lo95,
+       (p + 3.8416/(2*n) + 1.96*sqrt(p*(1-p)/n + 3.8416/(4.0*n*n)))/(1+3.8416/n) hi95
+FROM c;
 DROP VIEW IF EXISTS v_failure;
 CREATE VIEW IF NOT EXISTS v_failure AS
 SELECT s.name scenario, c.label cell, r.seed, r.verdict, r.reason, v.message, v.sim_ns/1e9 at_s, v.event_no, r.events,

@@ -79,7 +79,9 @@ static const char *availability_text(struct page *page, const struct outcome_cel
     }
     const char *value = number_percent(arena, range->value);
     if (isnan(range->low)) {
-        const char *one = stored == NULL ? NULL : interval_of_one(page, stored, 1 - range->value);
+        const char *one = stored == NULL || cell->boots < cell->runs
+                              ? NULL
+                              : interval_of_one(page, stored, 1 - range->value);
         return one == NULL ? value : arena_printf(arena, "%s (%s)", value, one);
     }
     return arena_printf(arena, "%s (%s \xe2\x80\x93 %s)", value, number_percent(arena, range->low),
@@ -150,6 +152,7 @@ static struct outcome_cell counted(const struct report_cell *cell)
         .fail = cell->fail,
         .error = cell->error,
         .runs = cell->runs,
+        .boots = cell->runs,
         .pass = cell->pass,
         .unknown = cell->unknown,
         .offered = cell->offered,
@@ -213,6 +216,9 @@ bool section_cells(struct page *page, struct err *err)
         text_add(&page->text, "<p>Conflicts: ");
         html_escape(&page->text, outcome->conflicts); /* with the label of a cell */
         text_add(&page->text, ".</p>\n");
+    }
+    if (outcome != NULL && outcome->boots_text != NULL) {
+        text_printf(&page->text, "<p>%s</p>\n", outcome->boots_text);
     }
     if (outcome != NULL && outcome->filesystems.description != NULL) {
         text_printf(&page->text, "<p>%s</p>\n", outcome->filesystems.description);

@@ -9,6 +9,7 @@
  * its mean over the seeds is a percentile bootstrap that draws whole runs. */
 #include "reports/plot/plot.h"
 
+#include "analysis/results/boot_rows.h"
 #include "analysis/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -57,6 +58,7 @@ struct sheet {
 struct series {
     char name[64];
     struct vec values; /* double */
+    struct boot_sample sample;
 };
 
 struct reading {
@@ -65,18 +67,8 @@ struct reading {
     uint32_t next; /* where the next row is likely to belong: all runs have the same metrics */
 };
 
-static double mean_of_runs(void *context, const uint64_t *items, uint64_t count)
-{
-    const double *values = context;
-    double sum = 0;
-    for (uint64_t i = 0; i < count; i++) {
-        sum += values[items[i]];
-    }
-    return sum / (double)count;
-}
-
 /* What was read of one metric becomes a point. */
-static void add_point(struct line *line, const struct series *series, double measured_s)
+static void add_point(struct line *line, struct series *series, double measured_s)
 {
     const uint32_t count = series->values.count;
     double *values = series->values.items;
@@ -96,11 +88,12 @@ static void add_point(struct line *line, const struct series *series, double mea
         point.least = fmin(point.least, values[i]);
         point.most = fmax(point.most, values[i]);
     }
-    if (count >= SEEDS_MIN) {
-        const uint32_t affordable = DRAWS_MAX / count < 100 ? 100 : DRAWS_MAX / count;
+    const uint32_t boots = series->sample.parts.count;
+    if (boots >= SEEDS_MIN) {
+        const uint32_t affordable = DRAWS_MAX / boots < 100 ? 100 : DRAWS_MAX / boots;
         const uint32_t resamples = affordable < RESAMPLES ? affordable : RESAMPLES;
-        const struct mean resampled =
-            bootstrap(mean_of_runs, values, count, resamples, (uint64_t)window_ns, CONFIDENCE);
+        const struct mean resampled = bootstrap(boot_sample_resampled, &series->sample, boots,
+                                                resamples, (uint64_t)window_ns, CONFIDENCE);
         point.low = resampled.interval.low;
         point.high = resampled.interval.high;
         line->has_interval = true;
@@ -123,15 +116,17 @@ static struct series *find_series(struct reading *reading, const char *name)
     struct series *series = &reading->series[reading->count++];
     snprintf(series->name, sizeof(series->name), "%s", name);
     vec_init(&series->values, sizeof(double), SEEDS_MAX);
+    boot_sample_init(&series->sample);
     return series;
 }
 
-/* name, value */
+/* name, value, boot */
 static bool on_metric(void *context, const struct results_row *row)
 {
     struct series *series = find_series(context, row->values[0].text);
     if (series != NULL && series->values.count < SEEDS_MAX && row->values[1].type != RESULTS_NULL) {
         vec_append(&series->values, &row->values[1].real);
+        boot_sample_add(&series->sample, boot_rows_read(&row->values[2]), row->values[1].real, 1);
     }
     return true;
 }
@@ -149,7 +144,8 @@ static bool load_line(struct plot_context *context, const struct report_cell *ce
                       struct line *line, struct err *err)
 {
     static const char sql[] =
-        "SELECT m.name, m.value FROM run r CROSS JOIN metric m ON m.run_id = r.run_id"
+        "SELECT m.name, m.value, " BOOT_ROWS_OF_RUN
+        " FROM run r CROSS JOIN metric m ON m.run_id = r.run_id"
         " AND m.name BETWEEN 'mcr_' AND 'user_uptime'"
         " WHERE r.cell_id = CAST(?1 AS INTEGER)"
         " AND (m.name GLOB 'mcr_*' OR m.name IN ('user_uptime', 'user_measured_s'))"
@@ -170,6 +166,7 @@ static bool load_line(struct plot_context *context, const struct report_cell *ce
             add_point(line, &reading.series[i], measured_s);
         }
         vec_release(&reading.series[i].values);
+        boot_sample_release(&reading.series[i].sample);
     }
     sort_stable(line->points, line->count, sizeof(line->points[0]), compare_points);
     return is_fine;

@@ -54,9 +54,10 @@ static void print_clients(const struct outcome *outcome, const struct compare_pa
     const double mean = pair->paired.difference.mean;
     fprintf(out,
             "    With %s, the clients' unavailability is %.4g +- %.3g percentage points %s "
-            "(95%% CI, %llu paired seeds",
+            "(95%% CI, %llu paired %s",
             outcome->cells[pair->left].name, 100 * fabs(mean), 100 * half,
-            mean < 0 ? "lower" : "higher", (unsigned long long)pair->paired.difference.count);
+            mean < 0 ? "lower" : "higher", (unsigned long long)pair->paired.difference.count,
+            outcome->boots < outcome->runs ? "boots" : "seeds");
 }
 
 static void print_pair(void *context, const struct compare_pair *pair)

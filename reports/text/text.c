@@ -257,6 +257,7 @@ static void print_cells(const struct page *page)
     const char *const notes[][2] = {{"Failed requests in all runs: ", outcome->unanswered},
                                     {"conflicts: ", outcome->conflicts},
                                     {"", outcome->gone},
+                                    {"", outcome->boots_text},
                                     {"", outcome->filesystems.description}};
     struct optional shown = {false, false, false};
     struct layout layout;

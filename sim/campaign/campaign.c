@@ -7,6 +7,7 @@
 #include "sim/campaign/campaign.h"
 
 #include "analysis/fleet/fleet_store.h"
+#include "analysis/results/boot_rows.h"
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
@@ -281,6 +282,7 @@ static bool next_run(struct campaign *campaign, uint32_t *cell, uint64_t *seed_i
     do { /* those of other shards */
         is_there = stopping_next(&campaign->stopping, cell, seed_index);
     } while (is_there && !shard_has(&campaign->options->shard, &campaign->identities[*cell],
+                                    &campaign->plan->cells[*cell].spec,
                                     plan_seed(campaign->plan, *seed_index)));
     return is_there;
 }
@@ -387,6 +389,13 @@ static void on_delivery(void *context, const struct delivery *delivery)
                                   campaign->identities[delivery->order.cell].asks, campaign->err);
     bool is_fine = *has_asks &&
                    results_add_run(campaign->results, cell_id, result, &cost, NULL, campaign->err);
+    const struct run_spec *spec = &campaign->plan->cells[delivery->order.cell].spec;
+    if (is_fine && spec_shares_boots(spec)) {
+        is_fine = boot_rows_add(campaign->results,
+                                results_run_id(campaign->results, cell_id, result->seed),
+                                spec_boot_seed(spec, result->seed), campaign->err);
+    }
+    boot_cost_add(&campaign->outcome->boot_cost, spec, result);
     if (is_fine && delivery->order.is_recheck && result->verdict != VERDICT_ERROR) {
         is_fine = results_add_recheck(campaign->results, cell_id, result->seed,
                                       delivery->digest_again, campaign->shard_id, campaign->err);
@@ -443,8 +452,10 @@ static void take_shard(struct campaign *campaign)
     campaign->total = 0;
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         for (uint64_t seed = 0; seed < campaign->stopping.cells[i].end; seed++) {
-            campaign->total +=
-                shard_has(&options->shard, &campaign->identities[i], plan_seed(plan, seed)) ? 1 : 0;
+            campaign->total += shard_has(&options->shard, &campaign->identities[i],
+                                         &plan->cells[i].spec, plan_seed(plan, seed))
+                                   ? 1
+                                   : 0;
         }
     }
     campaign->progress.total = campaign->total;

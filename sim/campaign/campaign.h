@@ -7,6 +7,7 @@
 
 #include "analysis/judge.h"
 #include "analysis/results/results.h"
+#include "sim/campaign/boot_cost.h"
 #include "sim/campaign/shard.h"
 #include "sim/input/plan.h"
 
@@ -51,6 +52,7 @@ struct campaign_outcome {
     int64_t scenario_id;
     int64_t build_id;
     int64_t shard_id;
+    struct boot_cost boot_cost; /* of the runs done now */
 };
 
 /* Rows of the scenario, the build and the cells are made first; with a source, those of a cell with

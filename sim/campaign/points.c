@@ -16,6 +16,7 @@
 #include "analysis/theory/predict_scenario.h"
 #include "reports/report.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
@@ -58,8 +59,33 @@ static int plan_experiment(struct experiment *experiment, const struct plan_axis
     return open_plan(opened, options->scenario, &plan);
 }
 
+/* All results of an experiment are statistics, for which a boot would count as one run. As an
+ * override, the change also reaches the stored scenario and the replay commands. */
+static void separate_boots(const struct experiment *experiment, struct experiment_options *options)
+{
+    static const char key[] = "seedsPerBoot=";
+    bool is_shared = false;
+    for (uint32_t i = 0; i < experiment->base.plan.cell_count; i++) {
+        is_shared |= spec_shares_boots(&experiment->base.plan.cells[i].spec);
+    }
+    if (!is_shared) {
+        return;
+    }
+    diagnostics_warn(MISTAKE_NO_EFFECT,
+                     "'seedsPerBoot' has no effect: `squall %s` needs independent runs",
+                     experiment->kind->name);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < options->set_count; i++) {
+        if (strncmp(options->sets[i], key, strlen(key)) != 0) {
+            options->sets[kept++] = options->sets[i];
+        }
+    }
+    options->sets[kept] = "seedsPerBoot=1";
+    options->set_count = kept + 1;
+}
+
 int experiment_begin(struct experiment *experiment, const struct experiment_kind *kind,
-                     const struct experiment_options *options)
+                     struct experiment_options *options)
 {
     *experiment = (struct experiment){.kind = kind, .options = options};
     int status = plan_experiment(experiment, NULL, 0, &experiment->base);
@@ -77,6 +103,7 @@ int experiment_begin(struct experiment *experiment, const struct experiment_kind
         close_plan(&experiment->base);
         return fail(&err);
     }
+    separate_boots(experiment, options);
     arena_init(&experiment->arena);
     text_init(&experiment->theory);
     vec_init(&experiment->points, sizeof(struct results_point), POINTS_MAX);

@@ -31,7 +31,7 @@
 /* What all experiments take on the command line. */
 struct experiment_options {
     const char *scenario;
-    const char *sets[EXPERIMENT_SETS_MAX];
+    const char *sets[EXPERIMENT_SETS_MAX + 1]; /* experiment_begin may add one */
     uint32_t set_count;
     const char *seeds; /* NULL: the scenario's */
     const char *out;   /* NULL: out/NAME-KIND */
@@ -89,9 +89,9 @@ struct experiment {
 };
 
 /* Opens the scenario and reads it as theory does. EXIT_HELD, else nothing needs to be ended and the
- * user was told. */
+ * user was told. It adds an override to the options if the scenario shares boots. */
 int experiment_begin(struct experiment *experiment, const struct experiment_kind *kind,
-                     const struct experiment_options *options);
+                     struct experiment_options *options);
 void experiment_end(struct experiment *experiment);
 
 /* "[PATH=]FROM..TO[/COUNT]" or values; NULL: all of `otherwise`. `name` is that of the option. */

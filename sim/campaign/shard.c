@@ -16,6 +16,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
+#include "sim/spec/boot.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -194,11 +195,12 @@ bool shard_parse(const char *text, struct shard *shard, struct text *engine, str
     return true;
 }
 
-uint32_t shard_of(const struct results_identity *identity, uint64_t seed, uint32_t count)
+uint32_t shard_of(const struct results_identity *identity, const struct run_spec *spec,
+                  uint64_t seed, uint32_t count)
 {
     ASSERT(count > 0);
     const uint64_t cell = hash_mix(hash_text(identity->spec), hash_text(identity->variant));
-    const uint64_t place = seed - 1; /* campaigns begin with seed 1 */
+    const uint64_t place = (seed - 1) / spec_boot_size(spec); /* campaigns begin with seed 1 */
     const uint64_t first = hash_mix(cell, place / count) % count;
     return (uint32_t)((first + place % count) % count) + 1;
 }

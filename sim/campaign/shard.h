@@ -3,7 +3,7 @@
  * A shard is the part of a campaign that one of several machines runs. With N shards, each gets one
  * of every N successive seeds of a cell, chosen by a hash. Shards are therefore balanced whatever
  * the runs cost, even with few seeds. The assignment is stable when a campaign is resumed, or gets
- * more seeds or another cell. */
+ * more seeds or another cell. Seeds that share a boot count as one, so they stay together. */
 #ifndef SQUALL_CAMPAIGN_SHARD_H
 #define SQUALL_CAMPAIGN_SHARD_H
 
@@ -22,12 +22,13 @@ struct shard {
  * `engine` then names. Otherwise `engine` is empty. */
 bool shard_parse(const char *text, struct shard *shard, struct text *engine, struct err *err);
 /* The shard that a run belongs to, from 1. */
-uint32_t shard_of(const struct results_identity *identity, uint64_t seed, uint32_t count);
+uint32_t shard_of(const struct results_identity *identity, const struct run_spec *spec,
+                  uint64_t seed, uint32_t count);
 /* True if the run belongs to this shard. */
 static inline bool shard_has(const struct shard *shard, const struct results_identity *identity,
-                             uint64_t seed)
+                             const struct run_spec *spec, uint64_t seed)
 {
-    return shard->of <= 1 || shard_of(identity, seed, shard->of) == shard->index;
+    return shard->of <= 1 || shard_of(identity, spec, seed, shard->of) == shard->index;
 }
 
 #endif

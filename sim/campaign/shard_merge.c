@@ -54,7 +54,8 @@ static bool count_absent(struct counting *counting, const struct asked_cell *cel
         bool has = false;
         is_fine = results_has_run(counting->results, cell->id, seed, &has, counting->err);
         if (!has) {
-            counting->absent[shard_of(&counting->identity, seed, counting->count) - 1]++;
+            counting
+                ->absent[shard_of(&counting->identity, cell->spec, seed, counting->count) - 1]++;
         }
     }
     return is_fine;

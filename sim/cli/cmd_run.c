@@ -430,6 +430,18 @@ static bool conclude(const struct ended *ended, struct outcome *outcome, struct 
     return is_fine;
 }
 
+static void suggest_shared_boots(const struct ended *ended, FILE *out)
+{
+    const struct boot_cost *cost = &ended->campaign->boot_cost;
+    const double speedup = boot_cost_speedup(cost, ended->plan, ended->arguments->recheck);
+    if (speedup > 0) {
+        wrap_printf(out,
+                    "  booting took %.0f%% of the CPU time: `seedsPerBoot: %d` would give a "
+                    "speedup of about %.1f\n",
+                    100 * (double)cost->boot_ns / (double)cost->total_ns, BOOT_COST_SEEDS, speedup);
+    }
+}
+
 /* Says what there is, and where. */
 static void print_end(const struct ended *ended, const struct outcome *outcome)
 {
@@ -443,6 +455,7 @@ static void print_end(const struct ended *ended, const struct outcome *outcome)
         fprintf(out, "%s: ", ended->plan->name);
         text_verdict(outcome, out);
     } else {
+        suggest_shared_boots(ended, out);
         fprintf(out, "  results  %s  digest %s   report: squall report %s\n", ended->path,
                 outcome->digest, ended->out != NULL ? ended->out : ended->plan->name);
         text_verdict(outcome, out);

@@ -8,6 +8,11 @@
 
 #define SPEC_SEEDS_PER_BOOT_MAX 1000
 
+static inline uint64_t spec_boot_size(const struct run_spec *spec)
+{
+    return spec_shares_boots(spec) ? spec->seeds_per_boot : 1;
+}
+
 /* True if real programs run before time 0 (sim/host/startup.h). */
 static inline bool spec_has_startup(const struct run_spec *spec)
 {

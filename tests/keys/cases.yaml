@@ -78,6 +78,9 @@ contexts:
   - {keys: seeds, values: [2..3]}
   - {keys: seeds.*, with: {seeds: {count: 1}}, values: [2]}
   - {keys: seedsPerBoot, with: {seeds: 1..2}, values: [2]}
+  - keys: seedsPerBoot
+    kinds: "plain metastability decompose"
+    switch: {system: {model: process, nodes: 1, options: {command: [./node], protocol: maelstrom, ready: {command: "true"}}}}
   - {keys: sweep, values: [{system.nodes: [3, 4]}]}
   - {keys: zip, with: {sweep: {system.nodes: [3, 4], labels.n: [a, b]}}, values: [{both: [system.nodes, labels.n]}]}
   - {keys: time.limit, values: [800ms]}
@@ -860,9 +863,6 @@ exceptions:
   - keys: load.*.replay.http
     kinds: anywhere
     reason: It needs an HTTP server, which tests/cli/replay_http.sh has.
-  - keys: seedsPerBoot
-    kinds: anywhere
-    reason: It needs programs with a startup phase.
   - keys: model.process.after
     kinds: anywhere
     reason: It needs several groups of programs, which tests/cli/services.sh has.

@@ -51,7 +51,7 @@ LAYERS = {
     'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
-                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h',
+                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/results/boot_rows.h',
                  'analysis/story/', 'analysis/tally.h', 'analysis/usage_names.h', 'sim/spec/program.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.

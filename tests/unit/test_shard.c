@@ -17,22 +17,23 @@ TEST(shard, each_run_is_in_one_part_and_parts_are_alike_in_size)
 {
     const struct results_identity cells[] = {{.spec = "00ff", .variant = "0"},
                                              {.spec = "00ff", .variant = "1"}};
+    const struct run_spec spec = {0};
     uint32_t runs[7] = {0};
     for (uint64_t seed = 1; seed <= 7000; seed++) {
         for (uint32_t i = 0; i < 2; i++) {
             uint32_t owners = 0;
             for (uint32_t part = 1; part <= 7; part++) {
                 const struct shard shard = {part, 7};
-                owners += shard_has(&shard, &cells[i], seed) ? 1 : 0;
+                owners += shard_has(&shard, &cells[i], &spec, seed) ? 1 : 0;
             }
             CHECK_EQUAL(owners, 1);
-            runs[shard_of(&cells[i], seed, 7) - 1]++;
+            runs[shard_of(&cells[i], &spec, seed, 7) - 1]++;
         }
     }
     for (uint32_t i = 0; i < 7; i++) {
         CHECK_EQUAL(runs[i], 2000);
     }
-    CHECK(shard_has(&(struct shard){0}, &cells[0], 5));
+    CHECK(shard_has(&(struct shard){0}, &cells[0], &spec, 5));
 }
 
 /* Variables, what was written, and the part that it means; "": it is refused. */
