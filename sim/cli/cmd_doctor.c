@@ -2,16 +2,16 @@
  *
  * squall doctor: the determinism clinic. One seed is replayed in processes that differ in
  * everything that must not matter; all event records are compared, and the first that differs is
- * named. Then a few seeds are run with one worker and with many, and the digests of the result
- * files are compared. */
+ * named. Most variations share one replay, and are separated only if it differs. Then a few seeds
+ * are run with one worker and with many (doctor_workers.h). */
 #include "sim/cli/cli.h"
 
-#include "analysis/results/results.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/cli/doctor_host.h"
+#include "sim/cli/doctor_workers.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
 
@@ -30,17 +30,19 @@ static const char doc[] =
     "For a scenario with programs, it also varies the working directory, the file systems, the "
     "user, the seccomp filter and the size of squall's loader. It names the variations "
     "that this machine does "
-    "not allow.\n\n"
+    "not allow. A deterministic scenario needs at most 15 runs. Only the first configuration of a "
+    "sweep is tested: select another with --set.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown.";
 enum { KEY_SET = 256 };
 
-#define NOWHERE    "/dev/null"
-#define NOT_VARIED 125 /* the exit status of a child that could not change its host */
+#define JOBS_DEFAULT 4
+#define NOT_VARIED   125 /* the exit status of a child that could not change its host */
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
+    {"jobs", 'j', "N", 0, "number of worker processes to compare with one (default 4)", 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {0},
 };
@@ -50,15 +52,17 @@ struct arguments {
     const char *seed;
     const char *sets[32];
     uint32_t set_count;
+    uint32_t jobs;
     struct doctor_host host; /* `scenario` is NULL unless it has programs */
 };
 
 /* A way in which a process can differ. Variables are "NAME=VALUE". */
 struct variant {
     const char *name;
-    const char *variables[4];
+    const char *variables[8];
     const char *flags[4];
     doctor_change *change; /* not NULL: the variant is only for programs */
+    bool is_combined;      /* it shares a replay with others */
 };
 
 static const struct variant variants[] = {
@@ -67,24 +71,56 @@ static const struct variant variants[] = {
     {"address randomization on, other heap addresses",
      {"SQUALL_KEEP_ASLR=1"},
      {"--heap-slot=9"},
-     NULL},
-    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}, NULL},
-    {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, {"--heap-fill=170"}, NULL},
+     .is_combined = true},
+    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, .flags = {"--heap-fill=0"}},
+    {"node memory filled with 0xaa",
+     {"MALLOC_PERTURB_=170"},
+     {"--heap-fill=170"},
+     .is_combined = true},
     {"different time zone, locale and HOME",
      {"TZ=Asia/Kathmandu", "LC_ALL=tr_TR.UTF-8", "HOME=/nonexistent"},
-     {NULL},
-     NULL},
+     .is_combined = true},
     {"CPU without FMA and AVX2",
      {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"},
-     {NULL},
-     NULL},
-    {"another working directory", .change = doctor_change_directory},
+     .is_combined = true},
+    {"another working directory", .change = doctor_change_directory, .is_combined = true},
     {"the scenario's directory on tmpfs", .change = doctor_change_file_system},
     {"programs and libraries on overlayfs", .change = doctor_change_to_overlay},
-    {"a container's seccomp filter", .change = doctor_change_filter},
+    {"a container's seccomp filter", .change = doctor_change_filter, .is_combined = true},
     {"another user", .change = doctor_change_user},
     {"a larger squall-load", .change = doctor_change_library},
 };
+
+static const char *change_combined(struct doctor_host *host)
+{
+    const char *obstacle = NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(variants) && obstacle == NULL; i++) {
+        if (variants[i].is_combined && variants[i].change != NULL) {
+            obstacle = variants[i].change(host);
+        }
+    }
+    return obstacle;
+}
+
+static struct variant combine_variants(bool has_programs)
+{
+    struct variant all = {"several variations together",
+                          .change = has_programs ? change_combined : NULL};
+    uint32_t variable_count = 0;
+    uint32_t flag_count = 0;
+    for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
+        const struct variant *one = &variants[i];
+        for (uint32_t k = 0; one->is_combined && one->variables[k] != NULL; k++) {
+            ASSERT(variable_count + 1 < ARRAY_COUNT(all.variables));
+            all.variables[variable_count++] = one->variables[k];
+        }
+        for (uint32_t k = 0; one->is_combined && one->flags[k] != NULL; k++) {
+            ASSERT(flag_count + 1 < ARRAY_COUNT(all.flags));
+            all.flags[flag_count++] = one->flags[k];
+        }
+    }
+    return all;
+}
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
@@ -92,6 +128,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     switch (key) {
     case 's':
         arguments->seed = argument;
+        return 0;
+    case 'j':
+        arguments->jobs = parse_jobs(state, argument);
         return 0;
     case KEY_SET:
         add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
@@ -276,31 +315,28 @@ static void show_call(const struct arguments *arguments, const struct variant *v
     }
 }
 
-/* Prints the first difference; true when there is none. */
-static bool compare_files(const struct arguments *arguments, const char *left_path,
-                          const char *right_path, uint64_t *events)
+/* The result of a variant's replay. */
+struct replayed {
+    int status;
+    char obstacle[256]; /* why the host could not be changed; "": it was */
+    bool is_same;       /* as the baseline */
+    struct recording_parting parting;
+};
+
+static bool compare_files(const char *left_path, const char *right_path,
+                          struct recording_parting *parting)
 {
     FILE *left = fopen(left_path, "rb");
     FILE *right = fopen(right_path, "rb");
     bool is_same = left != NULL && right != NULL;
-    *events = 0;
     if (is_same) {
         struct arena arena;
         struct recording_head head;
-        struct recording_parting parting;
         arena_init(&arena);
         recording_read_head(left, &head, &arena);
         recording_read_head(right, &head, &arena);
-        is_same = recording_compare(left, right, &parting);
-        *events = parting.number;
+        is_same = recording_compare(left, right, parting);
         arena_release(&arena);
-        if (!is_same) {
-            printf("DIFFERS at record %llu:\n", (unsigned long long)parting.number);
-            show_record("baseline", &parting.left, parting.has_left);
-            show_record("variant ", &parting.right, parting.has_right);
-            show_command(arguments,
-                         parting.has_left ? parting.left.time_ns : parting.right.time_ns);
-        }
     }
     if (left != NULL) {
         fclose(left);
@@ -311,139 +347,146 @@ static bool compare_files(const struct arguments *arguments, const char *left_pa
     return is_same;
 }
 
-static bool digest_of(const char *folder, char hex[17], struct err *err)
+static bool has_run(int status)
 {
-    char path[4200];
-    snprintf(path, sizeof(path), "%s/results.sqlite", folder);
-    struct results *results = results_open(path, RESULTS_READ, err);
-    bool is_fine = results != NULL && results_digest(results, hex, err);
-    struct err later;
-    results_close(results, &later);
-    return is_fine;
+    return status >= 0 && status < NOT_VARIED && status != EXIT_USAGE && status != EXIT_INTERNAL;
 }
 
-static int compare_jobs(const struct arguments *arguments, const char *folder)
-{
-    char digests[2][17];
-    const char *const jobs[] = {"-j1", "-j4"};
-    for (uint32_t i = 0; i < 2; i++) {
-        char out[4100];
-        snprintf(out, sizeof(out), "%s/%s", folder, jobs[i] + 1);
-        const char *words[128] = {"squall",  "run",    arguments->scenario,
-                                  "--quiet", "--seed", "1..8",
-                                  jobs[i],   "--out",  out};
-        words[add_settings(arguments, words, 9)] = NULL;
-        int status = run_self(arguments, words, variants, NOWHERE, true);
-        struct err err = {0};
-        if (status < 0 || status == EXIT_USAGE || status == EXIT_INTERNAL ||
-            !digest_of(out, digests[i], &err)) {
-            printf("  %-50s could not be run (status %d) %s\n", "8 seeds with -j1 and -j4", status,
-                   err.text);
-            return EXIT_INTERNAL;
-        }
-    }
-    bool is_same = strcmp(digests[0], digests[1]) == 0;
-    printf("  %-50s %s\n", "8 seeds with -j1 and -j4", is_same ? "same results" : "RESULTS DIFFER");
-    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
-}
-
-/* `output` holds the reason if the status is NOT_VARIED. */
-static void show_not_varied(const struct variant *variant, int status, const char *output)
-{
-    char reason[256] = "squall cannot load the scenario after this change";
-    FILE *file = status == NOT_VARIED ? fopen(output, "r") : NULL;
-    if (file != NULL) {
-        reason[fread(reason, 1, sizeof(reason) - 1, file)] = '\0';
-        fclose(file);
-    }
-    printf("  %-50s not varied: %s\n", variant->name, reason);
-}
-
-static int examine(const struct arguments *arguments, const char *folder, uint32_t *not_varied)
+static struct replayed replay_variant(const struct arguments *arguments,
+                                      const struct variant *variant, const char *folder)
 {
     char output[4100];
-    snprintf(output, sizeof(output), "%s/output", folder);
-    int status = EXIT_HELD;
     char base[4100];
-    snprintf(base, sizeof(base), "%s/0", folder);
-    for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
-        char path[4100];
-        const bool changes_host = variants[i].change != NULL;
-        if (changes_host && arguments->host.scenario == NULL) {
-            continue;
-        }
-        snprintf(path, sizeof(path), "%s/%u", i == 0 ? folder : arguments->host.directory, i);
-        renew_directory(arguments);
-        chmod(folder, variants[i].change == doctor_change_user ? 0711 : 0700);
-        int one = record_variant(arguments, &variants[i], path, output);
-        if (changes_host && (one == NOT_VARIED || one == EXIT_USAGE)) {
-            show_not_varied(&variants[i], one, output);
-            ++*not_varied;
-            continue;
-        }
-        if (one == EXIT_USAGE) { /* the replay has printed the cause */
-            diagnostics_record(&(struct diagnostic){.id = MISTAKE_INVALID_INPUT.id,
-                                                    .message = "the scenario cannot be replayed",
-                                                    .file = arguments->scenario});
-            return one;
-        }
-        if (one < 0 || one == EXIT_INTERNAL || one >= 126) {
-            printf("  %-50s could not be run (status %d)\n", variants[i].name, one);
-            return EXIT_INTERNAL;
-        }
-        printf("  %-50s ", variants[i].name);
-        uint64_t events = 0;
-        if (compare_files(arguments, base, path, &events)) {
-            printf("same trace (%llu records)\n", (unsigned long long)events);
-        } else {
-            status = EXIT_NONDETERMINISM;
-            if (catalog_allows_programs()) {
-                show_call(arguments, &variants[i], folder);
-            }
-            if (variants[i].change == doctor_change_nothing) {
-                printf("  The run differs without any change of the host, so the variations were "
-                       "skipped.\n");
-                return status;
-            }
-        }
+    char path[4100];
+    snprintf(output, sizeof(output), "%s/output", folder);
+    snprintf(base, sizeof(base), "%s/events", folder);
+    snprintf(path, sizeof(path), "%s/events",
+             variant == variants ? folder : arguments->host.directory);
+    renew_directory(arguments);
+    chmod(folder, variant->change == doctor_change_user ? 0711 : 0700);
+    struct replayed replayed = {.status = record_variant(arguments, variant, path, output)};
+    replayed.is_same = has_run(replayed.status) && compare_files(base, path, &replayed.parting);
+    FILE *file = replayed.status == NOT_VARIED ? fopen(output, "r") : NULL;
+    if (file != NULL) {
+        replayed.obstacle[fread(replayed.obstacle, 1, sizeof(replayed.obstacle) - 1, file)] = '\0';
+        fclose(file);
+    } else if (variant->change != NULL && replayed.status == EXIT_USAGE) {
+        snprintf(replayed.obstacle, sizeof(replayed.obstacle),
+                 "squall cannot load the scenario after this change");
     }
-    return exit_worse(status, compare_jobs(arguments, folder));
+    return replayed;
 }
 
-/* Fills arguments->host if the scenario has programs. Returns the status of opening it. */
-static int find_programs(struct arguments *arguments)
+/* Prints the variant's row, and returns an exit status. */
+static int show_variant(const struct arguments *arguments, const struct variant *variant,
+                        const struct replayed *replayed, const char *folder)
+{
+    const struct recording_parting *parting = &replayed->parting;
+    if (replayed->obstacle[0] != '\0') {
+        printf("  %-50s not varied: %s\n", variant->name, replayed->obstacle);
+        return EXIT_HELD;
+    }
+    if (replayed->status == EXIT_USAGE) { /* the replay has printed the cause */
+        diagnostics_record(&(struct diagnostic){.id = MISTAKE_INVALID_INPUT.id,
+                                                .message = "the scenario cannot be replayed",
+                                                .file = arguments->scenario});
+        return EXIT_USAGE;
+    }
+    printf("  %-50s ", variant->name);
+    if (!has_run(replayed->status)) {
+        printf("could not be run (status %d)\n", replayed->status);
+        return EXIT_INTERNAL;
+    }
+    if (replayed->is_same) {
+        printf("same trace (%llu records)\n", (unsigned long long)parting->number);
+        return EXIT_HELD;
+    }
+    printf("DIFFERS at record %llu:\n", (unsigned long long)parting->number);
+    show_record("baseline", &parting->left, parting->has_left);
+    show_record("variant ", &parting->right, parting->has_right);
+    show_command(arguments, parting->has_left ? parting->left.time_ns : parting->right.time_ns);
+    if (catalog_allows_programs()) {
+        show_call(arguments, variant, folder);
+    }
+    return EXIT_NONDETERMINISM;
+}
+
+static int compare_workers(const struct arguments *arguments, struct opened *opened)
+{
+    const struct pool_options pool = {.plan = &opened->plan,
+                                      .sets = arguments->sets,
+                                      .set_count = arguments->set_count,
+                                      .jobs = arguments->jobs};
+    uint64_t seed = 0;
+    return doctor_workers_compare(&pool, units_u64(arguments->seed, &seed, NULL) ? seed : 1);
+}
+
+static int examine(const struct arguments *arguments, struct opened *opened, const char *folder,
+                   uint32_t *not_varied)
+{
+    const bool has_programs = arguments->host.scenario != NULL;
+    const struct variant combined = combine_variants(has_programs);
+    struct replayed together = {0};
+    bool has_together = false;
+    int status = EXIT_HELD;
+    for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
+        const struct variant *variant = &variants[i];
+        if (variant->change != NULL && !has_programs) {
+            continue;
+        }
+        if (variant->is_combined && !has_together) {
+            together = replay_variant(arguments, &combined, folder);
+            has_together = true;
+        }
+        const struct replayed replayed = variant->is_combined && together.is_same
+                                             ? together
+                                             : replay_variant(arguments, variant, folder);
+        const int own = show_variant(arguments, variant, &replayed, folder);
+        *not_varied += replayed.obstacle[0] != '\0' ? 1 : 0;
+        if (!has_run(own)) {
+            return own;
+        }
+        if (own == EXIT_NONDETERMINISM && variant->change == doctor_change_nothing) {
+            printf("  The run differs without any change of the host, so the variations were "
+                   "skipped.\n");
+            return own;
+        }
+        status = exit_worse(status, own);
+    }
+    if (status == EXIT_HELD && !together.is_same && together.obstacle[0] == '\0') {
+        status = show_variant(arguments, &combined, &together, folder);
+    }
+    return exit_worse(status, compare_workers(arguments, opened));
+}
+
+/* Fills arguments->host if the scenario has programs. */
+static void find_programs(struct arguments *arguments, const struct plan *plan)
 {
     static char path[PATH_MAX];
     char room[PATH_MAX];
-    struct opened opened;
-    const struct plan_options settings = {.sets = arguments->sets,
-                                          .set_count = arguments->set_count};
-    const int status = open_plan(&opened, arguments->scenario, &settings);
-    if (status != EXIT_HELD) {
-        return status;
-    }
     const char *file = find_scenario(arguments->scenario, room, sizeof(room));
-    if (catalog_runs_programs(&opened.plan.cells[0].spec) && file != NULL &&
+    if (catalog_runs_programs(&plan->cells[0].spec) && file != NULL &&
         realpath("/proc/self/exe", arguments->host.program) != NULL) {
         arguments->host.scenario = realpath(file, path);
     }
-    close_plan(&opened);
-    return EXIT_HELD;
 }
 
 int cmd_doctor(int argc, char **argv)
 {
     static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
-    struct arguments arguments = {.seed = "1"};
+    struct arguments arguments = {.seed = "1", .jobs = JOBS_DEFAULT};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
         diagnostics_error(MISTAKE_WRONG_FILE_KIND,
                           "'%s' holds results; pass the scenario file instead", arguments.scenario);
         return EXIT_USAGE;
     }
-    if (catalog_allows_programs() && find_programs(&arguments) != EXIT_HELD) {
+    struct opened opened;
+    const struct plan_options settings = {.sets = arguments.sets, .set_count = arguments.set_count};
+    if (open_plan(&opened, arguments.scenario, &settings) != EXIT_HELD) {
         return EXIT_USAGE;
     }
+    find_programs(&arguments, &opened.plan);
     const char *temporary = getenv("TMPDIR");
     char folder[4000];
     snprintf(folder, sizeof(folder), "%s/squall-doctor-XXXXXX",
@@ -452,6 +495,7 @@ int cmd_doctor(int argc, char **argv)
         struct err err = {0};
         err_system(&err, MISTAKE_UNWRITABLE_FILE, "cannot create a directory in '%s': %s",
                    temporary != NULL ? temporary : "/tmp", strerror(errno));
+        close_plan(&opened);
         return fail(&err);
     }
     printf("%s, seed %s: replaying it in different host environments\n", arguments.scenario,
@@ -462,7 +506,8 @@ int cmd_doctor(int argc, char **argv)
              realpath(folder, absolute) != NULL ? absolute : folder);
     arguments.host.directory = directory;
     uint32_t not_varied = 0;
-    int status = examine(&arguments, folder, &not_varied);
+    int status = examine(&arguments, &opened, folder, &not_varied);
+    close_plan(&opened);
     remove_folder(folder);
     if (status == EXIT_HELD && not_varied > 0) {
         printf("deterministic: all replays are identical, but %u %s not possible here\n",

@@ -14,6 +14,7 @@ for what in stack heap counter environment memory; do
 done
 line=$(grep -om 1 'squall replay .*' "$log")
 expect 0 'n1 +send .* n1: .*\(8 ' -- sh -c "$line"
+expect 4 '-j1 +RESULTS DIFFER' -- squall doctor leaky.yaml --set system.options.what=counter --jobs 1
 # The verdict stays when the runs are reused.
 for simulated in 10 0; do
     expect_outcome 4 '.nondeterministic > 0' 'claims("determinism").status == 4' -- \

@@ -23,7 +23,7 @@ for command in run replay map tip hysteresis recovery check doctor; do
     expect 2 @missing-argument -- squall $command
     case $command in
     replay) absent=unreadable-file database=not-results ;;
-    doctor) absent=invalid-input database=wrong-file-kind ;; # a child process reads the scenario
+    doctor) absent=unreadable-file database=wrong-file-kind ;;
     *) absent=unreadable-file database=not-text ;;
     esac
     expect 2 @$absent '^nowhere.yaml: error: ' -- squall $command nowhere.yaml

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The seeds run in one worker, and then in reverse order in several. Like the replays, each seed is
+ * one simulation, without the further arms of a recovery test or the episodes of an estimate. */
+#include "sim/cli/doctor_workers.h"
+
+#include "analysis/outcome/asked.h"
+#include "analysis/result_flat.h"
+#include "sim/base/hash.h"
+#include "sim/cli/cli.h"
+#include "sim/worker/runner.h"
+
+#include <string.h>
+
+#define SEEDS_OF_MODELS   4
+#define SEEDS_OF_PROGRAMS 2 /* they have more replays, and start new processes in each run */
+
+struct batch {
+    uint64_t first_seed;
+    uint32_t count;
+    uint32_t jobs;
+    bool is_reversed;
+    uint32_t started;
+    bool is_cut; /* time.cpuLimit ended a run */
+    uint64_t hashes[SEEDS_OF_MODELS];
+};
+
+static bool next_order(void *context, struct order *order)
+{
+    struct batch *batch = context;
+    if (batch->started == batch->count) {
+        return false;
+    }
+    const uint32_t index = batch->is_reversed ? batch->count - 1 - batch->started : batch->started;
+    batch->started++;
+    *order = (struct order){.seed = batch->first_seed + index, .seed_index = index};
+    return true;
+}
+
+/* Hashes the whole result, except for what depends on the host. */
+static void on_delivery(void *context, const struct delivery *delivery)
+{
+    struct batch *batch = context;
+    struct run_result result = *delivery->result;
+    result.cpu_ns = 0;
+    result.programs_cpu_ns = 0;
+    result.boot_cpu_ns = 0;
+    result.inputs.count = 0;
+    result.notes.count = 0;
+    struct vec bytes;
+    vec_init(&bytes, 1, UINT32_MAX);
+    result_encode(&result, &bytes);
+    batch->hashes[delivery->order.seed_index] = hash_bytes(bytes.items, bytes.count);
+    batch->is_cut |= result.is_cut && result.digest == RUNNER_NO_DIGEST;
+    vec_release(&bytes);
+}
+
+static void on_idle(void *context)
+{
+    (void)context;
+}
+
+static bool is_cancelled(void *context)
+{
+    (void)context;
+    return false;
+}
+
+static int run_batch(struct pool_options pool, struct batch *batch)
+{
+    struct err err = {0};
+    pool.jobs = batch->jobs;
+    pool.windows = JUDGE_WINDOWS_ALL;
+    pool.next = next_order;
+    pool.on_delivery = on_delivery;
+    pool.on_idle = on_idle;
+    pool.is_cancelled = is_cancelled;
+    pool.context = batch;
+    (void)fflush(stdout);
+    return pool_run(&pool, &err) ? EXIT_HELD : fail(&err);
+}
+
+/* Runs `other`, whose seeds are among those of `base`. */
+static int compare(const struct pool_options *pool, const char *name, const struct batch *base,
+                   struct batch *other)
+{
+    const int status = run_batch(*pool, other);
+    if (status != EXIT_HELD) {
+        return status;
+    }
+    if (base->is_cut || other->is_cut) {
+        printf("  %-50s not compared: a run exceeded time.cpuLimit\n", name);
+        return EXIT_UNKNOWN;
+    }
+    const bool is_same = memcmp(base->hashes + (other->first_seed - base->first_seed),
+                                other->hashes, other->count * sizeof(uint64_t)) == 0;
+    printf("  %-50s %s\n", name, is_same ? "same results" : "RESULTS DIFFER");
+    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
+}
+
+/* With shared boots, both seeds must have the same boot. Seed 0 and the largest one may have none
+ * to share. */
+static uint64_t choose_first_seed(const struct run_spec *spec, uint64_t seed)
+{
+    if (seed == 0 || seed > UINT64_MAX - SEEDS_OF_MODELS) {
+        return 1;
+    }
+    return spec_boot_seed(spec, seed) == seed ? seed : seed - 1;
+}
+
+int doctor_workers_compare(const struct pool_options *options, uint64_t seed)
+{
+    struct cell cell = options->plan->cells[0];
+    cell.spec.metastability.is_asked = false;
+    cell.spec.fleet.is_asked = asked_is_estimate(&cell.spec);
+    struct plan plan = *options->plan;
+    plan.cells = &cell;
+    plan.cell_count = 1;
+    struct pool_options pool = *options;
+    pool.plan = &plan;
+
+    struct batch serial = {.first_seed = choose_first_seed(&cell.spec, seed),
+                           .count = catalog_runs_programs(&cell.spec) ? SEEDS_OF_PROGRAMS
+                                                                      : SEEDS_OF_MODELS,
+                           .jobs = 1};
+    struct batch parallel = serial;
+    parallel.jobs = options->jobs;
+    parallel.is_reversed = true;
+    int status = run_batch(pool, &serial);
+    if (status != EXIT_HELD) {
+        return status;
+    }
+    char name[64];
+    (void)snprintf(name, sizeof(name), "%u seeds with -j1 and in reverse with -j%u", serial.count,
+                   options->jobs);
+    status = compare(&pool, name, &serial, &parallel);
+    if (spec_shares_boots(&cell.spec)) { /* a worker does not fork for a single seed */
+        struct batch alone = {.first_seed = serial.first_seed + 1, .count = 1, .jobs = 1};
+        status = exit_worse(
+            status, compare(&pool, "a forked and an unforked run (seedsPerBoot)", &serial, &alone));
+    }
+    return status;
+}
