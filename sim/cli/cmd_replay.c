@@ -416,6 +416,10 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
 /* What the seed selects. It is printed before the run, which may crash. */
 static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
 {
+    if (spec_boot_seed(spec, seed) != seed) {
+        fprintf(out, "Until time 0, this run is that of seed %llu (seedsPerBoot).\n",
+                (unsigned long long)spec_boot_seed(spec, seed));
+    }
     if (spec->filesystem_count > 0) {
         fprintf(out, "This seed uses the file system %s.\n", spec_varied_filesystem(spec, seed));
     }

@@ -17,6 +17,7 @@
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -33,7 +34,10 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
 {
     uint64_t seeds[SHRINK_SEEDS_MAX] = {shrink->run.seed};
     uint32_t seed_count = 1;
-    for (uint64_t seed = 1; seed_count < effort->seeds; seed++) {
+    /* The failure may need its boot, so the seeds that share it come first. */
+    const uint64_t first =
+        spec_shares_boots(shrink->original) ? spec_boot_seed(shrink->original, seeds[0]) : 1;
+    for (uint64_t seed = first; seed_count < effort->seeds; seed++) {
         seeds[seed_count] = seed;
         seed_count += seed != shrink->run.seed ? 1 : 0;
     }
@@ -101,9 +105,18 @@ static bool is_default(struct shrink *shrink, const struct yaml_node *tree)
     return true;
 }
 
+/* Such a trial would end the search with a host error. */
+static bool lacks_program(const struct yaml_node *tree)
+{
+    return tree != NULL && spec_is_process_model(tree_edit_text(tree, "system.model")) &&
+           tree_edit_at(tree, "system.options.command") == NULL &&
+           tree_edit_at(tree, "system.options.image") == NULL;
+}
+
 static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
 {
-    return shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
+    return !lacks_program(tree) &&
+           shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
 }
 
 /* Without these options, a program fails for other reasons under the same name. */
@@ -386,6 +399,10 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         }
     }
     leave_settings_out(shrink);
+    if (tree_edit_at(shrink->tree, "seedsPerBoot") !=
+        NULL) { /* last, because it speeds up trials */
+        is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
+    }
 }
 
 /* Adds a comment of any number of lines. */
@@ -442,6 +459,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
                    .jobs = options->jobs,
                    .runs_max = options->runs_max,
                    .deadline_ns = options->deadline_ns},
+        .original = &options->cell->spec,
         .seeds = SEEDS_USUAL,
     };
     struct trials_plan opened;

@@ -12,6 +12,7 @@
 struct shrink {
     struct arena arena; /* holds all trees */
     struct trials trials;
+    const struct run_spec *original;
     const struct yaml_node *tree; /* the smallest so far ... */
     struct trials_run run;        /* ... and its run that violates the check */
     const char *canonical;        /* its text while defaults are left out */
