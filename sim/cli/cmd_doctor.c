@@ -61,60 +61,45 @@ struct variant {
     const char *name;
     const char *variables[8];
     const char *flags[4];
-    doctor_change *change; /* not NULL: the variant is only for programs */
-    bool is_combined;      /* it shares a replay with others */
+    doctor_change *change;   /* not NULL: the variant is only for programs */
+    bool is_separate;        /* it cannot share a replay with the others */
+    uint32_t combined_count; /* it combines this many of the first variants, except separate ones */
 };
 
 static const struct variant variants[] = {
-    {.name = "baseline"},
+    {.name = "baseline", .is_separate = true},
     {.name = "the same host again", .change = doctor_change_nothing},
     {"address randomization on, other heap addresses",
      {"SQUALL_KEEP_ASLR=1"},
-     {"--heap-slot=9"},
-     .is_combined = true},
-    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, .flags = {"--heap-fill=0"}},
-    {"node memory filled with 0xaa",
-     {"MALLOC_PERTURB_=170"},
-     {"--heap-fill=170"},
-     .is_combined = true},
+     .flags = {"--heap-slot=9"}},
+    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}, .is_separate = true},
+    {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, .flags = {"--heap-fill=170"}},
     {"different time zone, locale and HOME",
-     {"TZ=Asia/Kathmandu", "LC_ALL=tr_TR.UTF-8", "HOME=/nonexistent"},
-     .is_combined = true},
+     .variables = {"TZ=Asia/Kathmandu", "LC_ALL=tr_TR.UTF-8", "HOME=/nonexistent"}},
     {"CPU without FMA and AVX2",
-     {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"},
-     .is_combined = true},
-    {"another working directory", .change = doctor_change_directory, .is_combined = true},
+     .variables = {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"}},
+    {"another working directory", .change = doctor_change_directory},
     {"the scenario's directory on tmpfs", .change = doctor_change_file_system},
     {"programs and libraries on overlayfs", .change = doctor_change_to_overlay},
-    {"a container's seccomp filter", .change = doctor_change_filter, .is_combined = true},
+    {"a container's seccomp filter", .change = doctor_change_filter},
     {"another user", .change = doctor_change_user},
     {"a larger squall-load", .change = doctor_change_library},
 };
 
-static const char *change_combined(struct doctor_host *host)
-{
-    const char *obstacle = NULL;
-    for (uint32_t i = 0; i < ARRAY_COUNT(variants) && obstacle == NULL; i++) {
-        if (variants[i].is_combined && variants[i].change != NULL) {
-            obstacle = variants[i].change(host);
-        }
-    }
-    return obstacle;
-}
-
-static struct variant combine_variants(bool has_programs)
+static struct variant combine_variants(uint32_t count, bool has_programs)
 {
     struct variant all = {"several variations together",
-                          .change = has_programs ? change_combined : NULL};
+                          .change = has_programs ? doctor_change_nothing : NULL,
+                          .combined_count = count};
     uint32_t variable_count = 0;
     uint32_t flag_count = 0;
-    for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
+    for (uint32_t i = 0; i < count; i++) {
         const struct variant *one = &variants[i];
-        for (uint32_t k = 0; one->is_combined && one->variables[k] != NULL; k++) {
+        for (uint32_t k = 0; !one->is_separate && one->variables[k] != NULL; k++) {
             ASSERT(variable_count + 1 < ARRAY_COUNT(all.variables));
             all.variables[variable_count++] = one->variables[k];
         }
-        for (uint32_t k = 0; one->is_combined && one->flags[k] != NULL; k++) {
+        for (uint32_t k = 0; !one->is_separate && one->flags[k] != NULL; k++) {
             ASSERT(flag_count + 1 < ARRAY_COUNT(all.flags));
             all.flags[flag_count++] = one->flags[k];
         }
@@ -154,6 +139,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static void change_host(const struct variant *variant, struct doctor_host *host)
 {
     const char *obstacle = variant->change(host);
+    for (uint32_t i = 0; i < variant->combined_count && obstacle == NULL; i++) {
+        obstacle = variants[i].change != NULL ? variants[i].change(host) : NULL;
+    }
     if (obstacle != NULL) {
         printf("%s", obstacle);
         fflush(stdout);
@@ -228,8 +216,12 @@ static void remove_folder(const char *folder)
 }
 
 /* Gives the next replay an empty directory. */
-static void renew_directory(const struct arguments *arguments)
+static void renew_directory(const struct arguments *arguments, const struct variant *variant,
+                            const char *folder)
 {
+    const bool may_change_user =
+        variant->change == doctor_change_user || variant->combined_count > 0;
+    chmod(folder, may_change_user ? 0711 : 0700);
     remove_folder(arguments->host.directory);
     mkdir(arguments->host.directory, 0700);
 }
@@ -295,7 +287,7 @@ static void show_call(const struct arguments *arguments, const struct variant *v
         }
         words[count] = NULL;
         snprintf(paths[i], sizeof(paths[i]), "%s/calls%u", folder, i);
-        renew_directory(arguments);
+        renew_directory(arguments, sides[i], folder);
         run_self(arguments, words, sides[i], paths[i], true);
         files[i] = fopen(paths[i], "r");
     }
@@ -362,8 +354,7 @@ static struct replayed replay_variant(const struct arguments *arguments,
     snprintf(base, sizeof(base), "%s/events", folder);
     snprintf(path, sizeof(path), "%s/events",
              variant == variants ? folder : arguments->host.directory);
-    renew_directory(arguments);
-    chmod(folder, variant->change == doctor_change_user ? 0711 : 0700);
+    renew_directory(arguments, variant, folder);
     struct replayed replayed = {.status = record_variant(arguments, variant, path, output)};
     replayed.is_same = has_run(replayed.status) && compare_files(base, path, &replayed.parting);
     FILE *file = replayed.status == NOT_VARIED ? fopen(output, "r") : NULL;
@@ -375,6 +366,19 @@ static struct replayed replay_variant(const struct arguments *arguments,
                  "squall cannot load the scenario after this change");
     }
     return replayed;
+}
+
+/* Combines as many of the first variants as the host allows. A refused attempt costs no run. */
+static struct replayed replay_combined(const struct arguments *arguments, const char *folder,
+                                       struct variant *combined)
+{
+    for (uint32_t count = ARRAY_COUNT(variants);; count--) {
+        *combined = combine_variants(count, arguments->host.scenario != NULL);
+        const struct replayed replayed = replay_variant(arguments, combined, folder);
+        if (replayed.obstacle[0] == '\0' || variants[count - 1].change == NULL) {
+            return replayed;
+        }
+    }
 }
 
 /* Prints the variant's row, and returns an exit status. */
@@ -425,22 +429,21 @@ static int examine(const struct arguments *arguments, struct opened *opened, con
                    uint32_t *not_varied)
 {
     const bool has_programs = arguments->host.scenario != NULL;
-    const struct variant combined = combine_variants(has_programs);
+    struct variant combined = {0};
     struct replayed together = {0};
-    bool has_together = false;
     int status = EXIT_HELD;
     for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
         const struct variant *variant = &variants[i];
         if (variant->change != NULL && !has_programs) {
             continue;
         }
-        if (variant->is_combined && !has_together) {
-            together = replay_variant(arguments, &combined, folder);
-            has_together = true;
+        if (!variant->is_separate && combined.combined_count == 0) {
+            together = replay_combined(arguments, folder, &combined);
         }
-        const struct replayed replayed = variant->is_combined && together.is_same
-                                             ? together
-                                             : replay_variant(arguments, variant, folder);
+        const bool is_covered =
+            !variant->is_separate && i < combined.combined_count && together.is_same;
+        const struct replayed replayed =
+            is_covered ? together : replay_variant(arguments, variant, folder);
         const int own = show_variant(arguments, variant, &replayed, folder);
         *not_varied += replayed.obstacle[0] != '\0' ? 1 : 0;
         if (!has_run(own)) {

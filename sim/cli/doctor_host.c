@@ -102,7 +102,7 @@ static int copy_entry(const char *path, const struct stat *status, int type, str
     char target[PATH_MAX] = "";
     const mode_t mode = status->st_mode & 0777;
     if (place->level == 0 || !join(copy, copy_root, path)) {
-        return place->level == 0 ? 0 : -1;
+        return place->level == 0 ? chmod(copy_root, mode | S_IWUSR) : -1;
     }
     if (type == FTW_SL) {
         return readlink(path, target, sizeof(target) - 1) < 0 ? -1 : symlink(target, copy);
