@@ -494,22 +494,60 @@ static void put_container_file(struct system_text *text, const struct mapping *m
     put(text, "\n");
 }
 
+/* Adjacent anonymous mappings with equal permissions share a line. Whether the host merges them
+ * depends on its version, and on whether the process is a copy from a snapshot. */
+struct maps_writer {
+    struct system_text *text;
+    struct space_range pending; /* empty: none */
+    char permissions[sizeof(" rw-p ")];
+};
+
+static void put_address(struct system_text *text, uint64_t address)
+{
+    put_hex(text, address, address >> 32 == 0 ? 8 : 16 - __builtin_clzll(address) / 4);
+}
+
+static void put_pending(struct maps_writer *writer)
+{
+    const struct space_range range = writer->pending;
+    if (range.end != 0) {
+        put_address(writer->text, range.start);
+        put(writer->text, "-");
+        put_address(writer->text, range.end);
+        put(writer->text, writer->permissions);
+        put(writer->text, "00000000 00:00 0 ");
+        put(writer->text, range.end == STACK_END        ? "[stack]\n"
+                          : range.start == HEAP_ADDRESS ? "[heap]\n"
+                                                        : "\n");
+    }
+    writer->pending = (struct space_range){0, 0};
+}
+
 /* Leaves out the mappings of squall and of the kernel, and the host's device and inode numbers. */
 static bool put_mapping(const struct mapping *mapping, void *context)
 {
-    struct system_text *text = context;
+    struct maps_writer *writer = context;
+    struct system_text *text = writer->text;
+    const char *permissions = mapping->line + strcspn(mapping->line, " ");
     if ((mapping->start >= OWN_START && mapping->start < OWN_END) ||
         mapping->start == TRAMPOLINES_ADDRESS || mapping->name[0] == '[') {
         return true;
     }
-    if (shm->has_image && mapping->name[0] == '/') {
+    if (mapping->name[0] == '\0' && mapping->start == writer->pending.end &&
+        path_begins(permissions, writer->permissions)) {
+        writer->pending.end = mapping->end;
+        return true;
+    }
+    put_pending(writer);
+    if (mapping->name[0] == '\0') {
+        writer->pending = (struct space_range){mapping->start, mapping->end};
+        memcpy(writer->permissions, permissions, sizeof(writer->permissions) - 1);
+    } else if (shm->has_image) {
         put_container_file(text, mapping);
     } else {
         system_append(text, mapping->line, mapping->device_at);
-        put(text, mapping->name[0] == '/' ? "08:02 1 " : "00:00 0 ");
-        put(text, mapping->end == STACK_END        ? "[stack]"
-                  : mapping->start == HEAP_ADDRESS ? "[heap]"
-                                                   : host_root_name(mapping->name));
+        put(text, "08:02 1 ");
+        put(text, host_root_name(mapping->name));
         put(text, "\n");
     }
     return true;
@@ -517,8 +555,10 @@ static bool put_mapping(const struct mapping *mapping, void *context)
 
 static void write_maps(struct system_text *text)
 {
+    struct maps_writer writer = {.text = text};
     if (shm->process[text->process].state == PROCESS_LIVE) {
-        mappings_visit(text->process, put_mapping, text);
+        mappings_visit(text->process, put_mapping, &writer);
+        put_pending(&writer);
     }
 }
 
