@@ -5,6 +5,7 @@
 #include "models/models.h"
 #include "sim/process/debug/debugger.h"
 #include "sim/base/mistakes.h"
+#include "sim/host/snapshot.h"
 #include "sim/image/run_bundle.h"
 
 #include <stdlib.h>
@@ -144,4 +145,58 @@ void debugger_close(void)
 sq_node debugger_find_hang(void)
 {
     return SQ_NODE_NONE;
+}
+
+/* Only runs with real programs have a snapshot. */
+struct snapshot *snapshot_new(void)
+{
+    abort();
+}
+
+bool snapshot_free(struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+enum snapshot_obstacle snapshot_add_node(struct snapshot *snapshot, struct sq_env *env)
+{
+    (void)snapshot, (void)env;
+    abort();
+}
+
+bool snapshot_save(struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+bool snapshot_copy(struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+void snapshot_adopt(const struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+int snapshot_socket(const struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+void snapshot_serve(const struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
+}
+
+bool snapshot_restore(struct snapshot *snapshot)
+{
+    (void)snapshot;
+    abort();
 }

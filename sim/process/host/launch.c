@@ -6,6 +6,7 @@
  * on every host. All of their processes are children of squall, and the
  * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
 #include "sim/base/host_view.h"
+#include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
@@ -385,7 +386,7 @@ void launch_begin(struct process *process)
         note_host_error(process, "cannot start the program",
                         LOADER " is missing; reinstall squall");
     }
-    const int memory = memfd_create("squall-node", MFD_CLOEXEC);
+    const int memory = memfd_create(SHM_FILE_NAME, MFD_CLOEXEC);
     struct shm *shm = memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*shm)) != 0
                           ? MAP_FAILED
                           : mmap(NULL, sizeof(*shm), PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
@@ -550,12 +551,8 @@ int32_t launch_process(struct process *process, const char *const *words,
 
 void launch_stop(struct process *process)
 {
-    if (process->pid > 0) {
-        kill(-process->pid, SIGKILL);
-        while (waitpid(-process->pid, NULL, 0) > 0 || errno == EINTR) {
-        }
-        process->pid = 0;
-    }
+    children_end_group(process->pid);
+    process->pid = 0;
     if (process->shm != NULL) {
         close(process->shm->memory);
         munmap(process->shm, sizeof(*process->shm));

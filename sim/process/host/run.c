@@ -3,6 +3,7 @@
  * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
  * watches for a dead or stuck process, and processes the outbox. */
 #include "sim/process/host/process.h"
+#include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/inspect.h"
@@ -71,8 +72,8 @@ static void check_alive(struct process *process, const struct shm_process *holde
 {
     siginfo_t info = {.si_pid = 0};
     char text[96];
-    if (waitid(P_PID, (id_t)holder->real_pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
-        info.si_pid == 0 || info.si_code == CLD_TRAPPED || holder->state != PROCESS_LIVE ||
+    if (!children_wait(P_PID, holder->real_pid, &info, WNOHANG | WNOWAIT) || info.si_pid == 0 ||
+        info.si_code == CLD_TRAPPED || holder->state != PROCESS_LIVE ||
         holder->real_pid != info.si_pid) {
         return;
     }
@@ -91,26 +92,14 @@ static void check_alive(struct process *process, const struct shm_process *holde
     note_host_error(process, "the program was killed", text);
 }
 
-static int64_t cpu_time_of(pid_t pid)
-{
-    struct timespec used = {0, 0};
-    clockid_t clock = 0;
-    if (clock_getcpuclockid(pid, &clock) == 0) {
-        syscall(SYS_clock_gettime, clock, &used);
-    }
-    return used.tv_sec * INT64_C(1000000000) + used.tv_nsec;
-}
-
 /* The CPU time of a zombie is still readable. The leader of the real process group stays a zombie,
  * so that later processes can join the group. */
 static void reap(struct process *process, pid_t pid)
 {
     SHM_ASSERT(pid > 0 && process->shm->unreaped > 0);
     siginfo_t info;
-    process->reaped_cpu_ns += cpu_time_of(pid);
-    while (waitid(P_PID, (id_t)pid, &info, WEXITED | (pid == process->pid ? WNOWAIT : 0)) < 0 &&
-           errno == EINTR) {
-    }
+    process->reaped_cpu_ns += children_cpu_ns(pid);
+    children_wait(P_PID, pid, &info, pid == process->pid ? WNOWAIT : 0);
     process->shm->unreaped--;
 }
 
@@ -141,7 +130,7 @@ static int64_t meter_cpu(struct process *process)
     for (uint32_t i = 0; i < SHM_PROCESSES && process->shm->process[i].pid != 0; i++) {
         const struct shm_process *own = &process->shm->process[i];
         total_ns +=
-            own->state == PROCESS_LIVE && own->real_pid > 0 ? cpu_time_of(own->real_pid) : 0;
+            own->state == PROCESS_LIVE && own->real_pid > 0 ? children_cpu_ns(own->real_pid) : 0;
     }
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;

@@ -13,6 +13,7 @@
 #include "sim/process/shm/shm_debug.h"
 #include "sim/process/shm/shm_dns.h"
 #include "sim/process/shm/shm_file.h"
+#include "sim/process/shm/shm_frozen.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/process/shm/shm_hosts.h"
 #include "sim/process/shm/shm_inotify.h"
@@ -24,9 +25,10 @@
 
 #include <string.h>
 
-#define SHM_VERSION       13
-#define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE, without the option `openFiles` */
-#define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK */
+#define SHM_VERSION       14
+#define SHM_FILE_NAME     "squall-node" /* of the memfd */
+#define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE, without the option `openFiles` */
+#define SHM_STACK_LIMIT   (8 << 20)     /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
 #define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
 
@@ -131,6 +133,7 @@ struct shm {
     struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
+    struct shm_frozen frozen;
     struct shm_container container;
     struct shm_scans scans;
     struct shm_dns dns;

@@ -284,4 +284,13 @@ void vdso_install(Elf64_auxv_t *vector);
 /* The program's auxiliary vector. */
 extern const Elf64_auxv_t *auxv_vector;
 
+/* ------------------------------------------------------------------------------------ frozen.c */
+
+/* Freezes the process for a snapshot. Returns when it resumes, and in each of its copies. */
+void frozen_serve(void);
+/* In a new real process: makes it end with squall. */
+void frozen_follow_squall(bool has_twin);
+/* The real process that simulates the node's disk. */
+long frozen_squall_pid(void);
+
 #endif

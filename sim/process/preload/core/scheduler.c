@@ -40,10 +40,17 @@ static void give(uint32_t next)
     }
 }
 
-static void await_turn(shm_turn *turn)
+static void take(shm_turn *turn)
 {
     while (!shm_take(turn)) {
         REAL(SYS_futex, ARG(turn), FUTEX_WAIT, TURN_AWAITED);
+    }
+}
+
+static void await_turn(shm_turn *turn)
+{
+    for (take(turn); shm->frozen.freezing != 0; take(turn)) {
+        frozen_serve();
     }
     SHM_ASSERT(has_turn() && shm_turn_of(shm, shm->holder) == turn);
 }

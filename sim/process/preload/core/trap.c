@@ -13,7 +13,6 @@
 #include <linux/futex.h>
 #include <sched.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 
 #define SI_SECCOMP 1
 
@@ -74,7 +73,7 @@ static void run_new(struct arch_start *top, uint32_t next)
         context_enter(request->slot, start->bases);
         scheduler_pass(request->slot, next);
     } else {
-        REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+        frozen_follow_squall(shm->frozen.twin_pid != 0);
         REAL(SYS_sigaltstack, ARG(&start->context.stack));
         scheduler_enter(request->slot);
         trap_use_stack(request->slot);

@@ -19,7 +19,7 @@ long file_open_mapped(const struct fs_call *call, int access, int64_t *offset)
         return memory;
     }
     memcpy(offset, file_data(), sizeof(*offset));
-    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)REAL(SYS_getppid));
+    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)frozen_squall_pid());
     append_decimal(stpcpy(end, "/fd/"), (uint64_t)memory);
     const long file = limits_open(link, access);
     if (file < 0) {
