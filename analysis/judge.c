@@ -316,7 +316,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->run.node_count = spec->node_count;
     judge->run.faults = (struct check_faults){0};
     judge->run.look_at = INT64_MAX;
-    judge->run.seed = seed;
+    judge->run.seed = spec_boot_seed(spec, seed); /* checkers begin before a boot is forked */
     judge->run.last_look = NULL;
     activity_begin(&judge->activity, &judge->run, &judge->probes);
     raft_view_begin(&judge->run.raft, judge->nodes, spec->node_count);

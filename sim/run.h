@@ -14,6 +14,9 @@ void world_free(struct world *world);
  * `spec` must outlive the run. A later reset or world_free does not access them. */
 void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed,
                  const struct sq_observer *observer);
+/* Runs only the startup phase (sim/host/startup.h). True: the run is paused before the first event
+ * of time 0, and `own_seed` may be set to another seed of the same boot. */
+bool world_boot(struct world *world);
 /* Runs until the time limit, `until_ns` (INT64_MAX: no other bound), or event `until_event`
  * (UINT64_MAX: none). Does nothing if a bound has already passed. Call it again to continue: a run
  * in pieces equals a run in one call. A run that has ended does not change.
@@ -23,6 +26,8 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
 enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_event);
 /* Closes the history (open operations become INFO). Once, after the last world_run. */
 void world_finish(struct world *world);
+/* Ends the nodes and their processes, unobserved. world_reset and world_free do that too. */
+void world_stop(struct world *world);
 
 /* Replaces world_finish, so that a user can inspect the nodes. From now on no fault begins or ends,
  * the loads start no operation, the observer hears nothing, and time.cpuLimit restarts. */

@@ -174,9 +174,11 @@ void fault_listen(struct fault_set *set)
         world->awaited |= when->further_io_max == 0 ? 0 : 1u << SPEC_EVENT_IO;
         fault_await_event(&set->processes[i]);
     }
-    if ((world->awaited & (1u << SPEC_EVENT_FSYNC | 1u << SPEC_EVENT_IO)) == 0) {
+    if (set->has_disk_listeners ||
+        (world->awaited & (1u << SPEC_EVENT_FSYNC | 1u << SPEC_EVENT_IO)) == 0) {
         return;
     }
+    set->has_disk_listeners = true;
     for (sq_node i = 0; i < world->node_count; i++) {
         struct listener *listener = arena_alloc(&world->arena, sizeof(*listener));
         listener->filter.apply = on_disk_call;

@@ -17,6 +17,8 @@ struct text;
 const struct spec_group *fault_draw_group(struct world *world, uint32_t index);
 /* Allocates in the world's arena. */
 struct fault_set *fault_new(struct world *world);
+/* Draws the faults again from the world's seed, before fault_start. */
+void fault_draw_all(struct fault_set *set);
 /* Schedules the first strike of every fault that the swarm coin left on. */
 void fault_start(struct fault_set *set);
 /* What became of each fault of the scenario up to now, in its order; good until the next call. */

@@ -37,6 +37,11 @@ static bool is_asked(const struct sq_env *env)
     return false;
 }
 
+bool assertions_need_check(const struct sq_env *env)
+{
+    return !has_image(env) && is_asked(env);
+}
+
 const char *const *assertions_variables(const struct sq_env *env)
 {
     static const char *const variables[] = {"ANTITHESIS_STOP_FAULTS",

@@ -16,6 +16,8 @@
 /* Names and values of environment variables, by turns, up to a NULL. Empty unless the node's
  * assertions are evaluated. */
 const char *const *assertions_variables(const struct sq_env *env);
+/* True if the node has these variables only because of a check. */
+bool assertions_need_check(const struct sq_env *env);
 /* Evaluates a line without its line ending. It passes setup_complete and requests to stop the
  * faults to templates.h. Lines about other things are ignored. */
 void assertions_read_line(struct sq_env *env, const char *line);

@@ -497,3 +497,13 @@ void operator_finish(struct world *world)
         }
     }
 }
+
+void operator_renew_streams(struct world *world, uint64_t chance)
+{
+    for (uint32_t i = 0; world->operator_state != NULL && i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        if (state_of(node)->ops != NULL && node->state != NODE_DOWN) {
+            state_of(node)->ops->renew_streams(&node->env, chance);
+        }
+    }
+}

@@ -57,6 +57,8 @@ struct operator_ops {
     /* An address or the membership has changed, and env->options has been expanded again. The
      * program must not run in this call. */
     void (*refresh)(struct sq_env *env);
+    /* Changes the future choices of threads and random bytes. The program must not run. */
+    void (*renew_streams)(struct sq_env *env, uint64_t chance);
     /* These three apply after operator_await_ready. The program does not notice the first two. */
     struct operator_readiness (*readiness)(struct sq_env *env);
     void (*report_unready)(struct sq_env *env);
@@ -121,6 +123,8 @@ _Noreturn void operator_expected_exit(struct sq_env *env);
 void operator_start(struct world *world);
 /* An address or the membership has changed. Expands the placeholders of all programs again. */
 void operator_refresh(struct world *world);
+/* Renews the random streams of the running programs. */
+void operator_renew_streams(struct world *world, uint64_t chance);
 /* An injection of the fault has ended, or has begun and will not end. */
 void operator_after_fault(struct world *world, const struct spec_fault *fault);
 /* Issues a command to a node that is up. */

@@ -415,7 +415,8 @@ static void begin_first(struct templates *all)
     const uint32_t count = list_templates(all, UINT32_MAX);
     all->phase = PHASE_OVER;
     if (count > 0) {
-        list_templates(all, (uint32_t)((all->world->number + count - 1) % count));
+        const uint64_t boot = spec_boot_number(all->world->spec, all->world->number);
+        list_templates(all, (uint32_t)((boot + count - 1) % count));
         begin_phase(all, PHASE_FIRST);
         all->next = draw_command(all, KIND_FIRST);
         all->finished = all->next == NULL ? KIND_FIRST : 0;

@@ -28,6 +28,9 @@ static inline const char *spec_boot_obstacle(const struct run_spec *spec)
     if (spec->fleet.is_asked) {
         return "an availability estimate needs independent runs";
     }
+    if (spec->metastability.is_asked) {
+        return "the arms of a recovery test fork from the run of their own seed instead";
+    }
     if (spec->has_one_history) {
         return "with 'crashAt: every-state', all seeds repeat the run of seed 1";
     }

@@ -390,12 +390,18 @@ static inline uint64_t spec_boot_seed(const struct run_spec *spec, uint64_t seed
     return spec_shares_boots(spec) && seed > 0 ? seed - (seed - 1) % spec->seeds_per_boot : seed;
 }
 
+/* Counts boots as seeds count runs, for the choices that successive boots take in turn. */
+static inline uint64_t spec_boot_number(const struct run_spec *spec, uint64_t seed)
+{
+    return spec_shares_boots(spec) && seed > 0 ? (seed - 1) / spec->seeds_per_boot + 1 : seed;
+}
+
 /* The index of the seed's file system. Each round of seeds starts with the next one, because
  * `crashAt` also has a period of 4 seeds. The file system belongs to the boot. */
 static inline uint32_t spec_filesystem_index(const struct run_spec *spec, uint64_t seed)
 {
     const uint64_t count = spec->filesystem_count;
-    const uint64_t turn = spec_boot_seed(spec, seed) - 1;
+    const uint64_t turn = spec_boot_number(spec, seed) - 1;
     return (uint32_t)((turn % count + turn / count) % count);
 }
 

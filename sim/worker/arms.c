@@ -15,6 +15,11 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/fault/fault.h"
+#include "sim/host/assertions.h"
+#include "sim/host/node.h"
+#include "sim/host/program_load.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/worker/limit_note.h"
 
 #include <string.h>
@@ -129,13 +134,29 @@ static bool is_well(const struct run_spec *spec, const struct judge *judge)
            judge_is_served(judge, until_ns - asked->hold_ns, until_ns, asked->ratio_millionths);
 }
 
+/* The other arms have no checks, and a later time limit. */
+static bool has_diverged(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    bool differs = world->limit_ns != spec->limit_ns;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        differs = differs || spec->checks[i].command != NULL;
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct sq_env *env = &world->nodes[i].env;
+        differs = differs || (spec_runs_programs(world->nodes[i].group) &&
+                                        (assertions_need_check(env) || program_needs_sessions(env)));
+    }
+    return differs;
+}
+
 bool arms_may_part(struct arms *arms, const struct run_spec *spec, const struct runner *runner)
 {
     struct run_spec doubled;
     arena_reset(&arms->arena);
     metastability_derive(spec, ARM_DOUBLED, &arms->arena, &doubled);
     return runner->world->end == WORLD_RUNNING && metastability_shares_past(spec, &doubled) &&
-           !fault_awaits_end(runner->world->faults) && !is_well(spec, runner->judge);
+           !fault_awaits_end(runner->world->faults) && !has_diverged(runner->world) && !is_well(spec, runner->judge);
 }
 
 bool arms_digest(const struct run_result *result, uint64_t *digest)

@@ -226,7 +226,9 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
     struct run_spec copy = *spec;
     struct run_result result;
     result_init(&result);
-    const bool is_done = fork_run(search, &copy, load, spec->cpu_limit_ns, &result);
+    const struct fork_job job = {
+        .go_on = search, .context = &copy, .way = load, .cpu_limit_ns = spec->cpu_limit_ns};
+    const bool is_done = fork_run(&job, &result);
     const bool has_failed = !is_done && result.verdict == VERDICT_ERROR;
     const bool is_cut = result.is_cut;
     const bool is_unbounded = result.verdict == VERDICT_UNKNOWN;

@@ -33,16 +33,20 @@ void fork_run_exit_with_parent(pid_t parent)
 }
 
 /* Waits until the process has sent something, or has ended. False: it is blocked. */
-static bool wait_for(pid_t pid, int socket, int64_t cpu_limit_ns)
+static bool wait_for(pid_t pid, const struct fork_job *job, int socket)
 {
-    struct pollfd poll_for = {socket, POLLIN, 0};
+    const int requests = job->snapshot != NULL ? snapshot_socket(job->snapshot) : -1;
+    struct pollfd polls[] = {{socket, POLLIN, 0}, {requests, POLLIN, 0}};
     struct patience patience = {0};
     int64_t looked_ns = real_wall_ns();
-    while (poll(&poll_for, 1, WAKE_MS) <= 0) {
+    while (polls[0].revents == 0) {
+        if (poll(polls, ARRAY_COUNT(polls), WAKE_MS) > 0 && polls[1].revents != 0) {
+            snapshot_serve(job->snapshot);
+        }
         const int64_t now_ns = real_wall_ns();
         if (now_ns - looked_ns >= PATIENCE_TICK_NS) {
             looked_ns = now_ns;
-            if (patience_is_over(&patience, pid, cpu_limit_ns)) {
+            if (patience_is_over(&patience, pid, job->cpu_limit_ns)) {
                 return false;
             }
         }
@@ -50,36 +54,66 @@ static bool wait_for(pid_t pid, int socket, int64_t cpu_limit_ns)
     return true;
 }
 
-static _Noreturn void answer(int socket, const struct run_result *result)
+static bool send_bytes(int socket, const struct vec *bytes)
 {
-    struct vec bytes;
-    vec_init(&bytes, 1, UINT32_MAX);
-    result_encode(result, &bytes);
-    if (socket_write(socket, &bytes.count, sizeof(bytes.count))) {
-        socket_write(socket, bytes.items, bytes.count);
-    }
-    _exit(0);
+    return socket_write(socket, &bytes->count, sizeof(bytes->count)) &&
+           socket_write(socket, bytes->items, bytes->count);
 }
 
-static bool receive(int socket, struct run_result *result)
+/* `bytes` changes only if all of them arrive. */
+static bool receive_bytes(int socket, struct vec *bytes)
 {
-    struct err err = {0};
     uint32_t size = 0;
     if (!socket_read(socket, &size, sizeof(size))) {
         return false;
     }
-    void *bytes = malloc(size);
-    if (bytes == NULL) {
+    void *data = malloc((size_t)size + 1);
+    if (data == NULL) {
         machine_refused("out of memory (%u bytes of a result)", size);
     }
-    const bool is_fine =
-        socket_read(socket, bytes, size) && result_decode(result, bytes, size, &err);
-    free(bytes);
+    const bool is_whole = socket_read(socket, data, size);
+    if (is_whole) {
+        vec_clear(bytes);
+    }
+    if (is_whole && size > 0) {
+        vec_append_all(bytes, data, size);
+    }
+    free(data);
+    return is_whole;
+}
+
+static _Noreturn void run_twin(const struct fork_job *job, int socket)
+{
+    struct run_result result;
+    struct vec encoded;
+    if (job->snapshot != NULL) {
+        snapshot_adopt(job->snapshot);
+    } else {
+        fs_map_after_fork();
+    }
+    result_init(&result);
+    job->go_on(job->context, job->way, &result);
+    vec_init(&encoded, 1, UINT32_MAX);
+    result_encode(&result, &encoded);
+    if (send_bytes(socket, &encoded) && job->bytes != NULL) {
+        send_bytes(socket, job->bytes);
+    }
+    _exit(0);
+}
+
+static bool receive(const struct fork_job *job, int socket, struct run_result *result)
+{
+    struct err err = {0};
+    struct vec encoded;
+    vec_init(&encoded, 1, UINT32_MAX);
+    const bool is_fine = receive_bytes(socket, &encoded) &&
+                         (job->bytes == NULL || receive_bytes(socket, job->bytes)) &&
+                         result_decode(result, encoded.items, encoded.count, &err);
+    vec_release(&encoded);
     return is_fine;
 }
 
-bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
-              struct run_result *result)
+bool fork_run(const struct fork_job *job, struct run_result *result)
 {
     int pair[2];
     int status = 0;
@@ -91,17 +125,13 @@ bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit
     }
     const pid_t pid = fork();
     if (pid == 0) {
-        struct run_result own;
         fork_run_exit_with_parent(parent);
         close(pair[0]);
-        fs_map_after_fork();
-        result_init(&own);
-        go_on(context, way, &own);
-        answer(pair[1], &own);
+        run_twin(job, pair[1]);
     }
     close(pair[1]);
     const bool is_answered =
-        pid > 0 && wait_for(pid, pair[0], cpu_limit_ns) && receive(pair[0], result);
+        pid > 0 && wait_for(pid, job, pair[0]) && receive(job, pair[0], result);
     close(pair[0]);
     if (pid > 0) {
         kill(pid, SIGKILL);

@@ -8,6 +8,7 @@
 #define SQUALL_WORKER_FORK_RUN_H
 
 #include "analysis/result.h"
+#include "sim/host/snapshot.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -17,11 +18,19 @@
  * irrelevant. */
 typedef void fork_run_fn(void *context, uint32_t way, struct run_result *result);
 
+struct fork_job {
+    fork_run_fn *go_on;
+    void *context;
+    uint32_t way;
+    int64_t cpu_limit_ns;
+    const struct snapshot *snapshot; /* with copies for this twin; NULL: no programs run */
+    struct vec *bytes; /* gets the contents that it has at the twin's end; may be NULL */
+};
+
 /* Returns false if there is no result, for example because the code under test crashed or hung, or
  * fork failed. The finding is then the result of the same run made on its own. The verdict
  * becomes VERDICT_ERROR if squall or the host has failed in the twin, which has reported that. */
-bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
-              struct run_result *result);
+bool fork_run(const struct fork_job *job, struct run_result *result);
 
 /* Makes this process end when its parent does. */
 void fork_run_exit_with_parent(pid_t parent);

@@ -30,8 +30,10 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/fork_point.h"
 #include "sim/worker/limit_note.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/order_queue.h"
 #include "sim/worker/patience.h"
 #include "sim/worker/reorder_buffer.h"
 #include "sim/worker/socket.h"
@@ -66,7 +68,7 @@ struct worker {
 struct pool {
     const struct pool_options *options;
     struct worker workers[JOBS_MAX];
-    struct vec again;           /* struct order: of dead workers */
+    struct order_queue waiting;
     struct reorder_buffer held; /* with options->is_in_order */
     uint64_t next_order;        /* its number */
     struct run_result result;
@@ -123,25 +125,25 @@ static bool hire(struct pool *pool, struct worker *worker, struct err *err)
     return true;
 }
 
-/* Is there work for one more? Then it is the last of pool->again. */
+/* Is there work for one more? */
 static bool has_order(struct pool *pool)
 {
     struct order order;
-    if (pool->again.count == 0 && !pool->is_exhausted && pool->held.items.count < HELD_MAX) {
+    while (pool->waiting.orders.count < pool->waiting.wanted && !pool->is_exhausted &&
+           pool->held.items.count < HELD_MAX) {
         pool->is_exhausted = !pool->options->next(pool->options->context, &order);
         if (!pool->is_exhausted) {
             order.number = pool->next_order++;
             order.is_repeated = false;
-            vec_append(&pool->again, &order);
+            order_queue_add(&pool->waiting, &order);
         }
     }
-    return pool->again.count > 0;
+    return pool->waiting.orders.count > 0;
 }
 
 static void give_order(struct pool *pool, struct worker *worker)
 {
-    ASSERT(pool->again.count > 0);
-    struct order order = *(struct order *)vec_pop(&pool->again);
+    struct order order = order_queue_take(&pool->waiting, (uint32_t)(worker - pool->workers));
     worker->orders[worker->order_count++] = order;
     socket_write(worker->socket, &order,
                  sizeof(order)); /* if it died, its end of file comes next */
@@ -276,7 +278,7 @@ static bool repeat_order(struct pool *pool, struct worker *worker, struct err *e
             cell->label, worker->refusal);
     }
     order.is_repeated = true;
-    vec_append(&pool->again, &order);
+    order_queue_add(&pool->waiting, &order);
     return true;
 }
 
@@ -330,7 +332,7 @@ static bool bury(struct pool *pool, struct worker *worker, struct err *err)
         deliver(pool, worker, 0);
     }
     while (worker->order_count > (is_repeated ? 1 : 0)) {
-        vec_append(&pool->again, &worker->orders[--worker->order_count]);
+        order_queue_add(&pool->waiting, &worker->orders[--worker->order_count]);
     }
     return !is_repeated || repeat_order(pool, worker, err);
 }
@@ -389,6 +391,9 @@ static bool take_answer(struct pool *pool, struct worker *worker, const struct a
         remember(worker, &pool->result);
         return true;
     }
+    const struct order *order = &worker->orders[0];
+    fork_point_warn(answer->obstacle, pool->options->plan->cells[order->cell].spec.name,
+                    order->seed);
     worker->is_retired = answer->is_last;
     learn_time(pool, answer->took_ns);
     deliver(pool, worker, answer->digest_again);
@@ -443,7 +448,7 @@ static bool is_busy(const struct pool *pool)
             return true;
         }
     }
-    return pool->again.count > 0 || !pool->is_exhausted;
+    return pool->waiting.orders.count > 0 || !pool->is_exhausted;
 }
 
 /* ------------------------------------------------------------------------------ blocked workers */
@@ -505,7 +510,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     ASSERT(pool != NULL);
     pool->options = options;
     pool->order_ns = INT64_MAX;
-    vec_init(&pool->again, sizeof(struct order), UINT32_MAX);
+    order_queue_init(&pool->waiting, options->plan, options->jobs);
     reorder_buffer_init(&pool->held);
     result_init(&pool->result);
     for (uint32_t i = 0; i < options->jobs; i++) {
@@ -532,7 +537,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
         text_release(&worker->input);
         vec_release(&worker->seen);
     }
-    vec_release(&pool->again);
+    order_queue_release(&pool->waiting);
     reorder_buffer_release(&pool->held);
     result_release(&pool->result);
     free(pool);

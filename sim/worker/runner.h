@@ -34,6 +34,8 @@ void runner_begin(struct runner *runner, const struct cell *cell, uint64_t seed)
  * / */
 void runner_begin_spec(struct runner *runner, const struct cell *cell, const struct run_spec *spec,
                        uint64_t seed);
+/* After world_boot: the run continues as another seed of the same boot. */
+void runner_set_seed(struct runner *runner, uint64_t seed);
 /* Runs to the end and judges; `result` is initialised. */
 void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
                 struct run_result *result);

@@ -4,6 +4,7 @@
 #ifndef SQUALL_WORKER_WORK_H
 #define SQUALL_WORKER_WORK_H
 
+#include "sim/host/snapshot.h"
 #include "sim/worker/pool.h"
 
 #include <sys/types.h>
@@ -22,7 +23,8 @@ struct answer {
     uint64_t digest_again;
     int64_t took_ns; /* real time for the order; > 0 */
     enum answer_kind kind;
-    bool is_last; /* the worker now exits normally */
+    enum snapshot_obstacle obstacle; /* to forking the runs of the order */
+    bool is_last;                    /* the worker now exits normally */
 };
 
 /* Serves orders from the socket until it is closed. The worker ends when `parent` does. */

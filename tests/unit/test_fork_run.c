@@ -34,8 +34,8 @@ static uint64_t ask(const uint32_t *begun, uint32_t way)
     struct run_result result;
     uint32_t own = *begun;
     result_init(&result);
-    const uint64_t events =
-        fork_run(count_on, &own, way, 0, &result) ? result.events + result.seed : 0;
+    const struct fork_job job = {.go_on = count_on, .context = &own, .way = way};
+    const uint64_t events = fork_run(&job, &result) ? result.events + result.seed : 0;
     result_release(&result);
     return events;
 }

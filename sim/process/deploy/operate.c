@@ -311,6 +311,14 @@ void operate_end(struct sq_env *env)
     shell_end(process_of(env));
 }
 
+static void renew_streams(struct sq_env *env, uint64_t chance)
+{
+    if (env->state != NULL && process_of(env)->shm != NULL) {
+        process_of(env)->shm->sched_rng ^= shm_random(&chance);
+        process_of(env)->shm->entropy ^= shm_random(&chance);
+    }
+}
+
 static void refresh(struct sq_env *env)
 {
     if (env->state != NULL && process_of(env)->shm != NULL) {
@@ -327,6 +335,7 @@ void operate_begin(struct process *process)
                                             .run = run_job,
                                             .finish = operate_end,
                                             .refresh = refresh,
+                                            .renew_streams = renew_streams,
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
                                             .test_ready = ready_run_command,
