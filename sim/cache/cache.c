@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -83,27 +84,57 @@ static int compare_newest_first(const void *left, const void *right)
     return (one->used_ns < other->used_ns) - (one->used_ns > other->used_ns);
 }
 
-/* Also counts the temporary files that interrupted writes have left. */
-void cache_make_room(const struct cache *cache, int64_t size)
+/* Also lists the temporary files that interrupted writes have left. Unless the result is NULL, the
+ * caller closes it and releases `files`. */
+static DIR *list_files(const struct cache *cache, struct vec *files)
 {
     char path[PATH_MAX];
     DIR *directory = cache_path(cache, "", path) ? opendir(path) : NULL;
     if (directory == NULL) {
-        return;
+        return NULL;
     }
-    struct vec files;
-    vec_init(&files, sizeof(struct cached), UINT32_MAX);
+    vec_init(files, sizeof(struct cached), UINT32_MAX);
     for (const struct dirent *entry = readdir(directory); entry != NULL;
          entry = readdir(directory)) {
         struct stat status;
         if (strcmp(entry->d_name, LOCK_NAME) != 0 &&
             fstatat(dirfd(directory), entry->d_name, &status, AT_SYMLINK_NOFOLLOW) == 0 &&
             !S_ISDIR(status.st_mode)) {
-            struct cached *file = vec_push(&files);
+            struct cached *file = vec_push(files);
             file->used_ns = (status.st_mtim.tv_sec * NS_PER_S) + status.st_mtim.tv_nsec;
             file->size = status.st_size;
             (void)snprintf(file->name, sizeof(file->name), "%s", entry->d_name);
         }
+    }
+    return directory;
+}
+
+int64_t cache_space(const struct cache *cache)
+{
+    struct vec files;
+    struct statvfs system;
+    DIR *directory = list_files(cache, &files);
+    if (directory == NULL) {
+        return INT64_MAX;
+    }
+    int64_t bytes = 0;
+    bool is_known = fstatvfs(dirfd(directory), &system) == 0 && system.f_blocks > 0 &&
+                    !__builtin_mul_overflow(system.f_bavail, system.f_frsize, &bytes);
+    for (uint32_t i = 0; is_known && i < files.count; i++) {
+        const struct cached *file = vec_at(&files, i);
+        is_known = !__builtin_add_overflow(bytes, file->size, &bytes);
+    }
+    vec_release(&files);
+    closedir(directory);
+    return is_known ? bytes : INT64_MAX;
+}
+
+void cache_make_room(const struct cache *cache, int64_t size)
+{
+    struct vec files;
+    DIR *directory = list_files(cache, &files);
+    if (directory == NULL) {
+        return;
     }
     vec_sort(&files, compare_newest_first);
     for (uint32_t i = 0; i < files.count; i++) {

@@ -26,6 +26,8 @@ int cache_lock(const struct cache *cache, uint64_t key);
 int cache_open(const struct cache *cache, const char *name);
 /* Removes the least recently used files until one more of this size fits. */
 void cache_make_room(const struct cache *cache, int64_t size);
+/* The bytes of the cache's files plus the free bytes of its file system. INT64_MAX: unknown. */
+int64_t cache_space(const struct cache *cache);
 /* Returns a descriptor of an empty file without a name, or -1 with errno. The file is in the
  * cache's directory if that is writable, else in $TMPDIR, /var/tmp or /tmp. The replay of a bundle
  * leaves the cache alone. */

@@ -22,23 +22,40 @@ struct entry {
     char name[DISK_NAME_BYTES_MAX + 1];
 };
 
-static uint16_t length_of(const struct disk_page *page, uint8_t bytes[DISK_PAGE_BYTES])
+struct output {
+    FILE *stream; /* NULL: only the size is wanted */
+    uint64_t size;
+};
+
+static void put(struct output *out, const void *data, size_t size)
 {
-    uint16_t length = DISK_PAGE_BYTES;
+    out->size += size;
+    if (out->stream != NULL && ferror(out->stream) == 0) {
+        (void)fwrite(data, 1, size, out->stream);
+    }
+}
+
+static uint16_t length_of(const struct disk_page *page)
+{
+    static const uint8_t zeros[32];
     if (page == NULL) {
         return HOLE;
     }
-    disk_inode_page_bytes(page, bytes, 0, DISK_PAGE_BYTES);
+    const uint8_t *bytes = disk_page_data(page);
+    size_t length = page->there;
+    while (length >= sizeof(zeros) &&
+           memcmp(bytes + length - sizeof(zeros), zeros, sizeof(zeros)) == 0) {
+        length -= sizeof(zeros);
+    }
     while (length > 0 && bytes[length - 1] == 0) {
         length--;
     }
-    return length;
+    return (uint16_t)length;
 }
 
 static void write_entry(const struct disk_inode *inode, const struct disk_name *name,
-                        bool has_pages, FILE *out)
+                        bool has_pages, struct output *out)
 {
-    uint8_t bytes[DISK_PAGE_BYTES];
     struct entry entry;
     memset(&entry, 0, sizeof(entry));
     entry.parent = name != NULL ? name->parent->serial : 0;
@@ -48,26 +65,29 @@ static void write_entry(const struct disk_inode *inode, const struct disk_name *
     entry.attributes = inode->attributes;
     entry.origin = inode->origin;
     (void)snprintf(entry.name, sizeof(entry.name), "%s", name != NULL ? name->text : "");
-    (void)fwrite(&entry, sizeof(entry), 1, out);
+    put(out, &entry, sizeof(entry));
     for (uint64_t i = 0; i < entry.page_count; i++) {
-        const uint16_t length = length_of(disk_inode_page(inode, i), bytes);
-        (void)fwrite(&length, sizeof(length), 1, out);
+        const uint16_t length = length_of(disk_inode_page(inode, i));
+        put(out, &length, sizeof(length));
     }
     for (uint64_t i = 0; i < entry.page_count; i++) {
-        const uint16_t length = length_of(disk_inode_page(inode, i), bytes);
-        (void)fwrite(bytes, 1, length == HOLE ? 0 : length, out);
+        const struct disk_page *page = disk_inode_page(inode, i);
+        if (page != NULL) {
+            put(out, disk_page_data(page), length_of(page));
+        }
     }
 }
 
-void disk_image_write(struct sq_env *env, FILE *out)
+uint64_t disk_image_write(struct sq_env *env, FILE *stream)
 {
+    struct output out = {.stream = stream};
     const struct disk_inode *root = node_of(env)->disk->directory.root;
     struct vec queue; /* const struct disk_inode *: directories */
     struct map written;
     vec_init(&queue, sizeof(const struct disk_inode *), UINT32_MAX);
     map_init(&written);
     vec_append(&queue, &root);
-    write_entry(root, NULL, false, out);
+    write_entry(root, NULL, false, &out);
     for (uint32_t i = 0; i < queue.count; i++) {
         const struct disk_name *name = (*(const struct disk_inode **)vec_at(&queue, i))->children;
         while (name != NULL && name->next_child != NULL) {
@@ -75,7 +95,7 @@ void disk_image_write(struct sq_env *env, FILE *out)
         }
         for (; name != NULL; name = name->previous_child) { /* oldest first */
             const struct disk_inode *inode = name->cached;
-            write_entry(inode, name, map_find(&written, inode->serial) == NULL, out);
+            write_entry(inode, name, map_find(&written, inode->serial) == NULL, &out);
             map_put(&written, inode->serial, 0);
             if (disk_inode_is_directory(inode)) {
                 vec_append(&queue, &inode);
@@ -87,11 +107,12 @@ void disk_image_write(struct sq_env *env, FILE *out)
         const struct disk_inode *inode = *(struct disk_inode **)vec_at(&table->slots, i);
         if (inode->is_live && inode->origin.is_pinned && inode->origin.unseen_links > 0 &&
             map_find(&written, inode->serial) == NULL) {
-            write_entry(inode, NULL, true, out);
+            write_entry(inode, NULL, true, &out);
         }
     }
     map_release(&written);
     vec_release(&queue);
+    return out.size;
 }
 
 bool disk_image_is_blank(struct sq_env *env)

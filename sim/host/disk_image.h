@@ -10,8 +10,9 @@
 
 #include <stdio.h>
 
-/* Writes what the page cache of the node's disk holds, synced or not. */
-void disk_image_write(struct sq_env *env, FILE *out);
+/* Writes what the page cache of the node's disk holds, synced or not. Returns the size of the
+ * image. `stream` may be NULL. */
+uint64_t disk_image_write(struct sq_env *env, FILE *stream);
 /* True if the node's disk is new or was wiped, and has not been mounted since. */
 bool disk_image_is_blank(struct sq_env *env);
 /* Fills a blank disk, durably and in no virtual time. The image must come from disk_image_write,

@@ -190,7 +190,7 @@ size_t disk_inode_fitting(const struct disk_inode *inode, uint64_t offset, size_
 
 /* A page of zeros at `index`, instead of the one there, if any. */
 static struct disk_page *new_page(struct disk_inode_table *table, struct disk_inode *inode,
-                                  uint64_t index, bool is_short)
+                                  uint64_t index, enum disk_page_kind kind)
 {
     struct disk_page **place = &pages_of(inode)[index];
     if (*place != NULL) {
@@ -198,7 +198,7 @@ static struct disk_page *new_page(struct disk_inode_table *table, struct disk_in
     } else {
         count_pages(table, inode, 1);
     }
-    *place = is_short ? disk_pool_page_short(table->pool) : disk_pool_page(table->pool);
+    *place = disk_pool_page(table->pool, kind);
     return *place;
 }
 
@@ -217,7 +217,7 @@ void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inod
     inode_reserve_pages(table, inode, pages_up_to(offset + size));
     for (uint64_t index = offset / DISK_PAGE_BYTES; index < pages_up_to(offset + size); index++) {
         if (disk_inode_page(inode, index) == NULL) {
-            new_page(table, inode, index, true)->epoch = table->epoch;
+            new_page(table, inode, index, DISK_PAGE_BARE)->epoch = table->epoch;
         }
     }
 }
@@ -226,9 +226,11 @@ void disk_inode_share(struct disk_inode_table *table, struct disk_inode *inode, 
                       const uint8_t *bytes, size_t size)
 {
     ASSERT(size <= DISK_PAGE_BYTES && disk_inode_page(inode, index) == NULL);
-    disk_inode_allocate(table, inode, index * DISK_PAGE_BYTES, DISK_PAGE_BYTES);
-    disk_inode_page(inode, index)->shared = bytes;
-    disk_inode_page(inode, index)->there = size;
+    inode_reserve_pages(table, inode, index + 1);
+    struct disk_page *page = new_page(table, inode, index, DISK_PAGE_BARE);
+    page->epoch = table->epoch;
+    page->shared = bytes;
+    page->there = (uint32_t)size;
 }
 
 /* Is a whole page nothing but zeros behind its first bytes? Most that are not end with something:
@@ -246,9 +248,10 @@ static void write_part(struct disk_inode_table *table, struct disk_inode *inode,
     struct disk_page *page = pages_of(inode)[part.index];
     const bool is_whole = part.size == DISK_PAGE_BYTES;
     const bool is_short = is_whole && fits_short(from);
-    if (page == NULL || (is_whole && (page->is_short != is_short || page->shared != NULL))) {
-        page = new_page(table, inode, part.index, is_short);
-    } else if (page->is_short && !is_whole) {
+    const enum disk_page_kind kind = is_short ? DISK_PAGE_SHORT : DISK_PAGE_FULL;
+    if (page == NULL || (is_whole && page->kind != kind)) {
+        page = new_page(table, inode, part.index, kind);
+    } else if (page->kind != kind) {
         page = inode_full_page(table, inode, part.index);
     }
     const size_t size = is_short ? DISK_SHORT_BYTES : part.size;
@@ -256,7 +259,7 @@ static void write_part(struct disk_inode_table *table, struct disk_inode *inode,
         memset(page->data + page->there, 0, part.at - page->there);
     }
     memcpy(page->data + part.at, from, size);
-    page->there = page->there < part.at + size ? part.at + size : page->there;
+    page->there = page->there < part.at + size ? (uint32_t)(part.at + size) : page->there;
     page->epoch = table->epoch;
 }
 
@@ -424,7 +427,7 @@ void disk_inode_patch(struct disk_inode_table *table, struct disk_inode *inode, 
     ASSERT(part.size == size);
     inode_reserve_pages(table, inode, part.index + 1);
     if (pages_of(inode)[part.index] == NULL) {
-        new_page(table, inode, part.index, false);
+        new_page(table, inode, part.index, DISK_PAGE_FULL);
     }
     struct disk_page *page = inode_full_page(table, inode, part.index);
     memcpy(page->data + part.at, source, size);

@@ -60,7 +60,7 @@ static void keep_stale(struct disk_inode_table *table, struct disk_inode *inode,
     for (uint64_t index = undo->offset / DISK_PAGE_BYTES; index < pages_up_to(end); index++) {
         struct disk_page **at = stale_place(inode, index);
         if (*at == NULL || (*at)->index != index) {
-            struct disk_page *page = disk_pool_page(table->pool);
+            struct disk_page *page = disk_pool_page(table->pool, DISK_PAGE_FULL);
             copy_durable(inode, index, page->data);
             page->index = index;
             page->next = *at;

@@ -121,7 +121,7 @@ void disk_inode_page_bytes(const struct disk_page *page, void *data, size_t at, 
     there = there < at ? 0 : there - at;
     there = there < size ? there : size;
     if (there > 0) {
-        memcpy(data, (page->shared != NULL ? page->shared : page->data) + at, there);
+        memcpy(data, disk_page_data(page) + at, there);
     }
     memset((uint8_t *)data + there, 0, size - there);
 }
@@ -131,8 +131,8 @@ struct disk_page *inode_full_page(struct disk_inode_table *table, const struct d
 {
     struct disk_page *page = disk_inode_page(inode, index);
     ASSERT(page != NULL);
-    if (page->is_short) {
-        struct disk_page *full = disk_pool_page(table->pool);
+    if (page->kind != DISK_PAGE_FULL) {
+        struct disk_page *full = disk_pool_page(table->pool, DISK_PAGE_FULL);
         disk_inode_page_bytes(page, full->data, 0, page->there);
         full->there = page->there;
         full->epoch = page->epoch;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Pages are cut from slabs of sixteen (short ones of as many as fit into as much memory); blocks
+ * Pages are cut from slabs of sixteen (small ones of as many as fit into as much memory); blocks
  * come from the arena one at a time. What is given back goes to the front of a free list: the page
  * that a truncation has just dropped is the next one handed out, while it is still in the
  * processor's cache. Nothing here is ever returned to the system before the disk itself is freed,
@@ -36,24 +36,30 @@ void disk_pool_release(struct disk_pool *pool)
     *pool = (struct disk_pool){0};
 }
 
-static void add_slab(struct disk_pool *pool, bool is_short)
+static void add_slab(struct disk_pool *pool, enum disk_page_kind kind)
 {
+    static const size_t sizes[DISK_PAGE_KINDS] = {
+        [DISK_PAGE_FULL] = sizeof(struct disk_page),
+        [DISK_PAGE_SHORT] = SHORT_PAGE_BYTES,
+        [DISK_PAGE_BARE] = offsetof(struct disk_page, index),
+    };
     size_t bytes = SLAB_PAGES * sizeof(struct disk_page);
-    size_t page_bytes = is_short ? SHORT_PAGE_BYTES : sizeof(struct disk_page);
+    size_t page_bytes = sizes[kind];
     uint8_t *memory = arena_alloc_raw(&pool->arena, bytes + LINE_BYTES);
     memory += (LINE_BYTES - (uintptr_t)memory % LINE_BYTES) % LINE_BYTES;
     for (size_t at = bytes / page_bytes; at > 0; at--) {
         struct disk_page *page = (struct disk_page *)(void *)(memory + (at - 1) * page_bytes);
-        page->is_short = is_short;
+        page->kind = kind;
         disk_pool_page_free(pool, page);
     }
 }
 
-static struct disk_page *take_page(struct disk_pool *pool, struct disk_page **list, bool is_short)
+struct disk_page *disk_pool_page(struct disk_pool *pool, enum disk_page_kind kind)
 {
     ASSERT(pool != NULL);
+    struct disk_page **list = &pool->free_pages[kind];
     if (*list == NULL) {
-        add_slab(pool, is_short);
+        add_slab(pool, kind);
     }
     struct disk_page *page = *list;
     *list = page->next;
@@ -65,21 +71,11 @@ static struct disk_page *take_page(struct disk_pool *pool, struct disk_page **li
     return page;
 }
 
-struct disk_page *disk_pool_page(struct disk_pool *pool)
-{
-    return take_page(pool, &pool->free_pages, false);
-}
-
-struct disk_page *disk_pool_page_short(struct disk_pool *pool)
-{
-    return take_page(pool, &pool->free_short, true);
-}
-
 void disk_pool_page_free(struct disk_pool *pool, struct disk_page *page)
 {
     ASSERT(pool != NULL);
     ASSERT(page != NULL);
-    struct disk_page **list = page->is_short ? &pool->free_short : &pool->free_pages;
+    struct disk_page **list = &pool->free_pages[page->kind];
     page->next = *list;
     *list = page;
 }

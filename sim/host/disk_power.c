@@ -209,7 +209,7 @@ static struct disk_patch *patch_of(const struct loss *loss, uint64_t index)
     map_put(&power->by_page, index, power->patches.count);
     struct disk_patch *patch = vec_push(&power->patches);
     patch->index = index;
-    patch->page = disk_pool_page(loss->inodes->pool);
+    patch->page = disk_pool_page(loss->inodes->pool, DISK_PAGE_FULL);
     return patch;
 }
 

@@ -47,18 +47,16 @@ static void load(struct setup_result *result, struct node *node, uint64_t key)
     const uint64_t file_key = hash_mix(key, setup_run_code(node));
     const int lock = setup_cache_lock(file_key);
     if (!setup_result_open(result, setup_cache_open(file_key)) || !is_current(result)) {
-        struct setup_result shared;
+        struct setup_draft draft;
         setup_result_close(result);
-        if (!setup_result_open(result, setup_run(node))) {
+        setup_cache_begin(&draft, file_key);
+        if (!setup_result_open(result, setup_run(node, &draft))) {
             machine_refused("out of memory for the result of setup");
         }
-        /* All workers share the memory of the stored file. */
-        if ((result->image.failure == NULL || setup_run_is_trial(node)) &&
-            setup_cache_store(file_key, result->mapping, result->size) &&
-            setup_result_open(&shared, setup_cache_open(file_key))) {
-            setup_result_close(result);
-            *result = shared;
+        if (result->image.failure == NULL || setup_run_is_trial(node)) {
+            setup_cache_commit(&draft, result->draft_error);
         }
+        setup_cache_end(&draft);
     }
     if (lock >= 0) {
         close(lock);

@@ -4,15 +4,18 @@
 #include "sim/worker/setup_cache.h"
 
 #include "sim/base/host_view.h"
-#include "sim/base/outfile.h"
+#include "sim/base/order.h"
 #include "sim/cache/cache.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <string.h>
 #include <unistd.h>
 
 #define NAME_SIZE 32
 
-static const struct cache results = {"setup", INT64_C(1) << 30};
+static const struct cache results = {"setup", INT64_C(16) << 30};
 
 static const char *name_of(uint64_t key, char name[NAME_SIZE])
 {
@@ -31,37 +34,70 @@ int setup_cache_open(uint64_t key)
     return host_view_is_rooted() ? -1 : cache_open(&results, name_of(key, name));
 }
 
-static bool warn(const char *reason)
+int setup_cache_scratch(void)
 {
-    static bool has_warned;
-    if (!has_warned) {
-        (void)fprintf(stderr, "squall: warning: the result of 'setup' is not cached: %s\n", reason);
-    }
-    has_warned = true;
-    return false;
+    return cache_scratch(&results);
 }
 
-bool setup_cache_store(uint64_t key, const void *data, size_t size)
+void setup_cache_begin(struct setup_draft *draft, uint64_t key)
 {
-    char path[PATH_MAX];
     char name[NAME_SIZE];
-    struct err err = {0};
-    if (host_view_is_rooted()) {
-        return false;
+    *draft = (struct setup_draft){0};
+    if (!host_view_is_rooted() && cache_path(&results, name_of(key, name), draft->path)) {
+        (void)unlink(draft->path);
+        (void)outfile_open(&draft->output, draft->path, OUTFILE_OUTPUT, &draft->err);
     }
-    if (!cache_path(&results, name_of(key, name), path)) {
-        return warn(CACHE_MISSING);
+    draft->file = draft->output.stream != NULL
+                      ? fcntl(fileno(draft->output.stream), F_DUPFD_CLOEXEC, 0)
+                      : setup_cache_scratch();
+}
+
+/* The cache must not fill the file system, which may also hold the results of the campaign. It
+ * takes half of the space that it could use, or up to 90% for a single file. */
+int setup_cache_reserve(const struct setup_draft *draft, uint64_t size)
+{
+    if (draft->output.stream == NULL) {
+        return 0;
     }
-    if (size > (size_t)results.bytes_max) {
-        return warn("it is larger than 1 GiB");
+    const uint64_t space = (uint64_t)cache_space(&results);
+    if (size > space - (space / 10)) {
+        return ENOSPC;
     }
-    (void)unlink(path);
-    cache_make_room(&results, (int64_t)size);
-    if (outfile_write(path, OUTFILE_OUTPUT, data, size, &err)) {
-        return true;
+    if (size <= (uint64_t)results.bytes_max) {
+        const uint64_t limit = max_u64(size, min_u64(space / 2, (uint64_t)results.bytes_max));
+        cache_make_room(&(struct cache){results.name, (int64_t)limit}, (int64_t)size);
     }
-    char reason[sizeof(err.text) + 64];
-    (void)snprintf(reason, sizeof(reason), "%s; set XDG_CACHE_HOME to a writable directory",
-                   err.text);
-    return warn(reason);
+    return 0;
+}
+
+static void warn(const char *reason, const char *advice)
+{
+    static bool has_warned;
+    if (!has_warned && !host_view_is_rooted()) {
+        (void)fprintf(stderr, "squall: warning: the result of 'setup' is not cached: %s%s\n",
+                      reason, advice);
+    }
+    has_warned = true;
+}
+
+void setup_cache_commit(struct setup_draft *draft, int error)
+{
+    const bool is_open = draft->output.stream != NULL;
+    if (!is_open && draft->err.code == ERR_NONE) {
+        warn(CACHE_MISSING, "");
+    } else if (is_open && error != 0) {
+        warn(strerror(error), "; set XDG_CACHE_HOME to a directory with more free space");
+    } else if (is_open && lseek(draft->file, 0, SEEK_END) > results.bytes_max) {
+        warn("it is larger than 16 GiB", "");
+    } else if (!is_open || !outfile_commit(&draft->output, &draft->err)) {
+        warn(draft->err.text, "; set XDG_CACHE_HOME to a writable directory");
+    }
+}
+
+void setup_cache_end(struct setup_draft *draft)
+{
+    outfile_discard(&draft->output);
+    if (draft->file >= 0) {
+        close(draft->file);
+    }
 }

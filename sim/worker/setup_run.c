@@ -5,10 +5,12 @@
  * is charged the same CPU time, with and without a cached result.
  *
  * An encoded result consists of the disk image, the notes, the inputs, their states, the failure's
- * signature and text, and a trailer. */
+ * signature and text, and a trailer. The child streams it from the simulated disk to a file, so
+ * the data is in memory only once. All workers and nodes then map that file. */
 #include "sim/worker/setup_run.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/assertions.h"
 #include "sim/host/disk_image.h"
@@ -25,6 +27,7 @@
 #include "sim/worker/inputs.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -37,8 +40,10 @@
 #define POLL_NS (2 * NS_PER_MS)
 /* With `cacheFirstBoot: auto`, a first boot is cached if it leaves this much data, and makes this
  * many times the system calls of the second boot. */
-#define TRIAL_BYTES_MIN    (1U << 20)
-#define TRIAL_CALLS_FACTOR 2
+#define TRIAL_BYTES_MIN     (1U << 20)
+#define TRIAL_CALLS_FACTOR  2
+#define CHECKSUM_STEP_BYTES ((size_t)16 << 20)
+#define BUFFER_BYTES        ((size_t)256 << 10)
 
 struct trailer {
     uint64_t image_size;
@@ -46,8 +51,21 @@ struct trailer {
     uint64_t inputs_size;
     uint64_t input_count;
     uint64_t failure_size; /* with its NUL; 0: the command succeeded */
-    uint64_t checksum;     /* checksum of all bytes before it */
+    uint64_t draft_error;
+    uint64_t checksum; /* checksum of all bytes before it */
 };
+
+/* Takes a read-only mapping of a file. Its pages do not stay resident, because a run reads few. */
+static uint64_t checksum_of(uint8_t *mapping, size_t size)
+{
+    uint64_t checksum = size;
+    for (size_t at = 0; at < size; at += CHECKSUM_STEP_BYTES) {
+        const size_t part = (size_t)min_u64(size - at, CHECKSUM_STEP_BYTES);
+        checksum = hash_mix(checksum, hash_bytes(mapping + at, part));
+        (void)madvise(mapping + at, part, MADV_DONTNEED);
+    }
+    return checksum;
+}
 
 /* ---------------------------------------------------------------------------------------- keys */
 
@@ -283,38 +301,86 @@ static void write_inputs(const struct notes *notes, const struct timespec *began
     map_release(&hashes);
 }
 
-static void write_result(const struct notes *notes, const struct startup_image *disk,
-                         const struct failure *failed, const struct timespec *began, int file)
+/* The disk that the child's first run has left. If `data` is NULL, the node still has it. */
+static struct startup_image captured;
+
+struct content {
+    struct node *node;
+    const struct notes *notes;
+    const struct failure *failure;
+    struct timespec began;
+    int draft_error;
+};
+
+/* Writes everything but the checksum. */
+static void encode(const struct content *content, FILE *out)
 {
+    const struct notes *notes = content->notes;
+    const struct failure *failed = content->failure;
     const struct text *failure = &failed->text;
     struct trailer trailer = {
         .note_count = notes->items.count,
-        .failure_size = failure->length > 0 ? sizeof(failed->signature) + failure->length + 1 : 0};
-    char *data = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&data, &size);
-    ASSERT(out != NULL);
+        .failure_size = failure->length > 0 ? sizeof(failed->signature) + failure->length + 1 : 0,
+        .draft_error = (uint64_t)content->draft_error};
     if (failure->length == 0) {
-        (void)fwrite(disk->data, 1, disk->size, out);
+        trailer.image_size = captured.data != NULL ? fwrite(captured.data, 1, captured.size, out)
+                                                   : disk_image_write(&content->node->env, out);
     }
-    trailer.image_size = (uint64_t)ftello(out);
     for (uint32_t i = 0; i < notes->items.count; i++) {
         (void)fwrite(vec_at(&notes->items, i), sizeof(struct notes_item), 1, out);
     }
-    write_inputs(notes, began, &trailer, out);
+    if (ferror(out) != 0) { /* errno has the reason */
+        return;
+    }
+    write_inputs(notes, &content->began, &trailer, out);
     if (failure->length > 0) {
         (void)fwrite(&failed->signature, sizeof(failed->signature), 1, out);
         (void)fwrite(text_of(failure), 1, failure->length + 1, out);
     }
     (void)fwrite(&trailer, offsetof(struct trailer, checksum), 1, out);
-    const bool has_failed = ferror(out) != 0;
-    if (fclose(out) != 0 || has_failed) {
-        machine_refused("out of memory for the disk image");
+}
+
+static bool append_checksum(FILE *out)
+{
+    const size_t size = (size_t)ftello(out);
+    uint8_t *data = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fileno(out), 0);
+    if (data == MAP_FAILED) {
+        return false;
     }
-    trailer.checksum = hash_bytes(data, size);
-    write_all(file, data, size);
-    write_all(file, (const char *)&trailer.checksum, sizeof(trailer.checksum));
-    free(data);
+    const uint64_t checksum = checksum_of(data, size);
+    munmap(data, size);
+    return fwrite(&checksum, sizeof(checksum), 1, out) == 1;
+}
+
+/* Fills an empty file, which may be -1. Returns 0, or an errno after emptying the file again. */
+static int write_result(const struct content *content, int file)
+{
+    static char buffer[BUFFER_BYTES];
+    FILE *out = fdopen(fcntl(file, F_DUPFD_CLOEXEC, 0), "w");
+    if (out == NULL) {
+        return errno;
+    }
+    (void)setvbuf(out, buffer, _IOFBF, sizeof(buffer));
+    encode(content, out);
+    const bool is_written = fflush(out) == 0 && ferror(out) == 0 && append_checksum(out);
+    if (fclose(out) == 0 && is_written) {
+        return 0;
+    }
+    const int error = errno != 0 ? errno : EIO;
+    return ftruncate(file, 0) == 0 && lseek(file, 0, SEEK_SET) == 0 ? error : EIO;
+}
+
+/* Writes the result to `file`, or else to the memfd `memory`. Returns the one that has it. */
+static int store(struct content content, int file, int memory)
+{
+    if (content.draft_error == 0) {
+        content.draft_error = write_result(&content, file);
+    }
+    const int error = content.draft_error != 0 ? write_result(&content, memory) : 0;
+    if (error != 0) {
+        machine_refused("cannot store the disk image: %s", strerror(error));
+    }
+    return content.draft_error != 0 ? memory : file;
 }
 
 /* Runs the setup, or one boot of a trial. */
@@ -335,20 +401,16 @@ static void run_node(struct node *node, const struct run_spec *spec, struct fail
     ASSERT(end == WORLD_TIME_LIMIT || failure->text.length > 0);
 }
 
-/* The disk that the child's first run has left. */
-static struct startup_image captured;
-
-static void capture(struct node *node)
+/* Saves the node's disk, which a second boot would change. */
+static void capture(struct node *node, const struct failure *first)
 {
-    char *data = NULL;
-    FILE *out = open_memstream(&data, &captured.size);
-    ASSERT(out != NULL);
-    disk_image_write(&node->env, out);
-    const bool has_failed = ferror(out) != 0;
-    if (fclose(out) != 0 || has_failed) {
+    const struct content content = {.node = node, .notes = &node->world->notes, .failure = first};
+    const int memory = memfd_create("squall-setup", MFD_CLOEXEC);
+    struct setup_result result;
+    if (!setup_result_open(&result, store(content, setup_cache_scratch(), memory))) {
         machine_refused("out of memory for the disk image");
     }
-    captured.data = data;
+    captured = result.image;
 }
 
 static const struct startup_image *find_captured(struct world *world, sq_node node)
@@ -366,6 +428,7 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
         text_add(&first->text, "it writes little data");
         return;
     }
+    capture(node, first);
     node->world->find_image = find_captured;
     run_node(node, spec, &second);
     if (second.text.length > 0) {
@@ -375,7 +438,7 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
     }
 }
 
-static _Noreturn void run_child(struct node *node, int file)
+static _Noreturn void run_child(struct node *node, const struct setup_draft *draft, int file)
 {
     struct assert_context context = {print_context, &file, pass_host_error};
     struct world *world = node->world;
@@ -398,7 +461,7 @@ static _Noreturn void run_child(struct node *node, int file)
     struct notes notes = world->notes;
     notes_init(&world->notes);
     if (failure.text.length == 0) {
-        capture(node);
+        captured.size = disk_image_write(&node->env, NULL);
     }
     if (is_trial && failure.text.length == 0) {
         try_second_boot(node, spec, &failure);
@@ -406,14 +469,15 @@ static _Noreturn void run_child(struct node *node, int file)
     if (is_trial && failure.text.length > 0) { /* each run's own first boot repeats them */
         vec_clear(&notes.items);
     }
-    write_result(&notes, &captured, &failure, &began, file);
+    const int error = setup_cache_reserve(draft, failure.text.length == 0 ? captured.size : 0);
+    store((struct content){node, &notes, &failure, began, error}, draft->file, file);
     _exit(0);
 }
 
 /* ---------------------------------------------------------------------------------- the parent */
 
 /* The function polls, because a worker that sleeps for long counts as blocked (patience.h). */
-int setup_run(struct node *node)
+int setup_run(struct node *node, const struct setup_draft *draft)
 {
     const pid_t parent = getpid();
     const int file = memfd_create("squall-setup", MFD_CLOEXEC);
@@ -425,7 +489,7 @@ int setup_run(struct node *node)
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
             _exit(MACHINE_REFUSED);
         }
-        run_child(node, file);
+        run_child(node, draft, file);
     }
     int status = -1;
     while (waitpid(child, &status, WNOHANG) == 0) {
@@ -439,7 +503,11 @@ int setup_run(struct node *node)
                         is_trial ? node->env.name : spec_part_of(node->group, node->index)->name,
                         has_text ? text : "its process ended unexpectedly");
     }
-    return file;
+    if (lseek(file, 0, SEEK_END) > 0) {
+        return file;
+    }
+    close(file);
+    return fcntl(draft->file, F_DUPFD_CLOEXEC, 0);
 }
 
 bool setup_result_open(struct setup_result *result, int file)
@@ -458,7 +526,7 @@ bool setup_result_open(struct setup_result *result, int file)
         return false;
     }
     memcpy(&trailer, data + size - sizeof(trailer), sizeof(trailer));
-    if (trailer.checksum != hash_bytes(data, size - sizeof(trailer.checksum))) {
+    if (trailer.checksum != checksum_of(data, size - sizeof(trailer.checksum))) {
         munmap(data, size);
         return false;
     }
@@ -476,6 +544,7 @@ bool setup_result_open(struct setup_result *result, int file)
         .inputs = (const char *)inputs,
         .states = states,
         .input_count = trailer.input_count,
+        .draft_error = (int)trailer.draft_error,
     };
     if (trailer.failure_size > 0) {
         memcpy(&result->image.signature, failure, sizeof(result->image.signature));

@@ -8,6 +8,7 @@
 
 #include "sim/core/world.h"
 #include "sim/host/startup.h"
+#include "sim/worker/setup_cache.h"
 
 /* A mapped result. */
 struct setup_result {
@@ -19,6 +20,7 @@ struct setup_result {
     const char *inputs;    /* as in struct notes */
     const uint8_t *states; /* an unaligned uint64_t for each input: its inputs_state */
     uint64_t input_count;
+    int draft_error; /* not 0: the result is in memory, because the draft met this errno */
 };
 
 /* The functions below take the node of a first boot, or the first node of a group with `setup`. */
@@ -28,8 +30,9 @@ uint64_t setup_run_key(const struct node *node);
 /* Hashes the parts of squall and the installed programs. */
 uint64_t setup_run_code(const struct node *node);
 /* Runs the command in a child process, on a copy of the world, in which no node may be running.
- * Returns a descriptor of the encoded result. A host error does not return. */
-int setup_run(struct node *node);
+ * Returns a descriptor of the encoded result, which is in the draft if possible. A host error does
+ * not return. */
+int setup_run(struct node *node, const struct setup_draft *draft);
 
 /* Maps an encoded result, and closes `file`, which may be -1. False: it is damaged. */
 bool setup_result_open(struct setup_result *result, int file);

@@ -94,7 +94,7 @@ for image in "$cache"/*.image; do
     holds 'a damaged image gives the same digest' same_digest -j1
     holds 'a damaged image is rebuilt identically' cmp whole "$image"
     truncate -s 1000 "$image"
-    truncate -s 1G "$cache/old.image"
+    truncate -s 16G "$cache/old.image"
     holds 'a truncated image gives the same digest' same_digest -j1
     holds 'the size of the cache is bounded' images 1
 done
@@ -112,6 +112,52 @@ if unshare -rm mount --bind cpuinfo /proc/cpuinfo 2>/dev/null; then
 else
     skip 'another /proc/cpuinfo' 'the host cannot create user namespaces'
 fi
+
+# A file system without room for the image, or for the rest of the result, changes no run.
+if unshare -rm mount -t tmpfs none cache1 2>/dev/null; then
+    small_cache() # SIZE COMMAND: runs the command in the cache, then the campaign, and lists the cache
+    {
+        # shellcheck disable=SC2016
+        XDG_CACHE_HOME=$work/cache1 unshare -rm sh -ec 'mount -t tmpfs -o "size=$0" none cache1
+            (mkdir -p cache1/squall/setup && cd cache1/squall/setup && eval "$1")
+            squall run image.yaml --allow-processes --restart -j1
+            echo files: $(ls -A cache1/squall/setup)' "$@"
+    }
+    expect 0 "warning: .*'setup'" "${cold:-none}" '^files: lock old$' -- small_cache 8k 'echo >old'
+    # The sparse file promises space that its removal does not free, so the write itself fails.
+    expect 0 "warning: .*'setup'" "${cold:-none}" '^files: lock$' -- small_cache 8k 'truncate -s 1M old'
+    expect 0 "${cold:-none}" '^files: [0-9a-f]+.image lock$' -- small_cache 1m 'head -c 1M /dev/zero >old'
+else
+    skip 'a full cache' 'the host cannot create user namespaces'
+fi
+
+# No process holds a large disk twice, and runs hold only the pages that they read.
+scenario large.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 3
+  options:
+    protocol: none
+    setup: [python3, -Sc, 'f = open("big", "wb"); [f.write(b"x" * 65536) for _ in range(2048)]; f.close()']
+    command: [sh, -ec, 'test "$(tail -c 3 big)" = xxx; echo >>big; sleep 9']
+checks:
+  - always: {invariant: process.runs}
+seeds: 1..2
+END
+peak_mib_below()
+{
+    XDG_CACHE_HOME=$work/cache-large python3 -c 'import resource, subprocess, sys
+subprocess.run("squall run large.yaml --allow-processes --restart -j1".split(), check=True)
+sys.exit(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss >> 10 >= int(sys.argv[1]))' "$1" >out.txt
+}
+holds 'setup holds 128 MiB of data once' peak_mib_below 200
+holds 'three nodes do not load the cached data' peak_mib_below 80
+large=$(echo cache-large/squall/setup/*.image)
+printf Y | dd of="$large" bs=1 seek=100M conv=notrunc 2>/dev/null
+holds 'a run survives damage deep in the image' peak_mib_below 200
+holds 'that damage is repaired' cmp -n 1 -i 100M:0 "$large" <(echo x)
+rm -r cache-large
 
 # A host file that only setup reads invalidates the image and the stored runs.
 sed -i 's|, ./input]|]|; s|STATUS: "0"|&, INPUT: ./input|' image.yaml
