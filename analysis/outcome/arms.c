@@ -7,7 +7,6 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/metastability.h"
-#include "analysis/results/boot_rows.h"
 #include "analysis/tally.h"
 #include "sim/base/base.h"
 
@@ -84,28 +83,6 @@ static void judge_share(struct outcome_cell *cell)
     }
 }
 
-/* In SQL: tally_class of the run `r`. */
-#define OF_ARMS(condition)                                                                         \
-    "(SELECT coalesce(" condition ", 0) FROM metastability m LEFT JOIN arm d ON "                  \
-    "d.run_id=m.run_id AND d.arm='doubled' WHERE m.run_id=r.run_id)"
-#define IS_STUCK "m.verdict NOT IN('stable','unstable') AND d.outcome IN('stuck','degraded')"
-
-static void widen_for_boots(struct judging *judging, struct outcome_cell *cell)
-{
-    static const struct boot_figure stuck = {OF_ARMS(IS_STUCK),
-                                             OF_ARMS("m.verdict='stable' OR " IS_STUCK)};
-    struct boot_sample sample;
-    boot_sample_init(&sample);
-    judging->is_fine = judging->is_fine &&
-                       boot_rows_load(judging->results, cell->id, &stuck, &sample, judging->err);
-    if (boot_sample_is_shared(&sample)) {
-        const struct boot_trials trials = boot_sample_trials(&sample);
-        cell->stuck.low = interval_wilson(trials.hits_min, trials.count, 0.95).low;
-        cell->stuck.high = interval_wilson(trials.hits_max, trials.count, 0.95).high;
-    }
-    boot_sample_release(&sample);
-}
-
 static const char *describe(struct judging *judging, const struct gate_outcome *gate)
 {
     switch (gate->decision) {
@@ -170,7 +147,6 @@ void judge_arms(struct judging *judging)
                 take_probes);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         judge_share(&judging->outcome->cells[i]);
-        widen_for_boots(judging, &judging->outcome->cells[i]);
         judge_gate(judging, i);
     }
 }

@@ -5,8 +5,8 @@
 #include "analysis/outcome/gate.h"
 
 #include "analysis/tally.h"
+#include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/spec/boot.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -60,37 +60,24 @@ static bool on_row(void *context, const struct results_row *row)
     return true;
 }
 
-/* With `size` seeds per boot, a run is worth 1/size of a trial. The likelihood ratio is convex in
- * a boot's fraction of stuck runs, so both error bounds hold for any correlation within a boot.
- * Fractions of a trial are rounded against the decision. */
-static void decide(const struct sprt *test, uint64_t size, struct gate_outcome *outcome)
+static struct gate_outcome take(const struct sprt *test, const struct vec *runs)
 {
-    const uint64_t stable = outcome->taken - outcome->stuck;
-    const uint64_t hits_min = outcome->stuck / size;
-    const uint64_t hits_max = (outcome->stuck + size - 1) / size;
-    const uint64_t more = sprt_more_to_accept(test, hits_max, hits_max + stable / size);
-    const bool is_rejected =
-        sprt_decide(test, hits_min, hits_min + (stable + size - 1) / size) == SPRT_REJECT;
-    outcome->decision = more == 0 ? SPRT_ACCEPT : is_rejected ? SPRT_REJECT : SPRT_OPEN;
-    outcome->more = outcome->decision == SPRT_OPEN ? more * size - stable % size : 0;
-}
-
-static struct gate_outcome take(const struct sprt *test, uint64_t size, const struct vec *runs)
-{
-    struct gate_outcome outcome = {.decision = SPRT_OPEN,
-                                   .more = size * sprt_more_to_accept(test, 0, 0)};
+    struct gate_outcome outcome = {.decision = SPRT_OPEN};
     for (uint32_t i = 0; i < runs->count && outcome.decision == SPRT_OPEN; i++) {
         const enum tally_class class = ((const struct gate_run *)vec_at(runs, i))->class;
         outcome.stuck += class == TALLY_STUCK ? 1 : 0;
         outcome.taken += class == TALLY_STUCK || class == TALLY_STABLE ? 1 : 0;
-        decide(test, size, &outcome);
+        outcome.decision = sprt_decide(test, outcome.stuck, outcome.taken);
     }
+    outcome.more =
+        outcome.decision == SPRT_OPEN ? sprt_more_to_accept(test, outcome.stuck, outcome.taken) : 0;
     return outcome;
 }
 
 bool gate_judge(struct results *results, const struct run_spec *spec, int64_t cell_id,
                 const struct asked_seeds *seeds, struct gate_outcome *outcome, struct err *err)
 {
+    ASSERT(!spec_shares_boots(spec)); /* each run must be an independent trial */
     struct gate_loader loader = {.seeds = seeds};
     vec_init(&loader.runs, sizeof(struct gate_run), UINT32_MAX);
     const bool is_fine = results_query_id(results,
@@ -101,7 +88,7 @@ bool gate_judge(struct results *results, const struct run_spec *spec, int64_t ce
                                           cell_id, on_row, &loader, err);
     vec_sort(&loader.runs, compare_runs);
     const struct sprt test = gate_test(spec);
-    *outcome = take(&test, spec_boot_size(spec), &loader.runs);
+    *outcome = take(&test, &loader.runs);
     vec_release(&loader.runs);
     return is_fine;
 }

@@ -406,12 +406,8 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
             judging->reach->weakness = "unused-command";
             return arena_printf(&outcome->arena,
                                 "the test command %s never ran. Run more seeds. A finally_ command "
-                                "also needs a run in which no command is killed.%s",
-                                reach->commands[i].name,
-                                spec_shares_boots(spec)
-                                    ? " The boots use all templates only if the number of "
-                                      "templates has no common factor with seedsPerBoot."
-                                    : "");
+                                "also needs a run in which no command is killed.",
+                                reach->commands[i].name);
         }
     }
     const long long split = runs_of(reach, "leader.several-at-end");

@@ -9,10 +9,10 @@
 #define SPEEDUP_MIN 1.5
 #define BOOT_NS_MIN (10 * NS_PER_S) /* a campaign that boots for less is fast enough */
 
-/* Recovery tests and confidence levels need independent runs, so sharing would save nothing. */
+/* A confidence level needs independent runs, so sharing would save nothing. */
 static bool would_gain(const struct run_spec *spec)
 {
-    bool gains = !spec_shares_boots(spec) && !spec->metastability.is_asked;
+    bool gains = !spec_shares_boots(spec);
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         gains &= spec->thresholds[i].limit.confidence == 0;
     }

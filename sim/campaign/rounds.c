@@ -5,12 +5,11 @@
 #include "sim/campaign/identity.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/stopping.h"
-#include "sim/spec/boot.h"
 
 #include <errno.h>
 #include <sys/stat.h>
 
-/* Finds the end of the round that follows the complete seeds. On entry, it is that of the first. */
+/* Finds the end of the round that follows the complete seeds. */
 static bool find_end(const struct plan *plan, struct results *results, int64_t cell_id,
                      uint64_t *end, struct err *err)
 {
@@ -22,7 +21,7 @@ static bool find_end(const struct plan *plan, struct results *results, int64_t c
         }
         done += has ? 1 : 0;
     }
-    *end = 2 * done > *end ? 2 * done : *end;
+    *end = 2 * done > ROUNDS_FIRST ? 2 * done : ROUNDS_FIRST;
     return true;
 }
 
@@ -62,8 +61,7 @@ bool rounds_find(struct plan *plan, const char *out, const uint64_t **ends, stru
     stopping_init(&stopping, plan);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         const bool may_stop = stopping_may_stop(&stopping.cells[i]);
-        const uint64_t first = ROUNDS_FIRST * spec_boot_size(&plan->cells[i].spec);
-        made[i] = may_stop && first < plan->seed_count ? first : plan->seed_count;
+        made[i] = may_stop && ROUNDS_FIRST < plan->seed_count ? ROUNDS_FIRST : plan->seed_count;
         can_stop |= may_stop;
     }
     stopping_release(&stopping);

@@ -8,7 +8,7 @@
 
 #include "sim/input/plan.h"
 
-#define ROUNDS_FIRST 64 /* boots of a cell in its first round; each later one doubles them */
+#define ROUNDS_FIRST 64 /* seeds of a cell in its first round; each later one doubles them */
 
 /* Computes how many of its first seeds each cell has after the next round, or 0 if it needs no
  * more. It reads the merged results in the directory `out` (NULL: the default). The array is in the

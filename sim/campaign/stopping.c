@@ -10,7 +10,6 @@
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/outcome/gate.h"
 #include "sim/base/base.h"
-#include "sim/spec/boot.h"
 
 #include <stdlib.h>
 
@@ -100,8 +99,7 @@ void stopping_init(struct stopping *stopping, const struct plan *plan)
         cell->end = plan->seed_count;
         cell->look = cell->is_sequential && plan->seed_count > 1 ? 1 : plan->seed_count;
         if (cell->is_gated) {
-            const uint64_t step = STOPPING_STEP * spec_boot_size(&plan->cells[i].spec);
-            cell->look = step < plan->seed_count ? step : plan->seed_count;
+            cell->look = STOPPING_STEP < plan->seed_count ? STOPPING_STEP : plan->seed_count;
         }
         make_ready(stopping, i);
     }
@@ -199,9 +197,7 @@ bool stopping_finish(struct stopping *stopping, struct results *results, uint32_
         stopping->spared += cell->end - cell->look;
         cell->end = cell->look;
     } else if (cell->is_gated) {
-        const uint64_t size = spec_boot_size(spec);
-        const uint64_t boots = (gate.more + size - 1) / size;
-        const uint64_t step = size * (boots < STOPPING_STEP ? boots : STOPPING_STEP);
+        uint64_t step = gate.more < STOPPING_STEP ? gate.more : STOPPING_STEP;
         cell->look = step < cell->end - cell->look ? cell->look + step : cell->end;
     } else {
         plan_look(cell);

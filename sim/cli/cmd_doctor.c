@@ -33,7 +33,7 @@ static const char doc[] =
     "not allow. A deterministic scenario needs at most 15 runs. Only the first configuration of a "
     "sweep is tested: select another with --set.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
-    "is shown.";
+    "is shown. The status is 3 if a run did not finish, so that workers could not be compared.";
 enum { KEY_SET = 256 };
 
 #define JOBS_DEFAULT 4

@@ -20,6 +20,8 @@ struct batch {
     uint32_t count;
     uint32_t jobs;
     bool is_reversed;
+    bool rechecks; /* the last seed runs again, without a fork */
+    int recheck_status;
     uint32_t started;
     bool is_cut; /* time.cpuLimit ended a run */
     uint64_t hashes[SEEDS_OF_MODELS];
@@ -33,7 +35,9 @@ static bool next_order(void *context, struct order *order)
     }
     const uint32_t index = batch->is_reversed ? batch->count - 1 - batch->started : batch->started;
     batch->started++;
-    *order = (struct order){.seed = batch->first_seed + index, .seed_index = index};
+    *order = (struct order){.seed = batch->first_seed + index,
+                            .seed_index = index,
+                            .is_recheck = batch->rechecks && batch->started == batch->count};
     return true;
 }
 
@@ -53,6 +57,11 @@ static void on_delivery(void *context, const struct delivery *delivery)
     batch->hashes[delivery->order.seed_index] = hash_bytes(bytes.items, bytes.count);
     batch->is_cut |= result.is_cut && result.digest == RUNNER_NO_DIGEST;
     vec_release(&bytes);
+    if (delivery->order.is_recheck) {
+        batch->recheck_status = result.verdict == VERDICT_ERROR || batch->is_cut ? EXIT_UNKNOWN
+                                : result.digest == delivery->digest_again        ? EXIT_HELD
+                                                                          : EXIT_NONDETERMINISM;
+    }
 }
 
 static void on_idle(void *context)
@@ -80,22 +89,13 @@ static int run_batch(struct pool_options pool, struct batch *batch)
     return pool_run(&pool, &err) ? EXIT_HELD : fail(&err);
 }
 
-/* Runs `other`, whose seeds are among those of `base`. */
-static int compare(const struct pool_options *pool, const char *name, const struct batch *base,
-                   struct batch *other)
+static int print_row(const char *name, int status)
 {
-    const int status = run_batch(*pool, other);
-    if (status != EXIT_HELD) {
-        return status;
-    }
-    if (base->is_cut || other->is_cut) {
-        printf("  %-50s not compared: a run exceeded time.cpuLimit\n", name);
-        return EXIT_UNKNOWN;
-    }
-    const bool is_same = memcmp(base->hashes + (other->first_seed - base->first_seed),
-                                other->hashes, other->count * sizeof(uint64_t)) == 0;
-    printf("  %-50s %s\n", name, is_same ? "same results" : "RESULTS DIFFER");
-    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
+    printf("  %-50s %s\n", name,
+           status == EXIT_HELD      ? "same results"
+           : status == EXIT_UNKNOWN ? "not compared: a run did not finish"
+                                    : "RESULTS DIFFER");
+    return status;
 }
 
 /* With shared boots, both seeds must have the same boot. Seed 0 and the largest one may have none
@@ -126,18 +126,22 @@ int doctor_workers_compare(const struct pool_options *options, uint64_t seed)
     struct batch parallel = serial;
     parallel.jobs = options->jobs;
     parallel.is_reversed = true;
+    serial.rechecks = spec_shares_boots(&cell.spec);
     int status = run_batch(pool, &serial);
+    status = status == EXIT_HELD ? run_batch(pool, &parallel) : status;
     if (status != EXIT_HELD) {
         return status;
     }
     char name[64];
     (void)snprintf(name, sizeof(name), "%u seeds with -j1 and in reverse with -j%u", serial.count,
                    options->jobs);
-    status = compare(&pool, name, &serial, &parallel);
-    if (spec_shares_boots(&cell.spec)) { /* a worker does not fork for a single seed */
-        struct batch alone = {.first_seed = serial.first_seed + 1, .count = 1, .jobs = 1};
-        status = exit_worse(
-            status, compare(&pool, "a forked and an unforked run (seedsPerBoot)", &serial, &alone));
+    const bool is_same = memcmp(serial.hashes, parallel.hashes, sizeof(serial.hashes)) == 0;
+    status = print_row(name, serial.is_cut || parallel.is_cut ? EXIT_UNKNOWN
+                             : is_same                        ? EXIT_HELD
+                                                              : EXIT_NONDETERMINISM);
+    if (serial.rechecks) {
+        status = exit_worse(status, print_row("a forked and an unforked run (seedsPerBoot)",
+                                              serial.recheck_status));
     }
     return status;
 }

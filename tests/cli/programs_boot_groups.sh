@@ -71,19 +71,12 @@ expect 0 -- squall shrink drawn.yaml --allow-processes -j1 --seed 6 -o small.yam
 expect 1 '!seedsPerBoot' -- "${run[@]}" small.yaml
 expect 0 -- squall corpus add drawn.yaml --allow-processes --seed 10
 expect_outcome 1 '.runs == 5' '.boots == 2' -- "${run[@]}" drawn.yaml
-expect 2 @inconsistent-values 'seedsPerBoot: 3' -- \
-    squall check groups.yaml --allow-processes --set 'disk.varyFilesystem=[ext4, xfs]'
+expect_outcome 0 '[.filesystems[].runs] | sort == [4, 8]' -- "${run[@]}" groups.yaml --set 'disk.varyFilesystem=[ext4, xfs]'
 
 # ---------------------------------------------------------------------------------------------- experiments, doctor
-cat >recovery.yaml <<'END'
-extends: base.yaml
-seedsPerBoot: 4
-time: {limit: 3s}
-metastability: {within: 1s, for: 500ms}
-faults: [{name: stall, kind: NodeChaos, action: pause, at: 1s, duration: 10ms}]
-END
-expect 0 @no-effect seedsPerBoot -- squall map recovery.yaml --allow-processes -j1 --seed 1..2 --out map --load 60/s --trigger 10ms
-stored map 'SELECT count(*), count(boot_seed) FROM run LEFT JOIN run_boot USING(run_id)' '2|0'
-expect 0 seedsPerBoot -- squall doctor recovery.yaml --allow-processes --seed 4 -j1
+expect 0 @no-effect seedsPerBoot -- \
+    squall hysteresis groups.yaml --allow-processes -j1 --seed 1..2 --out steps --load 30/s..60/s/2 --dwell 2s
+stored steps 'SELECT count(*), count(boot_seed) FROM run LEFT JOIN run_boot USING(run_id)' '2|0'
+expect 0 'seedsPerBoot\) +same' -- squall doctor groups.yaml --allow-processes --seed 4 -j1
 
 finish

@@ -4,7 +4,6 @@
  * case: a campaign must then claim no more than one with a single run per boot. */
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/compare.h"
-#include "analysis/outcome/gate.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/rng.h"
 #include "sim/base/units.h"
@@ -56,7 +55,6 @@ static uint32_t count_covered(const struct threshold *threshold, double truth, b
             const uint64_t value = rng_below(&rng, 1000);
             const struct threshold_run run = {.boot = knows_boots ? boot : BOOT_UNSHARED,
                                               .is_failed = value < 200,
-                                              .four_arms = value < 200 ? TALLY_STUCK : TALLY_STABLE,
                                               .offered = 1000,
                                               .ok = value,
                                               .measured_ns = NS_PER_S,
@@ -78,10 +76,10 @@ TEST(boots, intervals_cover_the_truth_under_perfect_correlation)
         const char *metric;
         const char *expression; /* each end at 97.5% */
         double truth;
-    } rows[] = {
-        {"violations", "rate < 50% @ 97.5%", 0.2}, {"metastable", "rate < 50% @ 97.5%", 0.2},
-        {"success", "rate > 1% @ 97.5%", 0.4995},  {"goodput", "rate > 1/s @ 97.5%", 499.5},
-        {"recovery", "avg < 1s @ 97.5%", 499.5},   {"recovery", "p(75) < 1s @ 97.5%", 749.5}};
+    } rows[] = {{"success", "rate > 1% @ 97.5%", 0.4995},
+                {"goodput", "rate > 1/s @ 97.5%", 499.5},
+                {"recovery", "avg < 1s @ 97.5%", 499.5},
+                {"recovery", "p(75) < 1s @ 97.5%", 749.5}};
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         struct threshold threshold;
         REQUIRE(threshold_parse(rows[i].metric, rows[i].expression, &threshold, NULL));
@@ -93,7 +91,7 @@ TEST(boots, intervals_cover_the_truth_under_perfect_correlation)
 struct shape {
     uint32_t size; /* seeds per boot */
     uint64_t boots;
-    uint64_t bad; /* this many of the first boots fail and do not recover */
+    uint64_t bad; /* this many of the first boots fail */
 };
 
 static void fill(struct run_result *run, uint64_t value, bool is_bad)
@@ -104,11 +102,8 @@ static void fill(struct run_result *run, uint64_t value, bool is_bad)
     run->measured_ns = 100 * NS_PER_S;
     run->up_ns = (int64_t)run->ok * NS_PER_S;
     result_add_metric(run, "value", (double)value);
-    run->metastability = is_bad ? METASTABILITY_METASTABLE : METASTABILITY_STABLE;
-    ((struct result_arm *)vec_push(&run->arms))->arm = ARM_TRIGGER;
     if (is_bad) {
         run->verdict = VERDICT_FAIL;
-        vec_append(&run->arms, &(struct result_arm){.arm = ARM_DOUBLED, .outcome = ARM_STUCK});
         vec_append(&run->violations, &(struct result_violation){.check = "linearizable"});
     }
 }
@@ -146,15 +141,12 @@ static double upper_bound(struct judged *judged, const char *metric, const char 
     return high;
 }
 
-#define BOUNDS 8
+#define BOUNDS 6
 
 static void find_bounds(uint32_t size, double bounds[BOUNDS])
 {
     struct judged judged;
-    store(&judged,
-          HEAD "sweep: {load.web.rate: [10/s, 20/s]}\nmetastability: {within: 1s}\n"
-               "faults: [{name: f, kind: NodeChaos, action: kill, at: 20s, duration: 1s}]\n",
-          (struct shape){size, 12, 3});
+    store(&judged, HEAD "sweep: {load.web.rate: [10/s, 20/s]}\n", (struct shape){size, 12, 3});
     judge(&judged);
     const struct outcome_cell *cell = &judged.outcome.cells[0];
     const struct compare_question question = {judged.cells[0].id, judged.cells[1].id, NULL, 0.95};
@@ -165,8 +157,6 @@ static void find_bounds(uint32_t size, double bounds[BOUNDS])
                                 NULL));
     const double all[BOUNDS] = {cell->availability.low,
                                 cell->success.low,
-                                cell->stuck.low,
-                                cell->stuck.high,
                                 paired.difference.interval.high,
                                 (double)of_view,
                                 upper_bound(&judged, "violations", "rate < 50% @ 95%"),
@@ -188,25 +178,6 @@ TEST(boots, copies_of_a_run_do_not_narrow_a_stored_campaigns_intervals)
     for (uint32_t i = 0; i < BOUNDS; i++) {
         CHECK(single[i] > 0 && is_close(shared[i], single[i]));
     }
-}
-
-static struct gate_outcome gate_of(struct shape shape)
-{
-    struct judged judged;
-    struct gate_outcome gate;
-    store(&judged, HEAD, shape);
-    CHECK(gate_judge(judged.results, judged.cells[0].spec, judged.cells[0].id, &judged.asked.seeds,
-                     &gate, NULL));
-    close_judged(&judged);
-    return gate;
-}
-
-TEST(boots, the_gate_counts_a_boot_as_one_trial)
-{
-    CHECK_EQUAL(gate_of((struct shape){SIZE, 48, 0}).more, SIZE);
-    CHECK_EQUAL(gate_of((struct shape){SIZE, 49, 0}).decision, SPRT_ACCEPT);
-    CHECK_EQUAL(gate_of((struct shape){SIZE, 3, 1}).decision, SPRT_OPEN);
-    CHECK_EQUAL(gate_of((struct shape){SIZE, 3, 2}).decision, SPRT_REJECT);
 }
 
 static bool is_regression(uint64_t bad_boots)

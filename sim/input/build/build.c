@@ -330,7 +330,7 @@ static const struct schema_key root_keys[] = {
          "once and forks the simulation at time 0 for each seed, which saves CPU time. "
          "Seeds of one boot have the same options and file system, and are not "
          "independent. Confidence intervals therefore count boots instead of seeds. "
-         "Availability estimates never share boots. Default: 1",
+         "Availability estimates and recovery tests never share boots. Default: 1",
      .example = "20"},
     {.name = "sweep",
      .form = SCHEMA_SWEEP,
@@ -382,36 +382,10 @@ static void build_time(struct build *build)
     }
 }
 
-/* Boot seeds are a fixed distance apart, so they can miss a file system's turns. */
-static bool has_boot_for_each_filesystem(const struct run_spec *spec)
-{
-    const uint64_t count = spec->filesystem_count;
-    bool has_all = true;
-    for (uint32_t index = 0; index < count; index++) {
-        bool is_used = false;
-        for (uint64_t boot = 0; boot < count * count; boot++) {
-            is_used |= spec_filesystem_index(spec, 1 + boot * spec->seeds_per_boot) == index;
-        }
-        has_all &= is_used;
-    }
-    return has_all;
-}
-
 static void build_boots(struct build *build)
 {
-    struct run_spec *spec = build->spec;
-    if (build->diag->count > 0 || !spec_can_share_boots(spec)) {
-        return;
-    }
-    spec->seeds_per_boot = (uint32_t)view_number(build->root, "seedsPerBoot", 1);
-    if (!has_boot_for_each_filesystem(spec)) {
-        while (!has_boot_for_each_filesystem(spec)) {
-            spec->seeds_per_boot--;
-        }
-        build_complain(build, build->root, "seedsPerBoot", MISTAKE_INCONSISTENT_VALUES,
-                       "the boots would never use some file systems of 'disk.varyFilesystem': "
-                       "write 'seedsPerBoot: %u'",
-                       spec->seeds_per_boot);
+    if (build->diag->count == 0 && spec_can_share_boots(build->spec)) {
+        build->spec->seeds_per_boot = (uint32_t)view_number(build->root, "seedsPerBoot", 1);
     }
 }
 
