@@ -32,9 +32,11 @@ static void map_segment(long file, uint64_t start, const Elf64_Phdr *segment, ui
     const uint64_t end = page_end(base + segment->p_vaddr + segment->p_memsz);
     uint64_t at = page_start(base + segment->p_vaddr);
     if (segment->p_filesz > 0) {
-        loader_map(SPACE_PROGRAM, (const long[]){(long)at, (long)(data_end - at), protection,
-                                                 MAP_PRIVATE | MAP_FIXED, file,
-                                                 (long)page_start(start + segment->p_offset)});
+        /* As from the dynamic linker, MAP_DENYWRITE tells prefault.c to expect relocations. */
+        const long flags = MAP_PRIVATE | MAP_FIXED | (base != 0 ? MAP_DENYWRITE : 0);
+        loader_map(SPACE_PROGRAM,
+                   (const long[]){(long)at, (long)(data_end - at), protection, flags, file,
+                                  (long)page_start(start + segment->p_offset)});
         at = page_end(data_end);
         if (segment->p_memsz > segment->p_filesz && (protection & PROT_WRITE) != 0) {
             memset(POINTER(void, data_end), 0, at - data_end);

@@ -3,6 +3,7 @@
  * Chooses the addresses of mappings. */
 #include "sim/process/loader/space.h"
 
+#include "sim/process/loader/prefault.h"
 #include "sim/process/shm/shm_layout.h"
 #include "sim/process/arch/call.h"
 
@@ -308,6 +309,7 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     if (result >= 0) {
         SHM_ASSERT((uint64_t)result == range.start);
         add_mapping(space, set, range);
+        prefault_mapping((const long[]){result, arg[1], arg[2], arg[3]});
     }
     return checked(space, result, size_of(range));
 }
