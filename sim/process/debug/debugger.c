@@ -78,7 +78,7 @@ static void add_processes(struct text *text)
 {
     const struct shm *shm = debugger.process->shm;
     const char *separator = "";
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         if (shm->process[i].state == PROCESS_LIVE) {
             text_printf(text, "%s%d (%s)", separator, shm->process[i].pid, shm->process[i].name);
             separator = ", ";
@@ -130,7 +130,7 @@ static void say_first_stop(const struct server_stop *stop)
                                                     : "is stopped");
     }
     uint32_t count = 0;
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         count += shm->process[i].state == PROCESS_LIVE ? 1 : 0;
     }
     if (count > 1) {
@@ -311,7 +311,7 @@ static uint32_t find_process(void)
     const char *wanted = debugger.order.process;
     uint32_t found = SHM_PROCESSES;
     int64_t best = INT64_MAX;
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         const struct shm_process *own = &shm->process[i];
         if (own->state != PROCESS_LIVE || own->auxiliary_vector == 0 ||
             (wanted != NULL ? !survey_matches(own, wanted)

@@ -98,7 +98,7 @@ static bool split_words(char *text, const char *words[WORDS_MAX + 1])
 
 static void lead_session(struct shm *shm, const struct session *session)
 {
-    for (uint32_t i = 0; i < SHM_PROCESSES; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         struct shm_process *leader = &shm->process[i];
         if (leader->state == PROCESS_LIVE && leader->pid == session->pid) {
             leader->session = session->pid;

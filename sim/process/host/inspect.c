@@ -220,7 +220,7 @@ static void list_threads(const struct job *job, struct stack_report *report,
     const int64_t idle_ns = max_i64(stacks_now_ns(job->process->env) - shm->now_ns, 0);
     report->threads =
         arena_alloc_array(stacks_arena(job->process->env), shm->threads, sizeof(*report->threads));
-    for (uint32_t index = 0; index < SHM_PROCESSES && shm->process[index].pid != 0; index++) {
+    for (uint32_t index = 0; shm_has_process(shm, index); index++) {
         struct threads threads;
         if (shm->process[index].state != PROCESS_LIVE) {
             continue;

@@ -126,8 +126,7 @@ _Noreturn static void cut_run(struct process *process)
 static int64_t meter_cpu(struct process *process)
 {
     int64_t total_ns = process->reaped_cpu_ns;
-    /* Entries are used lowest first and keep their pid. Reading the rest would allocate pages. */
-    for (uint32_t i = 0; i < SHM_PROCESSES && process->shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(process->shm, i); i++) {
         const struct shm_process *own = &process->shm->process[i];
         total_ns +=
             own->state == PROCESS_LIVE && own->real_pid > 0 ? children_cpu_ns(own->real_pid) : 0;

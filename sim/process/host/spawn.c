@@ -135,7 +135,7 @@ bool launch_signal(struct process *process, int32_t pid, int signal)
     sent.info.si_signo = signal;
     sent.info.si_code = SI_USER;
     sent.info.si_pid = 1;
-    for (sent.process = 0; sent.process < SHM_PROCESSES; sent.process++) {
+    for (sent.process = 0; shm_has_process(shm, sent.process); sent.process++) {
         const struct shm_process *target = &shm->process[sent.process];
         if (target->state != PROCESS_LIVE ||
             (pid != -1 && pid != target->pid && pid != -target->group)) {

@@ -359,7 +359,7 @@ static bool has_room_for_copy(const struct process *process)
     const uint32_t copies = client_of(process)->copy_count;
     uint32_t processes = 0;
     uint32_t threads = 0;
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         processes += shm->process[i].state != PROCESS_FREE;
     }
     for (uint32_t i = 0; i < shm->threads; i++) {

@@ -213,6 +213,13 @@ static inline uint32_t shm_free_slot(const struct shm *shm, uint32_t slot)
     return slot;
 }
 
+/* True if this entry of `process` has ever been used. Entries are used lowest first and keep their
+ * pid. A loop stops at the first unused one, because reading the rest would allocate pages. */
+static inline bool shm_has_process(const struct shm *shm, uint32_t index)
+{
+    return index < SHM_PROCESSES && shm->process[index].pid != 0;
+}
+
 /* SHM_PROCESSES: none is free. */
 static inline uint32_t shm_free_process(const struct shm *shm)
 {

@@ -9,7 +9,8 @@
 
 #define SHM_CHUNK        (1U << 16) /* bytes of data in a request */
 #define SHM_STAGE_MAX    (1U << 24) /* bytes of a staged write */
-#define SHM_HOST_INODES  (1U << 16)
+#define SHM_HOST_INODES  57344
+#define SHM_HOST_BUCKETS 4096
 #define SHM_HOST_CLASSES 4093 /* of file sizes (fs/host_file.c) */
 #define SHM_SEGMENTS     256
 
@@ -35,7 +36,8 @@ struct shm_directory {
 struct shm_host_inode {
     uint64_t device;
     uint64_t inode;
-    uint64_t number; /* 0: the entry is free */
+    uint32_t number;
+    uint16_t next; /* in its bucket: an index plus 1, or 0 */
 };
 
 /* A segment of System V shared memory. */
@@ -66,7 +68,8 @@ struct shm_files {
     struct shm_directory directory[SHM_PROCESSES];
     struct shm_segment segment[SHM_SEGMENTS];
     uint16_t host_class_size[SHM_HOST_CLASSES];
-    struct shm_host_inode host_inode[SHM_HOST_INODES]; /* a hash table */
+    uint16_t host_bucket[SHM_HOST_BUCKETS]; /* a chained hash table, which touches few pages */
+    struct shm_host_inode host_inode[SHM_HOST_INODES];
     struct shm_disk disk[SHM_THREADS];
 };
 

@@ -33,7 +33,7 @@ bool shm_memory_kill(struct shm *shm, struct shm_memory_event *event)
 {
     const struct shm_process *victim = NULL;
     /* Entries are used lowest first and keep their pid. Reading the rest would allocate pages. */
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         const struct shm_process *process = &shm->process[i];
         const uint64_t bytes = process->memory.bytes;
         if (bytes > 0 && (victim == NULL || bytes > victim->memory.bytes ||

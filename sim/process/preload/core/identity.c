@@ -35,7 +35,7 @@ long sys_gettid(const long *arg)
 /* Any process of the group, or NULL. */
 static const struct shm_process *member_of(int32_t group)
 {
-    for (uint32_t index = 0; index < SHM_PROCESSES; index++) {
+    for (uint32_t index = 0; shm_has_process(shm, index); index++) {
         if (shm->process[index].state != PROCESS_FREE && shm->process[index].group == group) {
             return &shm->process[index];
         }

@@ -278,7 +278,7 @@ long sys_kill(const long *arg)
         return pid == INIT_PID && signal.process == SHM_PROCESSES ? -EPERM : send_signal(&signal);
     }
     long result = -ESRCH;
-    for (signal.process = 0; signal.process < SHM_PROCESSES; signal.process++) {
+    for (signal.process = 0; shm_has_process(shm, signal.process); signal.process++) {
         const struct shm_process *process = &shm->process[signal.process];
         const bool is_meant = pid == -1 ? process != own_process() && process->pid != CONTAINER_PID
                                         : process->group == group;

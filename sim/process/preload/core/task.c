@@ -32,12 +32,12 @@ uint32_t task_find_process(long id)
     if (slot != SHM_THREADS) {
         return shm->thread[slot].process;
     }
-    uint32_t index = 0;
-    while (index < SHM_PROCESSES &&
-           (shm->process[index].state == PROCESS_FREE || shm->process[index].pid != (int)id)) {
-        index++;
+    for (uint32_t index = 0; shm_has_process(shm, index); index++) {
+        if (shm->process[index].state != PROCESS_FREE && shm->process[index].pid == (int)id) {
+            return index;
+        }
     }
-    return index;
+    return SHM_PROCESSES;
 }
 
 bool task_descends_from(const struct shm_process *process, const struct shm_process *ancestor)
@@ -329,7 +329,7 @@ static uint32_t find_reaper(void)
 static void orphan_children(void)
 {
     const uint32_t reaper = find_reaper();
-    for (uint32_t index = 0; index < SHM_PROCESSES; index++) {
+    for (uint32_t index = 0; shm_has_process(shm, index); index++) {
         struct shm_process *child = &shm->process[index];
         if (child->state == PROCESS_FREE || child->parent != process_self()) {
             continue;

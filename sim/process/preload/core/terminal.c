@@ -118,7 +118,7 @@ static long control_jobs(uint32_t request, int32_t *group)
         *group = request == TIOCGSID ? shm->terminal.session : shm->terminal.foreground;
         return 0;
     }
-    for (uint32_t i = 0; i < SHM_PROCESSES; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         const struct shm_process *member = &shm->process[i];
         if (member->state != PROCESS_FREE && member->group == *group &&
             member->session == shm->terminal.session) {

@@ -44,7 +44,7 @@ static struct shm_process *find_event(const struct query *query, bool *has_child
 {
     struct shm_process *found = NULL;
     *has_child = false;
-    for (uint32_t index = 0; index < SHM_PROCESSES && shm->process[index].pid != 0; index++) {
+    for (uint32_t index = 0; shm_has_process(shm, index); index++) {
         struct shm_process *child = &shm->process[index];
         if (!matches(child, query)) {
             continue;

@@ -127,21 +127,24 @@ static uint64_t number_of(const struct stat *status)
     const uint64_t class =
         S_ISDIR(status->st_mode) ? 0 : (uint64_t)status->st_size % SHM_HOST_CLASSES;
     uint64_t state = inode ^ device << 40;
-    for (uint64_t at = shm_random(&state);; at++) {
-        struct shm_host_inode *entry = &shm->files.host_inode[at % SHM_HOST_INODES];
-        if (entry->number == 0 && shm->files.host_inodes >= SHM_HOST_INODES / 8 * 7) {
-            return inode + (uint64_t)SHM_HOST_INODES * SHM_HOST_CLASSES;
-        }
-        if (entry->number == 0) {
-            const uint64_t earlier = shm->files.host_class_size[class]++;
-            *entry = (struct shm_host_inode){device, inode, 2 + class + earlier * SHM_HOST_CLASSES};
-            shm->files.host_inodes++;
-        }
+    struct shm_files *files = &shm->files;
+    uint16_t *bucket = &files->host_bucket[shm_random(&state) % SHM_HOST_BUCKETS];
+    for (uint32_t at = *bucket; at != 0; at = files->host_inode[at - 1].next) {
+        const struct shm_host_inode *entry = &files->host_inode[at - 1];
         if (entry->device == device && entry->inode == inode) {
-            SHM_ASSERT(entry->number >= 2);
             return entry->number;
         }
     }
+    _Static_assert(SHM_HOST_INODES < UINT16_MAX, "links and class sizes have 16 bits");
+    if (files->host_inodes == SHM_HOST_INODES) {
+        return inode + (UINT16_MAX + UINT64_C(1)) * SHM_HOST_CLASSES;
+    }
+    const uint32_t earlier = files->host_class_size[class]++;
+    const uint32_t number = 2 + (uint32_t) class + earlier * SHM_HOST_CLASSES;
+    files->host_inode[files->host_inodes++] =
+        (struct shm_host_inode){device, inode, number, *bucket};
+    *bucket = (uint16_t)files->host_inodes;
+    return number;
 }
 
 static void normalize(struct stat *status)

@@ -95,7 +95,8 @@ static int32_t next_value(char wildcard, const struct entry *entry, int32_t firs
     if (wildcard == ANY_DESCRIPTOR) {
         return process != SHM_PROCESSES ? next_descriptor(process, first) : -1;
     }
-    for (uint32_t i = 0; i < (wildcard == ANY_PROCESS ? SHM_PROCESSES : shm->threads); i++) {
+    for (uint32_t i = 0; wildcard == ANY_PROCESS ? shm_has_process(shm, i) : i < shm->threads;
+         i++) {
         const bool exists = wildcard == ANY_PROCESS ? shm->process[i].state != PROCESS_FREE
                                                     : shm->thread[i].state != THREAD_FREE &&
                                                           shm->thread[i].process == process;

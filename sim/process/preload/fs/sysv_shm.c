@@ -35,7 +35,7 @@ static uint64_t attachments(const struct shm_segment *segment)
 {
     SHM_ASSERT(segment->file != 0 && segment->inode != 0);
     struct search search = {.inode = segment->inode};
-    for (uint32_t process = 0; process < SHM_PROCESSES; process++) {
+    for (uint32_t process = 0; shm_has_process(shm, process); process++) {
         if (shm->process[process].state == PROCESS_LIVE) {
             mappings_visit(process, count_mapping, &search);
         }
