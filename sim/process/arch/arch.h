@@ -87,6 +87,11 @@ uint32_t arch_switch(void **own, void *other, uint32_t value);
 /* Copies a context. Its floating-point state goes directly below `top`. Returns the lowest address
  * that it used. */
 uintptr_t arch_copy_context(struct arch_context *copy, const ucontext_t *context, uintptr_t top);
+typedef void arch_handler(int signal, siginfo_t *info, void *context);
+/* Copies the outermost frame of the real signal stack to below `top`, and runs the handler there.
+ */
+_Noreturn void arch_move_handler(arch_handler *handler, const siginfo_t *info,
+                                 const ucontext_t *context, uintptr_t top);
 /* Continues the program after a trapped call, at less cost than rt_sigreturn(2). It restores only
  * registers, and returns if it cannot. */
 void arch_return_quickly(const ucontext_t *context);

@@ -144,7 +144,6 @@ static int64_t meter_cpu(struct process *process)
  * False: it has not sampled one, for example because the program is still loading. */
 static bool sample_thread(struct shm *shm)
 {
-    __atomic_store_n(&shm->is_sampling, 1, __ATOMIC_SEQ_CST);
     const uint32_t running = __atomic_load_n(&shm->running, __ATOMIC_SEQ_CST);
     SHM_ASSERT(running <= SHM_THREADS);
     if (running != 0 && (shm->threads > 1 || shm->timer_ns != SHM_NEVER)) {
@@ -196,7 +195,6 @@ static void give_turn(struct process *process, uint32_t thread)
     }
     shm_scans_share(&scans, &shm->scans);
     shm->holder = thread;
-    shm->is_sampling = 0;
     if (shm_give(shm_turn_of(shm, thread))) {
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
     }

@@ -60,7 +60,6 @@ bool threads_registers(const struct threads *threads, uint32_t slot, struct regi
 /* A signal has no effect while the turn moves, or at the edge of the node's kernel. */
 uint32_t threads_halt(struct shm *shm)
 {
-    __atomic_store_n(&shm->is_sampling, 1, __ATOMIC_SEQ_CST);
     __atomic_store_n(&shm->halt, HALT_ASKED, __ATOMIC_SEQ_CST);
     for (uint32_t attempt = 0; attempt < HALT_ATTEMPTS; attempt++) {
         const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);

@@ -103,7 +103,6 @@ struct shm {
     uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
     uint32_t outbox_size;
     uint32_t is_tracing;  /* report every call with RECORD_CALL */
-    uint32_t is_sampling; /* squall may have sent SHM_SAMPLE_SIGNAL since it gave the turn */
     uint32_t halt;        /* enum shm_halt */
     uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
     uint32_t has_console; /* socket 0 is standard input and output */

@@ -4,6 +4,8 @@
 #include "sim/process/arch/arch.h"
 #include "sim/process/shm/shm_base.h"
 
+#include <stddef.h>
+
 #define RED_ZONE       128
 #define LEGACY_BYTES   512         /* the area of fxsave */
 #define EXTENSION_AT   464         /* there the kernel stores a magic number and the full size */
@@ -30,6 +32,27 @@ uintptr_t arch_copy_context(struct arch_context *copy, const ucontext_t *context
     top = (top - size) & ~(uintptr_t)63;
     copy->machine.fpregs = memmove(POINTER(void, top), state, size);
     return top;
+}
+
+void arch_move_handler(arch_handler *handler, const siginfo_t *info, const ucontext_t *context,
+                       uintptr_t top)
+{
+    const uintptr_t start = (uintptr_t)context - offsetof(struct frame, context);
+    const uintptr_t end = (uintptr_t)context->uc_stack.ss_sp + context->uc_stack.ss_size;
+    const uintptr_t distance = top - end;
+    SHM_ASSERT(end - start < context->uc_stack.ss_size && distance % 64 == 0);
+    struct frame *frame =
+        memcpy(POINTER(void, start + distance), POINTER(void, start), end - start);
+    if (context->uc_mcontext.fpregs != NULL) {
+        frame->context.machine.fpregs =
+            POINTER(void, (uintptr_t)context->uc_mcontext.fpregs + distance);
+    }
+    __asm__ volatile("mov %0, %%rsp; jmp *%1"
+                     :
+                     : "c"(frame), "a"(handler), "D"(info->si_signo),
+                       "S"((uintptr_t)info + distance), "d"(&frame->context)
+                     : "memory");
+    __builtin_unreachable();
 }
 
 /* `syscall` leaves the return address in rcx, so no register is needed for the jump. */

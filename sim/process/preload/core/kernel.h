@@ -18,7 +18,7 @@
 #define INIT_PID 1
 
 #define STACK_BYTES  (1L << 18)
-#define STACK_STRIDE (2 * STACK_BYTES) /* the gap is a guard */
+#define STACK_STRIDE (2 * STACK_BYTES) /* the gap has the signal stacks (trap.c) and a guard */
 
 /* The state of a thread that refers to the memory of its process. */
 struct thread_private {
@@ -80,12 +80,8 @@ static inline void trap_use_stack(uint32_t slot)
 
 /* ----------------------------------------------------------------------------------- context.c */
 
-/* A thread calls it when it continues after a switch, and when it starts. */
-void context_enter(uint32_t slot, struct arch_bases bases);
 /* Suspends a thread, and resumes another one of its process, whose own call returns `value`. */
 uint32_t context_switch(uint32_t from, uint32_t to, uint32_t value);
-/* Changes the real mask of SHM_SAMPLE_SIGNAL. `how` is SIG_BLOCK or SIG_UNBLOCK. */
-void context_mask_samples(int how);
 
 /* ---------------------------------------------------------------------------------- dispatch.c */
 

@@ -356,7 +356,9 @@ bool scheduler_sample(uint64_t state)
     const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
     const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
     shm->running = 0;
-    context_mask_samples(SIG_UNBLOCK); /* other threads run before the signal handler returns */
+    /* Other threads run before the signal handler returns. */
+    const uint64_t signals = SIGNAL_BIT(SHM_SAMPLE_SIGNAL);
+    REAL(SYS_rt_sigprocmask, SIG_UNBLOCK, ARG(&signals), 0, sizeof(signals));
     scheduler_sleep(only_timer_helps ? shm->timer_ns : shm->now_ns + sleep_ns);
     return true;
 }

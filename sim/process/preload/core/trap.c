@@ -14,7 +14,8 @@
 #include <sched.h>
 #include <sys/mman.h>
 
-#define SI_SECCOMP 1
+#define SI_SECCOMP         1
+#define SIGNAL_STACK_BYTES (64L << 10)
 
 struct thread_private thread_privates[SHM_THREADS];
 
@@ -49,11 +50,21 @@ static struct shm_entry entry_at(const void *context, long call)
     return (struct shm_entry){ENTRY_CONTEXT, (int32_t)call, (uintptr_t)context};
 }
 
+/* The real signal stack of the process whose first thread had this slot. A child of vfork(2) may
+ * reuse that slot in the same memory, so each slot has two. */
+static stack_t signal_stack(uint32_t slot, bool shares_memory)
+{
+    char *start = (char *)trap_stack(slot).ss_sp + STACK_BYTES;
+    return (stack_t){.ss_sp = shares_memory ? start + SIGNAL_STACK_BYTES : start,
+                     .ss_size = SIGNAL_STACK_BYTES};
+}
+
 static bool prepare_stack(uint32_t slot)
 {
     SHM_ASSERT(slot < SHM_THREADS);
     struct thread_private *own = &thread_privates[slot];
-    const bool has_stack = own->has_stack || map_at(ARG(trap_stack(slot).ss_sp), STACK_BYTES);
+    const bool has_stack =
+        own->has_stack || map_at(ARG(trap_stack(slot).ss_sp), STACK_BYTES + 2 * SIGNAL_STACK_BYTES);
     *own = (struct thread_private){.has_stack = has_stack};
     return has_stack;
 }
@@ -70,7 +81,7 @@ static void run_new(struct arch_start *top, uint32_t next)
     struct start *start = (struct start *)top;
     const struct trap_clone *request = &start->request;
     if (request->is_thread) {
-        context_enter(request->slot, start->bases);
+        arch_set_bases(start->bases);
         scheduler_pass(request->slot, next);
     } else {
         frozen_follow_squall(shm->frozen.twin_pid != 0);
@@ -99,7 +110,8 @@ long trap_clone(const struct trap_clone *request)
     const uintptr_t used = arch_copy_context(&context, private_self()->context,
                                              (uintptr_t)stack.ss_sp + stack.ss_size);
     struct start *start = POINTER(struct start, (used - sizeof(*start)) & ~(uintptr_t)15);
-    context.stack = stack;
+    context.stack = request->is_thread ? private_self()->context->uc_stack
+                                       : signal_stack(request->slot, request->shares_memory);
     arch_set_result(&context.machine, 0);
     if (request->stack != 0) {
         arch_set_stack_pointer(&context.machine, (uintptr_t)request->stack);
@@ -276,10 +288,23 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     shm->running = (uint32_t)self + 1;
 }
 
-static bool install(int signal, void (*handler)(int, siginfo_t *, void *))
+/* The threads of a process share one signal stack, so that a switch needs no sigaltstack(2). A
+ * handler that has interrupted the program may block, so it first moves to the thread's stack. */
+static void on_signal(int signal, siginfo_t *info, void *argument)
+{
+    arch_handler *handler = signal == SIGSYS              ? on_trap
+                            : signal == SHM_SAMPLE_SIGNAL ? on_sample
+                                                          : on_fault;
+    if (shm != NULL && !is_in_trap(argument)) {
+        arch_move_handler(handler, info, argument, arch_call_stack);
+    }
+    handler(signal, info, argument);
+}
+
+static bool install(int signal)
 {
     const uint64_t again = signal == SHM_SAMPLE_SIGNAL ? 0 : SA_NODEFER;
-    const struct shm_action action = {.handler = (uintptr_t)handler,
+    const struct shm_action action = {.handler = (uintptr_t)on_signal,
                                       .flags = SA_SIGINFO | SA_ONSTACK | SA_RESTART | SA_RESTORER |
                                                again,
                                       .restorer = (uintptr_t)arch_signal_return};
@@ -288,7 +313,7 @@ static bool install(int signal, void (*handler)(int, siginfo_t *, void *))
 
 bool trap_begin(uint32_t slot)
 {
-    const stack_t stack = trap_stack(slot);
+    const stack_t stack = signal_stack(slot, false);
     arch_patched_call = syscall_run_patched;
     trap_use_stack(slot);
     return prepare_stack(slot) && REAL(SYS_sigaltstack, ARG(&stack)) == 0;
@@ -296,11 +321,12 @@ bool trap_begin(uint32_t slot)
 
 bool trap_install(void)
 {
-    static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
+    static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE,           SIGILL,
+                                  SIGTRAP, SIGSYS, SHM_SAMPLE_SIGNAL};
     bool is_fine = true;
-    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
-        is_fine = is_fine && install(faults[i], on_fault);
+    for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
+        is_fine = is_fine && install(signals[i]);
     }
     REAL(SYS_rt_sigaction, SIGPIPE, ARG(&(struct shm_action){.handler = 1}), 0, sizeof(uint64_t));
-    return is_fine && install(SIGSYS, on_trap) && install(SHM_SAMPLE_SIGNAL, on_sample);
+    return is_fine;
 }
