@@ -305,6 +305,60 @@ struct vec sched_list(const struct sched *sched,
     return list;
 }
 
+#define EFFECT_KEYS_MAX 32
+
+struct effect_search {
+    const struct sched *sched;
+    int64_t (*delay_of)(void *context, const struct sched_event *event);
+    void *context;
+    uint64_t bound_ns;
+    uint32_t keys;
+};
+
+/* False: later keys cannot lower the bound. */
+static bool lower_bound(struct effect_search *search, sched_key key)
+{
+    uint64_t time_ns = sched_key_time(key);
+    if (time_ns >= search->bound_ns) {
+        return false;
+    }
+    const struct sched_event *event = &search->sched->events[sched_key_slot(key)];
+    if (++search->keys > EFFECT_KEYS_MAX || event->sequence > SEQUENCE_REARMED) {
+        search->bound_ns = time_ns;
+        return false;
+    }
+    if (sched_key_is_due(search->sched, key)) {
+        time_ns += (uint64_t)search->delay_of(search->context, event);
+        search->bound_ns = time_ns < search->bound_ns ? time_ns : search->bound_ns;
+    }
+    return true;
+}
+
+int64_t sched_first_effect(const struct sched *sched, int64_t limit_ns,
+                           int64_t (*delay_of)(void *context, const struct sched_event *event),
+                           void *context)
+{
+    const struct sched_queue *queue = sched->queue;
+    const uint64_t wheel_ns = sched_key_time(queue->limit);
+    struct effect_search search = {
+        sched, delay_of, context, wheel_ns < (uint64_t)limit_ns ? wheel_ns : (uint64_t)limit_ns, 0};
+    lower_bound(&search, queue->fresh);
+    for (const sched_key *key = queue->next; lower_bound(&search, *key); key++) {
+    }
+    uint32_t stack[3 * EFFECT_KEYS_MAX + 1];
+    stack[0] = SCHED_HEAP_ROOT;
+    for (uint32_t count = 1; count > 0;) {
+        const uint32_t at = stack[--count];
+        if (at < SCHED_HEAP_ROOT + queue->heap.count &&
+            lower_bound(&search, queue->heap.keys[at])) {
+            for (uint32_t child = 4 * at - 8; child < 4 * at - 4; child++) {
+                stack[count++] = child;
+            }
+        }
+    }
+    return (int64_t)search.bound_ns;
+}
+
 /* A key has come up whose number the event does not have: it is garbage, or the event was re-armed
  * and may be due all the same. If the key was an anchor, the deadline is queued. */
 static bool key_settle(struct sched *sched, sched_key key)

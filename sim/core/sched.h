@@ -30,9 +30,9 @@ struct sched_event {
     int64_t time_ns;
     void (*fire)(void *context, struct sched_event *event);
     void *context;
-    uint64_t kind : 16; /* for the digest and the recorder: what this is, never an address */
-    uint64_t sequence : 48;  /* owned by the scheduler */
-    uint64_t words[4];       /* payload of the owner; words[0] goes into the digest */
+    uint64_t kind : 16;     /* for the digest and the recorder: what this is, never an address */
+    uint64_t sequence : 48; /* owned by the scheduler */
+    uint64_t words[4];      /* payload of the owner; words[0] goes into the digest */
 };
 
 struct sched_ops_stats {
@@ -96,6 +96,18 @@ struct sched_pending {
 struct vec sched_list(const struct sched *sched,
                       bool (*is_meant)(const void *context, const struct sched_event *event),
                       const void *context);
+
+/* The event that was popped last. There must be one. */
+static inline const struct sched_event *sched_current(const struct sched *sched)
+{
+    return &sched->events[sched->slot_fired];
+}
+
+/* A lower bound for the earliest effect of a pending event, which is its time plus `delay_of` it.
+ * The result is at most `limit_ns`. It examines a bounded number of events. */
+int64_t sched_first_effect(const struct sched *sched, int64_t limit_ns,
+                           int64_t (*delay_of)(void *context, const struct sched_event *event),
+                           void *context);
 
 /* Bytes of memory taken from the system, at most (what was touched at the largest), for the
  * benchmark. */

@@ -106,6 +106,35 @@ void fault_hear(struct fault_set *set, const struct node *node, struct fault_eve
     }
 }
 
+/* Clients, which see acknowledgements and changes of load, are on the other side of a link. */
+static bool spares_other_nodes(const struct spec_fault *fault)
+{
+    if (fault->kind == SPEC_LOAD_CHAOS || fault->when.kind == SPEC_EVENT_ACKNOWLEDGED) {
+        return true;
+    }
+    return (fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_IO_CHAOS) &&
+           fault->selector.as != NULL && strcmp(fault->selector.as, SPEC_AS_EVENT) == 0;
+}
+
+int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns)
+{
+    int64_t ns = window_ns;
+    for (uint32_t i = 0; i < set->count; i++) {
+        const struct fault_process *process = &set->processes[i];
+        const struct spec_fault *fault = process->fault;
+        if (fault->has_new_address || fault->action == SPEC_ACTION_JOIN ||
+            fault->action == SPEC_ACTION_LEAVE) {
+            return 0; /* all nodes learn the new addresses at once */
+        }
+        if (fault->when.kind != SPEC_EVENT_NONE && !spares_other_nodes(fault) &&
+            (process->source == SQ_NODE_NONE || process->io_left > 0) &&
+            process->listens_from_ns - world_now(set->world) <= window_ns) {
+            ns = min_i64(ns, fault->when.after_ns);
+        }
+    }
+    return ns;
+}
+
 /* Run 1 leaves the first state after the first change, and so on. A run whose number exceeds the
  * states of a change continues with the next change. */
 bool fault_is_its_turn(struct fault_process *process)

@@ -39,6 +39,9 @@ const char *fault_refuse(struct fault_set *set, const char *signal);
 void fault_tell_swarm(const struct fault_set *set, struct text *out);
 /* Boots a node that is down, unless its host is off or an active fault holds it down. */
 void fault_start_again(const struct fault_set *set, struct node *node);
+/* A lower bound for the time from an event on one node until a fault acts
+ * on another node because of it. It holds for the next `window_ns`, and is at most that long. */
+int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns);
 /* True while a fault is active that can slow down a running node. */
 bool fault_can_delay(const struct fault_set *set);
 /* The number of injections so far. */

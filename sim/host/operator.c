@@ -319,6 +319,11 @@ void operator_after_fault(struct world *world, const struct spec_fault *fault)
     }
 }
 
+bool operator_runs_checks(const struct world *world)
+{
+    return world->operator_state->checks != NULL;
+}
+
 bool operator_has_checks(const struct node *node)
 {
     const struct command_checks *checks = node->world->operator_state->checks;

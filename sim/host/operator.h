@@ -142,6 +142,8 @@ bool operator_has_failed_command(const struct world *world, const char *pattern)
 bool operator_awaits_ready(struct node *node);
 /* True if the node's latest start has failed to become ready. */
 bool operator_is_late(struct node *node);
+/* True if a check runs a command on any node. */
+bool operator_runs_checks(const struct world *world);
 /* True if a check runs a command on the node. */
 bool operator_has_checks(const struct node *node);
 /* True until the job is done or its node has gone down. */

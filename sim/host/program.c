@@ -46,37 +46,6 @@ uint32_t program_pauses(struct sq_env *env)
     return node_of(env)->pauses;
 }
 
-/* A lower bound for the time of the next event. Cancelled events still have keys. */
-static int64_t next_event_ns(const struct sched_queue *queue, int64_t limit_ns)
-{
-    const sched_key keys[] = {*queue->next, queue->fresh, sched_heap_front(&queue->heap),
-                              queue->limit};
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-        const uint64_t time_ns = sched_key_time(keys[i]);
-        limit_ns = time_ns < (uint64_t)limit_ns ? (int64_t)time_ns : limit_ns;
-    }
-    return limit_ns;
-}
-
-/* Startup, the audit and the time limit end without an event of their own. */
-int64_t program_quiet_ns(struct sq_env *env, int64_t *delay_ns)
-{
-    const struct node *node = node_of(env);
-    const struct world *world = node->world;
-    const struct cpu *cpu = &node->host->cpu;
-    const struct clock *clock = &node->clock;
-    const int64_t now_ns = world_now(world);
-    *delay_ns = node->group->host.per_timer_ns;
-    if (world->startup != NULL || world->is_auditing || node->inbox_first != NULL ||
-        node->ready_first != NULL || cpu->busy != 0 || cpu->slowdown_milli != 1000 ||
-        cpu->capacity != CPU_CAPACITY_FULL || clock->drift_ppm != 0 || clock->is_stopped ||
-        clock->slew_until_ns > now_ns) {
-        return 0;
-    }
-    const int64_t next_ns = next_event_ns(world->sched.queue, world->limit_ns);
-    return next_ns > now_ns ? next_ns - now_ns : 0;
-}
-
 const char *program_node_name(const struct sq_env *env, sq_node node)
 {
     const struct world *world = node_of((struct sq_env *)(uintptr_t)env)->world;

@@ -22,10 +22,6 @@ void program_work(struct sq_env *env, int64_t ns, uint32_t slot, int32_t id);
 sq_time program_now(struct sq_env *env);
 /* How often the node has been paused in this run. */
 uint32_t program_pauses(struct sq_env *env);
-/* For a timer handler that has not acted yet: for how long nothing but the node's own timers can
- * happen in the whole run. Until then, each timer is handled exactly `delay_ns` after it expires.
- * The result may be too low, and is 0 if the delay is uncertain. */
-int64_t program_quiet_ns(struct sq_env *env, int64_t *delay_ns);
 /* The name of any node of the system; NULL: there is no such node. */
 const char *program_node_name(const struct sq_env *env, sq_node node);
 /* The latest IPv4 address of any node, in host order (sim/base/node_address.h). A node gets a new

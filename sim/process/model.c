@@ -209,7 +209,7 @@ static void request(struct sq_env *env, const struct sq_request *request)
     } else {
         env->call->reply(env, request->reply_to, SQ_E_NOT_SUPPORTED, SQ_NODE_NONE, NULL, 0);
     }
-    run_until_idle(process);
+    run_after_handler(process);
 }
 
 static void timer(struct sq_env *env, uint64_t tag)

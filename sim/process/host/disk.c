@@ -160,7 +160,7 @@ static void answer(struct sq_env *env, void *argument)
         fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = (uint32_t)disk->result});
     }
     thread->awaits_disk = 0;
-    run_until_idle(process);
+    run_after_handler(process);
 }
 
 static void ask(struct sq_env *env, void *argument)

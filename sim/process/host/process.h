@@ -140,7 +140,9 @@ int32_t launch_process(struct process *process, const char *const *words,
 /* Runs the program until no thread is runnable, and processes its outbox. Fails the run if the
  * program ends. */
 void run_until_idle(struct process *process);
-/* The same for TIMER_PROGRAM. The program may run ahead (shm.h). */
+/* The same as the last action of an event handler. The program may run ahead (shm.h). */
+void run_after_handler(struct process *process);
+/* The same for TIMER_PROGRAM. */
 void run_at_timer(struct process *process);
 void launch_stop(struct process *process);
 

@@ -9,6 +9,7 @@
 #include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/host/lifecycle.h"
+#include "sim/host/lookahead.h"
 #include "sim/host/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
@@ -30,7 +31,6 @@
 #define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */
 #define SAMPLE_NS     1000000  /* between the later looks, if they sample a thread */
 #define STUCK_NS      INT64_C(60000000000) /* of waiting without any CPU use */
-#define AHEAD_MAX_NS  2000000              /* for which a program may run ahead */
 #define METER_TURNS   1024 /* turns between two readings of the programs' CPU time */
 
 const struct watcher *run_watcher;
@@ -390,7 +390,8 @@ static void read_outbox(struct process *process, struct shm_step *step)
     }
 }
 
-static void set_clock(struct process *process)
+/* Returns the node's monotonic time. */
+static sq_time set_clock(struct process *process)
 {
     const struct sq_env *env = process->env;
     struct shm *shm = process->shm;
@@ -400,19 +401,22 @@ static void set_clock(struct process *process)
     if (shm->timer_ns <= shm->now_ns) {
         shm_timers_update(shm);
     }
+    return now;
 }
 
 /* Thread stalls, memory limits and a clock that was set back need squall at every step. */
-static void set_horizon(struct process *process)
+static void set_horizon(struct process *process, sq_time now)
 {
     struct shm *shm = process->shm;
-    const int64_t quiet_ns = program_quiet_ns(process->env, &shm->timer_delay_ns);
-    if (quiet_ns > shm->timer_delay_ns && shm->stalls.probability == 0 &&
-        !shm_memory_is_limited(&shm->memory_use) &&
-        shm->now_ns == process->timer_at + shm->timer_delay_ns) {
-        shm->horizon_ns =
-            shm->now_ns + (quiet_ns < AHEAD_MAX_NS ? quiet_ns : AHEAD_MAX_NS) - shm->timer_delay_ns;
+    if (shm->stalls.probability != 0 || shm_memory_is_limited(&shm->memory_use) ||
+        shm->now_ns != now) {
+        return;
     }
+    const struct lookahead ahead = lookahead_of(
+        process->env, (struct lookahead_timer){TIMER_PROGRAM,
+                                               process->timer != 0 ? process->timer_at - now : -1});
+    shm->timer_delay_ns = ahead.delay_ns;
+    shm->horizon_ns = ahead.quiet_ns > ahead.delay_ns ? now + ahead.quiet_ns - ahead.delay_ns : 0;
 }
 
 static void set_timer(struct process *process, sq_time next)
@@ -464,8 +468,14 @@ static bool awaits_input(struct process *process)
     return process->awaits_input;
 }
 
+enum run_cause {
+    RUN_IN_HANDLER,
+    RUN_AFTER_HANDLER,
+    RUN_AT_TIMER,
+};
+
 /* Only a timer can follow a step. If another event does, the node's clock is briefly ahead. */
-static void run(struct process *process, bool is_timer)
+static void run(struct process *process, enum run_cause cause)
 {
     struct sq_env *env = process->env;
     struct shm *shm = process->shm;
@@ -478,24 +488,25 @@ static void run(struct process *process, bool is_timer)
         return;
     }
     process->is_running = true;
-    set_clock(process);
+    const sq_time now = set_clock(process);
     load_stalls(process);
     memory_load(process);
     shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
     if (process->outbox_read != 0) {
-        read_outbox(process, is_timer ? &step : NULL);
-    } else if (is_timer) {
-        set_horizon(process);
+        read_outbox(process, cause == RUN_AT_TIMER ? &step : NULL);
     }
     for (uint32_t next = 0; process->outbox_read == 0 && (next = pick(process)) != SHM_THREADS;) {
+        if (cause != RUN_IN_HANDLER) {
+            set_horizon(process, now);
+        }
         give_turn(process, next);
+        shm->horizon_ns = 0;
         check_host(process);
         shm->holder = SHM_THREADS; /* also if the holder has died */
         memory_save(process);
         reap_ended(process);
         read_outbox(process, &step);
     }
-    shm->horizon_ns = 0;
     const bool is_ahead = process->outbox_read != 0;
     step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};
     digest_calls(process, step.calls, step.history);
@@ -508,10 +519,15 @@ static void run(struct process *process, bool is_timer)
 
 void run_until_idle(struct process *process)
 {
-    run(process, false);
+    run(process, RUN_IN_HANDLER);
+}
+
+void run_after_handler(struct process *process)
+{
+    run(process, RUN_AFTER_HANDLER);
 }
 
 void run_at_timer(struct process *process)
 {
-    run(process, true);
+    run(process, RUN_AT_TIMER);
 }

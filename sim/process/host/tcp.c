@@ -767,7 +767,7 @@ static void on_process_exit(struct sq_env *env)
 static void wake(struct sq_env *env, void *unused)
 {
     (void)unused;
-    run_until_idle(process_of(env));
+    run_after_handler(process_of(env));
 }
 
 void tcp_begin(struct process *process)

@@ -56,7 +56,7 @@
  * other endless loop ends the run at time.cpuLimit.
  *
  * Lookahead saves the two context switches for a timer that has no effect outside the node. When
- * squall runs a node for a timer, it may set a horizon before which no other event exists. Until
+ * squall runs a node, it may set a horizon before which no other event affects that node. Until
  * the node produces output, it advances its own clock to each deadline below the horizon, and
  * appends a RECORD_STEP. squall stops reading at that record, and continues at the step's timer.
  * The run has the same events and digest as without lookahead. */
