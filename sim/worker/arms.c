@@ -145,7 +145,7 @@ static bool has_diverged(struct world *world)
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct sq_env *env = &world->nodes[i].env;
         differs = differs || (spec_runs_programs(world->nodes[i].group) &&
-                                        (assertions_need_check(env) || program_needs_sessions(env)));
+                              (assertions_need_check(env) || program_needs_sessions(env)));
     }
     return differs;
 }
@@ -156,7 +156,8 @@ bool arms_may_part(struct arms *arms, const struct run_spec *spec, const struct 
     arena_reset(&arms->arena);
     metastability_derive(spec, ARM_DOUBLED, &arms->arena, &doubled);
     return runner->world->end == WORLD_RUNNING && metastability_shares_past(spec, &doubled) &&
-           !fault_awaits_end(runner->world->faults) && !has_diverged(runner->world) && !is_well(spec, runner->judge);
+           !fault_awaits_end(runner->world->faults) && !has_diverged(runner->world) &&
+           !is_well(spec, runner->judge);
 }
 
 bool arms_digest(const struct run_result *result, uint64_t *digest)

@@ -27,6 +27,10 @@ TOO_LONG = {
     'availability/availability-of-1-3-5-7-replicas', 'availability/pbs-ssd', 'availability/rack-and-power',
     'availability/weibull-lifetimes', 'servers/web-stack',
 }
+# The recipes of `squall new`, and a Compose deployment. CI forks two seeds of some, and `make soak` 20 seeds of all.
+FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
+    'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
+    'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
 SLOW_TIDY = {'headers', 'lints'}
 MEASURES_CPU = {'programs_calibrate'}  # topics that run `squall calibrate`
 
@@ -109,6 +113,8 @@ def extra_items(build, squall):
     yield script('fuzz', 'build/debug/fuzz', '600', '1', 'scenarios', source='tests/fuzz/fuzz_scenario.c',
                  targets=('build-debug',), reports_cases=False)
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
+    for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
+        yield script(f'forks/{name}', 'tests/forks.sh', squall, '2', FORKED[name])
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/machines.sh', squall)
@@ -134,6 +140,8 @@ def soak_items(build, squall):
     yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
     yield script('soak/traffic/mariadb', 'tests/cli/traffic_servers.sh', squall, f'{build}/mine.so', 'mariadbd',
                  source='')
+    for name, path in FORKED.items():
+        yield script(f'soak/forks/{name}', 'tests/forks.sh', squall, '20', path, source='')
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
