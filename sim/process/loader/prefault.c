@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define HUGE_BYTES    (2L << 20)
 #define POPULATED_MAX (1L << 20)
 #define CHUNK_MIN     (64L << 10)
 #define HEAP_STEP_MAX (256L << 10) /* a larger step is one allocation, which may stay unused */
@@ -15,6 +16,15 @@
 static void populate(long start, long size)
 {
     REAL(SYS_madvise, start, size, MADV_POPULATE_WRITE);
+}
+
+/* The advice keeps the mapping from merging with its neighbors, which /proc/PID/maps shows. A
+ * kernel without huge pages therefore gets other advice with that effect. */
+static void use_huge_pages(long start, long size)
+{
+    if (REAL(SYS_madvise, start, size, MADV_HUGEPAGE) != 0) {
+        REAL(SYS_madvise, start, size, MADV_DONTDUMP);
+    }
 }
 
 /* Allocators map chunks of one size, and fill them from the start. A chunk is populated if the
@@ -36,22 +46,22 @@ void prefault_mapping(const long *arg)
     const long start = arg[0];
     const long size = arg[1];
     const bool is_anonymous = (arg[3] & MAP_ANONYMOUS) != 0;
-    if ((arg[3] & MAP_TYPE) != MAP_PRIVATE || (arg[3] & MAP_GROWSDOWN) != 0) {
+    if ((arg[3] & MAP_TYPE) != MAP_PRIVATE || (arg[3] & (MAP_GROWSDOWN | MAP_STACK)) != 0 ||
+        (arg[2] & PROT_WRITE) == 0) {
         return;
     }
-    /* Small mappings need the advice too. Otherwise the host would not merge them with their
-     * neighbors, which mremap(2) and /proc/PID/maps would reveal. */
-    if (is_anonymous) {
-        REAL(SYS_madvise, start, size, MADV_HUGEPAGE);
+    /* Go and the JVM commit their heaps like this. Other large mappings are often sparse. */
+    if (is_anonymous && (arg[3] & MAP_FIXED) != 0 && (start | size) % HUGE_BYTES == 0) {
+        use_huge_pages(start, size);
     }
-    if ((arg[2] & PROT_WRITE) == 0 || size > POPULATED_MAX) {
+    if (size > POPULATED_MAX) {
         return;
     }
     const bool is_relocated = !is_anonymous && (arg[3] & MAP_DENYWRITE) != 0;
     const bool is_heap = is_anonymous && start > HEAP_ADDRESS && start < HEAP_END;
     if (is_relocated || (is_heap && size <= HEAP_STEP_MAX)) {
         populate(start, size);
-    } else if (is_anonymous && size % CHUNK_MIN == 0 && (arg[3] & MAP_STACK) == 0) {
+    } else if (is_anonymous && size % CHUNK_MIN == 0) {
         populate_chunk(start, size);
     }
 }
