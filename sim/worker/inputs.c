@@ -129,9 +129,25 @@ static bool is_changed(const struct stat *status, const struct timespec *since)
     return since != NULL && is_later(&status->st_ctim, since);
 }
 
+/* readlink(2). `plain` remembers the paths that are no links, and may be NULL. A runtime such as
+ * Erlang looks for 50,000 files in a few directories. */
+static ssize_t read_link(struct map *plain, const char *path, char target[PATH_MAX])
+{
+    const uint64_t key = hash_bytes(path, strlen(path));
+    if (plain != NULL && map_find(plain, key) != NULL) {
+        return -1;
+    }
+    const ssize_t length = readlink(path, target, PATH_MAX);
+    if (plain != NULL && length <= 0) {
+        map_put(plain, key, 0);
+    }
+    return length;
+}
+
 /* Resolves the path as the kernel does, and adds each symbolic link to `hash`. False: one of them
  * has changed after `since`. */
-static bool hash_links(const char *path, const struct timespec *since, uint64_t *hash)
+static bool hash_links(struct map *plain, const char *path, const struct timespec *since,
+                       uint64_t *hash)
 {
     char name[2 * PATH_MAX];
     char target[2 * PATH_MAX];
@@ -143,7 +159,7 @@ static bool hash_links(const char *path, const struct timespec *since, uint64_t 
         const char separator = name[end];
         struct stat status;
         name[end] = '\0';
-        const ssize_t length = readlink(name, target, PATH_MAX);
+        const ssize_t length = read_link(separator == '/' ? plain : NULL, name, target);
         if (length > 0 && lstat(name, &status) == 0 && is_changed(&status, since)) {
             return false;
         }
@@ -179,12 +195,12 @@ struct state {
 };
 
 static struct state state_of(struct map *hashes, enum sq_input kind, const char *path,
-                             const struct timespec *since)
+                             const struct timespec *since, struct map *plain)
 {
     struct stat status;
     uint64_t rest = 0;
     uint64_t contents = STATE_SPECIAL;
-    if (!hash_links(path, since, &rest)) {
+    if (!hash_links(plain, path, since, &rest)) {
         return (struct state){STATE_UNSTABLE, STATE_UNSTABLE};
     }
     if (stat(path, &status) != 0) {
@@ -204,16 +220,22 @@ static struct state state_of(struct map *hashes, enum sq_input kind, const char 
     return (struct state){contents, hash_mix(hash_mix(contents, rest), hash_status(path, status))};
 }
 
+static uint64_t whole_state(struct map *hashes, enum sq_input kind, const char *path,
+                            const struct timespec *since, struct map *plain)
+{
+    /* The files of a bundle never change. */
+    return host_view_is_rooted() ? STATE_SPECIAL : state_of(hashes, kind, path, since, plain).whole;
+}
+
 uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since)
 {
-    /* The files of a bundle never change. */
-    return host_view_is_rooted() ? STATE_SPECIAL : state_of(hashes, kind, path, since).whole;
+    return whole_state(hashes, kind, path, since, NULL);
 }
 
 bool inputs_seem_same(struct map *hashes, const struct result_input *stored)
 {
-    const struct state state = state_of(hashes, stored->kind, stored->path, NULL);
+    const struct state state = state_of(hashes, stored->kind, stored->path, NULL, NULL);
     return stored->state == state.whole || stored->state == state.contents;
 }
 
@@ -250,6 +272,8 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
     if (inputs->paths.count == 0) {
         return;
     }
+    struct map plain;
+    map_init(&plain);
     vec_init(&sorted, sizeof(const char *), UINT32_MAX);
     for (const char *at = paths; at < paths + inputs->paths.count; at += strlen(at) + 1) {
         vec_append(&sorted, &at);
@@ -260,10 +284,12 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
         if (i == 0 || strcmp(entries[i - 1], entries[i]) != 0) {
             struct result_input input = {.kind = (enum sq_input)(entries[i][0] - '0'),
                                          .path = entries[i] + 1};
-            input.state = inputs_state(&inputs->hashes, input.kind, input.path, &inputs->began);
+            input.state =
+                whole_state(&inputs->hashes, input.kind, input.path, &inputs->began, &plain);
             result_add_input(result, &input);
         }
     }
+    map_release(&plain);
     vec_release(&sorted);
 }
 
