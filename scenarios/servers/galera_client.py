@@ -7,7 +7,9 @@ import os
 import sys
 from typing import Any
 
-import pymysql
+# Only MySQL's SHA-256 passwords need this package, and each copy of the client would import it.
+sys.modules["cryptography"] = None  # type: ignore[assignment]
+import pymysql  # noqa: E402
 
 HOSTS = os.environ["HOSTS"].split(",")
 TIMEOUT_S = 0.5
