@@ -12,6 +12,7 @@
 #define SHM_HOST_INODES  57344
 #define SHM_HOST_BUCKETS 4096
 #define SHM_HOST_CLASSES 4093 /* of file sizes (fs/host_file.c) */
+#define SHM_SHORT_FILES  4
 #define SHM_SEGMENTS     256
 
 /* The request of one thread. squall replaces the pointers in `call` with these buffers. */
@@ -30,6 +31,12 @@ struct shm_directory {
     uint32_t file;        /* a description of the file system; FS_ROOT for a mount that has none */
     uint32_t description; /* of a directory in /proc or /sys, with a reference; or 0 */
     uint32_t umask;
+};
+
+/* The content of an open system file that needs no memfd. */
+struct shm_short_file {
+    bool is_used;
+    char text[511];
 };
 
 /* The inode number that programs see for a file of the host. */
@@ -65,6 +72,7 @@ struct shm_files {
     uint32_t host_inodes;
     struct credentials bind_owner; /* a container's user; squall takes it before the next call */
     uint32_t has_new_bind_owner;
+    struct shm_short_file short_file[SHM_SHORT_FILES];
     struct shm_directory directory[SHM_PROCESSES];
     struct shm_segment segment[SHM_SEGMENTS];
     uint16_t host_class_size[SHM_HOST_CLASSES];

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Looks up, lists and reads the system files of system_table.c. The real descriptor of an open file
- * is a memfd. Each read from offset 0 generates the content into it again, as /proc does. */
+ * is a memfd. Each read from offset 0 generates the content into it again, as /proc does.
+ * Servers such as Redis poll /proc/PID/stat, so that file uses the shared memory if it can. */
 #include "sim/process/preload/fs/system_file.h"
 #include "sim/process/preload/core/kernel.h"
 
@@ -21,6 +22,7 @@ struct entry {
     uint16_t length;
     int32_t pid;
     int32_t number;
+    uint32_t short_file; /* of an open file: an index plus 1, or 0 for a memfd */
 };
 
 _Static_assert(sizeof(struct entry) <= sizeof(((struct shm_description *)0)->state),
@@ -253,8 +255,9 @@ void system_append(struct system_text *text, const char *data, size_t size)
 static long generate(const struct entry *entry, long file)
 {
     const struct system_row *row = &system_rows[entry->row];
-    struct system_text text = {
-        .process = task_find_process(entry->pid), .number = entry->number, .file = file};
+    struct system_text text = {.process = task_find_process(entry->pid),
+                               .number = entry->number,
+                               .file = entry->short_file == 0 ? file : -1};
     if (!values_exist(entry)) {
         return -ESRCH;
     }
@@ -264,11 +267,28 @@ static long generate(const struct entry *entry, long file)
     } else {
         row->write(&text);
     }
+    if (entry->short_file != 0) {
+        struct shm_short_file *kept = &shm->files.short_file[entry->short_file - 1];
+        SHM_ASSERT(text.size <= sizeof(kept->text) && text.size == text.buffered);
+        memcpy(kept->text, text.buffer, text.size);
+    }
     flush(&text);
     return (long)text.size;
 }
 
-/* `object` is the size of the content in the memfd plus 1, or 0 before the first read. */
+static long read_content(const struct shm_description *description, const struct fd_io *io,
+                         int64_t offset)
+{
+    const uint32_t short_file = entry_of(description).short_file;
+    const int64_t left = description->object - 1 - offset;
+    if (short_file == 0) {
+        return REAL(SYS_preadv, io->file, ARG(io->parts), io->count, offset);
+    }
+    const char *text = shm->files.short_file[short_file - 1].text;
+    return left > 0 ? (long)fd_io_scatter(io, 0, text + offset, (size_t)left) : 0;
+}
+
+/* `object` is the size of the content plus 1, or 0 before the first read. */
 static long read_system(struct shm_description *description, const struct fd_io *io)
 {
     const struct entry entry = entry_of(description);
@@ -281,7 +301,7 @@ static long read_system(struct shm_description *description, const struct fd_io 
         if (size < 0) {
             return size;
         }
-        if (size + 1 < description->object) {
+        if (size + 1 < description->object && entry.short_file == 0) {
             REAL(SYS_ftruncate, io->file, size);
         }
         description->object = (uint32_t)size + 1;
@@ -290,7 +310,7 @@ static long read_system(struct shm_description *description, const struct fd_io 
         strcmp(system_rows[entry.row].path, "/proc/#/environ") == 0) {
         syscall_uncounted(); /* they hold paths of the host */
     }
-    const long got = REAL(SYS_preadv, io->file, ARG(io->parts), io->count, offset);
+    const long got = read_content(description, io, offset);
     description->offset += got > 0 && io->offset == FD_AT_OFFSET ? got : 0;
     return got;
 }
@@ -369,8 +389,19 @@ static long seek_system(struct shm_description *description, int64_t offset, int
     return offset;
 }
 
-const struct fd_ops system_file_ops = {
-    .read = read_system, .write = write_thread_name, .seek = seek_system, .stat = stat_system};
+static void close_system(struct shm_description *description)
+{
+    const uint32_t short_file = entry_of(description).short_file;
+    if (short_file != 0) {
+        shm->files.short_file[short_file - 1].is_used = false;
+    }
+}
+
+const struct fd_ops system_file_ops = {.read = read_system,
+                                       .write = write_thread_name,
+                                       .seek = seek_system,
+                                       .stat = stat_system,
+                                       .close = close_system};
 
 /* ------------------------------------------------------------------------------------ the mount */
 
@@ -388,6 +419,24 @@ static long open_to_change(struct path *path, const struct entry *entry, const s
     REAL(SYS_close, copy);
     error = error != 0 ? error : path_at(path, AT_FDCWD, name, 0);
     return error != 0 ? error : path_call(path, MOUNT_OPEN, call);
+}
+
+static long open_entry(struct entry entry, uint32_t flags)
+{
+    struct shm_description initial = {.kind = FD_SYSTEM, .flags = flags};
+    const bool is_short =
+        !is_directory(&entry) && strcmp(system_rows[entry.row].path, "/proc/#/stat") == 0;
+    for (uint32_t i = 0; is_short && i < SHM_SHORT_FILES; i++) {
+        entry.short_file = shm->files.short_file[i].is_used ? entry.short_file : i + 1;
+    }
+    memcpy(initial.state, &entry, sizeof(entry));
+    if (entry.short_file == 0) {
+        const long closes = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
+        return fd_adopt(host_checked(REAL(SYS_memfd_create, ARG("system"), closes)), &initial);
+    }
+    const long file = fd_open(&initial);
+    shm->files.short_file[entry.short_file - 1].is_used = file >= 0;
+    return file;
 }
 
 static long open_system(struct path *path, const struct fs_call *call)
@@ -411,10 +460,7 @@ static long open_system(struct path *path, const struct fs_call *call)
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
         return is_directory(&entry) ? -EISDIR : outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
     }
-    struct shm_description initial = {.kind = FD_SYSTEM, .flags = flags};
-    const long closes = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
-    memcpy(initial.state, &entry, sizeof(entry));
-    return fd_adopt(host_checked(REAL(SYS_memfd_create, ARG("system"), closes)), &initial);
+    return open_entry(entry, flags);
 }
 
 /* The description behind /proc/PID/fd/N, or NULL. */
