@@ -3,6 +3,7 @@
  * read(2), write(2), lseek(2) and their variants. They check their arguments in the order of Linux
  * (fs/read_write.c), and pass the call to the kind of the description. */
 #include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -85,14 +86,30 @@ static bool discards(const struct shm_description *description)
            description->kind == FD_RANDOM;
 }
 
+/* It ignores the flags, because RWF_NOWAIT would depend on the host's page cache. */
+static long transfer_on_host(const struct fd_io *io, bool is_write)
+{
+    struct io_edit *edit = &private_self()->edit;
+    const size_t size = sizeof(edit->from);
+    const long result = REAL(is_write ? SYS_pwritev2 : SYS_preadv2, io->file, ARG(io->parts),
+                             io->count, io->offset);
+    syscall_uncounted();
+    if (edit->is_pending && edit->file == (int32_t)io->file && !is_write) {
+        edit->is_pending = false;
+        if (result >= (long)size && io->parts->iov_len >= size &&
+            memcmp(io->parts->iov_base, edit->from, size) == 0) {
+            memcpy(io->parts->iov_base, edit->to, size);
+        }
+    }
+    return result;
+}
+
 /* An empty vector, unlike an empty buffer, does not reach the description. */
 static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
 {
     struct shm_description *description = fd_get(io.file);
-    if (description == NULL) { /* RWF_NOWAIT would depend on the host's page cache */
-        syscall_uncounted();
-        return REAL(is_write ? SYS_pwritev2 : SYS_preadv2, io.file, ARG(io.parts), io.count,
-                    io.offset);
+    if (description == NULL) {
+        return transfer_on_host(&io, is_write);
     }
     const struct fd_ops *ops = fd_ops_of(description);
     if (io.offset != FD_AT_OFFSET && !has_offsets(ops)) {

@@ -160,7 +160,7 @@ mount_handler host_refuse_change;
 /* These take an absolute path of the host. */
 bool python_is_cache(const char *path);
 bool python_is_hidden(const char *path);
-/* If the open file is a valid cache, replaces it with a copy that has HOST_DATE in its header. */
-void python_redate(const char *path, long file, long flags);
+/* If the open file is a valid cache, the caller's first read finds HOST_DATE in its header. */
+void python_redate(const char *path, long file);
 
 #endif

@@ -89,7 +89,7 @@ static long open_readable(const struct path *path, long flags)
         return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
     }
     if (has_content) {
-        python_redate(path->text, file, flags);
+        python_redate(path->text, file);
     }
     return file;
 }

@@ -4,10 +4,9 @@
  * modification time of the source file, and all files of the host appear to have one date.
  * Installed modules would therefore be compiled at every start, so the header gets that date too.
  * Other caches exist only if a user ran the program natively, so they are hidden. */
+#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/fs/host_root.h"
-
-#include <fcntl.h>
 
 #define CACHE_DIRECTORY "/__pycache__"
 
@@ -55,23 +54,21 @@ static bool is_current(const char *path, const struct cache_header *header)
            (uint32_t)status.st_mtim.tv_sec == header->modified_s;
 }
 
-void python_redate(const char *path, long file, long flags)
+void python_redate(const char *path, long file)
 {
     struct cache_header header;
+    struct io_edit *edit = &private_self()->edit;
+    _Static_assert(sizeof(header) == sizeof(edit->from), "an edit replaces the whole header");
+    if (edit->file == file) {
+        edit->is_pending = false;
+    }
     if (!python_is_cache(path) ||
         REAL(SYS_pread64, file, ARG(&header), sizeof(header), 0) != sizeof(header) ||
         header.flags != 0 || !is_current(path, &header)) {
         return;
     }
-    const long copy = host_checked(REAL(SYS_memfd_create, ARG("cache"), 0));
-    if (copy >= 0) {
-        int64_t offset = 0;
-        while (host_checked(REAL(SYS_sendfile, copy, file, ARG(&offset), INT32_MAX)) > 0) {
-        }
-        header.modified_s = HOST_DATE;
-        REAL(SYS_pwrite64, copy, ARG(&header), sizeof(header), 0);
-        REAL(SYS_lseek, copy, 0, SEEK_SET);
-        REAL(SYS_dup3, copy, file, flags & O_CLOEXEC);
-        REAL(SYS_close, copy);
-    }
+    *edit = (struct io_edit){.is_pending = true, .file = (int32_t)file};
+    memcpy(edit->from, &header, sizeof(header));
+    header.modified_s = HOST_DATE;
+    memcpy(edit->to, &header, sizeof(header));
 }
