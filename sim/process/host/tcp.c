@@ -289,7 +289,7 @@ static struct shm_socket *find_listener(const struct process *process, const str
     uint64_t best_score = 0;
     const uint64_t peer = (uint64_t)shm_address_route(ends->peer.address) << 32 |
                           (uint64_t)ends->peer.port << PORT_BITS;
-    for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
+    for (uint32_t i = 1; i <= process->shm->net.listener_end; i++) {
         const uint64_t match = match_of(socket_at(process, i), ends, is_client);
         uint64_t source = peer | i;
         const uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;

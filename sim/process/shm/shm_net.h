@@ -220,7 +220,8 @@ struct shm_time_wait {
 };
 
 struct shm_net {
-    uint32_t socket_end; /* higher sockets were never used */
+    uint32_t listener_end; /* higher sockets have never listened for TCP */
+    uint32_t socket_end;   /* higher sockets were never used */
     uint32_t socket_free;
     uint32_t page_end;
     uint32_t page_free;

@@ -48,6 +48,9 @@ static long listen_tcp(struct shm_socket *socket)
         return -EADDRINUSE;
     }
     socket->state = SOCKET_LISTENING;
+    if (socket_index(socket) > shm->net.listener_end) {
+        shm->net.listener_end = socket_index(socket);
+    }
     socket->is_ended = socket->is_shut = false;
     report_kind(socket, RECORD_LISTEN);
     return 0;
