@@ -29,4 +29,51 @@ expect 0 '^[0-9]{3} lines, 0 at another time, 0 in the pause$' -- awk '$3 == "cl
 digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' printed)
 expect 0 'clock_nanosleep' -- squall replay patched.yaml --allow-processes --log all --expect-hash "$digest"
 
+# Two nodes run ahead of each other. Their 20,000 sleeps need few context switches, and no datagram is late.
+${CC:-cc} -O1 -D_GNU_SOURCE -pthread -o ahead "$root/tests/process/ahead.c" || exit 2
+cat >ahead.yaml <<'END'
+squall: 2
+name: ahead
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 2
+  options: {command: [./ahead, "${{index}}", "${{others}}"], protocol: none, probes: {triggered: trigger}}
+network: {default: {latency: 500us, jitter: 0s}}
+checks: [{always: process.runs}]
+END
+cat >switches.py <<'END'
+import resource, subprocess, sys
+subprocess.run(sys.argv[1:], stdout=open("printed", "w"), check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw)
+END
+expect 0 -- test "$(python3 switches.py squall replay ahead.yaml --allow-processes --program-log)" -lt 10000
+# shellcheck disable=SC2016
+expect 0 '^2$' -- awk '$3 == "received" && $4 > 150 && $5 < 530 {nodes++} END {print nodes}' printed
+
+# A fault that one node triggers reaches the other one without the latency of the network.
+squall replay ahead.yaml --allow-processes --program-log >printed --set 'faults=[{name: pause, kind: NodeChaos,
+    action: pause, selector: {node: n2}, duration: 5ms, when: {probe: triggered, again: true}}]'
+# shellcheck disable=SC2016
+expect 0 '^10 0$' -- awk '$3 == "trigger" {at = $4} $3 == "paused" {pauses++; late += $4 > at} END {print pauses, late}' printed
+
+# Python accepts the caches of installed modules. /proc/self/stat keeps its content, however often it is open.
+cat >files.py <<'END'
+import os, sys, time
+compiled = []
+sys.addaudithook(lambda event, arguments: event == "compile" and compiled.append(arguments))
+import colorsys
+files = [os.open("/proc/self/stat", os.O_RDONLY) for _ in range(6)]
+texts = []
+for file in files:
+    os.nice(1)
+    texts.append(os.read(file, 1000))
+kept = sum(os.pread(file, 1000, 1) == text[1:] and not os.read(file, 1) for file, text in zip(files, texts))
+is_cached = os.path.exists(colorsys.__cached__)
+print("files", len(compiled) == (not is_cached), len(set(texts)), kept, flush=True)
+time.sleep(9)
+END
+expect 0 'files True 6 6' -- squall replay patched.yaml --allow-processes --program-log \
+    --set 'system.options.command=[python3, -S, ./files.py]'
+
 finish

@@ -936,6 +936,38 @@ TEST(sched, misuse_is_an_assertion)
     CHECK(unit_aborts(fire_nothing, NULL, "event->fire != NULL"));
 }
 
+static int64_t delay_in_word(void *context, const struct sched_event *event)
+{
+    (void)context;
+    return (int64_t)event->words[0];
+}
+
+TEST(sched, first_effect_is_a_lower_bound_and_exact_for_few_events)
+{
+    struct rng rng = rng_keyed(1, 2, 3, 4);
+    struct sched sched;
+    sched_init(&sched, SCHED_QUEUE_AUTO);
+    for (uint32_t round = 0; round < 2000; round++) {
+        const bool is_small = round % 4 != 0;
+        int64_t first_ns = MS;
+        sched_reset(&sched);
+        for (uint32_t i = 0; i < (is_small ? 32 : round); i++) {
+            const int64_t time_ns = (int64_t)rng_below(&rng, 100);
+            const int64_t delay_ns = (int64_t)rng_below(&rng, 10000);
+            sched_handle handle = 0;
+            sched_push(&sched, time_ns, &handle)->words[0] = (uint64_t)delay_ns;
+            if (i % 5 == 0) {
+                sched_cancel(&sched, handle);
+            } else if (time_ns + delay_ns < first_ns) {
+                first_ns = time_ns + delay_ns;
+            }
+        }
+        const int64_t bound_ns = sched_first_effect(&sched, MS, delay_in_word, NULL);
+        CHECK(is_small ? bound_ns == first_ns : bound_ns <= first_ns);
+    }
+    sched_release(&sched);
+}
+
 /* AddressSanitizer itself needs terabytes of addresses, and qemu-user ignores RLIMIT_AS. */
 #if !HAS_ASAN && !defined(EMULATED)
 static void push_many(void *user)
