@@ -124,7 +124,7 @@ int64_t fault_isolation_ns(const struct fault_set *set, int64_t window_ns)
         const struct spec_fault *fault = process->fault;
         if (fault->has_new_address || fault->action == SPEC_ACTION_JOIN ||
             fault->action == SPEC_ACTION_LEAVE) {
-            return 0; /* all nodes learn the new addresses at once */
+            return 0; /* all nodes learn the new addresses immediately */
         }
         if (fault->when.kind != SPEC_EVENT_NONE && !spares_other_nodes(fault) &&
             (process->source == SQ_NODE_NONE || process->io_left > 0) &&

@@ -2,7 +2,7 @@
  *
  * Looks up, lists and reads the system files of system_table.c. The real descriptor of an open file
  * is a memfd. Each read from offset 0 generates the content into it again, as /proc does.
- * Servers such as Redis poll /proc/PID/stat, so that file uses the shared memory if it can. */
+ * Some servers poll /proc/PID/stat, so that file uses the shared memory if it can. */
 #include "sim/process/preload/fs/system_file.h"
 #include "sim/process/preload/core/kernel.h"
 
