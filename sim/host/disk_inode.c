@@ -411,6 +411,7 @@ void disk_inode_flip(struct disk_inode_table *table, struct disk_inode *inode, u
             if (bit < 8 * (uint64_t)part.size) {
                 struct disk_page *page = inode_full_page(table, inode, part.index);
                 page->data[part.at + bit / 8] ^= (uint8_t)(1U << (bit % 8));
+                inode->bypassed_window = true;
                 return;
             }
             bit -= 8 * (uint64_t)part.size;

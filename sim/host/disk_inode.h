@@ -122,6 +122,7 @@ struct disk_inode {
     struct disk_name *entry;    /* one of its names; NULL: it has none, or it is the root */
     struct disk_name *children; /* of a directory */
     struct fs_window *window;   /* its memory mappings (fs/fs_map.c); NULL: there are none */
+    bool bypassed_window;       /* the content may have a change that the window lacks */
     char label[DISK_NAME_BYTES_MAX + 1]; /* the last path it had */
     uint32_t number;                     /* of its slot, from 1; the next file in it has it too */
 };
@@ -132,8 +133,8 @@ struct disk_inode_table {
     uint32_t slot_count; /* slots handed out in this run */
     struct disk_inode *free;
     uint64_t used_pages;
-    uint64_t epoch; /* pages with this epoch are in the page cache */
-    int64_t now_ns; /* kept by the owner */
+    uint64_t epoch;  /* pages with this epoch are in the page cache */
+    int64_t now_ns;  /* kept by the owner */
     uint64_t serial; /* of the newest inode */
 };
 

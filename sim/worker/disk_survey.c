@@ -132,6 +132,7 @@ static void revert_file(const struct survey_disk *disk, const struct survey_copy
         return;
     }
     disk_inode_truncate(tree->inodes, inode, 0);
+    inode->bypassed_window = true;
     if (copy->size > 0) {
         disk_inode_write(tree->inodes, inode, copy->data, copy->size, 0);
     }
@@ -258,6 +259,7 @@ static void repair_call(const struct survey_disk *disk, struct disk_call *call,
     if (is_failed && call->method == DISK_WRITE && call->size > 0 && call->size <= COPY_BYTES_MAX &&
         call->offset <= DISK_FILE_BYTES_MAX - call->size) {
         disk_inode_write(tree->inodes, inode, call->source, call->size, call->offset);
+        inode->bypassed_window = true;
     } else if (is_failed && call->method == DISK_SYNC) {
         disk_inode_settle(tree->inodes, inode, inode->sequence);
     } else if (is_failed && call->method == DISK_SYNC_DIR) {

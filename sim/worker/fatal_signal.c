@@ -11,6 +11,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/bug.h"
+#include "sim/host/fs/fs.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
 #include "sim/worker/checker_guard.h"
@@ -238,6 +239,9 @@ static void on_crash(int number, const siginfo_t *info, const ucontext_t *contex
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     const bool is_sent = info->si_code == SI_USER;
+    if (number == SIGSEGV && info->si_code == SEGV_ACCERR && fs_view_handle_fault(info->si_addr)) {
+        return;
+    }
     if (!is_sent) {
         on_crash(number, info, context);
     }
@@ -273,6 +277,20 @@ static void on_exit_called(int number, void *user)
     end_node(node, (struct signature_crash){.check = how}, what, &scene);
 }
 
+static bool has_debugger(void)
+{
+    char line[256];
+    bool is_untraced = false;
+    FILE *status = fopen("/proc/self/status", "re");
+    while (status != NULL && !is_untraced && fgets(line, sizeof(line), status) != NULL) {
+        is_untraced = strcmp(line, "TracerPid:\t0\n") == 0;
+    }
+    if (status != NULL) {
+        (void)fclose(status);
+    }
+    return !is_untraced;
+}
+
 bool fatal_signal_watch(void (*otherwise)(int number))
 {
     static const int crashes[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGSYS, SIGTRAP};
@@ -293,6 +311,10 @@ bool fatal_signal_watch(void (*otherwise)(int number))
                                .sa_flags = SA_ONSTACK | SA_NODEFER | SA_SIGINFO};
     for (uint32_t i = 0; i < ARRAY_COUNT(crashes); i++) {
         sigaction(crashes[i], &action, NULL);
+    }
+    /* A debugger would stop at each fault. */
+    if (!has_debugger() && sigismember(&usual_mask, SIGSEGV) == 0) {
+        fs_view_allow_guards();
     }
     return true;
 }

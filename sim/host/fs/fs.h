@@ -110,7 +110,15 @@ int fs_install(struct sq_env *env, const struct fs_content *content);
 int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address);
 int fs_view_unmap(struct sq_env *env, void *address, size_t size);
 int fs_view_sync(struct sq_env *env, const void *address, size_t size, int flags);
+/* Views are write-protected (fs_guard.h) only if a handler of SIGSEGV calls fs_view_handle_fault,
+ * and if no plugin can disturb that. A ban is final. */
+void fs_view_allow_guards(void);
+void fs_view_ban_guards(void);
+/* True if a guard has caused the fault. The instruction can then be repeated. */
+bool fs_view_handle_fault(const void *address);
 
+/* Makes the next collection of stores compare all of each mapped file. The run does not change. */
+void fs_map_distrust(void);
 /* A child that continues a run after fork(2) calls this first. It gets its own copies of all mapped
  * files. */
 void fs_map_after_fork(void);

@@ -6,8 +6,12 @@
 
 #include "sim/base/base.h"
 
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
+
+static _Thread_local bool are_guards_allowed;
+static _Thread_local bool are_guards_banned;
 
 /* The host's pages may be larger than the simulated disk's. A plugin sees the host's size. */
 static size_t page_bytes(void)
@@ -32,6 +36,63 @@ static void require(const void *mapped)
     }
 }
 
+/* --------------------------------------------------------------------------------------- guards */
+
+void fs_view_allow_guards(void)
+{
+    are_guards_allowed = true;
+}
+
+static bool protect(struct fs_range range, int protection)
+{
+    return mprotect((void *)(uintptr_t)range.start, range.end - range.start, protection) == 0;
+}
+
+static struct fs_range range_of(const void *start, size_t size)
+{
+    return (struct fs_range){(uintptr_t)start, (uintptr_t)start + size};
+}
+
+void fs_view_ban_guards(void)
+{
+    are_guards_banned = true;
+}
+
+bool fs_view_handle_fault(const void *address)
+{
+    const struct fs *fs = fs_first();
+    while (fs != NULL && (fs->guards == NULL || !fs_guard_open(fs->guards, range_of(address, 1)))) {
+        fs = fs->next;
+    }
+    return fs != NULL;
+}
+
+static void guard(struct fs *fs, const struct fs_view *view)
+{
+    struct fs_stores *stores = view->file->inode->window->stores;
+    if (stores == NULL || !are_guards_allowed || are_guards_banned) {
+        return;
+    }
+    if (fs->guards == NULL) {
+        fs->guards = malloc(sizeof(*fs->guards));
+        ASSERT(fs->guards != NULL);
+        memset(fs->guards, 0, offsetof(struct fs_guards, guard));
+        fs->guards->protect = protect;
+    }
+    fs_guard_add(fs->guards, (struct fs_guard){.range = range_of(view->start, view->size),
+                                               .offset = (uint64_t)view->offset,
+                                               .stores = stores,
+                                               .protection = view->protection});
+}
+
+/* A view has at most one guard. */
+static bool take_guard(const struct fs *fs, struct fs_range range, struct fs_guard *part)
+{
+    return fs->guards != NULL && fs_guard_take(fs->guards, range, part);
+}
+
+/* ---------------------------------------------------------------------------------------- views */
+
 static void show(const struct fs_view *view)
 {
     ASSERT(view->file->inode->window != NULL);
@@ -40,8 +101,10 @@ static void show(const struct fs_view *view)
                  view->file->inode->window->memory, view->offset));
 }
 
-static void hide(void *start, size_t size)
+static void hide(const struct fs *fs, void *start, size_t size)
 {
+    struct fs_guard part;
+    (void)take_guard(fs, range_of(start, size), &part);
     ASSERT((uintptr_t)start % page_bytes() == 0 && size % page_bytes() == 0);
     require(mmap(start, size, PROT_READ | PROT_WRITE,
                  MAP_FIXED | MAP_NORESERVE | MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
@@ -74,10 +137,16 @@ int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address)
                            .protection = (int)call->mode,
                            .is_shared = (call->flags & MAP_TYPE) != MAP_PRIVATE};
     /* mprotect(2) is not simulated, so it could make any shared view writable. */
-    view.file->inode->window->is_writable |= view.is_shared && fs_is_writable(view.file);
+    const bool may_store = view.is_shared && fs_is_writable(view.file);
+    if (may_store && !fs_map_may_store(call)) {
+        fs_map_add_writer(fs, view.file->inode->window);
+    }
     view.block = env->mem->alloc(env, view.size + page_bytes());
     view.start = (char *)view.block + (page_bytes() - (uintptr_t)view.block % page_bytes());
     show(&view);
+    if (may_store) {
+        guard(fs, &view);
+    }
     vec_append(&fs->views, &view);
     *address = view.start;
     return 0;
@@ -97,10 +166,10 @@ int fs_view_unmap(struct sq_env *env, void *address, size_t size)
     struct fs_view *view = view_at(fs, index);
     const size_t before = (size_t)((char *)address - view->start);
     if (size > view->size - before || whole_pages(size) == view->size - before) {
-        hide(address, view->size - before);
+        hide(fs, address, view->size - before);
         view->size = before;
     } else if (before == 0) {
-        hide(address, whole_pages(size));
+        hide(fs, address, whole_pages(size));
         view->start += whole_pages(size);
         view->offset += (int64_t)whole_pages(size);
         view->size -= whole_pages(size);
@@ -141,8 +210,14 @@ int fs_view_sync(struct sq_env *env, const void *address, size_t size, int flags
 void fs_view_renew(const struct fs *fs)
 {
     for (uint32_t i = 0; i < fs->views.count; i++) {
-        if (view_at(fs, i)->is_shared) {
-            show(view_at(fs, i));
+        const struct fs_view *view = view_at(fs, i);
+        struct fs_guard part;
+        const bool is_guarded = take_guard(fs, range_of(view->start, view->size), &part);
+        if (view->is_shared) {
+            show(view);
+        }
+        if (is_guarded) {
+            fs_guard_restore(fs->guards, part);
         }
     }
 }
@@ -151,6 +226,8 @@ void fs_view_end(struct fs *fs)
 {
     while (fs->views.count > 0) {
         const struct fs_view *view = vec_pop(&fs->views);
-        hide(view->start, view->size);
+        hide(fs, view->start, view->size);
     }
+    free(fs->guards);
+    fs->guards = NULL;
 }

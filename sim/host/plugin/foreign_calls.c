@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
+#include "sim/host/fs/fs.h"
 #include "sim/host/plugin/shared_objects.h"
 
 #include <string.h>
@@ -63,6 +64,12 @@ static const char *const hosted[] = {"open",           "open64",
                                      "syncfs",         "fallocate",
                                      "fallocate64"};
 
+/* These calls may defeat the write protection of mapped files, or fail because of it. So may the
+ * foreign ones. */
+static const char *const unguardable[] = {
+    "mprotect",    "pkey_mprotect", "madvise", "posix_madvise", "sigprocmask", "pthread_sigmask",
+    "sigaltstack", "__sysv_signal", "syscall", "dlopen",        "dlsym",       "dlvsym"};
+
 struct search {
     struct vec names; /* const char * */
     bool is_hosted;
@@ -90,6 +97,10 @@ static void look_at(void *context, const struct reference *reference)
          (!search->is_hosted && has(hosted, ARRAY_COUNT(hosted), name))) &&
         !has(search->names.items, search->names.count, name)) {
         vec_append(&search->names, &name);
+    }
+    if (has(foreign, ARRAY_COUNT(foreign), name) ||
+        has(unguardable, ARRAY_COUNT(unguardable), name)) {
+        fs_view_ban_guards();
     }
     search->is_on_sqlite |= strncmp(name, "sqlite3_open", strlen("sqlite3_open")) == 0;
     search->is_configuring |= strcmp(name, "sqlite3_config") == 0;
