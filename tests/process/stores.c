@@ -123,15 +123,16 @@ static void store_in_children(void)
         if (child == 0) {
             usleep(200000);
             data[BLOCK] = data[5 * BLOCK] = (char)way;
-            MUST(way != 'c' || byte_at(BLOCK) == way);
-            MUST(way != 'a' || raise(SIGKILL) == 0);
+            MUST(way != 'a' || byte_at(BLOCK) == way);
+            MUST(way != 'c' || raise(SIGKILL) == 0);
             MUST(way != 'b' || execl("/bin/true", "true", NULL) == 0);
             _exit(0);
         }
         usleep(50000);
         MUST(msync(data + BLOCK, BLOCK, MS_SYNC) == 0);
-        MUST(waitpid(child, NULL, 0) == child && byte_at(BLOCK) == way &&
-             byte_at(5 * BLOCK) == way);
+        int status = 0;
+        MUST(waitpid(child, &status, 0) == child && status == (way == 'c' ? SIGKILL : 0));
+        MUST(byte_at(BLOCK) == way && byte_at(5 * BLOCK) == way);
     }
 }
 

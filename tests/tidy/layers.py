@@ -96,7 +96,7 @@ ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
-          'sim/base/rooted_path.h']
+          'sim/base/rooted_path.h', 'sim/host/fs/fs_guard.h']
 # Every part may include the tables of options, which are plain data.
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():

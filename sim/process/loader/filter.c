@@ -9,6 +9,7 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 
 #define CODE_MAX (2 * SYSCALL_COUNT + 16)
@@ -37,6 +38,14 @@ static uint16_t build(struct sock_filter *code)
     *at++ = RETURN(SECCOMP_RET_ALLOW);
     *at++ = LOAD(arch, 0);
     *at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH_AUDIT, 1, 0);
+    *at++ = RETURN(SECCOMP_RET_TRAP);
+    *at++ = LOAD(nr, 0);
+    /* These two count as stores to a mapped file (preload/core/stores.h). */
+    *at++ = UNLESS(BPF_JEQ, SYS_madvise, 6);
+    *at++ = LOAD(args[2], 0);
+    *at++ = UNLESS(BPF_JEQ, MADV_REMOVE, 1);
+    *at++ = RETURN(SECCOMP_RET_TRAP);
+    *at++ = UNLESS(BPF_JEQ, MADV_POPULATE_WRITE, 1);
     *at++ = RETURN(SECCOMP_RET_TRAP);
     *at++ = LOAD(nr, 0);
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++) {

@@ -3,6 +3,7 @@
  * Runs the handler of a system call, and adds the call to the digest and the trace. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/stores.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -100,6 +101,7 @@ static long run_handler(long number, const long *arg)
     if (is_linker) {
         linker_check_exit(number, arg);
     }
+    stores_before_call(number, arg);
     const long result = trap_guarded(handler, arg);
     if (is_linker) {
         linker_observe(number, arg, result);

@@ -5,6 +5,7 @@
  * (shm_memory.h) they are dispatched like other calls, because they can fail or end the caller. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/stores.h"
 
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -88,6 +89,7 @@ void memory_fork(uint32_t child, bool shares_memory)
     shm->process[child].memory = (struct shm_process_memory){
         .is_counted = own_process()->memory.is_counted, .is_borrowing = shares_memory};
     if (!shares_memory) {
+        stores_fork();
         shm_memory_set(shm, child, RESIDENT->space.committed.bytes);
         count_allocation();
     }
@@ -149,7 +151,7 @@ long memory_map(enum space_part part, const long *arg)
     if ((arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0 && is_own(arg[0], arg[1])) {
         return (arg[3] & MAP_FIXED_NOREPLACE) != 0 ? -EEXIST : -ENOMEM;
     }
-    const long address = end_call(space_map(begin_call(), part, arg));
+    const long address = end_call(stores_map(begin_call(), part, arg));
     if (address >= 0) {
         entropy_replace((const long[]){address, arg[1], arg[2], arg[3], arg[4], arg[5]});
     }
@@ -172,12 +174,12 @@ bool memory_overwrite(void *address, const void *data, size_t size, long protect
 
 long sys_munmap(const long *arg)
 {
-    return end_call(space_unmap(begin_call(), arg));
+    return end_call(stores_unmap(begin_call(), arg));
 }
 
 long sys_mprotect(const long *arg)
 {
-    return end_call(space_protect(begin_call(), arg));
+    return end_call(stores_protect(begin_call(), arg));
 }
 
 /* Sets the address to 0 if it is in a private, writable mapping. */
@@ -207,7 +209,7 @@ long sys_mremap(const long *arg)
     if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
-    return end_call(space_remap(begin_call(), arg));
+    return end_call(stores_remap(begin_call(), arg));
 }
 
 long sys_brk(const long *arg)
@@ -244,6 +246,10 @@ long sys_mlockall(const long *arg)
 
 bool memory_handle(long number, const long *arg, long *result)
 {
+    if (number == SYS_madvise) { /* see loader/filter.c */
+        *result = stores_advise(arg);
+        return true;
+    }
     if (is_limited()) {
         return false;
     }

@@ -5,6 +5,7 @@
  * that has the turn, also when a signal kills it. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/stores.h"
 
 #include <linux/sched.h>
 #include <sys/prctl.h>
@@ -378,6 +379,7 @@ void task_end(int event, int status)
         }
     }
     futex_exit(thread_self());
+    stores_exit();
     shm_memory_release(shm, index);
     fd_exit(index);
     file_task_ops.exit(index);

@@ -9,6 +9,7 @@
  * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/stores.h"
 
 #include <linux/futex.h>
 #include <sched.h>
@@ -295,6 +296,9 @@ static void on_signal(int signal, siginfo_t *info, void *argument)
     arch_handler *handler = signal == SIGSYS              ? on_trap
                             : signal == SHM_SAMPLE_SIGNAL ? on_sample
                                                           : on_fault;
+    if (stores_handle_fault(info)) {
+        return;
+    }
     if (shm != NULL && !is_in_trap(argument)) {
         arch_move_handler(handler, info, argument, arch_call_stack);
     }

@@ -3,6 +3,7 @@
  * Replaces the program of a process. */
 #include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/stores.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -135,6 +136,7 @@ static long execute(struct request request)
             futex_exit(&shm->thread[slot]);
         }
     }
+    stores_exit();
     stpcpy(own_process()->program, target.path);
     /* A late sample would end the process while it has no handler. */
     REAL(SYS_rt_sigaction, SHM_SAMPLE_SIGNAL, ARG(&(struct shm_action){.handler = 1}), 0,

@@ -6,22 +6,37 @@
  * file of a container's image is mapped from its pack in the same way. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
+
+/* Opens a descriptor of squall again. */
+static long reopen(long descriptor, int access)
+{
+    char link[64];
+    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)frozen_squall_pid());
+    append_decimal(stpcpy(end, "/fd/"), (uint64_t)descriptor);
+    return limits_open(link, access);
+}
+
+/* The result of the thread's latest FS_MAP. */
+static struct fs_mapped last_mapped(void)
+{
+    struct fs_mapped mapped;
+    memcpy(&mapped, file_data(), sizeof(mapped));
+    return mapped;
+}
 
 long file_open_mapped(const struct fs_call *call, int access, int64_t *offset)
 {
     SHM_ASSERT(call->op == FS_MAP);
     const long memory = file_call(call);
-    char link[64];
     if (memory < 0) {
         return memory;
     }
-    memcpy(offset, file_data(), sizeof(*offset));
-    char *end = append_decimal(stpcpy(link, "/proc/"), (uint64_t)frozen_squall_pid());
-    append_decimal(stpcpy(end, "/fd/"), (uint64_t)memory);
-    const long file = limits_open(link, access);
+    *offset = last_mapped().offset;
+    const long file = reopen(memory, access);
     if (file < 0) {
         shm->host_errno = (int32_t)-file;
     }
@@ -43,10 +58,16 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     if (file < 0) {
         return file;
     }
+    const struct fs_mapped mapped = last_mapped();
     const long offset = (long)((uint64_t)start + (uint64_t)arg[5]);
     const long address =
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
     REAL(SYS_close, file);
+    const long record = address >= 0 && mapped.stores >= 0 ? reopen(mapped.stores, O_RDWR) : -1;
+    if (record >= 0) {
+        stores_guard((const long[]){address, arg[1], arg[2], arg[3], -1, offset}, record);
+        REAL(SYS_close, record);
+    }
     return address;
 }
 
@@ -73,14 +94,21 @@ long sys_mmap(const long *arg)
                                                                   : -ENODEV;
 }
 
+/* Finds the first mapped file of the node in a range. */
+static bool find_synced(uint64_t start, uint64_t end, struct mapping *mapping)
+{
+    stores_merge(start, end);
+    return mappings_find_shared(start, mapping) && mapping->start < end;
+}
+
 /* The host's kernel checks the arguments. As in Linux, MS_ASYNC has no effect. */
 long sys_msync(const long *arg)
 {
     const uint64_t end = (uint64_t)arg[0] + (uint64_t)arg[1];
     struct mapping mapping;
     long error = REAL(SYS_msync, arg[0], arg[1], arg[2]);
-    for (uint64_t at = (uint64_t)arg[0]; error == 0 && (arg[2] & MS_SYNC) != 0 && at < end &&
-                                         mappings_find_shared(at, &mapping) && mapping.start < end;
+    for (uint64_t at = (uint64_t)arg[0];
+         error == 0 && (arg[2] & MS_SYNC) != 0 && at < end && find_synced(at, end, &mapping);
          at = mapping.end) {
         at = at > mapping.start ? at : mapping.start;
         error = file_call(

@@ -5,6 +5,7 @@
  * changes. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/host_root.h"
 #include "sim/process/preload/fs/system_mounts.h"
@@ -557,6 +558,7 @@ static void write_maps(struct system_text *text)
 {
     struct maps_writer writer = {.text = text};
     if (shm->process[text->process].state == PROCESS_LIVE) {
+        stores_reveal();
         mappings_visit(text->process, put_mapping, &writer);
         put_pending(&writer);
     }
