@@ -170,6 +170,7 @@ static void on_trap(int signal, siginfo_t *info, void *argument)
     if (info->si_code != SI_SECCOMP) {
         die_of_outside_signal();
     }
+    SHM_ASSERT(shm != NULL);
     struct thread_private *own = private_self();
     long result = 0;
     SHM_ASSERT(!is_in_trap(context));
@@ -265,7 +266,7 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
         die_of_outside_signal();
     }
     if (shm == NULL) {
-        REAL(SYS_exit_group, START_BUG);
+        loader_fail(START_BUG);
     }
     if (is_bad_pointer(info)) {
         /* The faulting stack may be full, and this one is free after the return. */
