@@ -134,11 +134,11 @@ static bool is_well(const struct run_spec *spec, const struct judge *judge)
            judge_is_served(judge, until_ns - asked->hold_ns, until_ns, asked->ratio_millionths);
 }
 
-/* The other arms have no checks, and a later time limit. */
+/* The other arms have no checks, and a later time limit. Without a load, that limit is an event. */
 static bool has_diverged(struct world *world)
 {
     const struct run_spec *spec = world->spec;
-    bool differs = world->limit_ns != spec->limit_ns;
+    bool differs = world->limit_ns != spec->limit_ns || world->load_count == 0;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         differs = differs || spec->checks[i].command != NULL;
     }

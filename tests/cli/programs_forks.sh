@@ -119,6 +119,8 @@ stored spinning "SELECT count(*) FROM run WHERE reason = 'cpu-limit'" 2
 for obstacle in vfork truncate seal; do
     expect 0 @not-forked -- run $obstacle --set $mode=$obstacle --recheck 100% --seeds 1..2
 done
+# Whether this is an obstacle depends on the kernel.
+expect 0 -- run remapped --set $mode=remap --recheck 100% --seeds 1..2
 expect 1 '!@not-forked' -- run unready --set 'system.options.command=["false"]' --seeds 2..3
 stored unready "SELECT group_concat(substr(seed, -1)) FROM run WHERE verdict = 'fail'" 2,3
 

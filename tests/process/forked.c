@@ -3,7 +3,7 @@
  * A server with each kind of state that fork(2) shares or omits. After its boot, it keeps changing
  * that state at random and prints hashes of it. State that leaks between seeds changes the digest.
  *
- *   forked HOST-DIRECTORY [vfork|truncate|seal|crash|spin]
+ *   forked HOST-DIRECTORY [vfork|truncate|seal|remap|crash|spin]
  *
  * Each boot opens the directory and its file `early`. The file `late` is read after time 0. */
 #include <assert.h>
@@ -31,6 +31,7 @@ enum { SHARED, GUARDED, UNNAMED, NAMED, DISK, UNLINKED, SEGMENT, PRIVATE, OMITTE
 static uint8_t *areas[AREAS];
 static int files[AREAS];
 static int host_file;
+static uint8_t *halves; /* one mapping that is split at time 0 */
 
 static void require(int condition)
 {
@@ -141,11 +142,16 @@ static void misbehave(const char *mode)
         require(ftruncate(files[PRIVATE], 0) == 0);
     } else if (strcmp(mode, "seal") == 0) {
         require(fcntl(files[NAMED], F_ADD_SEALS, F_SEAL_GROW) == 0);
+    } else if (strcmp(mode, "remap") == 0) {
+        require(mprotect(halves + PAGE, SIZE - PAGE, BOTH) == 0);
+        require(mremap(halves, SIZE, 2 * SIZE, MREMAP_MAYMOVE) != MAP_FAILED);
     } else if (strcmp(mode, "crash") == 0 && draw(2) == 0) {
         (void)raise(SIGSEGV);
     }
     for (uint64_t i = 0; strcmp(mode, "spin") == 0; i++) {
-        __asm__ volatile("" : : "r"(i)); /* squall would let a loop with repeating registers sleep */
+        __asm__ volatile(""
+                         :
+                         : "r"(i)); /* squall would let a loop with repeating registers sleep */
     }
 }
 
@@ -162,6 +168,8 @@ int main(int count, char **words)
         scribble(NULL);
     }
     require(pthread_create(&thread, NULL, scribble, NULL) == 0);
+    halves = memset(map(-1, MAP_PRIVATE), 1, SIZE);
+    require(mprotect(halves + PAGE, SIZE - PAGE, PROT_READ) == 0);
     *map(-1, MAP_PRIVATE) = 1;
     dprintf(1, "boot drew %u\n", draw(UINT32_MAX));
     if (strcmp(mode, "vfork") == 0) {

@@ -29,7 +29,8 @@ struct range {
 struct object {
     dev_t device;
     ino_t inode;
-    int file; /* the memfd, or the owner's /proc/PID/mem */
+    int file;         /* the memfd, or the owner's /proc/PID/mem */
+    bool is_borrowed; /* `file` is a descriptor that squall has anyway */
     int seals;
     struct range whole;                   /* of `file` */
     const struct frozen *owner;           /* NULL: it is a memfd */
@@ -59,7 +60,9 @@ void saved_memory_release(struct saved_memory *saved)
         if (object->bytes != NULL) {
             munmap(object->bytes, object->byte_count);
         }
-        close(object->file);
+        if (!object->is_borrowed) {
+            close(object->file);
+        }
         vec_release(&object->extents);
     }
     vec_release(&saved->objects);
@@ -163,18 +166,20 @@ static bool save_file(struct saved_memory *saved, pid_t pid, int descriptor)
     if (find_object(saved, &whole) != NULL) {
         return true;
     }
-    const int file = open(path, O_RDWR | O_CLOEXEC);
+    const bool is_borrowed = pid == getpid();
+    const int file = is_borrowed ? descriptor : open(path, O_RDWR | O_CLOEXEC);
     if (file < 0) {
         return false;
     }
     const int seals = fcntl(file, F_GET_SEALS);
-    if ((seals & WRITE_SEALS) != 0) {
+    if (!is_borrowed && (seals & WRITE_SEALS) != 0) {
         close(file);
         return seals >= 0 && (~seals & (F_SEAL_SHRINK | F_SEAL_GROW)) == 0;
     }
     struct object *object = add_object(saved, (struct object){.device = status.st_dev,
                                                               .inode = status.st_ino,
                                                               .file = file,
+                                                              .is_borrowed = is_borrowed,
                                                               .seals = seals,
                                                               .whole = {0, status.st_size}});
     for (struct range extent = {0, 0}; (extent.start = lseek(file, extent.end, SEEK_DATA)) >= 0;) {

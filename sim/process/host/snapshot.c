@@ -66,8 +66,7 @@ enum snapshot_obstacle snapshot_add_node(struct snapshot *snapshot, struct sq_en
     if (shm->reporting != 0 || shm->unreaped != 0) {
         return SNAPSHOT_IN_TRANSITION;
     }
-    /* Entries are used lowest first and keep their pid. */
-    for (uint32_t i = 0; i < SHM_PROCESSES && shm->process[i].pid != 0; i++) {
+    for (uint32_t i = 0; shm_has_process(shm, i); i++) {
         const struct shm_process *own = &shm->process[i];
         if (own->state != PROCESS_LIVE) {
             continue;

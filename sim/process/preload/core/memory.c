@@ -209,7 +209,14 @@ long sys_mremap(const long *arg)
     if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
-    return end_call(stores_remap(begin_call(), arg));
+    const long address = end_call(stores_remap(begin_call(), arg));
+    /* The range spans several mappings. Linux might have merged them if the process were no copy
+     * from a snapshot. The host error ends the twin, and squall repeats the run without a fork. */
+    if (address == -EFAULT && shm->frozen.twin_pid != 0 &&
+        REAL(SYS_msync, arg[0], arg[1], MS_ASYNC) == 0) {
+        shm->host_errno = EFAULT;
+    }
+    return address;
 }
 
 long sys_brk(const long *arg)
