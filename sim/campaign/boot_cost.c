@@ -26,6 +26,13 @@ void boot_cost_add(struct boot_cost *cost, const struct run_spec *spec,
     cost->boot_ns += result->boot_cpu_ns > 0 && would_gain(spec) ? result->boot_cpu_ns : 0;
 }
 
+int64_t boot_cost_of_run(const struct run_spec *spec, const struct run_result *result)
+{
+    const int64_t boot_ns = result->boot_cpu_ns;
+    return result->cpu_ns + result->programs_cpu_ns - boot_ns +
+           boot_ns / (int64_t)spec_boot_size(spec);
+}
+
 /* A boot that two ranges of seeds have counts twice. */
 static uint64_t count_boots(const struct plan *plan)
 {

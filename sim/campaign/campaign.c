@@ -383,13 +383,15 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
     int64_t cell_id = campaign->outcome->cell_ids[delivery->order.cell];
     struct results_cost cost = {campaign->shard_id, 0, 0};
+    const struct run_spec *spec = &campaign->plan->cells[delivery->order.cell].spec;
+    struct run_result stored = *result;
+    stored.cpu_ns = boot_cost_of_run(spec, result);
     bool *has_asks = &campaign->has_asks[delivery->order.cell];
     *has_asks = *has_asks ||
                 results_keep_asks(campaign->results, cell_id,
                                   campaign->identities[delivery->order.cell].asks, campaign->err);
     bool is_fine = *has_asks &&
-                   results_add_run(campaign->results, cell_id, result, &cost, NULL, campaign->err);
-    const struct run_spec *spec = &campaign->plan->cells[delivery->order.cell].spec;
+                   results_add_run(campaign->results, cell_id, &stored, &cost, NULL, campaign->err);
     if (is_fine && spec_shares_boots(spec)) {
         is_fine = boot_rows_add(campaign->results,
                                 results_run_id(campaign->results, cell_id, result->seed),

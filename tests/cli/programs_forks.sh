@@ -115,6 +115,8 @@ same "$digests" crashes refused
 same 'SELECT seed, message, detail FROM run JOIN violation USING (run_id) ORDER BY 1' crashes refused
 expect 3 '!@not-forked' -- run spinning --set $mode=spin --set time.cpuLimit=400ms --seeds 1..2
 stored spinning "SELECT count(*) FROM run WHERE reason = 'cpu-limit'" 2
+# `squall plan` uses this cost. A run that has exceeded the limit has used at least that much.
+stored spinning 'SELECT min(cpu_ns) > 200e6 FROM run_cost'
 
 for obstacle in vfork truncate seal; do
     expect 0 @not-forked -- run $obstacle --set $mode=$obstacle --recheck 100% --seeds 1..2
