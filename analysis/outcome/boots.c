@@ -30,6 +30,23 @@ static void regroup(struct judging *judging, struct outcome_cell *cell, struct c
         boot_rows_regroup(judging->results, cell->id, &unanswered, &sums->unanswered, judging->err);
 }
 
+/* Many passing runs look convincing even if they had few boots. */
+static const char *describe_bound(struct outcome *outcome)
+{
+    int64_t fewest = INT64_MAX;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        if (cell->boots == 0 || cell->pass < cell->runs) {
+            return "";
+        }
+        fewest = cell->boots < fewest ? cell->boots : fewest;
+    }
+    const double bound = interval_clopper_pearson(0, (uint64_t)fewest, 0.9).high; /* one-sided */
+    return arena_printf(&outcome->arena,
+                        " The probability that a run fails may be up to %.2g%% (95%% confidence).",
+                        100 * bound);
+}
+
 void judge_boots(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
@@ -50,8 +67,9 @@ void judge_boots(struct judging *judging)
         outcome->boots_text =
             arena_printf(&outcome->arena,
                          "The %lld runs shared %lld %s (seedsPerBoot). Confidence intervals count "
-                         "boots, not runs.",
-                         runs, (long long)outcome->boots, outcome->boots == 1 ? "boot" : "boots");
+                         "boots, not runs.%s",
+                         runs, (long long)outcome->boots, outcome->boots == 1 ? "boot" : "boots",
+                         describe_bound(outcome));
     } else if (could_share) {
         outcome->boots_text = "No runs shared a boot: seedsPerBoot needs more consecutive seeds.";
     }

@@ -437,7 +437,7 @@ static void suggest_shared_boots(const struct ended *ended, FILE *out)
     if (speedup > 0) {
         wrap_printf(out,
                     "  booting took %.0f%% of the CPU time: `seedsPerBoot: %d` would give a "
-                    "speedup of about %.1f\n",
+                    "speedup of about %.1f, but wider confidence intervals\n",
                     100 * (double)cost->boot_ns / (double)cost->total_ns, BOOT_COST_SEEDS, speedup);
     }
 }

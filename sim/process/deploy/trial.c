@@ -71,9 +71,10 @@ bool trial_is_due(struct process *process, sq_time *serving_ns)
     struct sq_env *env = process->env;
     const sq_time now_ns = env->clock->monotonic(env);
     if (startup_is_late(env)) {
-        first_boot_decline(env, process->stop_signal != 0
-                                    ? "the node did not stop on its stop signal"
-                                    : "the node did not listen on a TCP port");
+        first_boot_decline(
+            env, process->stop_signal != 0
+                     ? "the node did not stop on its stop signal"
+                     : "the node did not listen on a TCP port that other nodes can reach");
         return false;
     }
     *serving_ns = !is_serving(process->shm) ? 0 : *serving_ns != 0 ? *serving_ns : now_ns;
