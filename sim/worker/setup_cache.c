@@ -53,20 +53,18 @@ void setup_cache_begin(struct setup_draft *draft, uint64_t key)
 }
 
 /* The cache must not fill the file system, which may also hold the results of the campaign. It
- * takes half of the space that it could use, or up to 90% for a single file. */
+ * takes at most 80% of the space that it could use. */
 int setup_cache_reserve(const struct setup_draft *draft, uint64_t size)
 {
     if (draft->output.stream == NULL) {
         return 0;
     }
     const uint64_t space = (uint64_t)cache_space(&results);
-    if (size > space - (space / 10)) {
-        return ENOSPC;
+    const uint64_t limit = min_u64(space - (space / 5), (uint64_t)results.bytes_max);
+    if (size > limit) {
+        return size > (uint64_t)results.bytes_max ? EFBIG : ENOSPC;
     }
-    if (size <= (uint64_t)results.bytes_max) {
-        const uint64_t limit = max_u64(size, min_u64(space / 2, (uint64_t)results.bytes_max));
-        cache_make_room(&(struct cache){results.name, (int64_t)limit}, (int64_t)size);
-    }
+    cache_make_room(&(struct cache){results.name, (int64_t)limit}, (int64_t)size);
     return 0;
 }
 
@@ -85,10 +83,10 @@ void setup_cache_commit(struct setup_draft *draft, int error)
     const bool is_open = draft->output.stream != NULL;
     if (!is_open && draft->err.code == ERR_NONE) {
         warn(CACHE_MISSING, "");
+    } else if (is_open && error == EFBIG) {
+        warn("it exceeds 16 GiB, or the host's limit on file sizes", "");
     } else if (is_open && error != 0) {
         warn(strerror(error), "; set XDG_CACHE_HOME to a directory with more free space");
-    } else if (is_open && lseek(draft->file, 0, SEEK_END) > results.bytes_max) {
-        warn("it is larger than 16 GiB", "");
     } else if (!is_open || !outfile_commit(&draft->output, &draft->err)) {
         warn(draft->err.text, "; set XDG_CACHE_HOME to a writable directory");
     }
