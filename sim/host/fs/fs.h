@@ -117,8 +117,6 @@ void fs_view_ban_guards(void);
 /* True if a guard has caused the fault. The instruction can then be repeated. */
 bool fs_view_handle_fault(const void *address);
 
-/* Makes the next collection of stores compare all of each mapped file. The run does not change. */
-void fs_map_distrust(void);
 /* A child that continues a run after fork(2) calls this first. It gets its own copies of all mapped
  * files. */
 void fs_map_after_fork(void);
