@@ -14,3 +14,4 @@ sweep:
   flush=system.groups.db.options.environment.innodb_flush_log_at_trx_commit: [0, 1]
 expect: {violated: [no-lost-acked-write], cells: [flush=0]}
 seeds: 1..3
+seedsPerBoot: 1

@@ -20,3 +20,4 @@ sweep:
   after-join=system.groups.db.options.ready.command: ["true", sync]
 expect: {violated: [process.runs], cells: [after-join=true]}
 seeds: 1..3
+seedsPerBoot: 1

@@ -113,3 +113,4 @@ thresholds:
   success: ["rate > 30%"]
 
 seeds: 1..3
+seedsPerBoot: 20  # saves CPU time; set 1 for independent runs

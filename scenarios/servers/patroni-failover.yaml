@@ -17,3 +17,4 @@ sweep:
   replication=system.groups.db.options.environment.REPLICATION: [async, sync]
 expect: {violated: [no-lost-acked-write], cells: [replication=async]}
 seeds: 1..5
+seedsPerBoot: 1

@@ -125,3 +125,4 @@ thresholds:
   outage: ["avg < 40s", "max < 40s"]  # the failover time
 
 seeds: 1..5
+seedsPerBoot: 20  # saves CPU time; set 1 for independent runs

@@ -19,3 +19,4 @@ thresholds:
   success: ["rate > 30%"]
 expect: {violated: [process.runs], cells: [fault=blackout]}
 seeds: 1..1
+seedsPerBoot: 1

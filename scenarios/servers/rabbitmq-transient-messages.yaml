@@ -18,3 +18,4 @@ sweep:
   system.groups.app.options.environment.QUEUE_TYPE: [classic, quorum]
 expect: {violated: [queue], cells: [QUEUE_TYPE=classic]}
 seeds: 1..1
+seedsPerBoot: 1

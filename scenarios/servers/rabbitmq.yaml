@@ -79,3 +79,4 @@ thresholds:
   success: ["rate > 50%"]
 
 seeds: 1..1
+seedsPerBoot: 20  # saves CPU time; set 1 for independent runs

@@ -21,3 +21,4 @@ thresholds:
   success: ["rate > 5%"]
 expect: {violated: [cluster-is-up], cells: [at=1100ms], library: redis-server ..7.0}
 seeds: 1..10
+seedsPerBoot: 1

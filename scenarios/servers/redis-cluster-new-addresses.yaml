@@ -35,3 +35,4 @@ thresholds:
   success: ["rate > 5%"]
 expect: {violated: [cluster-is-up], cells: [meet=no]}
 seeds: 1..10
+seedsPerBoot: 1

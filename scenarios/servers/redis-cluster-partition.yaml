@@ -18,3 +18,4 @@ thresholds:
   success: ["rate > 30%"]
 expect: {violated: [no-lost-acked-write], cells: [wait=0]}
 seeds: 1..10
+seedsPerBoot: 1

@@ -20,3 +20,4 @@ thresholds:
   success: ["rate > 5%"]
 expect: {violated: [process.runs], cells: [action=power-loss], library: redis-server ..7.0}
 seeds: 1..10
+seedsPerBoot: 1

@@ -68,3 +68,4 @@ thresholds:
   success: ["rate > 50%"]
 
 seeds: 1..5
+seedsPerBoot: 20  # saves CPU time; set 1 for independent runs

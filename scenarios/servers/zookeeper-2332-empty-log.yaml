@@ -21,3 +21,4 @@ expect:
   cells: [count=1]
   library: zookeeper.jar ..3.9.2
 seeds: 1..3
+seedsPerBoot: 1

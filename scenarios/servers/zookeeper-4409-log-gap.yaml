@@ -27,3 +27,4 @@ expect:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..3
+seedsPerBoot: 1

@@ -25,3 +25,4 @@ expect:
   cells: [delay=2s]
   library: [zookeeper.jar ..3.8.4, zookeeper.jar 3.9.0..3.9.1]  # ZOOKEEPER-4785 has the fix
 seeds: 1..3
+seedsPerBoot: 1

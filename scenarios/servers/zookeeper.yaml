@@ -89,3 +89,4 @@ thresholds:
   success: ["rate > 50%"]
 
 seeds: 1..3
+seedsPerBoot: 20  # saves CPU time; set 1 for independent runs
