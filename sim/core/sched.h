@@ -30,9 +30,9 @@ struct sched_event {
     int64_t time_ns;
     void (*fire)(void *context, struct sched_event *event);
     void *context;
-    uint64_t kind : 16;     /* for the digest and the recorder: what this is, never an address */
-    uint64_t sequence : 48; /* owned by the scheduler */
-    uint64_t words[4];      /* payload of the owner; words[0] goes into the digest */
+    uint64_t kind : 16; /* for the digest and the recorder: what this is, never an address */
+    uint64_t sequence : 48;  /* owned by the scheduler */
+    uint64_t words[4];       /* payload of the owner; words[0] goes into the digest */
 };
 
 struct sched_ops_stats {

@@ -133,8 +133,8 @@ struct disk_inode_table {
     uint32_t slot_count; /* slots handed out in this run */
     struct disk_inode *free;
     uint64_t used_pages;
-    uint64_t epoch;  /* pages with this epoch are in the page cache */
-    int64_t now_ns;  /* kept by the owner */
+    uint64_t epoch; /* pages with this epoch are in the page cache */
+    int64_t now_ns; /* kept by the owner */
     uint64_t serial; /* of the newest inode */
 };
 
