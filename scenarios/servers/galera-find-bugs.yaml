@@ -13,6 +13,12 @@ system:
     db:
       options:
         compare: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'SELECT * FROM app.kv ORDER BY k'
+        probes:  # docs/guides/galera.md explains these failures
+          galera.reversed-history: Reversing history
+          galera.view-ahead-of-position: SST script passed bogus GTID
+          galera.transfer-failed: 'Will never receive state|Donor .* is no longer in the group'
+          galera.no-singleton-view: failed to form singleton view
+          galera.bad-tc-log: Can't init tc log
 faultMix: true
 faults: []
 load:
@@ -26,6 +32,26 @@ checks:
 knownDefects:
   - {signature: process.runs exited with status 1*, after: galera.needs-bootstrap, library: mariadbd ..11.8, reason: only an operator can restore the primary component}
   - {signature: process.runs *, after: galera.damaged-file, library: mariadbd ..10.11, reason: see galera-unsynced-snapshot}
+  - signature: 'process.runs *(SIGABRT): *GCS core destructor failed'
+    after: galera.reversed-history
+    library: mariadbd ..10.11
+    reason: a stale node restores the primary component
+  - signature: 'process.runs *(SIGABRT): *WSREP: mariadbd: Terminated.'
+    after: galera.view-ahead-of-position
+    library: mariadbd ..10.11
+    reason: MariaDB stores a view and its position in two steps
+  - signature: 'process.runs *(SIGABRT): *WSREP: mariadbd: Terminated.'
+    after: galera.transfer-failed
+    library: mariadbd ..10.11
+    reason: a joiner aborts by design when its state transfer fails
+  - signature: 'process.runs exited with status 1: Warning: Memory not freed: N'
+    after: galera.no-singleton-view
+    library: mariadbd ..10.11
+    reason: a restarted node cannot install a view
+  - signature: 'process.runs exited with status 1: *Aborting'
+    after: galera.bad-tc-log
+    library: mariadbd ..10.11
+    reason: MariaDB does not create tc.log atomically
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

@@ -8,11 +8,22 @@ description: >
   with `--seed 1..1000 --time-budget 1h`.
 labels: {class: replication, tier: server}
 time: {limit: 45s}
+system:
+  groups:
+    mq:
+      options:
+        probes:
+          rabbitmq.feature-flags-crash: rabbit_feature_flags:merge_feature_flags_from_unknown_apps/1
 # These faults restart a node again and again during its start, which takes minutes of CPU time.
 faultMix: {skip: [kill-in-recovery, power-loss-in-recovery, kill-in-write, power-loss-in-fsync]}
 faults: []
 load:
   messages: {rate: 3/s}
+knownDefects:
+  - signature: 'process.runs exited with status 0: Crash dump is being written to*'
+    after: rabbitmq.feature-flags-crash
+    library: rabbitmq-server ..3.10
+    reason: the boot fails if a peer goes down during the exchange of feature flags
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
