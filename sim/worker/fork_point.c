@@ -67,8 +67,7 @@ void fork_point_warn(enum snapshot_obstacle obstacle, const char *scenario, uint
     static const char *const reasons[] = {
         [SNAPSHOT_IN_TRANSITION] = "a process was between vfork and execve, or was exiting",
         [SNAPSHOT_REFUSED] = "the host refused memory, a process, a descriptor or access to /proc",
-        [SNAPSHOT_SPOILED] = "a program truncated a privately mapped file or sealed a memfd, or "
-                             "the host killed a process",
+        [SNAPSHOT_SPOILED] = "a mapped file was truncated, a memfd sealed, or a process killed",
         [SNAPSHOT_NO_RESULT] = "the fork ended without a result",
     };
     static bool has_warned;
