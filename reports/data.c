@@ -194,8 +194,10 @@ static bool load_cells(struct loading *loading, struct err *err)
     bool is_fine = query_with(loading, sql, loading->scenario_id, loading->build_id, on_cell, err);
     for (uint32_t i = 0; i < loading->places.count && is_fine; i++) {
         struct report_cell *cell = &((struct place *)vec_at(&loading->places, i))->cell;
+        const uint32_t runs = cell->share.runs;
         is_fine =
             boot_rows_regroup(loading->data->results, cell->cell_id, &down, &cell->share, err);
+        loading->data->shares_boots |= cell->share.runs < runs;
     }
     return is_fine;
 }

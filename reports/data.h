@@ -72,6 +72,7 @@ struct report_data {
     int64_t nondeterministic; /* runs that came out differently when done again */
     bool has_arms;            /* these cells have verdicts of the four arms */
     bool has_hops;            /* real programs of different groups call each other */
+    bool shares_boots;        /* the intervals of availability count boots, not seeds */
     bool has_replicas;        /* the cells differ in their number of replicas */
 };
 

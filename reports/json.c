@@ -132,6 +132,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     add_integer(out, "missing", (int64_t)cell->missing);
     add_integer(out, "runs", cell->runs);
     add_integer(out, "boots", cell->boots);
+    add_integer(out, "boots_failed", cell->boots_failed);
     add_integer(out, "pass", cell->pass);
     add_integer(out, "fail", cell->fail);
     add_integer(out, "unknown", cell->unknown);

@@ -223,9 +223,10 @@ static void say_baseline(struct answering *answering)
         answer_say(answering, "%s%s got worse than in the baseline '%s', within the allowed limit",
                    answer_with(answering, worse->cell), worse->name, name);
     } else if (unclear != NULL) {
-        answer_say(answering, "%s%s may differ from the baseline '%s': about %llu seeds would tell",
-                   answer_with(answering, unclear->cell), unclear->name, name,
-                   (unsigned long long)unclear->needed);
+        answer_say(
+            answering, "%s%s may differ from the baseline '%s': about %s would tell",
+            answer_with(answering, unclear->cell), unclear->name, name,
+            judging_needed_text(answering->arena, unclear->needed, "seeds", unclear->boots_needed));
     } else if (better != NULL) {
         answer_say(answering, "no regression from the baseline '%s' was found, and %s%s improved",
                    name, answer_with(answering, better->cell), better->name);

@@ -29,9 +29,14 @@ static const char *threshold_clause(struct answering *answering, const struct ou
         return arena_printf(arena, "nothing was measured for the threshold '%s'%s", claim->name,
                             detail(arena, claim->message));
     }
-    const char *advice = claim->message[0] != '\0' ? claim->message : "it needs more runs";
+    const bool shares_boots = spec_shares_boots(answering->judging->asked->cells[claim->cell].spec);
+    const char *advice = claim->message[0] != '\0' ? claim->message
+                         : shares_boots            ? "it needs more boots"
+                                                   : "it needs more runs";
     if (claim->needed > 0) {
-        advice = arena_printf(arena, "it needs %llu runs", (unsigned long long)claim->needed);
+        advice =
+            arena_printf(arena, "it needs %s",
+                         judging_needed_text(arena, claim->needed, "runs", claim->boots_needed));
     }
     return arena_printf(arena, "the threshold '%s' is not confirmed (observed: %s): %s",
                         claim->name, claim->observed, advice);

@@ -22,7 +22,9 @@ static void regroup(struct judging *judging, struct outcome_cell *cell, struct c
     static const struct boot_figure down = {"r.measured_ns-r.up_ns", "r.measured_ns"};
     static const struct boot_figure unanswered = {"r.offered-r.ok", "r.offered"};
     static const struct boot_figure ended = {"0", "r.verdict<>'error'"};
+    static const struct boot_figure failed = {"0", "r.verdict='fail'"};
     cell->boots = count_boots(judging, cell->id, &boot_figure_runs);
+    cell->boots_failed = count_boots(judging, cell->id, &failed);
     sums->boots_ended = count_boots(judging, cell->id, &ended);
     judging->is_fine =
         judging->is_fine &&
@@ -47,29 +49,43 @@ static const char *describe_bound(struct outcome *outcome)
                         100 * bound);
 }
 
+const char *judging_needed_text(struct arena *arena, uint64_t count, const char *unit,
+                                uint64_t boots)
+{
+    const char *text = arena_printf(arena, "%llu %s", (unsigned long long)count, unit);
+    return boots == 0 ? text
+                      : arena_printf(arena, "%llu boots (%s)", (unsigned long long)boots, text);
+}
+
 void judge_boots(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
     long long runs = 0;
+    long long failed = 0;
     bool could_share = false;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         struct outcome_cell *cell = &outcome->cells[i];
         cell->boots = cell->runs;
+        cell->boots_failed = cell->fail;
         judging->sums[i].boots_ended = judging->sums[i].digests.count;
         if (spec_shares_boots(judging->asked->cells[i].spec)) {
             regroup(judging, cell, &judging->sums[i]);
             could_share |= cell->runs > 1;
         }
         runs += cell->runs;
+        failed += cell->boots_failed;
         outcome->boots += cell->boots;
     }
     if (outcome->boots < runs) {
-        outcome->boots_text =
-            arena_printf(&outcome->arena,
-                         "The %lld runs shared %lld %s (seedsPerBoot). Confidence intervals count "
-                         "boots, not runs.%s",
-                         runs, (long long)outcome->boots, outcome->boots == 1 ? "boot" : "boots",
-                         describe_bound(outcome));
+        const char *result =
+            failed == 0 ? describe_bound(outcome)
+                        : arena_printf(&outcome->arena, " Runs failed in %lld of %lld boots.",
+                                       failed, (long long)outcome->boots);
+        outcome->boots_text = arena_printf(
+            &outcome->arena,
+            "The %lld runs shared %lld %s (seedsPerBoot). Confidence intervals count "
+            "boots, not runs.%s",
+            runs, (long long)outcome->boots, outcome->boots == 1 ? "boot" : "boots", result);
     } else if (could_share) {
         outcome->boots_text = "No runs shared a boot: seedsPerBoot needs more consecutive seeds.";
     }

@@ -209,9 +209,17 @@ static const char *write_value(struct arena *arena, const struct compared *compa
                                                 sum / (double)compared->pairs, text, sizeof(text)));
 }
 
-/* ": +5.3% (95% CI +2.1% to +8%), p = 0.0005" */
-static const char *write_change(struct arena *arena, const struct change *change)
+/* The boots of this many consecutive seeds, or 0 if they share none. */
+static uint64_t boots_of(const struct changes *changes, uint64_t seeds)
 {
+    const uint64_t block = changes->pairs.block;
+    return block > 1 ? (seeds + block - 1) / block : 0;
+}
+
+/* ": +5.3% (95% CI +2.1% to +8%), p = 0.0005" */
+static const char *write_change(const struct changes *changes, const struct change *change)
+{
+    struct arena *arena = &changes->judging->outcome->arena;
     const char *amount = "";
     if (change->word == WORD_SAME) {
         return "";
@@ -222,8 +230,9 @@ static const char *write_change(struct arena *arena, const struct change *change
                               100 * change->interval.low, 100 * change->interval.high);
     }
     return change->word == WORD_UNCLEAR
-               ? arena_printf(arena, ":%s not significant, about %llu seeds are needed", amount,
-                              (unsigned long long)change->needed)
+               ? arena_printf(arena, ":%s not significant, about %s are needed", amount,
+                              judging_needed_text(arena, change->needed, "seeds",
+                                                  boots_of(changes, change->needed)))
                : arena_printf(arena, ":%s p = %.2g", amount, change->chance);
 }
 
@@ -241,7 +250,7 @@ static void claim(const struct changes *changes, uint32_t place)
     const struct change change = changes->list[place];
     struct judging *judging = changes->judging;
     struct arena *arena = &judging->outcome->arena;
-    const char *amount = write_change(arena, &change);
+    const char *amount = write_change(changes, &change);
     bool is_allowed = false;
     const char *observed;
     if (compared->quantity == NULL) {
@@ -265,6 +274,7 @@ static void claim(const struct changes *changes, uint32_t place)
                                .value = change.value,
                                .interval = change.interval,
                                .needed = change.needed,
+                               .boots_needed = boots_of(changes, change.needed),
                                .status = is_bad && !is_allowed ? EXIT_THRESHOLD : EXIT_HELD,
                                .is_expected = is_bad && is_allowed,
                                .is_open = change.word == WORD_UNCLEAR,
@@ -306,10 +316,11 @@ static void claim_checks(const struct changes *changes)
                 arena, "%llu of %llu %s fail more checks than before, and %llu fail fewer%s",
                 (unsigned long long)changes->more, seeds,
                 changes->pairs.block > 1 ? "boots" : "seeds", (unsigned long long)changes->fewer,
-                write_change(arena, &change)),
+                write_change(changes, &change)),
             .value = NAN,
             .interval = {NAN, NAN},
             .needed = change.needed,
+            .boots_needed = boots_of(changes, change.needed),
             .status = is_worse ? EXIT_THRESHOLD : EXIT_HELD,
             .is_open = !is_worse,
         });
@@ -399,6 +410,7 @@ static void claim_pairs(const struct changes *changes)
             .value = NAN,
             .interval = {NAN, NAN},
             .needed = is_few ? SEEDS_MIN * pairs->block : 0,
+            .boots_needed = is_few && pairs->block > 1 ? SEEDS_MIN : 0,
             .status = obstacles[0] != '\0' || is_few ? EXIT_UNKNOWN : EXIT_HELD,
             .is_open = is_few,
             .message = power,

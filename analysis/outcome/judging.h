@@ -118,6 +118,9 @@ void judge_weak_pass(struct judging *judging);
 void judge_software(struct judging *judging);
 /* boots.c: shared boots. It needs the sums of the cells. */
 void judge_boots(struct judging *judging);
+/* "9 boots (36 runs)" for the unit "runs", or "36 runs" if `boots` is 0. */
+const char *judging_needed_text(struct arena *arena, uint64_t count, const char *unit,
+                                uint64_t boots);
 /* filesystems.c: the tested file systems. */
 void judge_filesystems(struct judging *judging);
 /* checks.c: invariants and probes. */

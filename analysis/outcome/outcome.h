@@ -66,6 +66,7 @@ struct outcome_claim {
     double value; /* threshold: the number in `observed`; baseline: the change, if any; else NaN */
     struct interval interval; /* 95% CI of a change; else NaN */
     uint64_t needed;          /* runs that would settle it; 0: not known, or it is settled */
+    uint64_t boots_needed;    /* of those runs; 0: they share no boots */
     int status;               /* EXIT_HELD, or what it adds to the exit status */
     bool is_expected;         /* the failure is expected, so the status is EXIT_HELD */
     bool is_open;             /* undecided, even if that does not affect the exit status */
@@ -120,7 +121,8 @@ struct outcome_cell {
     uint64_t missing;    /* not run, and needed */
     int64_t runs;        /* evaluated */
     int64_t boots;       /* of those runs; fewer only with seedsPerBoot */
-    int64_t pass;        /* 0 if a check of the cell lacks its evidence: those count as unknown */
+    int64_t boots_failed; /* those with a failed run */
+    int64_t pass;         /* 0 if a check of the cell lacks its evidence: those count as unknown */
     int64_t fail;
     int64_t unknown;
     int64_t error;

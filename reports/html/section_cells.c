@@ -105,12 +105,17 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
                 cell->struck == 0 ? "no fault injected" : recovery_summary_text(arena, &recovery));
 }
 
-/* "failed in 2 of 20 runs, 1 undecided" */
+/* "failed in 2 of 20 runs (1 of 5 boots), 1 undecided" */
 static const char *runs_text(struct arena *arena, const struct outcome_cell *cell)
 {
     const char *text =
         arena_printf(arena, "failed in %s of %s runs", number_grouped(arena, cell->fail),
                      number_grouped(arena, cell->runs));
+    if (cell->boots < cell->runs) {
+        text = arena_printf(arena, "%s (%s of %s boots)", text,
+                            number_grouped(arena, cell->boots_failed),
+                            number_grouped(arena, cell->boots));
+    }
     if (cell->error > 0) {
         text = arena_printf(arena, "%s, %s ended in an error", text,
                             number_grouped(arena, cell->error));
@@ -229,12 +234,15 @@ bool section_cells(struct page *page, struct err *err)
         html_escape(&page->text, outcome->explored);
         text_add(&page->text, ".</p></details>\n");
     }
-    text_add(&page->text,
-             "<details><summary>Definitions</summary><p>Availability is the fraction of the "
-             "measured time that meets the scenario's availability condition. Its 95% confidence "
-             "interval (CI) comes from the variation between seeds. If no downtime was observed, "
-             "only a lower bound is known, and more seeds raise it. Requests are those scheduled "
-             "after the warm-up, excluding those cut off by the end of a run. Recovery time starts "
-             "at the end of the last fault.</p></details>\n");
+    const char *units = data->shares_boots ? "boots" : "seeds";
+    text_printf(
+        &page->text,
+        "<details><summary>Definitions</summary><p>Availability is the fraction of the "
+        "measured time that meets the scenario's availability condition. Its 95%% confidence "
+        "interval (CI) comes from the variation between %s. If no downtime was observed, "
+        "only a lower bound is known, and more %s raise it. Requests are those scheduled "
+        "after the warm-up, excluding those cut off by the end of a run. Recovery time starts "
+        "at the end of the last fault.</p></details>\n",
+        units, units);
     return true;
 }

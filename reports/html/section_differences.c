@@ -27,12 +27,15 @@ static void on_difference(void *context, const struct compare_pair *pair)
     const char *year = fleet_downtime(page->data, fabs(downtime_s_per_year(mean->mean)));
     if (differences->csv.length == 0) {
         text_add(&differences->csv, "difference,low,high,seeds,gain,service,cell,less_cell\n");
-        table_begin(page, "<h2 id=\"differences\">Differences between configurations</h2>\n",
-                    page->context->fleet.is_loss
-                        ? "configuration|minus configuration|placement|#difference in loss "
-                          "probability|#95% CI|#downtime per year|#seeds|#variance reduction"
-                        : "configuration|minus configuration|service|#difference in "
-                          "unavailability|#95% CI|#downtime per year|#seeds|#variance reduction");
+        table_begin(
+            page, "<h2 id=\"differences\">Differences between configurations</h2>\n",
+            page->context->fleet.is_loss
+                ? "configuration|minus configuration|placement|#difference in loss "
+                  "probability|#95% CI|#downtime per year|#seeds|#variance reduction"
+                : arena_printf(arena,
+                               "configuration|minus configuration|service|#difference in "
+                               "unavailability|#95%% CI|#downtime per year|#%s|#variance reduction",
+                               page->data->shares_boots ? "boots" : "seeds"));
     }
     const double numbers[] = {mean->mean, mean->interval.low, mean->interval.high};
     for (uint32_t i = 0; i < ARRAY_COUNT(numbers); i++) {
@@ -85,12 +88,13 @@ bool section_differences(struct page *page, struct err *err)
     bool is_fine = compare_cells(page->data->results, ids, count, on_difference, &differences, err);
     if (is_fine && differences.csv.length > 0) {
         table_end(page);
-        text_add(
+        text_printf(
             &page->text,
-            "<p>Configurations that differ in one setting are compared seed by seed. The "
+            "<p>Configurations that differ in one setting are compared %s. The "
             "confidence interval (CI) is that of the paired differences (Student's t). Variance "
             "reduction is the factor by which independent seeds would need more runs for the same "
-            "CI. For clients, unavailability is a fraction of the measured time.</p>\n");
+            "CI. For clients, unavailability is a fraction of the measured time.</p>\n",
+            page->data->shares_boots ? "boot by boot" : "seed by seed");
         is_fine = report_file_write(page->context->folder, "data/differences.csv",
                                     text_of(&differences.csv), differences.csv.length, err);
     }

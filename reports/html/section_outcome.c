@@ -140,6 +140,10 @@ static void add_asked(struct page *page)
     }
     text_printf(text, ": %s run%s", number_grouped(page->arena, outcome->runs),
                 outcome->runs == 1 ? "" : "s");
+    if (outcome->boots < outcome->runs) {
+        text_printf(text, " (%s boot%s)", number_grouped(page->arena, outcome->boots),
+                    outcome->boots == 1 ? "" : "s");
+    }
     if (outcome->failing > 0) {
         text_printf(text, ", %s did not pass", number_grouped(page->arena, outcome->failing));
     }

@@ -374,8 +374,9 @@ static const char *caption_of(struct report_data *data, const struct curves *cur
         "Points show the fraction of the measured time that missed the scenario's availability "
         "condition, over all seeds. Bars are 95%% confidence intervals (Wilson, with Student's t). "
         "Windows of one run are not independent, so the effective number of trials comes from the "
-        "variation between seeds.%s %s "
+        "variation between %s.%s %s "
         "The right axis is for the fault rates of this scenario, which may be accelerated.",
+        data->shares_boots ? "boots" : "seeds",
         curves->has_bounds ? " An arrow starts at the 95% upper bound where no downtime was "
                              "observed. It assumes the lowest rate of trials of any configuration."
                            : "",

@@ -302,8 +302,9 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
             "User-uptime is the fraction of users' active time in which the system was up for them "
             "(Hauer et al., NSDI 2020). The outcome of a user's last request applies until their "
             "next request. Each point is the worst window of that length in a run, averaged over "
-            "the seeds. Bars are 95%% confidence intervals (bootstrap over runs). The CSV data "
+            "the seeds. Bars are 95%% confidence intervals (bootstrap over %s). The CSV data "
             "also has the lowest and highest seed.%s",
+            data->shares_boots ? "boots" : "runs",
             plot_left_out_text(data, sheet->count, sheet->left_out)),
     };
     return plot_finish(context, figure, &about, err);

@@ -440,7 +440,10 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     fprintf(page->out, "    %s ", mark(page, is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD));
     dotted(page, claim->topic, claim->name + strlen(claim->topic) + strlen(": "));
     fputs(claim->observed, page->out);
-    if (claim->needed > 0) {
+    if (claim->boots_needed > 0) {
+        fprintf(page->out, "   needs %llu boots (%llu runs)",
+                (unsigned long long)claim->boots_needed, (unsigned long long)claim->needed);
+    } else if (claim->needed > 0) {
         fprintf(page->out, "   needs %llu runs", (unsigned long long)claim->needed);
     }
     if (claim->message[0] != '\0') {

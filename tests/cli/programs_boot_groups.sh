@@ -22,10 +22,13 @@ bound='thresholds={violations: ["rate < 30% @ 95%"]}'
 expect_outcome 0 '.boots == 12' -- "${run[@]}" base.yaml --set "$bound" --out one
 expect 0 -- "${run[@]}" groups.yaml --set seedsPerBoot=1 --out one
 simulated 0 one
-expect_outcome 3 '.runs == 12' '.boots == 3' '.cells[0].boots == 3' 'claims("threshold").needed == 36' -- \
-    "${run[@]}" groups.yaml --set "$bound" --out one
+expect_outcome 3 '.runs == 12' '.boots == 3' '.cells[0] | is({boots: 3, boots_failed: 0})' \
+    'claims("threshold").needed == 36' -- "${run[@]}" groups.yaml --set "$bound" --out one
 snapshot shared grep seedsPerBoot
+snapshot needed grep needs
 simulated 12 one
+expect 0 -- squall report one
+snapshot intervals grep -Eo '(between|over|more) (boots|seeds|runs)' one/report/index.html
 expect_outcome 3 '.boots == 2' -- squall gate one --seed 3..6
 expect_outcome 0 '.boots == 3' -- "${run[@]}" groups.yaml --seed 1,5,9 --out one
 snapshot scattered grep seedsPerBoot
@@ -70,7 +73,9 @@ expect 1 "MODE=$mode" "mode $mode" -- squall replay six.tgz --allow-processes
 expect 0 -- squall shrink drawn.yaml --allow-processes -j1 --seed 6 -o small.yaml
 expect 1 '!seedsPerBoot' -- "${run[@]}" small.yaml
 expect 0 -- squall corpus add drawn.yaml --allow-processes --seed 10
-expect_outcome 1 '.runs == 5' '.boots == 2' -- "${run[@]}" drawn.yaml
+expect_outcome 1 '.runs == 5' '.boots == 2' '.cells[0] | is({fail: 5, boots_failed: 2})' -- "${run[@]}" drawn.yaml
+expect 0 -- squall report out/drawn
+snapshot report grep -Eo '[^>]*\bboots\b[^<]*' out/drawn/report/index.html
 expect_outcome 0 '[.filesystems[].runs] | sort == [4, 8]' -- "${run[@]}" groups.yaml --set 'disk.varyFilesystem=[ext4, xfs]'
 
 # ---------------------------------------------------------------------------------------------- experiments, doctor
