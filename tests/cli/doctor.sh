@@ -22,4 +22,31 @@ for simulated in 10 0; do
     simulated $simulated nd
 done
 
+# ---------------------------------------------------------------------------------------------- cost
+plugin -o counts.so -D_GNU_SOURCE "$root/tests/plugins/counts.c"
+scenario counts.yaml <<'END'
+time: {warmup: 2s, limit: 20s}
+system:
+  groups: [{name: counts, model: ./counts.so, nodes: 1, allowCalls: [syscall]}]
+load: {web: {rate: 20/s, target: counts}}
+faults: [{name: stall, kind: NodeChaos, action: pause, selector: {group: counts}, at: 5s, duration: 1s}]
+seeds: 1..100
+END
+# is_cheap COMMAND...: it needs at most 15 runs. On any host, 3 replays and 4 runs in workers are the minimum.
+is_cheap()
+{
+    expect 0 -- sh -c '"$@" 9>runs' sh "$@"
+    runs=$(wc -c <runs)
+    holds "doctor needs $runs runs" [ $((runs >= 7 && runs <= 15)) -eq 1 ]
+}
+is_cheap squall doctor counts.yaml
+echo '{extends: counts.yaml, sweep: {load.web.rate: [20/s, 30/s, 40/s]}}' >swept.yaml
+is_cheap squall doctor swept.yaml
+is_cheap squall doctor swept.yaml --set 'metastability={within: 8s}'
+sed 's/syscall]}/&, {name: real, model: process, nodes: 1, options: {command: [sleep, "99"], protocol: none, ready: {command: "true"}}}/' \
+    counts.yaml >programs.yaml
+if has_programs; then
+    is_cheap squall doctor programs.yaml --allow-processes --set seedsPerBoot=20
+fi
+
 finish
