@@ -53,8 +53,9 @@ static void load(struct setup_result *result, struct node *node, uint64_t key)
         if (!setup_result_open(result, setup_run(node, &draft))) {
             machine_refused("out of memory for the result of setup");
         }
-        if (result->image.failure == NULL || setup_run_is_trial(node)) {
-            setup_cache_commit(&draft, result->draft_error);
+        const bool is_trial = setup_run_is_trial(node);
+        if (result->image.failure == NULL || is_trial) {
+            setup_cache_commit(&draft, is_trial ? "cacheFirstBoot" : "setup", result->draft_error);
         }
         setup_cache_end(&draft);
     }

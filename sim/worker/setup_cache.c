@@ -68,27 +68,27 @@ int setup_cache_reserve(const struct setup_draft *draft, uint64_t size)
     return 0;
 }
 
-static void warn(const char *reason, const char *advice)
+static void warn(const char *option, const char *reason, const char *advice)
 {
     static bool has_warned;
     if (!has_warned && !host_view_is_rooted()) {
-        (void)fprintf(stderr, "squall: warning: the result of 'setup' is not cached: %s%s\n",
+        (void)fprintf(stderr, "squall: warning: the result of '%s' is not cached: %s%s\n", option,
                       reason, advice);
     }
     has_warned = true;
 }
 
-void setup_cache_commit(struct setup_draft *draft, int error)
+void setup_cache_commit(struct setup_draft *draft, const char *option, int error)
 {
     const bool is_open = draft->output.stream != NULL;
     if (!is_open && draft->err.code == ERR_NONE) {
-        warn(CACHE_MISSING, "");
+        warn(option, CACHE_MISSING, "");
     } else if (is_open && error == EFBIG) {
-        warn("it exceeds 16 GiB, or the host's limit on file sizes", "");
+        warn(option, "it exceeds 16 GiB, or the host's limit on file sizes", "");
     } else if (is_open && error != 0) {
-        warn(strerror(error), "; set XDG_CACHE_HOME to a directory with more free space");
+        warn(option, strerror(error), "; set XDG_CACHE_HOME to a directory with more free space");
     } else if (!is_open || !outfile_commit(&draft->output, &draft->err)) {
-        warn(draft->err.text, "; set XDG_CACHE_HOME to a writable directory");
+        warn(option, draft->err.text, "; set XDG_CACHE_HOME to a writable directory");
     }
 }
 

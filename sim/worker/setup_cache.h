@@ -31,8 +31,9 @@ struct setup_draft {
 void setup_cache_begin(struct setup_draft *draft, uint64_t key);
 /* Removes the least recently used files to make room for the draft. Returns 0 or ENOSPC. */
 int setup_cache_reserve(const struct setup_draft *draft, uint64_t size);
-/* Publishes the draft atomically, or prints a warning. `error` is the errno of writing it, or 0. */
-void setup_cache_commit(struct setup_draft *draft, int error);
+/* Publishes the draft atomically, or prints a warning that names the scenario's option. `error` is
+ * the errno of writing it, or 0. */
+void setup_cache_commit(struct setup_draft *draft, const char *option, int error);
 /* Mappings of the draft stay valid, even if it was not published. */
 void setup_cache_end(struct setup_draft *draft);
 /* Returns a descriptor of an empty file without a name, or -1. */

@@ -56,6 +56,19 @@ expect 0 '^ *2\.0.* db-1 +initializing' -- \
 boots 'echo again >config'
 expect 0 'db-1 +again' -- replay
 
+# The smaller cache has no room for the disk. The larger one has room only for its scratch copy.
+mkdir tight
+if unshare -rm mount -t tmpfs none tight 2>/dev/null; then
+    boots 'head -c 400000 /dev/urandom >data/large'
+    roomy=$(digest)
+    for size in 8k 600k; do
+        expect 0 "warning: .*'cacheFirstBoot'" "${roomy:-none}" -- env XDG_CACHE_HOME="$work/tight" unshare -rm \
+            sh -c "mount -t tmpfs -o size=$size none tight && squall replay s.yaml --allow-processes --seed 1"
+    done
+else
+    skip 'a full cache' 'the host cannot create user namespaces'
+fi
+
 # Each of these first boots does something that its disk does not reproduce.
 boots 'port test-1'
 expect_outcome 3 "$declined" -- run
