@@ -91,6 +91,9 @@ long fd_seek_nowhere(struct shm_description *description, int64_t offset, int wh
 /* Reads or writes one buffer as pread(2) or pwrite(2) does, or at FD_AT_OFFSET. */
 long fd_read(long file, void *data, size_t size, int64_t offset);
 long fd_write(long file, const void *data, size_t size, int64_t offset);
+/* Reads from an open file of the host find HOST_DATE in the 32 bits at this offset of its header.
+ */
+void fd_hide_date(long file, long offset);
 /* Sets the size of `io` from its parts. Returns 0, or -errno if they are invalid. */
 long fd_io_measure(struct fd_io *io);
 

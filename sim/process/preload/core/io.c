@@ -2,6 +2,7 @@
  *
  * read(2), write(2), lseek(2) and their variants. They check their arguments in the order of Linux
  * (fs/read_write.c), and pass the call to the kind of the description. */
+#include "sim/host/fs/host_status.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
@@ -86,20 +87,41 @@ static bool discards(const struct shm_description *description)
            description->kind == FD_RANDOM;
 }
 
+/* The signal number of the real description holds the offset. It is otherwise unused, and follows
+ * the file through dup(2), fork(2) and execve(2). */
+void fd_hide_date(long file, long offset)
+{
+    SHM_ASSERT(offset > 0 && offset < NSIG);
+    const long error = REAL(SYS_fcntl, file, F_SETSIG, offset);
+    if (error != 0) {
+        shm->host_errno = (int32_t)-error;
+    }
+}
+
+static void replace_date(const struct fd_io *io, long size)
+{
+    const uint32_t date = HOST_DATE;
+    const long offset = REAL(SYS_fcntl, io->file, F_GETSIG);
+    if (offset <= 0) {
+        return;
+    }
+    const long start =
+        io->offset != FD_AT_OFFSET ? io->offset : REAL(SYS_lseek, io->file, 0, SEEK_CUR) - size;
+    for (long i = 0, at = offset - start; i < (long)sizeof(date) && at < size; i++, at++) {
+        if (at >= 0) {
+            fd_io_scatter(io, (size_t)at, (const uint8_t *)&date + i, 1);
+        }
+    }
+}
+
 /* It ignores the flags, because RWF_NOWAIT would depend on the host's page cache. */
 static long transfer_on_host(const struct fd_io *io, bool is_write)
 {
-    struct io_edit *edit = &private_self()->edit;
-    const size_t size = sizeof(edit->from);
     const long result = REAL(is_write ? SYS_pwritev2 : SYS_preadv2, io->file, ARG(io->parts),
                              io->count, io->offset);
     syscall_uncounted();
-    if (edit->is_pending && edit->file == (int32_t)io->file && !is_write) {
-        edit->is_pending = false;
-        if (result >= (long)size && io->parts->iov_len >= size &&
-            memcmp(io->parts->iov_base, edit->from, size) == 0) {
-            memcpy(io->parts->iov_base, edit->to, size);
-        }
+    if (result > 0 && !is_write) {
+        replace_date(io, result);
     }
     return result;
 }

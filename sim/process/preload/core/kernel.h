@@ -20,14 +20,6 @@
 #define STACK_BYTES  (1L << 18)
 #define STACK_STRIDE (2 * STACK_BYTES) /* the gap has the signal stacks (trap.c) and a guard */
 
-/* Changes the first bytes of a thread's next read from a file of the host, if they are `from`. */
-struct io_edit {
-    bool is_pending;
-    int32_t file;
-    uint8_t from[16];
-    uint8_t to[16];
-};
-
 /* The state of a thread that refers to the memory of its process. */
 struct thread_private {
     ucontext_t *context; /* the registers of the program at the last trap */
@@ -38,7 +30,6 @@ struct thread_private {
     bool has_stack;
     uint32_t clock_reads; /* since its last call of another kind */
     uint64_t unlocks;     /* of mutexes, since its last system call */
-    struct io_edit edit;
     void *suspended; /* its stack pointer while another thread of the process has the real thread */
 };
 extern struct thread_private thread_privates[SHM_THREADS];

@@ -160,7 +160,7 @@ mount_handler host_refuse_change;
 /* These take an absolute path of the host. */
 bool python_is_cache(const char *path);
 bool python_is_hidden(const char *path);
-/* If the open file is a valid cache, the caller's first read finds HOST_DATE in its header. */
+/* If the open file is a valid cache, reads find HOST_DATE in its header. */
 void python_redate(const char *path, long file);
 
 #endif

@@ -4,7 +4,7 @@
  * modification time of the source file, and all files of the host appear to have one date.
  * Installed modules would therefore be compiled at every start, so the header gets that date too.
  * Other caches exist only if a user ran the program natively, so they are hidden. */
-#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/fs/file.h"
 #include "sim/process/preload/fs/host_root.h"
 
@@ -57,18 +57,9 @@ static bool is_current(const char *path, const struct cache_header *header)
 void python_redate(const char *path, long file)
 {
     struct cache_header header;
-    struct io_edit *edit = &private_self()->edit;
-    _Static_assert(sizeof(header) == sizeof(edit->from), "an edit replaces the whole header");
-    if (edit->file == file) {
-        edit->is_pending = false;
+    if (python_is_cache(path) &&
+        REAL(SYS_pread64, file, ARG(&header), sizeof(header), 0) == sizeof(header) &&
+        header.flags == 0 && is_current(path, &header)) {
+        fd_hide_date(file, offsetof(struct cache_header, modified_s));
     }
-    if (!python_is_cache(path) ||
-        REAL(SYS_pread64, file, ARG(&header), sizeof(header), 0) != sizeof(header) ||
-        header.flags != 0 || !is_current(path, &header)) {
-        return;
-    }
-    *edit = (struct io_edit){.is_pending = true, .file = (int32_t)file};
-    memcpy(edit->from, &header, sizeof(header));
-    header.modified_s = HOST_DATE;
-    memcpy(edit->to, &header, sizeof(header));
 }
