@@ -25,7 +25,7 @@
 /* --------------------------------------------------------------------------------------- /proc */
 
 /* The line reads "START-END rw-s OFFSET MAJOR:MINOR INODE NAME". */
-static struct frozen_mapping parse_mapping(const char *line)
+struct frozen_mapping frozen_parse_mapping(const char *line)
 {
     char *at = NULL;
     const uint64_t start = strtoull(line, &at, 16);
@@ -37,7 +37,8 @@ static struct frozen_mapping parse_mapping(const char *line)
     const unsigned high = (unsigned)strtoul(at, &at, 16);
     const unsigned low = (unsigned)strtoul(at + 1, &at, 16);
     mapping.device = makedev(high, low);
-    mapping.inode = strtoull(at, NULL, 10);
+    mapping.inode = strtoull(at, &at, 10);
+    mapping.name_at = (size_t)(at - line) + strspn(at, " ");
     return mapping;
 }
 
@@ -68,7 +69,7 @@ bool frozen_read_mappings(pid_t pid, struct vec *mappings)
     while (getline(&line, &size, file) > 0) {
         char *end = line + strcspn(line, ":-");
         if (*end == '-') {
-            *(struct frozen_mapping *)vec_add(mappings) = parse_mapping(line);
+            *(struct frozen_mapping *)vec_add(mappings) = frozen_parse_mapping(line);
         } else if (*end == ':' && mappings->count > 0) {
             *end = '\0';
             parse_field(line, end + 1, vec_at(mappings, mappings->count - 1));

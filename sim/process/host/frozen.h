@@ -18,6 +18,7 @@ struct frozen_mapping {
     uint64_t offset;
     dev_t device;
     ino_t inode;
+    size_t name_at; /* the position of that column in the line */
     int protection;
     bool is_shared;  /* stores reach other processes, possibly after mprotect(2) */
     bool is_omitted; /* MADV_DONTFORK */
@@ -54,6 +55,8 @@ bool frozen_copy(const struct frozen *frozen, pid_t *group);
 /* Undoes what a copy has done to the offsets and flags of the open files. */
 bool frozen_restore_files(const struct frozen *frozen);
 
+/* Parses a line of /proc/PID/maps, which lacks the flags and counts of smaps. */
+struct frozen_mapping frozen_parse_mapping(const char *line);
 /* Replaces the contents of `mappings` by the current mappings of any process. */
 bool frozen_read_mappings(pid_t pid, struct vec *mappings);
 /* Calls `visit` for each descriptor of any process, until that returns false. */

@@ -6,6 +6,7 @@
 
 #include "sim/base/hash.h"
 #include "sim/host/program.h"
+#include "sim/process/host/frozen.h"
 #include "sim/process/host/images.h"
 
 #include <dirent.h>
@@ -31,21 +32,14 @@ struct mapped {
     Elf64_Phdr segments[PROGRAM_SEGMENTS];
 };
 
-static char *skip_field(char *at)
-{
-    at += strcspn(at, " ");
-    return at + strspn(at, " ");
-}
-
 static void parse_line(char *line, struct mapped *mapped)
 {
     line[strcspn(line, "\n")] = '\0';
-    char *offset = skip_field(skip_field(line));
-    char *inode = skip_field(skip_field(offset));
-    mapped->start = strtoull(line, NULL, 16);
-    mapped->offset = strtoull(offset, NULL, 16);
-    mapped->inode = strtoull(inode, NULL, 10);
-    mapped->path = skip_field(inode);
+    const struct frozen_mapping mapping = frozen_parse_mapping(line);
+    mapped->start = (uint64_t)mapping.start;
+    mapped->offset = mapping.offset;
+    mapped->inode = mapping.inode;
+    mapped->path = line + mapping.name_at;
 }
 
 /* Sets the addresses of the module. False: the mapping starts no ELF file. */
