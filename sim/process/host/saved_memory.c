@@ -36,8 +36,9 @@ struct object {
     const struct frozen *owner;           /* NULL: it is a memfd */
     const struct frozen_mapping *mapping; /* of the owner */
     struct vec extents;                   /* struct range: all that is no hole */
-    uint8_t *bytes;                       /* of the extents */
+    uint8_t *bytes;                       /* of the extents, then of the tail */
     size_t byte_count;
+    size_t tail_size; /* bytes after the end of a memfd in its last page, unless that is a hole */
 };
 
 /* The changed pages of a process's private mappings of saved memfds. Linux discards such pages in
@@ -95,6 +96,19 @@ static bool unprotect(const struct object *object, bool is_open)
                (const long[]){mapping->start, mapping->size, is_open ? both : mapping->protection});
 }
 
+/* Only a mapping reaches these bytes, and ftruncate(2) clears them. */
+static bool transfer_tail(const struct object *object, uint8_t *bytes, bool writes)
+{
+    const long used = object->whole.end % SHM_PAGE;
+    uint8_t *page = mmap(NULL, SHM_PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, object->file,
+                         object->whole.end - used);
+    if (page == MAP_FAILED) {
+        return false;
+    }
+    memcpy(writes ? page + used : bytes, writes ? bytes : page + used, object->tail_size);
+    return munmap(page, SHM_PAGE) == 0;
+}
+
 static bool transfer(const struct object *object, bool writes)
 {
     uint8_t *bytes = object->bytes;
@@ -111,7 +125,7 @@ static bool transfer(const struct object *object, bool writes)
             bytes += done;
         }
     }
-    return true;
+    return object->tail_size == 0 || transfer_tail(object, bytes, writes);
 }
 
 /* -------------------------------------------------------------------------------------- saving */
@@ -186,7 +200,9 @@ static bool save_file(struct saved_memory *saved, pid_t pid, int descriptor)
         extent.end = lseek(file, extent.start, SEEK_HOLE);
         SHM_ASSERT(extent.end > extent.start);
         add_extent(object, extent);
+        object->tail_size = (size_t)(-extent.end & (SHM_PAGE - 1));
     }
+    object->byte_count += object->tail_size;
     return errno == ENXIO && save_extents(object);
 }
 

@@ -422,7 +422,12 @@ static long control_host_file(const long *arg)
     const int command = (int)arg[1];
     if (command == F_GETFL || command == F_SETFL || command == F_GET_SEALS ||
         command == F_ADD_SEALS || !fd_is_open(arg[0])) {
-        return REAL(SYS_fcntl, arg[0], arg[1], arg[2]);
+        const long result = REAL(SYS_fcntl, arg[0], arg[1], arg[2]);
+        /* A frozen original may still map the file. squall repeats the run without a fork. */
+        if (command == F_ADD_SEALS && result == -EBUSY && shm->frozen.twin_pid != 0) {
+            shm->host_errno = EBUSY;
+        }
+        return result;
     }
     if (command == F_GETLK || command == F_OFD_GETLK) {
         POINTER(struct flock, arg[2])->l_type = F_UNLCK;

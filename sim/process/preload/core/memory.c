@@ -204,16 +204,128 @@ static bool commits_too_much(const long *arg)
     return address == 0;
 }
 
+/* The real mappings behind a range, as far as they are anonymous, private and equally protected. */
+struct pieces {
+    struct space_range range;
+    struct space_range last;
+    char access[sizeof("rw-p")];
+};
+
+static bool add_piece(const struct mapping *mapping, void *context)
+{
+    struct pieces *pieces = context;
+    const char *access = strchr(mapping->line, ' ') + 1;
+    if (mapping->end <= pieces->range.start) {
+        return true;
+    }
+    if (mapping->start > pieces->last.end || mapping->name[0] != '\0' ||
+        !path_begins(access, pieces->access)) {
+        return false;
+    }
+    memcpy(pieces->access, access, sizeof(pieces->access) - 1);
+    pieces->last = (struct space_range){pieces->last.end, mapping->end};
+    return mapping->end < pieces->range.end;
+}
+
+/* The offset of the last piece; -1: pieces do not cover the range. */
+static long find_last_piece(long address, long size)
+{
+    const uint64_t start = (uint64_t)address;
+    struct pieces pieces = {.range = {start, start + (uint64_t)size}, .last = {start, start}};
+    mappings_visit(process_self(), add_piece, &pieces);
+    return pieces.last.end >= pieces.range.end ? (long)(pieces.last.start - start) : -1;
+}
+
+/* The address to which mremap(2) would move a mapping. */
+static long find_target(long size)
+{
+    struct space *space = begin_call();
+    space->limit_bytes = UINT64_MAX;
+    const long address =
+        space_map(space, SPACE_PROGRAM,
+                  (const long[]){0, size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0});
+    if (address >= 0) {
+        space_unmap(space, (const long[]){address, size});
+    }
+    return address;
+}
+
+static long remap(const long *arg)
+{
+    return stores_remap(begin_call(), arg);
+}
+
+/* mremap(2) takes one mapping, but prefault.h and snapshots keep Linux from merging neighbors.
+ * Equal advice does not merge them once both have pages. The last piece moves first, because its
+ * growth may fail. */
+static long remap_pieces(const long *arg)
+{
+    const long kept = (long)page_end((uint64_t)(arg[1] < arg[2] ? arg[1] : arg[2]));
+    long at = find_last_piece(arg[0], kept);
+    if (at <= 0) {
+        return -EFAULT;
+    }
+    if ((arg[3] & ~MREMAP_MAYMOVE) == 0) {
+        const long result = remap((const long[]){arg[0] + at, arg[1] - at, arg[2] - at, 0, 0});
+        if (result >= 0 || arg[3] == 0) {
+            return result >= 0 ? arg[0] : result;
+        }
+    }
+    const long target = (arg[3] & MREMAP_FIXED) != 0 ? arg[4] : find_target(arg[2]);
+    const long flags = arg[3] | MREMAP_FIXED;
+    long result =
+        target < 0
+            ? target
+            : remap((const long[]){arg[0] + at, arg[1] - at, arg[2] - at, flags, target + at});
+    while (result >= 0 && at > 0) {
+        const long end = at;
+        at = find_last_piece(arg[0], end);
+        result = at < 0
+                     ? -EFAULT
+                     : remap((const long[]){arg[0] + at, end - at, end - at, flags, target + at});
+    }
+    return result;
+}
+
+/* Sets the address to 0 if it is in shared memory that is no file of the node. */
+static bool find_shared(const struct mapping *mapping, void *context)
+{
+    uint64_t *address = context;
+    if (*address >= mapping->end) {
+        return true;
+    }
+    *address = mapping->is_shared && mapping->inode == 0 ? 0 : *address;
+    return false;
+}
+
+/* Linux might have merged the mappings of a range if the process were no copy. A snapshot also
+ * saves only the mapped part of shared memory. */
+static bool depends_on_fork(const long *arg, long result)
+{
+    uint64_t address = (uint64_t)result;
+    if (result < 0) {
+        return result == -EFAULT && REAL(SYS_msync, arg[0], arg[1], MS_ASYNC) == 0;
+    }
+    if (arg[2] > arg[1]) {
+        mappings_visit(process_self(), find_shared, &address);
+    }
+    return address == 0;
+}
+
 long sys_mremap(const long *arg)
 {
     if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
-    const long address = end_call(stores_remap(begin_call(), arg));
-    /* The range spans several mappings. Linux might have merged them if the process were no copy
-     * from a snapshot. The host error ends the twin, and squall repeats the run without a fork. */
-    if (address == -EFAULT && shm->frozen.twin_pid != 0 &&
-        REAL(SYS_msync, arg[0], arg[1], MS_ASYNC) == 0) {
+    long address = remap(arg);
+    if (address == -EFAULT) {
+        const uint64_t asked_bytes = RESIDENT->space.asked_bytes; /* by the whole call */
+        address = remap_pieces(arg);
+        RESIDENT->space.asked_bytes = asked_bytes;
+    }
+    end_call(address);
+    /* The host error ends the twin, and squall repeats the run without a fork. */
+    if (shm->frozen.twin_pid != 0 && depends_on_fork(arg, address)) {
         shm->host_errno = EFAULT;
     }
     return address;
