@@ -20,6 +20,7 @@ enum snapshot_obstacle {
     SNAPSHOT_REFUSED,       /* by the host */
     SNAPSHOT_SPOILED,       /* a twin has made a change that cannot be undone */
     SNAPSHOT_NO_RESULT,     /* from the twin */
+    SNAPSHOT_DIFFERENT,     /* the twin has failed, and the unforked run has differed */
 };
 
 struct snapshot *snapshot_new(void);

@@ -6,12 +6,15 @@
 #include "sim/worker/failure_trace.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/mistakes.h"
 #include "sim/base/order.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/disk_cause_text.h"
 #include "sim/worker/recorder.h"
 #include "sim/worker/role_lines.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define TOLD_MAX   5
@@ -165,6 +168,14 @@ static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct teller *teller = context;
     const int64_t cell_id = teller->outcome->cells[delivery->order.seed_index].id;
+    const struct run_spec *spec = &teller->pool->plan->cells[delivery->order.cell].spec;
+    if (spec_shares_boots(spec) && delivery->result->verdict == VERDICT_PASS) {
+        diagnostics_warn(MISTAKE_DIFFERENT_DIGEST,
+                         "seed 0x%016" PRIx64
+                         " of '%s' failed with a shared boot, but passes when it boots by itself. "
+                         "The fork may have caused the failure: set `seedsPerBoot: 1`",
+                         delivery->order.seed, spec->name);
+    }
     if (!teller->is_failed && delivery->result->moments.count > 0) {
         teller->is_failed = !results_set_story(
             teller->results, results_run_id(teller->results, cell_id, delivery->order.seed),

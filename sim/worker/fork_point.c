@@ -69,6 +69,7 @@ void fork_point_warn(enum snapshot_obstacle obstacle, const char *scenario, uint
         [SNAPSHOT_REFUSED] = "the host refused memory, a process, a descriptor or access to /proc",
         [SNAPSHOT_SPOILED] = "a mapped file was truncated, a memfd sealed, or a process killed",
         [SNAPSHOT_NO_RESULT] = "the fork ended without a result",
+        [SNAPSHOT_DIFFERENT] = "a failing fork differed from the unforked run, and was discarded",
     };
     static bool has_warned;
     if (obstacle != SNAPSHOT_FINE && !has_warned) {
@@ -76,8 +77,7 @@ void fork_point_warn(enum snapshot_obstacle obstacle, const char *scenario, uint
         has_warned = true;
         diagnostics_warn(MISTAKE_NOT_FORKED,
                          "cannot fork the simulation at seed 0x%016" PRIx64 " of '%s': %s. Such "
-                         "runs start from their beginning. Their results are the same, but take "
-                         "more CPU time",
+                         "runs start from their beginning, which takes more CPU time",
                          seed, scenario, reasons[obstacle]);
     }
 }

@@ -36,8 +36,9 @@ struct pool_options {
     uint32_t set_count;
     uint32_t jobs;
     enum judge_windows windows;
-    bool is_in_order; /* deliver in the order of the orders, whatever takes long */
-    uint32_t ahead;   /* orders at a worker, at most; 1 .. 8; 0: 8 */
+    bool is_in_order;  /* deliver in the order of the orders, whatever takes long */
+    bool trusts_forks; /* no unforked run confirms the failure of a forked run */
+    uint32_t ahead;    /* orders at a worker, at most; 1 .. 8; 0: 8 */
     /* False: no more orders for now. It is asked again after each delivery; the pool ends when all
      * are delivered. */
     bool (*next)(void *context, struct order *order);

@@ -10,6 +10,7 @@ compile()
 
 compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
 compile -pthread -o forked "$root/tests/process/forked.c"
+compile -o effects "$root/tests/process/fork_effects.c"
 compile -o slow "$root/tests/process/slow_server.c"
 mkdir host
 seq 100 >host/early
@@ -121,8 +122,31 @@ stored spinning 'SELECT min(cpu_ns) > 200e6 FROM run_cost'
 for obstacle in vfork truncate seal; do
     expect 0 @not-forked -- run $obstacle --set $mode=$obstacle --recheck 100% --seeds 1..2
 done
-# Whether this is an obstacle depends on the kernel.
-expect 0 -- run remapped --set $mode=remap --recheck 100% --seeds 1..2
+expect 0 '!@not-forked' -- run remapped --set $mode=remap --recheck 100% --seeds 1..2
+
+# effect MODE [OPTION...]
+effect()
+{
+    run "effect-${1##*.}" --set "system.options.command=[./effects, $1]" --seeds 1..3 "${@:2}"
+}
+# After two boots, one unforked run confirms the signature and two explain it. A recheck also confirms.
+failing=(--set 'checks=[{always: {command: "false", name: broken, every: 500ms}}]')
+expect 1 '!@not-forked' -- run confirmed "${failing[@]}"
+starts $((5 + own_opens)) # the worker that explains hashes the file again
+expect 1 '!@not-forked' -- run all-confirmed "${failing[@]}" --recheck 100%
+starts $((12 + own_opens))
+# A failure that only forks have is discarded.
+expect 0 @not-forked 'differed' -- effect maps
+for name in seal grow; do
+    expect 0 @not-forked '!differed' -- effect $name
+done
+mkdir site-packages
+touch site-packages/module.py
+python3 -m compileall -q --invalidation-mode timestamp site-packages
+for name in huge tail "$work"/site-packages/__pycache__/*.pyc; do
+    expect 0 '!@not-forked' -- effect "$name" --recheck 100%
+done
+
 expect 1 '!@not-forked' -- run unready --set 'system.options.command=["false"]' --seeds 2..3
 stored unready "SELECT group_concat(substr(seed, -1)) FROM run WHERE verdict = 'fail'" 2,3
 
