@@ -31,6 +31,7 @@ struct campaign_options {
     int64_t deadline_ns;      /* of real_wall_ns: all runs are stopped then; INT64_MAX = none */
     uint64_t fail_fast;       /* stop when so many failing runs are stored; UINT64_MAX = never */
     uint32_t recheck_percent; /* 0 .. 100 */
+    bool trusts_forks;        /* see struct pool_options */
     enum judge_windows windows;
     bool is_quiet;
     const char *command_line;             /* for the shard row */

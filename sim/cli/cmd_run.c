@@ -472,6 +472,7 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         .deadline_ns = arguments->deadline_ns,
         .fail_fast = arguments->fail_fast,
         .recheck_percent = arguments->recheck,
+        .trusts_forks = arguments->recheck == 0 && arguments->is_record_only,
         .windows = arguments->windows,
         .is_quiet = arguments->is_quiet,
         .command_line = arguments->command_line,

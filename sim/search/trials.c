@@ -158,6 +158,7 @@ static void run_batch(struct batch *batch)
         .jobs = trials->jobs,
         .windows = JUDGE_WINDOWS_NONE,
         .is_in_order = true,
+        .trusts_forks = true, /* the failure is known already */
         .next = next_order,
         .on_delivery = on_delivery,
         .on_idle = on_idle,

@@ -135,6 +135,8 @@ expect 1 '!@not-forked' -- run confirmed "${failing[@]}"
 starts $((5 + own_opens)) # the worker that explains hashes the file again
 expect 1 '!@not-forked' -- run all-confirmed "${failing[@]}" --recheck 100%
 starts $((12 + own_opens))
+expect 0 -- run unconfirmed "${failing[@]}" --record-only
+starts $((4 + own_opens))
 # A failure that only forks have is discarded.
 expect 0 @not-forked 'differed' -- effect maps
 for name in seal grow; do
