@@ -2,17 +2,20 @@
 #include "sim/host/lookahead.h"
 
 #include "sim/base/order.h"
+#include "sim/client/audit.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
+#include "sim/host/startup.h"
 #include "sim/host/templates.h"
 
 #define QUIET_NS_MAX 2000000
+#define TCP_TIMER_NS 1000000 /* the shortest TCP_USER_TIMEOUT, which a send starts */
 
 struct search {
     const struct node *node;
     struct lookahead_timer timer;
-    int64_t isolation_ns; /* -1: not computed yet */
+    int64_t isolation_ns;
 };
 
 /* The shortest time in which an event on one node can affect another node. */
@@ -54,9 +57,6 @@ static int64_t effect_delay_ns(void *context, const struct sched_event *event)
     if (index >= world->node_count || world->nodes[index].model != search->node->model) {
         return 0;
     }
-    if (search->isolation_ns < 0) {
-        search->isolation_ns = isolation_ns(world);
-    }
     return search->isolation_ns;
 }
 
@@ -68,7 +68,20 @@ static bool ends_event(const struct node *node)
            node_of_event(event) == node->index;
 }
 
-/* Startup, the audit and the time limit end without an event of their own. */
+/* A phase may end at this time without an event. Startup lasts at least until this node is ready,
+ * and only an event of a client ends the audit earlier. */
+static int64_t phase_end_ns(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    if (world->startup != NULL) {
+        return startup_awaits(env) ? startup_deadline_ns(world) : 0;
+    }
+    if (world->is_auditing) {
+        return world->audit != NULL && world->closing_step == 0 ? audit_end_ns(world->audit) : 0;
+    }
+    return world->limit_ns;
+}
+
 struct lookahead lookahead_of(struct sq_env *env, struct lookahead_timer timer)
 {
     const struct node *node = node_of(env);
@@ -76,14 +89,17 @@ struct lookahead lookahead_of(struct sq_env *env, struct lookahead_timer timer)
     const struct cpu *cpu = &node->host->cpu;
     const struct clock *clock = &node->clock;
     const int64_t now_ns = world_now(world);
-    if (world->startup != NULL || world->is_auditing || node->inbox_first != NULL ||
-        node->ready_first != NULL || cpu->busy != 0 || cpu->slowdown_milli != 1000 ||
-        cpu->capacity != CPU_CAPACITY_FULL || clock->drift_ppm != 0 || clock->is_stopped ||
-        clock->slew_until_ns > now_ns || !ends_event(node)) {
+    const int64_t limit_ns = phase_end_ns(env);
+    if (limit_ns <= now_ns || node->inbox_first != NULL || node->ready_first != NULL ||
+        cpu->busy != 0 || cpu->slowdown_milli != 1000 || cpu->capacity != CPU_CAPACITY_FULL ||
+        clock->drift_ppm != 0 || clock->is_stopped || clock->slew_until_ns > now_ns ||
+        !ends_event(node)) {
         return (struct lookahead){0};
     }
-    const int64_t end_ns =
-        sched_first_effect(&world->sched, min_i64(world->limit_ns, now_ns + QUIET_NS_MAX),
-                           effect_delay_ns, &(struct search){node, timer, -1});
-    return (struct lookahead){max_i64(end_ns - now_ns, 0), node->group->host.per_timer_ns};
+    struct search search = {node, timer, isolation_ns(world)};
+    const int64_t end_ns = sched_first_effect(
+        &world->sched, min_i64(limit_ns, now_ns + QUIET_NS_MAX), effect_delay_ns, &search);
+    return (struct lookahead){.quiet_ns = max_i64(end_ns - now_ns, 0),
+                              .send_quiet_ns = min_i64(search.isolation_ns, TCP_TIMER_NS),
+                              .delay_ns = node->group->host.per_timer_ns};
 }

@@ -16,8 +16,9 @@ struct lookahead_timer {
 };
 
 struct lookahead {
-    int64_t quiet_ns; /* for which nothing affects the node; it may be too low, or 0 */
-    int64_t delay_ns; /* until then, a timer is handled exactly this long after it expires */
+    int64_t quiet_ns;      /* for which nothing affects the node; it may be too low, or 0 */
+    int64_t delay_ns;      /* until then, a timer is handled exactly this long after it expires */
+    int64_t send_quiet_ns; /* for which the data that it sends to a program does not affect it */
 };
 
 /* The result holds until the program produces output, if the calling handler does nothing else. */

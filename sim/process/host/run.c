@@ -5,6 +5,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
+#include "sim/process/host/cpu_share.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
@@ -125,12 +126,7 @@ _Noreturn static void cut_run(struct process *process)
  * the last call. Does not return once the limit is exceeded. */
 static int64_t meter_cpu(struct process *process)
 {
-    int64_t total_ns = process->reaped_cpu_ns;
-    for (uint32_t i = 0; shm_has_process(process->shm, i); i++) {
-        const struct shm_process *own = &process->shm->process[i];
-        total_ns +=
-            own->state == PROCESS_LIVE && own->real_pid > 0 ? children_cpu_ns(own->real_pid) : 0;
-    }
+    const int64_t total_ns = cpu_share_used_ns(process);
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
     const bool counts = run_watcher == NULL || run_watcher->counts_cpu();
@@ -194,9 +190,13 @@ static void give_turn(struct process *process, uint32_t thread)
         run_watcher->on_turn(process);
     }
     shm_scans_share(&scans, &shm->scans);
+    shm->may_yield = run_watcher == NULL && cpu_share_is_whole();
     shm->holder = thread;
     if (shm_give(shm_turn_of(shm, thread))) {
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
+    }
+    if (shm_should_yield(shm, &shm->squall)) {
+        syscall(SYS_sched_yield);
     }
     while (process->end[0] == '\0' && !take_turn(process)) {
         if (!await_turn(process, &wait)) {
@@ -293,6 +293,8 @@ static void read_record(struct process *process, const struct shm_record *record
         memory_record(process, data);
         return;
     case RECORD_STEP:
+        SHM_ASSERT(process->shm->steps > 0);
+        process->shm->steps--;
         return;
     case RECORD_ENDED:
         process->hooks->on_process_end(process, record->ended.pid);
@@ -382,6 +384,7 @@ static void read_outbox(struct process *process, struct shm_step *step)
     }
     process->outbox_read = 0;
     shm->outbox_size = 0;
+    shm->has_effects = false;
     if (process->end[0] != '\0') {
         digest_calls(process, shm->calls, shm->history);
         save_stalls(process);
@@ -416,6 +419,7 @@ static void set_horizon(struct process *process, sq_time now)
         process->env, (struct lookahead_timer){TIMER_PROGRAM,
                                                process->timer != 0 ? process->timer_at - now : -1});
     shm->timer_delay_ns = ahead.delay_ns;
+    shm->send_quiet_ns = ahead.send_quiet_ns - ahead.delay_ns;
     shm->horizon_ns = ahead.quiet_ns > ahead.delay_ns ? now + ahead.quiet_ns - ahead.delay_ns : 0;
 }
 

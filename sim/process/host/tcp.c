@@ -27,13 +27,15 @@
 enum message_kind {
     MESSAGE_OPEN, /* word and to: see request_message */
     MESSAGE_OPENED,
-    MESSAGE_DATA,  /* word: 1 if it continues a write */
+    MESSAGE_DATA,  /* word: enum data_kind */
     MESSAGE_TAKEN, /* word: bytes */
     MESSAGE_END,
     MESSAGE_RESET, /* this one and the following have no number */
     MESSAGE_PROBE,
     MESSAGE_ALIVE,
 };
+
+enum data_kind { DATA_FIRST, DATA_CONTINUED, DATA_QUEUED };
 
 struct message {
     uint16_t kind;    /* enum message_kind */
@@ -83,6 +85,7 @@ static struct stream *start_stream(struct process *process, uint32_t socket, str
 {
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NONE);
+    socket_at(process, socket)->tcp.has_program = true;
     *stream = (struct stream){.kind = STREAM_NODE,
                               .peer = route.node,
                               .flow = tcp_flow_of(socket_at(process, socket)),
@@ -475,15 +478,21 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
         stream->peer_id = message->from;
         tcp_flow_negotiate(process, stream);
         traffic_establish(stream->traffic);
+        if (stream->peer == process->env->self && shm_address_is_loopback(own->inet.peer.address)) {
+            own->tcp.peer = find_socket(process, message->from);
+            socket_at(process, own->tcp.peer)->tcp.peer = socket;
+        }
         own->state = SOCKET_OPEN;
         shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
         tcp_timer_run(process, socket);
+    } else if (message->kind == MESSAGE_DATA && message->word == DATA_QUEUED) {
+        traffic_receive(stream->traffic, data.data, data.size);
     } else if (message->kind == MESSAGE_DATA && own->is_ended && own->is_shut) {
         reset(process, socket, message->from);
     } else if (message->kind == MESSAGE_DATA) {
         traffic_receive(stream->traffic, data.data, data.size);
-        (message->word == 0 ? shm_put : shm_put_part)(process->shm, socket, data.data,
-                                                      (uint32_t)data.size);
+        (message->word == DATA_FIRST ? shm_put : shm_put_part)(process->shm, socket, data.data,
+                                                               (uint32_t)data.size);
     } else if (message->kind == MESSAGE_TAKEN) {
         open_window(process, own, message->word);
         stream->is_full = false;
@@ -588,9 +597,12 @@ static void on_disconnect(struct process *process, uint32_t socket)
     }
 }
 
-static void on_send(struct process *process, uint32_t socket, bool is_continued,
-                    struct sq_buffer data)
+/* After a queued send or a step, the socket may already show what the program has done later. */
+static void on_send(struct process *process, struct shm_record_send send, struct sq_buffer data)
 {
+    const uint32_t socket = send.socket;
+    const bool is_past = send.is_queued || process->shm->steps > 0;
+    SHM_ASSERT(send.is_plain || !is_past);
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
     traffic_send(stream->traffic, data.data, data.size);
@@ -603,13 +615,15 @@ static void on_send(struct process *process, uint32_t socket, bool is_continued,
         process->hooks->on_client_data(process, stream->client, data.data, data.size);
     } else if (stream->kind == STREAM_NODE) {
         stream->write_bytes =
-            flow_packet_bytes(data.size + (is_continued ? stream->write_bytes : 0));
-        send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = is_continued},
-                  data);
+            flow_packet_bytes(data.size + (send.is_continued ? stream->write_bytes : 0));
+        const enum data_kind kind = send.is_queued      ? DATA_QUEUED
+                                    : send.is_continued ? DATA_CONTINUED
+                                                        : DATA_FIRST;
+        send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = kind}, data);
         stream->active_ns = kernel_now(process->env);
         stream->full_ns = stream->is_full ? stream->full_ns : stream->active_ns;
-        stream->is_full = own->tcp.window == 0;
-        tcp_timer_run(process, socket);
+        stream->is_full = !is_past && own->tcp.window == 0;
+        (is_past ? tcp_timer_rerun : tcp_timer_run)(process, socket);
     }
 }
 
@@ -643,7 +657,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
         lifecycle_on_listen(process->env);
         break;
     case RECORD_SEND:
-        on_send(process, socket, record->send.is_continued, (struct sq_buffer){data, record->size});
+        on_send(process, record->send, (struct sq_buffer){data, record->size});
         break;
     case RECORD_TAKEN:
         if (stream->kind == STREAM_NODE) {

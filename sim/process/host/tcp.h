@@ -33,6 +33,8 @@ struct stream {
     int64_t active_ns;    /* the last message of the peer, data of this end, or the connect call */
     int64_t probe_ns;     /* the last probe or connection request */
     int64_t full_ns;      /* since when is_full is set */
+    uint32_t state;       /* of the socket at the last tcp_timer_run, like the options */
+    struct shm_socket_options options;
     struct traffic_end traffic;
     struct tcp *tcp;           /* NULL: the peer is this node, or the link carries datagrams */
     struct connection *client; /* NULL: the simulated client has closed its socket */
@@ -70,5 +72,7 @@ uint16_t tcp_flow_packet_bytes(const struct flow *flow, uint32_t write_bytes);
 
 /* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
 bool tcp_timer_run(struct process *process, uint32_t socket);
+/* The same with the state and the options that the socket had in the last call. */
+bool tcp_timer_rerun(struct process *process, uint32_t socket);
 
 #endif

@@ -140,24 +140,32 @@ static int64_t run_open(const struct timers *timers)
     return stream->is_full || keeps_alive ? earlier(limit_ns, timers->now_ns + again_ns) : limit_ns;
 }
 
-bool tcp_timer_run(struct process *process, uint32_t socket)
+bool tcp_timer_rerun(struct process *process, uint32_t socket)
 {
-    const struct shm_socket *own = &process->shm->net.socket[socket];
+    struct stream *own = tcp_stream(process, socket);
     const struct timers timers = {.process = process,
                                   .socket = socket,
-                                  .stream = tcp_stream(process, socket),
+                                  .stream = own,
                                   .options = own->options.value,
                                   .now_ns = kernel_now(process->env),
                                   .limit_ns =
                                       own->options.value[SOCKET_USER_TIMEOUT_MS] * NS_PER_MS};
     int64_t next_ns = SHM_NEVER;
-    if (timers.stream->kind == STREAM_NODE && own->state == SOCKET_CONNECTING) {
+    if (own->kind == STREAM_NODE && own->state == SOCKET_CONNECTING) {
         next_ns = run_connecting(&timers);
-    } else if (timers.stream->kind == STREAM_NODE && own->state == SOCKET_OPEN) {
+    } else if (own->kind == STREAM_NODE && own->state == SOCKET_OPEN) {
         next_ns = run_open(&timers);
     }
     if (next_ns != SHM_NEVER && next_ns != TIMED_OUT) {
         kernel_set_timer(process->env, next_ns);
     }
     return next_ns == TIMED_OUT;
+}
+
+bool tcp_timer_run(struct process *process, uint32_t socket)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    stream->state = process->shm->net.socket[socket].state;
+    stream->options = process->shm->net.socket[socket].options;
+    return tcp_timer_rerun(process, socket);
 }

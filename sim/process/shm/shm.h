@@ -25,7 +25,7 @@
 
 #include <string.h>
 
-#define SHM_VERSION       14
+#define SHM_VERSION       15
 #define SHM_FILE_NAME     "squall-node" /* of the memfd */
 #define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20)     /* RLIMIT_STACK */
@@ -59,7 +59,8 @@
  * squall runs a node, it may set a horizon before which no other event affects that node. Until
  * the node produces output, it advances its own clock to each deadline below the horizon, and
  * appends a RECORD_STEP. squall stops reading at that record, and continues at the step's timer.
- * The run has the same events and digest as without lookahead. */
+ * Data for another program only lowers the horizon, because a response needs time. The run has the
+ * same events and digest as without lookahead. */
 
 /* An assertion that failed in the node's kernel. */
 struct shm_assertion {
@@ -85,6 +86,7 @@ struct shm {
     int64_t date_ns;        /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
     int64_t horizon_ns;     /* it may run ahead to deadlines before this time; 0: to none */
     int64_t timer_delay_ns; /* from a deadline until the node runs */
+    int64_t send_quiet_ns;  /* from sending to another node until the latest horizon */
     uint64_t sched_rng;     /* generator state for choosing the next thread */
     uint64_t entropy;       /* generator state for the program's random bytes */
     uint64_t events;        /* count of events on descriptors */
@@ -102,6 +104,7 @@ struct shm {
     uint32_t threads;    /* higher slots are free */
     uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
     uint32_t outbox_size;
+    uint32_t steps;       /* RECORD_STEPs that squall has not read */
     uint32_t is_tracing;  /* report every call with RECORD_CALL */
     uint32_t halt;        /* enum shm_halt */
     uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
@@ -109,6 +112,8 @@ struct shm {
     uint32_t call;        /* number of the last intercepted system call */
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     int32_t main_pid;     /* of the node's program */
+    bool has_effects;     /* reading the outbox may change what the programs see */
+    bool may_yield;       /* on the host (host/cpu_share.h) */
     bool has_image;
     bool has_init;      /* the option `init` */
     bool outlives_main; /* the end of the main program is an ordinary RECORD_ENDED */
@@ -158,6 +163,12 @@ static inline shm_turn *shm_turn_of(struct shm *shm, uint32_t slot)
 static inline bool shm_give(shm_turn *turn)
 {
     return __atomic_exchange_n(turn, TURN_HERE, __ATOMIC_SEQ_CST) == TURN_AWAITED;
+}
+
+/* True if a process that expects the turn soon should call sched_yield(2) before it sleeps. */
+static inline bool shm_should_yield(const struct shm *shm, const shm_turn *turn)
+{
+    return shm->may_yield && __atomic_load_n(turn, __ATOMIC_SEQ_CST) != TURN_HERE;
 }
 
 /* Takes the turn if it has arrived. False: the caller may sleep while the word is TURN_AWAITED. */

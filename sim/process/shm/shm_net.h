@@ -125,10 +125,12 @@ struct shm_inet {
 };
 
 struct shm_tcp {
-    uint32_t phase;  /* enum shm_connect_phase */
-    uint32_t window; /* bytes that it may send */
-    uint32_t taken;  /* bytes read since the last window update */
-    bool is_local;   /* the peer is on this node */
+    uint32_t phase;   /* enum shm_connect_phase */
+    uint32_t window;  /* bytes that it may send */
+    uint32_t taken;   /* bytes read since the last window update */
+    uint32_t peer;    /* its socket, if both ends are on this node and connected; else 0 */
+    bool is_local;    /* the peer is on this node */
+    bool has_program; /* the peer is no simulated client or name server */
     bool is_accepted;
     bool has_fin;      /* the peer has shut down its side */
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */

@@ -111,6 +111,8 @@ struct shm_record_net {
 struct shm_record_send {
     uint32_t socket;
     bool is_continued; /* the previous record has an earlier part of the same write */
+    bool is_plain;     /* the peer is a program, and the window stays open */
+    bool is_queued;    /* the sender has put the data into the peer's socket on this node */
 };
 
 struct shm_record_taken {

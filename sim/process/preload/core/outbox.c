@@ -6,6 +6,17 @@
 
 #include <sys/resource.h>
 
+/* The horizon that a record allows. Most records may affect the node immediately. */
+static int64_t first_effect_ns(const struct shm_record *record)
+{
+    if (record->kind == RECORD_SEND) {
+        return record->send.is_plain ? shm->now_ns + shm->send_quiet_ns : 0;
+    }
+    const bool is_note =
+        record->kind == RECORD_CALL || record->kind == RECORD_STEP || record->kind == RECORD_INPUT;
+    return is_note ? SHM_NEVER : 0;
+}
+
 void outbox_add(const struct shm_record *record, const void *data)
 {
     const uint32_t size = shm_record_bytes(record);
@@ -21,9 +32,9 @@ void outbox_add(const struct shm_record *record, const void *data)
         memcpy(at + sizeof(*record), data, record->size);
     }
     shm->outbox_size += size;
-    if (record->kind != RECORD_CALL && record->kind != RECORD_STEP) {
-        shm->horizon_ns = 0; /* the output may cause an earlier event */
-    }
+    const int64_t effect_ns = first_effect_ns(record);
+    shm->has_effects |= effect_ns == 0 && record->kind != RECORD_DISK;
+    shm->horizon_ns = effect_ns < shm->horizon_ns ? effect_ns : shm->horizon_ns;
 }
 
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error)

@@ -132,6 +132,8 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     }
     inet->peer = peer;
     tcp->is_local = is_local;
+    tcp->has_program = false; /* squall sets these two */
+    tcp->peer = 0;
     tcp->phase = CONNECT_STARTED;
     tcp->window = SHM_WINDOW;
     socket->state = SOCKET_CONNECTING;
@@ -232,6 +234,14 @@ static long await_window(const struct shm_socket *socket, const struct socket_ca
     }
 }
 
+/* True if the peer is on this node and accepts data. Sending to it needs no switch to squall. */
+static bool has_open_peer(const struct shm_socket *socket)
+{
+    const struct shm_socket *peer = &shm->net.socket[socket->tcp.peer];
+    return socket->tcp.peer != 0 && peer->state == SOCKET_OPEN && shm_is_tcp(peer) &&
+           peer->tcp.peer == socket_index(socket) && !peer->is_ended;
+}
+
 /* Sends adjacent bytes from `done` on, and returns their number. */
 static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, size_t done)
 {
@@ -245,10 +255,17 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
     size = size < PART_MAX ? size : PART_MAX;
     size = size < socket->tcp.window ? size : socket->tcp.window;
     socket->tcp.window -= (uint32_t)size;
-    const struct shm_record record = {
-        .kind = RECORD_SEND, .send = {socket_index(socket), done > 0}, .size = (uint32_t)size};
-    outbox_add(&record, (const char *)part->iov_base + skip);
-    if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
+    const char *data = (const char *)part->iov_base + skip;
+    const bool is_plain = socket->tcp.has_program && socket->tcp.window > 0;
+    const bool is_queued =
+        is_plain && size == io->size && !shm->has_effects && has_open_peer(socket);
+    const struct shm_record record = {.kind = RECORD_SEND,
+                                      .send = {socket_index(socket), done > 0, is_plain, is_queued},
+                                      .size = (uint32_t)size};
+    outbox_add(&record, data);
+    if (is_queued) {
+        shm_put(shm, socket->tcp.peer, data, (uint32_t)size);
+    } else if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
     }
     return (uint32_t)size;
