@@ -8,6 +8,7 @@ description: >
   this in 2026. With the default of 1, each node flushes its log at every commit.
 labels: {class: durability, tier: server}
 time: {limit: 10s}
+system: {groups: {app: {options: {initialCopies: 0}}}}
 faults:
   - {name: crash, kind: NodeChaos, action: kill, mode: all, at: 1500ms, duration: 200ms}
 sweep:

@@ -19,6 +19,7 @@ system:
           galera.transfer-failed: 'Will never receive state|Donor .* is no longer in the group'
           galera.no-singleton-view: failed to form singleton view
           galera.bad-tc-log: Can't init tc log
+    app: {options: {initialCopies: 6}}
 faultMix: true
 faults: []
 load:

@@ -93,6 +93,7 @@ system:
         protocol: client
         requires: {/usr/lib/python3/dist-packages/pymysql: python3-pymysql}
         command: [/usr/bin/python3, ./galera_client.py]
+        initialCopies: 12  # enough for the rate and the driver's timeout; seeds share their start
         environment:
           HOSTS: ${{nodes db}}
 

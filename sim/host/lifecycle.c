@@ -103,7 +103,8 @@ bool lifecycle_is_service(const struct node *node)
 bool lifecycle_starts_late(const struct node *node)
 {
     return is_workload(node) && service_of(node).awaited == 0 &&
-           spec_program_option(node->group, "ready").number == 0;
+           spec_program_option(node->group, "ready").number == 0 &&
+           spec_program_option(node->group, "initialCopies").number == 0;
 }
 
 static bool meets(const struct node *node, enum spec_after condition,

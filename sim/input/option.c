@@ -429,12 +429,14 @@ static void check_ready(const struct subject *subject)
 {
     struct build *build = subject->build;
     const struct spec_group *group = subject->group;
-    if (strcmp(group->model->options[subject->option].name, "ready") == 0 &&
+    const char *name = group->model->options[subject->option].name;
+    if ((strcmp(name, "ready") == 0 || strcmp(name, "initialCopies") == 0) &&
         group->options[subject->option].number > 0 && group->client_count > 0 &&
         build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
-        build_complain(build, subject->view, "ready", MISTAKE_CONFLICTING_KEYS,
-                       "a group with a 'client' policy boots at time 0 and cannot have 'ready'; "
-                       "remove 'ready', and delay the load with 'start'");
+        build_complain(build, subject->view, name, MISTAKE_CONFLICTING_KEYS,
+                       "a group with a 'client' policy boots at time 0 and cannot have '%s'; "
+                       "remove '%s', and delay the load with 'start'",
+                       name, name);
     }
 }
 

@@ -137,6 +137,7 @@ static enum sq_status boot(struct sq_env *env)
     process->has_console = process->protocol->transport == TRANSPORT_STDIO;
     process->is_client = process->protocol->spawns_command;
     process->read_roles = process->protocol->read_log;
+    process->prepare = process->protocol->prepare;
     env->state = process;
     operate_begin(process);
     if (first_boot_is_trial(env)) {

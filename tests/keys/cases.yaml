@@ -808,7 +808,7 @@ contexts:
   - {keys: model.process.readyAfterRestart, values: [{command: echo ready}]}
   - {keys: model.process.readyTimeout, with: {system.options.ready: {command: sleep 1}}, values: [100ms]}
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
-  - keys: "model.process.{copies,stuckTimeout}"
+  - keys: "model.process.{copies,initialCopies,stuckTimeout}"
     with: {system.options: {command: [sh, -c, "while read -r line; do :; done"], protocol: client}}
   - {keys: model.process.stuckTimeout, values: [50ms]}
   - {keys: model.process.tell, values: [[PING]]}

@@ -344,7 +344,8 @@ static void test_conditions(struct sq_env *env, void *unused)
         if (trial_is_due(process, &ready_of(process)->serving_ns)) {
             operate_stop(env, NULL);
         }
-    } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns) {
+    } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns &&
+               (process->prepare == NULL || process->prepare(process))) {
         env->trace->log(env, "is ready");
         startup_ready(env);
     }

@@ -69,6 +69,7 @@ struct process {
     bool is_client;   /* the protocol starts copies of the command, which is no server */
     /* Finds roles in the log lines of the protocol's server; NULL: it has no such lines. */
     void (*read_roles)(struct process *process, const char *line);
+    bool (*prepare)(struct process *process); /* of the protocol, or NULL */
     pid_t pid;                    /* the real process group of all programs; 0: none has started */
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */

@@ -2,7 +2,8 @@
  *
  * `protocol: client`: the node runs copies of the user's client, which perform the operations of
  * the loads with a real driver. A copy reads a request from stdin and writes a response to stdout,
- * each as one line of JSON (client_operations.c). The copies start at the first request.
+ * each as one line of JSON (client_operations.c). The copies start at the first request, or
+ * before time 0 with the option `initialCopies`.
  *
  * A copy stays busy until it responds, exits or exceeds `stuckTimeout`, even if its caller has
  * given up. A response therefore always belongs to the copy's last request.
@@ -23,6 +24,7 @@
 #include "sim/process/host/spawn.h"
 #include "sim/host/program_load.h"
 #include "sim/host/program_options.h"
+#include "sim/host/startup.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -32,6 +34,7 @@
 #define NEVER          INT64_MAX
 #define MILLISECOND    INT64_C(1000000)
 #define FLUSH_TEST_NS  (2000 * MILLISECOND) /* the latest start of test_flush after a request */
+#define PREPARE_NS     (500 * MILLISECOND)  /* time 0 waits no longer for the initial copies */
 #define START_ATTEMPTS 3                    /* of a copy, while no copy has ever responded */
 #define LINE_MAX_SIZE  (1U << 24)
 #define SHOWN          120 /* bytes of a line in a message */
@@ -86,6 +89,7 @@ struct client {
     bool needs_sessions;
     bool has_responded;
     bool is_testing_flush;
+    sq_time started_at;
     sq_time flush_test_at; /* 0: not scheduled yet */
     sq_timer timer;
     sq_time timer_at;
@@ -678,7 +682,8 @@ static void start_copies(struct process *process)
 {
     struct sq_env *env = process->env;
     const uint32_t fixed = (uint32_t)env->options[OPTION_COPIES].number;
-    const uint32_t count = fixed > 0 ? fixed : COPIES_FIRST;
+    const uint32_t initial = (uint32_t)env->options[OPTION_INITIAL_COPIES].number;
+    const uint32_t count = fixed > 0 ? fixed : initial > 0 ? initial : COPIES_FIRST;
     const uint32_t count_max = fixed > 0 ? fixed : COPIES_MAX;
     SHM_ASSERT(client_of(process) == NULL && count_max <= COPIES_MAX);
     const size_t size = sizeof(struct client) + count_max * sizeof(struct copy);
@@ -686,6 +691,7 @@ static void start_copies(struct process *process)
     client->end = &client->first;
     client->needs_sessions = program_needs_sessions(env);
     client->timer_at = NEVER;
+    client->started_at = now_of(process);
     client->results.env = env;
     client->pin_count = count;
     client->copy_count_max = count_max;
@@ -695,6 +701,29 @@ static void start_copies(struct process *process)
         client->copies[i].number = i + 1;
         start_copy(process, &client->copies[i]);
     }
+}
+
+/* A client may connect as it starts, so it waits for the servers. A client that reads stdin with
+ * epoll never seems to await input, so the wait for the copies has a limit. */
+static bool client_prepare(struct process *process)
+{
+    if (process->env->options[OPTION_INITIAL_COPIES].number == 0) {
+        return true;
+    }
+    if (client_of(process) == NULL) {
+        if (startup_admits_clients(process->env, PREPARE_NS)) {
+            start_copies(process);
+            run_until_idle(process);
+        }
+        return false;
+    }
+    const struct client *client = client_of(process);
+    bool are_waiting = true;
+    for (uint32_t i = 0; i < client->copy_count && are_waiting; i++) {
+        const struct copy *copy = &client->copies[i];
+        are_waiting = copy->state == COPY_FREE && launch_awaits_input(process, copy->pid);
+    }
+    return are_waiting || now_of(process) >= client->started_at + PREPARE_NS;
 }
 
 /* A link that carries datagrams may deliver a request twice. */
@@ -742,6 +771,7 @@ const struct protocol_ops protocol_client = {
     .name = "client",
     .transport = TRANSPORT_TCP,
     .spawns_command = true,
+    .prepare = client_prepare,
     .request = client_request,
     .timer = client_timer,
 };

@@ -23,6 +23,9 @@ const struct protocol_ops *protocol_of(const struct sq_env *env)
 const char *protocol_refuse(const struct sq_value *values)
 {
     const struct protocol_ops *protocol = selected_by(values);
+    if (values[OPTION_INITIAL_COPIES].number > 0 && protocol->prepare == NULL) {
+        return "'initialCopies' needs `protocol: client`";
+    }
     return protocol->refuse != NULL ? protocol->refuse(values) : NULL;
 }
 

@@ -26,6 +26,8 @@ struct protocol_ops {
     const char *(*refuse)(const struct sq_value *values);
     /* The program is launched and has not run yet. May set process->protocol_state. */
     void (*start)(struct process *process);
+    /* Called repeatedly before time 0, until it returns true. Then the node is ready. */
+    bool (*prepare)(struct process *process);
     /* A client request, to be replied to now or later. NULL: every request is unsupported. */
     void (*request)(struct process *process, const struct sq_request *request);
     /* A message from another node. NULL: messages between nodes are TCP segments (host/tcp.c). */
