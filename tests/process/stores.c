@@ -252,6 +252,9 @@ static void work(void)
 {
     file = open("data", O_CREAT | O_RDWR, 0600);
     MUST(ftruncate(file, SIZE) == 0);
+#ifndef PLUGIN /* InnoDB tests for persistent memory like this */
+    MUST(mmap(NULL, SIZE, BOTH, MAP_SHARED_VALIDATE | MAP_SYNC, file, 0) == MAP_FAILED);
+#endif
     data = map(0, SIZE);
     store();
     printf("stores are done\n");

@@ -66,7 +66,12 @@ void stores_guard(const long *arg, long file)
     const long slot = free_slot();
     guards.protect = protect;
     if (REAL(SYS_mmap, slot, sizeof(struct fs_stores), PROT_READ | PROT_WRITE,
-             MAP_SHARED | MAP_FIXED, file, 0) == slot) {
+             MAP_SHARED | MAP_FIXED, file, 0) != slot) {
+        return;
+    }
+    if (arg[0] < 0) { /* squall has counted the mapping, but the call has failed */
+        POINTER(struct fs_stores, slot)->unguarded--;
+    } else {
         fs_guard_add(
             &guards,
             (struct fs_guard){.range = pages_at(arg[0], arg[1]),

@@ -9,8 +9,8 @@
 
 #include <signal.h>
 
-/* Guards a new mapping. `arg` are the arguments of mmap(2), with the resulting address. `file` is
- * a descriptor of its struct fs_stores. */
+/* Guards a new mapping. `arg` are the arguments of mmap(2), with its result as the address. `file`
+ * is a descriptor of its struct fs_stores. */
 void stores_guard(const long *arg, long file);
 /* True if a guard has caused the signal. The instruction can then be repeated. */
 bool stores_handle_fault(const siginfo_t *info);

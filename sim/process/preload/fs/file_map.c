@@ -63,7 +63,7 @@ long file_map(uint32_t number, uint32_t flags, const long *arg)
     const long address =
         memory_map(SPACE_PROGRAM, (const long[]){arg[0], arg[1], arg[2], arg[3], file, offset});
     REAL(SYS_close, file);
-    const long record = address >= 0 && mapped.stores >= 0 ? reopen(mapped.stores, O_RDWR) : -1;
+    const long record = mapped.stores >= 0 ? reopen(mapped.stores, O_RDWR) : -1;
     if (record >= 0) {
         stores_guard((const long[]){address, arg[1], arg[2], arg[3], -1, offset}, record);
         REAL(SYS_close, record);
