@@ -25,18 +25,22 @@ long loader_protection(const Elf64_Phdr *segment)
            ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
 }
 
-static void map_segment(long file, uint64_t start, const Elf64_Phdr *segment, uint64_t base)
+/* `relocated` is the size of the data that only relocations change. */
+static void map_segment(long file, const struct elf_image *image, const Elf64_Phdr *segment,
+                        uint64_t relocated)
 {
+    const uint64_t base = image->base;
     const long protection = loader_protection(segment);
     const uint64_t data_end = base + segment->p_vaddr + segment->p_filesz;
     const uint64_t end = page_end(base + segment->p_vaddr + segment->p_memsz);
     uint64_t at = page_start(base + segment->p_vaddr);
     if (segment->p_filesz > 0) {
         /* As from the dynamic linker, MAP_DENYWRITE tells prefault.c to expect relocations. */
-        const long flags = MAP_PRIVATE | MAP_FIXED | (base != 0 ? MAP_DENYWRITE : 0);
+        const bool is_relocated = base != 0 && relocated >= segment->p_filesz / 8;
+        const long flags = MAP_PRIVATE | MAP_FIXED | (is_relocated ? MAP_DENYWRITE : 0);
         loader_map(SPACE_PROGRAM,
                    (const long[]){(long)at, (long)(data_end - at), protection, flags, file,
-                                  (long)page_start(start + segment->p_offset)});
+                                  (long)page_start(image->offset + segment->p_offset)});
         at = page_end(data_end);
         if (segment->p_memsz > segment->p_filesz && (protection & PROT_WRITE) != 0) {
             memset(POINTER(void, data_end), 0, at - data_end);
@@ -85,9 +89,13 @@ struct elf_image elf_map(long file, uint64_t address)
                               .base = base,
                               .entry = base + header.e_entry,
                               .segment_count = header.e_phnum};
+    uint64_t relocated = 0;
+    for (const Elf64_Phdr *segment = segments; segment < segments + header.e_phnum; segment++) {
+        relocated += segment->p_type == PT_GNU_RELRO ? segment->p_memsz : 0;
+    }
     for (const Elf64_Phdr *segment = segments; segment < segments + header.e_phnum; segment++) {
         if (segment->p_type == PT_LOAD) {
-            map_segment(file, start, segment, base);
+            map_segment(file, &image, segment, relocated);
             image.end =
                 base + segment->p_vaddr + segment->p_memsz; /* segments are in address order */
             if (header.e_phoff - segment->p_offset < segment->p_filesz) {

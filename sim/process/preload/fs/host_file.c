@@ -264,6 +264,14 @@ struct listing {
     uint32_t count;
 };
 
+/* The call that has returned the last entry of a directory. The next call usually asks for more,
+ * and need not read the directory again. */
+static struct {
+    long descriptor;
+    uint64_t call; /* syscall_entries */
+    int64_t position;
+} ended;
+
 static struct dirent64 *entry_at(const struct listing *listing, uint32_t offset)
 {
     return (struct dirent64 *)(void *)(listing->data + offset);
@@ -335,6 +343,9 @@ static long list_sorted(long descriptor, struct listing *listing, char *data, si
         used += entry->d_reclen;
     }
     REAL(SYS_lseek, descriptor, next, SEEK_SET);
+    ended.descriptor = descriptor;
+    ended.call = syscall_entries;
+    ended.position = error == 0 && next == listing->count ? next : 0;
     return error != 0 ? error : used == 0 && next < listing->count ? -EINVAL : (long)used;
 }
 
@@ -342,6 +353,11 @@ long host_list(long descriptor, char *data, size_t size)
 {
     const long entries = LISTING_BYTES / ENTRY_MIN;
     const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
+    if (ended.position > 0 && ended.descriptor == descriptor && ended.call + 1 == syscall_entries &&
+        REAL(SYS_lseek, descriptor, 0, SEEK_CUR) == ended.position) {
+        syscall_uncounted();
+        return 0;
+    }
     /* A private mapping would count toward the program's RLIMIT_DATA. */
     const long memory =
         memory_map(SPACE_OWN, (const long[]){0, bytes, PROT_READ | PROT_WRITE,
