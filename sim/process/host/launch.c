@@ -9,7 +9,6 @@
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/cpu_pin.h"
-#include "sim/process/host/cpu_share.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
 #include "sim/process/shm/shm_handoff.h"
@@ -397,7 +396,6 @@ void launch_begin(struct process *process)
     }
     process->shm = shm;
     cpu_pin_acquire();
-    cpu_share_add(process);
     shm->memory = memory;
     (void)snprintf(shm->loader, sizeof(shm->loader), "%s", loader);
     _Static_assert(sizeof(shm->host_root) > HOST_VIEW_ROOT_MAX, "the root is never cut");
@@ -559,7 +557,6 @@ void launch_stop(struct process *process)
         close(process->shm->memory);
         munmap(process->shm, sizeof(*process->shm));
         process->shm = NULL;
-        cpu_share_remove(process);
         cpu_pin_release();
     }
 }

@@ -73,7 +73,6 @@ struct process {
     pid_t pid;                    /* the real process group of all programs; 0: none has started */
     struct spawned *spawned;      /* a list (spawn.c) */
     uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
-    struct process *next_on_cpu;  /* cpu_share.c */
     struct streams *streams;
     struct dns_server *dns; /* NULL until the first query */
     sq_timer timer;

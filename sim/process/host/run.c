@@ -5,7 +5,6 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
-#include "sim/process/host/cpu_share.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
@@ -126,7 +125,12 @@ _Noreturn static void cut_run(struct process *process)
  * the last call. Does not return once the limit is exceeded. */
 static int64_t meter_cpu(struct process *process)
 {
-    const int64_t total_ns = cpu_share_used_ns(process);
+    int64_t total_ns = process->reaped_cpu_ns;
+    for (uint32_t i = 0; shm_has_process(process->shm, i); i++) {
+        const struct shm_process *own = &process->shm->process[i];
+        total_ns +=
+            own->state == PROCESS_LIVE && own->real_pid > 0 ? children_cpu_ns(own->real_pid) : 0;
+    }
     const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
     process->cpu_ns += used_ns;
     const bool counts = run_watcher == NULL || run_watcher->counts_cpu();
@@ -190,13 +194,9 @@ static void give_turn(struct process *process, uint32_t thread)
         run_watcher->on_turn(process);
     }
     shm_scans_share(&scans, &shm->scans);
-    shm->may_yield = run_watcher == NULL && cpu_share_is_whole();
     shm->holder = thread;
     if (shm_give(shm_turn_of(shm, thread))) {
         syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
-    }
-    if (shm_should_yield(shm, &shm->squall)) {
-        syscall(SYS_sched_yield);
     }
     while (process->end[0] == '\0' && !take_turn(process)) {
         if (!await_turn(process, &wait)) {

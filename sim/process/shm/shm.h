@@ -113,7 +113,6 @@ struct shm {
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     int32_t main_pid;     /* of the node's program */
     bool has_effects;     /* reading the outbox may change what the programs see */
-    bool may_yield;       /* on the host (host/cpu_share.h) */
     bool has_image;
     bool has_init;      /* the option `init` */
     bool outlives_main; /* the end of the main program is an ordinary RECORD_ENDED */
@@ -163,12 +162,6 @@ static inline shm_turn *shm_turn_of(struct shm *shm, uint32_t slot)
 static inline bool shm_give(shm_turn *turn)
 {
     return __atomic_exchange_n(turn, TURN_HERE, __ATOMIC_SEQ_CST) == TURN_AWAITED;
-}
-
-/* True if a process that expects the turn soon should call sched_yield(2) before it sleeps. */
-static inline bool shm_should_yield(const struct shm *shm, const shm_turn *turn)
-{
-    return shm->may_yield && __atomic_load_n(turn, __ATOMIC_SEQ_CST) != TURN_HERE;
 }
 
 /* Takes the turn if it has arrived. False: the caller may sleep while the word is TURN_AWAITED. */

@@ -107,8 +107,6 @@ void report_send(struct shm_report report);
 void scheduler_enter(uint32_t slot);
 /* Passes the turn to `next`, and returns when the calling thread, in `slot`, has it. */
 void scheduler_pass(uint32_t slot, uint32_t next);
-/* A hint that squall will respond to the latest record almost immediately. */
-void scheduler_expect_response(void);
 /* Ends a counted call: charges its CPU time, and lets others run if it is their turn. */
 void scheduler_account(bool may_switch);
 /* Sleeps. No signal interrupts it. */

@@ -28,10 +28,7 @@
 #define POLL_NS      100000 /* about the real time that they take */
 #define POLLS_SHORT  64     /* each later sleep in the same loop is IDLE_NS */
 
-#define SOON_NS 100000 /* other nodes seldom run before a deadline that is this near */
-
 struct shm *shm;
-static bool expects_response;
 
 static void give(uint32_t next)
 {
@@ -64,19 +61,6 @@ void scheduler_enter(uint32_t slot)
     SHM_ASSERT(shm->holder == slot);
 }
 
-void scheduler_expect_response(void)
-{
-    expects_response = true;
-}
-
-/* True if squall will probably give its next turn to this process. */
-static bool is_back_soon(void)
-{
-    const bool is_expected = expects_response;
-    expects_response = false;
-    return is_expected || shm->reporting != 0 || shm_next_time(shm) - shm->now_ns <= SOON_NS;
-}
-
 void scheduler_pass(uint32_t slot, uint32_t next)
 {
     shm_turn *const turn = shm_turn_of(shm, slot);
@@ -87,11 +71,7 @@ void scheduler_pass(uint32_t slot, uint32_t next)
         } else {
             task_publish_title();
             shm->thread[slot].thread_pointer = arch_thread_pointer(arch_get_bases());
-            const bool is_brief = next == SHM_THREADS && is_back_soon();
             give(next);
-            if (is_brief && shm_should_yield(shm, turn)) {
-                REAL(SYS_sched_yield, 0);
-            }
             await_turn(turn);
             next = shm->holder;
         }

@@ -4,7 +4,6 @@
  * is its number in the file system, which keeps the file offset. Its `offset` is a copy of that, or
  * OFFSET_UNKNOWN. The copy saves a switch to squall when a program only asks for the offset. */
 #include "sim/process/loader/resident.h"
-#include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/fs/file.h"
 
 #include <fcntl.h>
@@ -53,9 +52,6 @@ static long send_call(const struct fs_call *call, bool is_immediate)
     outbox_add(&(struct shm_record){.kind = RECORD_DISK, .disk = {(uint32_t)self}}, NULL);
     if (fs_may_block(call->op) && !is_immediate) {
         thread_self()->awaits_disk = 1;
-        if (call->op != FS_SYNC) {
-            scheduler_expect_response();
-        }
         while (thread_self()->awaits_disk != 0) {
             scheduler_wait(0, NO_DESCRIPTORS);
         }
