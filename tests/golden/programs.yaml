@@ -10,5 +10,6 @@ system:
     - {name: machine, model: process, nodes: 1, options: {protocol: none, command: [./program, machine], cpus: 2}}
 faults:
   - {name: power, kind: NodeChaos, action: power-loss, selector: {group: files}, at: 500ms, duration: 100ms}
+  - {name: kill, kind: NodeChaos, action: kill, selector: {group: threads}, at: 700ms, duration: 100ms}
 checks: [{always: process.runs}]
 seeds: 1..2

@@ -3,13 +3,15 @@
 
 #include "sim/base/base.h"
 #include "sim/process/host/images.h"
+#include "sim/process/host/kept_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#define REAL_TIME_MIN 34 /* SIGRTMIN, as Docker counts */
-#define RUNTIME_PIDS  6  /* Docker's runtime uses the pids up to this one */
+#define REAL_TIME_MIN 34        /* SIGRTMIN, as Docker counts */
+#define WRAPPING_PID  (1 << 21) /* half of kernel.pid_max */
+#define RUNTIME_PIDS  6         /* Docker's runtime uses the pids up to this one */
 
 static struct pack_list list_of(const struct sq_value *value)
 {
@@ -168,6 +170,14 @@ const char *container_refuse(const struct sq_value *options)
 
 /* ---------------------------------------------------------------------------------------- boot */
 
+/* Without a container, a restart gets no new pid namespace. A stale pid file then names no process.
+ */
+static int32_t next_host_pid(const struct process *process)
+{
+    const int32_t last = kept_state_of(process->env)->last_id;
+    return last >= SHM_FIRST_PID && last < WRAPPING_PID ? last + 1 : SHM_FIRST_PID;
+}
+
 void container_begin(struct process *process)
 {
     const struct sq_value *options = process->env->options;
@@ -176,8 +186,8 @@ void container_begin(struct process *process)
     struct shm_container *settings = &shm->container;
     shm->has_image = image != NULL;
     shm->has_init = options[OPTION_INIT].number != 0;
-    shm->main_pid = image != NULL ? CONTAINER_PID : SHM_FIRST_PID;
-    shm->last_id = image != NULL ? RUNTIME_PIDS : SHM_FIRST_PID;
+    shm->main_pid = image != NULL ? CONTAINER_PID : next_host_pid(process);
+    shm->last_id = image != NULL ? RUNTIME_PIDS : shm->main_pid;
     if (image == NULL) {
         return;
     }

@@ -12,6 +12,7 @@
  * The request of a simulated client has already crossed the network, so its data arrives without
  * further delay. */
 #include "sim/process/host/tcp.h"
+#include "sim/process/host/kept_state.h"
 #include "sim/host/lifecycle.h"
 
 #include <errno.h>
@@ -21,8 +22,7 @@
 
 #define CLIENT_PORT 40000
 #define PORT_BITS   16
-#define LOCAL_MAX   4  /* messages to this node that wait at a time */
-#define KEPT_PORTS  32 /* ports in TIME_WAIT that outlive the process */
+#define LOCAL_MAX   4 /* messages to this node that wait at a time */
 
 enum message_kind {
     MESSAGE_OPEN, /* word and to: see request_message */
@@ -56,12 +56,6 @@ struct streams {
         struct sq_buffer data;
     } local[LOCAL_MAX];
     struct stream stream[SHM_SOCKETS];
-};
-
-/* In kernel_memory. The times are those of kernel_now. */
-struct kept_port {
-    uint32_t port;
-    struct shm_time_wait wait;
 };
 
 static struct shm_socket *socket_at(const struct process *process, uint32_t index)
@@ -731,16 +725,11 @@ static bool on_timer(struct sq_env *env)
     return has_work;
 }
 
-static struct kept_port *kept_ports(const struct process *process)
-{
-    return kernel_memory(process->env, KEPT_PORTS * sizeof(struct kept_port));
-}
-
 /* Remembers a port of a listener that is in TIME_WAIT, for the next process. */
 static void keep_port(const struct process *process, const struct shm_socket *socket)
 {
     const int64_t now_ns = kernel_now(process->env);
-    struct kept_port *kept = kept_ports(process);
+    struct kept_port *kept = kept_state_of(process->env)->ports;
     struct shm_time_wait wait = shm_time_wait_of(socket, now_ns);
     if (socket->state == SOCKET_LISTENING) {
         wait = process->shm->net.time_wait[socket->inet.own.port];
@@ -761,7 +750,11 @@ static void keep_port(const struct process *process, const struct shm_socket *so
 static void on_process_exit(struct sq_env *env)
 {
     struct process *process = process_of(env);
-    for (uint32_t i = 1; process->shm != NULL && i <= process->shm->net.socket_end; i++) {
+    if (process->shm == NULL) {
+        return;
+    }
+    kept_state_of(env)->last_id = process->shm->last_id;
+    for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = socket_at(process, i);
         const struct stream *stream = tcp_stream(process, i);
         if (socket->state == SOCKET_FREE || !shm_is_tcp(socket)) {
@@ -788,7 +781,7 @@ void tcp_begin(struct process *process)
 {
     static const struct kernel_ops ops = {on_message, on_broken, on_timer, on_process_exit, wake};
     struct sq_env *env = process->env;
-    const struct kept_port *kept = kept_ports(process);
+    const struct kept_port *kept = kept_state_of(process->env)->ports;
     const int64_t now_ns = kernel_now(env);
     process->streams = env->mem->alloc(env, sizeof(*process->streams));
     memset(process->streams, 0, offsetof(struct streams, stream));

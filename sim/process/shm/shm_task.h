@@ -13,7 +13,7 @@
 
 #include <signal.h>
 
-#define SHM_FIRST_PID     1000 /* of the main program, without an image */
+#define SHM_FIRST_PID     1000 /* of the first main program, without an image */
 #define SHM_LIMITS        16   /* resources of getrlimit(2) */
 #define SHM_TASK_NAME     16   /* bytes of PR_SET_NAME, with the NUL */
 #define SHM_SIGNAL_MAX    64
