@@ -8,6 +8,14 @@ description: >
   with `--seed 1..1000 --time-budget 20m`.
 labels: {class: replication, tier: server}
 time: {limit: 6s}
+system:
+  groups:
+    db:
+      options:
+        # Acts as an operator would. With "", the known defect below stops the primary in about one
+        # run of six. Such a run tests nothing more, and its final reads wait for a minute.
+        environment: {REMOVE_EMPTY_LOCK: "yes"}
+        probes: {postgres.empty-lock-file: "removed 'data/postmaster.pid'"}
 faultMix: true
 faults: []
 load:

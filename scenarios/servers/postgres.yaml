@@ -63,6 +63,9 @@ system:
               echo 'fenced: another node has become the primary'
               exec sleep infinity
             fi
+            if [ "$REMOVE_EMPTY_LOCK" ] && [ -e data/postmaster.pid ] && [ ! -s data/postmaster.pid ]; then
+              rm -v data/postmaster.pid  # see postgres-empty-lock-file
+            fi
             exec postgres
         ready: {log: ready to accept connections|started streaming WAL}
         probes: {postgres.crash-recovery: automatic recovery in progress, postgres.promoted: selected new timeline}
