@@ -141,7 +141,7 @@ def main() -> None:
         sys.exit(__doc__)
     if shutil.which("etcd") is None:
         sys.exit("etcd is not installed. Run `make servers`.")
-    pairs = [(measure_real(), measure_simulated(sys.argv[1])) for _ in range(int((sys.argv[2:] or ["3"])[0]))]
+    pairs = [(measure_real(), measure_simulated(sys.argv[1])) for _ in range(int((sys.argv[2:] or ["5"])[0]))]
     print(f"The table shows the CPU seconds of {MEMBERS} etcd members, as medians of {len(pairs)} measurements.")
     print(f"Real etcd may use {len(os.sched_getaffinity(0))} of the host's CPUs.")
     print(f"The load average is {os.getloadavg()[0]:.1f}.")

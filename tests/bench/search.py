@@ -2,19 +2,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures how fast squall searches real servers, in CPU time of the whole process tree.
 
-    search.py seeds SQUALL [OLD_SQUALL] [--pairs N] [--only NAME]...
+    search.py seeds SQUALL [OLD_SQUALL] [--old-scenarios] [--pairs N] [--only NAME]...
     search.py bugs SQUALL [--pairs N] [--only NAME]...
 
 `seeds` compares the seeds per CPU minute with those of the baseline, which has no shared boots. Each build runs the
-scenarios of its own source tree. Without OLD_SQUALL, the baseline's commit is built.
+scenarios of its own source tree, or with --old-scenarios those of the baseline. Without OLD_SQUALL, the baseline's
+commit is built. The two sides take turns several times per second, because the speed of a virtual machine drifts.
 `bugs` compares the CPU time until a known bug first occurs, with and without shared boots.
 
-The two sides alternate. Each pair of `bugs` has other seeds. Short runs first fill the cache of `setup`, which has an
-entry for each combination of options that the fault mix draws."""
+Each pair of `bugs` has other seeds. Short runs first fill the cache of `setup`, which has an entry
+for each combination of options that the fault mix draws."""
 import argparse
 import contextlib
 import ctypes
 import os
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -27,6 +29,8 @@ ROOT = Path(__file__).resolve().parents[2]
 BASELINE = 'da267035'
 PR_SET_CHILD_SUBREAPER = 36
 PER_BOOT = 20
+ROUND_S = 0.5
+FINISHED = "run WHERE verdict <> 'error' AND reason <> 'cpu-limit'"
 SEEDS_PER_PAIR = 200
 SHORT = ['time.warmup=0s', 'time.limit=100ms', 'faults=[]']
 # Seeds per boot, and the seeds of the baseline. Its cost per seed is constant, so it need not run a boot's 20 seeds.
@@ -54,27 +58,73 @@ def count(out, rows):
     return 0
 
 
-def run(squall, scenario, seeds, settings, until=None):
-    """Returns the CPU seconds and the number of runs. `until` ends the campaign at the first such violation."""
-    path = Path(squall).resolve().parents[2] / f'scenarios/servers/{scenario}.yaml'
-    before = os.times()
-    with tempfile.TemporaryDirectory() as out, open(f'{out}/log', 'w') as log:
-        child = subprocess.Popen([squall, 'run', path, '--allow-processes', '--seeds', f'{seeds[0]}..{seeds[-1]}',
-                                  '--jobs', '1', '--recheck', '0%', '--record-only', '--out', out,
-                                  *(f'--set={setting}' for setting in settings)], stdout=log, stderr=log)
-        while until and child.poll() is None and count(out, f'violation WHERE {until}') == 0:
-            time.sleep(0.3)
-        if until:
+def scenario_of(squall, name):
+    return Path(squall).resolve().parents[2] / f'scenarios/servers/{name}.yaml'
+
+
+def start(out, squall, scenario, seeds, settings):
+    with open(f'{out}/log', 'w') as log:
+        return subprocess.Popen([squall, 'run', scenario, '--allow-processes', '--seeds', f'{seeds[0]}..{seeds[-1]}',
+                                 '--jobs', '1', '--recheck', '0%', '--record-only', '--out', out,
+                                 *(f'--set={setting}' for setting in settings)],
+                                stdout=log, stderr=log, start_new_session=True)
+
+
+def require(is_complete, out):
+    if not is_complete:
+        sys.exit(f'{Path(out, "log").read_text()}Runs or the expected failure are missing.')
+
+
+def reaped_cpu_s():
+    return os.times().children_user + os.times().children_system
+
+
+def run_in_turns(sides, weights):
+    """Returns the CPU seconds of each campaign. A campaign's programs pause soon after squall does."""
+    with contextlib.ExitStack() as stack:
+        outs = [stack.enter_context(tempfile.TemporaryDirectory()) for _ in sides]
+        running = {i: start(outs[i], *side) for i, side in enumerate(sides)}
+        cpu_s = [0] * len(sides)
+        for child in running.values():
+            stack.callback(child.kill)
+        while running:
+            for i, child in list(running.items()):
+                os.killpg(child.pid, signal.SIGCONT)
+                time.sleep(ROUND_S * weights[i] / sum(weights))
+                os.killpg(child.pid, signal.SIGSTOP)
+                before_s = reaped_cpu_s()
+                if child.poll() is not None:
+                    cpu_s[i] = reaped_cpu_s() - before_s
+                    require(count(outs[i], FINISHED) == len(sides[i][2]), outs[i])
+                    del running[i]
+    orphans_s = reap_orphans()
+    if orphans_s > 0.01 * min(cpu_s):
+        sys.exit(f'Processes with {orphans_s:.1f} CPU seconds have outlived their campaign.')
+    return cpu_s
+
+
+def reap_orphans():
+    before_s = reaped_cpu_s()
+    with contextlib.suppress(ChildProcessError):
+        while os.wait():
+            pass
+    return reaped_cpu_s() - before_s
+
+
+def run_until(condition, *side):
+    """Ends the campaign at the first such violation. Returns the CPU seconds and the number of runs."""
+    before_s = reaped_cpu_s()
+    with tempfile.TemporaryDirectory() as out:
+        child = start(out, *side)
+        try:
+            while child.poll() is None and count(out, f'violation WHERE {condition}') == 0:
+                time.sleep(0.3)
+        finally:
             child.terminate()
-        child.wait()
-        with contextlib.suppress(ChildProcessError):  # orphans count too
-            while os.wait():
-                pass
-        runs = count(out, "run WHERE verdict <> 'error' AND reason <> 'cpu-limit'")
-        if count(out, f'violation WHERE {until}') == 0 if until else runs != len(seeds):
-            sys.exit(f'{Path(log.name).read_text()}{scenario}: runs or the expected failure are missing')
-    after = os.times()
-    return after.children_user + after.children_system - before.children_user - before.children_system, runs
+            child.wait()
+        reap_orphans()
+        require(count(out, f'violation WHERE {condition}') > 0, out)
+        return reaped_cpu_s() - before_s, count(out, FINISHED)
 
 
 def seeds_of(pair, number):
@@ -101,25 +151,28 @@ def show(name, unit, pairs, gains):
 
 def compare_seeds(arguments, name):
     per_boot, number = SEEDS[name]
-    sides = [(arguments.old_squall, number, []),
-             (arguments.squall, max(number, per_boot), [f'seedsPerBoot={per_boot}'])]
-    for squall, _, settings in sides:
-        run(squall, name, seeds_of(0, number if name.endswith('-find-bugs') else 1), [*settings, *SHORT])
+    old, new = arguments.old_squall, arguments.squall
+    sides = [(old, scenario_of(old, name), seeds_of(0, number), []),
+             (new, scenario_of(old if arguments.old_scenarios else new, name), seeds_of(0, max(number, per_boot)),
+              [f'seedsPerBoot={per_boot}'])]
+    cpu_s = run_in_turns([(squall, scenario, seeds if name.endswith('-find-bugs') else seeds[:1], [*settings, *SHORT])
+                          for squall, scenario, seeds, settings in sides], [1, 1])
     pairs = []
     for pair in range(arguments.pairs):
-        pairs.append([60 * seeds / run(squall, name, seeds_of(0, seeds), settings)[0]
-                      for squall, seeds, settings in sides])
+        cpu_s = run_in_turns(sides, cpu_s)  # with these weights, both sides end at about the same time
+        pairs.append([60 * len(side[2]) / side_s for side, side_s in zip(sides, cpu_s)])
         print(f'  pair {pair + 1}: {pairs[-1][0]:.2f} -> {pairs[-1][1]:.2f}', flush=True)
     show(name, 'seeds per CPU minute', pairs, [new / old for old, new in pairs])
 
 
 def compare_bugs(arguments, name):
     scenario, settings, condition = BUGS[name]
-    run(arguments.squall, scenario, seeds_of(0, 6), [*settings, *SHORT, 'seedsPerBoot=1'])
+    scenario = scenario_of(arguments.squall, scenario)
+    run_in_turns([(arguments.squall, scenario, seeds_of(0, 6), [*settings, *SHORT, 'seedsPerBoot=1'])], [1])
     pairs = []
     for pair in range(arguments.pairs):
-        sides = [run(arguments.squall, scenario, seeds_of(pair, SEEDS_PER_PAIR),
-                     [*settings, f'seedsPerBoot={per_boot}'], condition) for per_boot in (1, PER_BOOT)]
+        sides = [run_until(condition, arguments.squall, scenario, seeds_of(pair, SEEDS_PER_PAIR),
+                           [*settings, f'seedsPerBoot={per_boot}']) for per_boot in (1, PER_BOOT)]
         pairs.append([cpu_s for cpu_s, _ in sides])
         print(f'  pair {pair + 1}:', ' -> '.join(f'{cpu_s:.1f} s, {runs} runs' for cpu_s, runs in sides), flush=True)
     show(name, 'CPU seconds to the first failure', pairs, [alone / shared for alone, shared in pairs])
@@ -130,6 +183,7 @@ def main():
     parser.add_argument('kind', choices=['seeds', 'bugs'])
     parser.add_argument('squall')
     parser.add_argument('old_squall', nargs='?')
+    parser.add_argument('--old-scenarios', action='store_true')
     parser.add_argument('--pairs', type=int, default=5)
     parser.add_argument('--only', action='append', choices=[*SEEDS, *BUGS])
     arguments = parser.parse_args()
