@@ -21,7 +21,8 @@ struct lookahead {
     int64_t send_quiet_ns; /* for which the data that it sends to a program does not affect it */
 };
 
-/* The result holds until the program produces output, if the calling handler does nothing else. */
+/* The result holds until the program produces other output, if the calling handler does nothing
+ * else. */
 struct lookahead lookahead_of(struct sq_env *env, struct lookahead_timer timer);
 
 #endif

@@ -57,6 +57,17 @@ squall replay ahead.yaml --allow-processes --program-log >printed --set 'faults=
 # shellcheck disable=SC2016
 expect 0 '^10 0$' -- awk '$3 == "trigger" {at = $4} $3 == "paused" {pauses++; late += $4 > at} END {print pauses, late}' printed
 
+# A node also runs ahead after it has sent over TCP, and loopback data needs no switch. n1 makes 10,000 writes to n2 and
+# as many to itself. A response would be late if the node ran too far.
+${CC:-cc} -O1 -D_GNU_SOURCE -pthread -o streams "$root/tests/process/ahead_tcp.c" || exit 2
+# shellcheck disable=SC2016
+streams=(squall replay ahead.yaml --allow-processes --set 'system.options.command=[./streams, "${{index}}"]')
+expect 0 -- test "$(python3 switches.py "${streams[@]}" --program-log)" -lt 8000
+# shellcheck disable=SC2016
+expect 0 '^100 1 10000$' -- awk '$3 == "responses" {print $4, ($5 >= 1000 && $5 < 1050), $6}' printed
+digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' printed)
+expect 0 'nanosleep' -- "${streams[@]}" --log all --expect-hash "$digest"
+
 # Python accepts the caches of installed modules. /proc/self/stat keeps its content, however often it is open.
 cat >files.py <<'END'
 import os, sys, time
