@@ -12,7 +12,7 @@ system:
   groups:
     db:
       options:
-        # Acts as an operator would. With "", the known defect below stops the primary in about one
+        # Acts as an operator would. With "", the known bug below stops the primary in about one
         # run of six. Such a run tests nothing more, and its final reads wait for a minute.
         environment: {REMOVE_EMPTY_LOCK: "yes"}
         probes: {postgres.empty-lock-file: "removed 'data/postmaster.pid'"}
