@@ -45,9 +45,10 @@ END
 cat >switches.py <<'END'
 import resource, subprocess, sys
 subprocess.run(sys.argv[1:], stdout=open("printed", "w"), check=True)
-print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw)
+usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+print(usage.ru_nvcsw + usage.ru_nivcsw)
 END
-expect 0 -- test "$(python3 switches.py squall replay ahead.yaml --allow-processes --program-log)" -lt 10000
+expect 0 -- test "$(python3 switches.py squall replay ahead.yaml --allow-processes --program-log)" -lt 15000
 # shellcheck disable=SC2016
 expect 0 '^2$' -- awk '$3 == "received" && $4 > 150 && $5 < 530 {nodes++} END {print nodes}' printed
 
@@ -62,11 +63,34 @@ expect 0 '^10 0$' -- awk '$3 == "trigger" {at = $4} $3 == "paused" {pauses++; la
 ${CC:-cc} -O1 -D_GNU_SOURCE -pthread -o streams "$root/tests/process/ahead_tcp.c" || exit 2
 # shellcheck disable=SC2016
 streams=(squall replay ahead.yaml --allow-processes --set 'system.options.command=[./streams, "${{index}}"]')
-expect 0 -- test "$(python3 switches.py "${streams[@]}" --program-log)" -lt 8000
+expect 0 -- test "$(python3 switches.py "${streams[@]}" --program-log)" -lt 24000
 # shellcheck disable=SC2016
 expect 0 '^100 1 10000$' -- awk '$3 == "responses" {print $4, ($5 >= 1000 && $5 < 1050), $6}' printed
 digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' printed)
 expect 0 'nanosleep' -- "${streams[@]}" --log all --expect-hash "$digest"
+
+# A write must not see a timeout that the program sets after a later write to itself, or after a sleep.
+cat >order.py <<'END'
+import socket, sys, time
+listener = socket.create_server(("", 7000))
+if sys.argv[1] == "1":
+    time.sleep(0.1)
+    remote, near = (socket.create_connection((host, 7000)) for host in ("n2", "127.0.0.1"))
+    for pause in (0.1, 0.02):
+        time.sleep(pause)
+        remote.send(b"x")
+    remote.send(b"x")
+    eval(sys.argv[2])
+    remote.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 5)
+else:
+    time.sleep(0.6)
+    print("got", len(listener.accept()[0].recv(9)), flush=True)
+time.sleep(9)
+END
+for between in "near.send(b'x')" 'time.sleep(0.0001)'; do
+    expect 0 'got 3$' -- squall replay ahead.yaml --allow-processes --program-log --set network.default.latency=30ms \
+        --set "system.options.command=[python3, -S, ./order.py, \"\${{index}}\", \"$between\"]"
+done
 
 # Python accepts the caches of installed modules. /proc/self/stat keeps its content, however often it is open.
 cat >files.py <<'END'

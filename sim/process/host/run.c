@@ -293,8 +293,8 @@ static void read_record(struct process *process, const struct shm_record *record
         memory_record(process, data);
         return;
     case RECORD_STEP:
-        SHM_ASSERT(process->shm->steps > 0);
-        process->shm->steps--;
+        SHM_ASSERT(process->shm->skips > 0);
+        process->shm->skips--;
         return;
     case RECORD_ENDED:
         process->hooks->on_process_end(process, record->ended.pid);

@@ -591,12 +591,13 @@ static void on_disconnect(struct process *process, uint32_t socket)
     }
 }
 
-/* After a queued send or a step, the socket may already show what the program has done later. */
+/* If the program has skipped a switch, the socket may already show what it has done later. */
 static void on_send(struct process *process, struct shm_record_send send, struct sq_buffer data)
 {
     const uint32_t socket = send.socket;
-    const bool is_past = send.is_queued || process->shm->steps > 0;
-    SHM_ASSERT(send.is_plain || !is_past);
+    const bool is_past = process->shm->skips > 0;
+    SHM_ASSERT(is_past ? send.is_plain : !send.is_queued);
+    process->shm->skips -= send.is_queued ? 1 : 0;
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
     traffic_send(stream->traffic, data.data, data.size);

@@ -104,7 +104,7 @@ struct shm {
     uint32_t threads;    /* higher slots are free */
     uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
     uint32_t outbox_size;
-    uint32_t steps;       /* RECORD_STEPs that squall has not read */
+    uint32_t skips;       /* unread records that stand for a switch: steps and queued sends */
     uint32_t is_tracing;  /* report every call with RECORD_CALL */
     uint32_t halt;        /* enum shm_halt */
     uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */

@@ -101,7 +101,7 @@ static bool run_ahead(void)
     }
     SHM_ASSERT(shm->reporting == 0);
     outbox_add(&record, &step);
-    shm->steps++;
+    shm->skips++;
     shm_advance(shm, step.timer_ns + shm->timer_delay_ns);
     if (shm->timer_ns <= shm->now_ns) {
         shm_timers_update(shm);

@@ -264,6 +264,7 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
                                       .size = (uint32_t)size};
     outbox_add(&record, data);
     if (is_queued) {
+        shm->skips++;
         shm_put(shm, socket->tcp.peer, data, (uint32_t)size);
     } else if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
