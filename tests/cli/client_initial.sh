@@ -23,6 +23,7 @@ system:
       model: process
       nodes: 1
       options: {protocol: none, command: [sh, -c, sleep 7; echo up; sleep 1000], ready: {log: up}}
+    - {name: side, model: process, nodes: 1, options: {protocol: none, command: [sleep, 1000]}}
 load: {ops: {rate: 10/s, arrivals: uniform, target: app, startTime: 100ms, workload: {readProportion: 0%, updateProportion: 100%}}}
 checks: [always: process.runs]
 END
@@ -44,6 +45,7 @@ expect 0 '^3 0 7$' -- starts --set $app.readyTimeout=1s
 expect 0 '^3 0 7$' -- starts --set "$app.environment.BEFORE=sleep 0.65"
 expect 0 '^3 0 0$' -- starts --set $db.ready=null
 expect 0 '^3 0 0$' -- starts --set $db.after.app=ready --set $app.ready.command=true
+expect 0 '^3 0 7$' -- starts --set system.groups.side.options.after.app=ready --set $app.ready.command=true
 expect 0 '^3 3 7$' -- starts --set 'faults=[{name: kill, kind: NodeChaos, action: kill, selector: {node: app-1}, at: 450ms, duration: 10ms}]'
 expect 2 initialCopies -- starts --set $db.initialCopies=1
 
@@ -51,7 +53,7 @@ expect 2 initialCopies -- starts --set $db.initialCopies=1
 blamed()
 {
     squall run initial.yaml --allow-processes --seed 1 --restart --out failed --set "$1" >printed
-    sqlite3 failed/results.sqlite 'SELECT group_concat(DISTINCT node) FROM violation'
+    sqlite3 failed/results.sqlite 'SELECT group_concat(node) FROM violation'
     rm -r failed
 }
 

@@ -543,8 +543,13 @@ static _Noreturn void fail_client(struct process *process, const char *subject, 
 {
     char text[704];
     (void)snprintf(text, sizeof(text), "%s %s", subject, phrase);
-    program_fail(process->env, text,
-                 signature_of_program(&(struct signature_program){.phrase = phrase}));
+    const struct signature signature =
+        signature_of_program(&(struct signature_program){.phrase = phrase});
+    while (startup_awaits(process->env)) { /* a crash would add a second failure */
+        startup_fail(process->env, text, signature);
+        process->env->fiber->park(process->env);
+    }
+    program_fail(process->env, text, signature);
 }
 
 static void report_exit(struct process *process, const struct copy *copy, int status)
