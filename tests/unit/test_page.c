@@ -147,6 +147,7 @@ static void judge(struct judged *judged, int status)
         .claims = judged->claims,
         .claim_count = ARRAY_COUNT(judged->claims),
         .runs = 40,
+        .boots = 40,
     };
 }
 
@@ -294,6 +295,7 @@ TEST(page, counts_failures_exactly_and_names_cells)
     judged.cells[0] = (struct outcome_cell){.label = "arguments=#1:n1",
                                             .name = "always",
                                             .runs = 20,
+                                            .boots = 20,
                                             .pass = 8,
                                             .fail = 12,
                                             .offered = 21945};
