@@ -14,7 +14,7 @@
 #include "sim/debug/disk_history.h"
 
 #include "sim/campaign/folder.h"
-#include "sim/host/disk_inode.h"
+#include "sim/host/disk/disk_inode.h"
 #include "sim/host/node.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/trace_format.h"

@@ -5,7 +5,7 @@
 #define SQUALL_DEBUG_GIT_BARE_H
 
 #include "sim/base/err.h"
-#include "sim/host/disk.h"
+#include "sim/host/disk/disk.h"
 
 #define GIT_BARE_NAME_SIZE 41 /* hexadecimal digits, and a NUL */
 

@@ -6,7 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/node.h"
 

@@ -5,7 +5,7 @@
 #ifndef SQUALL_SIM_ENV_DISK_H
 #define SQUALL_SIM_ENV_DISK_H
 
-#include "sim/host/disk.h"
+#include "sim/host/disk/disk.h"
 #include "squall.h"
 
 struct fs;

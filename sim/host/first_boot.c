@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/first_boot.h"
 
-#include "sim/host/disk_image.h"
+#include "sim/host/disk/disk_image.h"
 #include "sim/host/node.h"
 #include "sim/host/program.h"
 #include "sim/host/startup.h"

@@ -7,7 +7,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/membership.h"
-#include "sim/host/disk_image.h"
+#include "sim/host/disk/disk_image.h"
 #include "sim/host/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/operator_check.h"

@@ -2,7 +2,7 @@
 #include "sim/host/program.h"
 
 #include "sim/base/base.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/usage.h"
 

@@ -8,7 +8,7 @@
 
 #include "sim/base/map.h"
 #include "sim/core/world.h"
-#include "sim/host/disk_watch.h"
+#include "sim/host/disk/disk_watch.h"
 
 #define SURVEY_NONE      UINT32_MAX
 #define SURVEY_CALLS_MAX (UINT32_C(1) << 19)

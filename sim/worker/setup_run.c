@@ -13,7 +13,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/assertions.h"
-#include "sim/host/disk_image.h"
+#include "sim/host/disk/disk_image.h"
 #include "sim/host/first_boot.h"
 #include "sim/host/node.h"
 #include "sim/run.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Fixture for the tests of sim/host/disk.c: a standalone disk with a clock, and call wrappers that
- * check the basic invariants. */
+ * Fixture for the tests of sim/host/disk/disk.c: a standalone disk with a clock, and call wrappers
+ * that check the basic invariants. */
 #ifndef SQUALL_TESTS_UNIT_DISK_LAB_H
 #define SQUALL_TESTS_UNIT_DISK_LAB_H
 
 #include "sim/base/base.h"
-#include "sim/host/disk.h"
+#include "sim/host/disk/disk.h"
 #include "tests/unit/harness.h"
 
 #include <stdio.h>

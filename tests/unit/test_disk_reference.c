@@ -18,7 +18,7 @@
 #include "tests/unit/harness.h"
 
 #include "sim/base/base.h"
-#include "sim/host/disk.h"
+#include "sim/host/disk/disk.h"
 
 #include <stdio.h>
 #include <stdlib.h>

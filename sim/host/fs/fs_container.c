@@ -13,7 +13,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/image/pack.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  * empties. */
 #include "sim/host/fs/fs_volume.h"
 
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 
 _Static_assert(FS_MOUNTS_MAX - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
 

@@ -6,7 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/order.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/lifecycle.h"
 #include "sim/image/pack.h"

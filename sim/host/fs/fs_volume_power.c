@@ -3,7 +3,7 @@
  * Applies power losses and wipes to shared volumes (fs_shared.h). Other nodes keep running, with
  * their open files, mappings and syncs in flight. */
 #include "sim/base/order.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/fs/fs_volume.h"
 #include "sim/host/lifecycle.h"

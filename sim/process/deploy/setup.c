@@ -9,7 +9,7 @@
 #include "sim/host/fs/fs.h"
 #include "sim/host/operator.h"
 #include "sim/host/program.h"
-#include "sim/host/disk_image.h"
+#include "sim/host/disk/disk_image.h"
 #include "sim/host/program_options.h"
 #include "sim/host/startup.h"
 #include "sim/process/deploy/ready.h"

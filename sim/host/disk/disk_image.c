@@ -4,10 +4,10 @@
  * Each entry is followed by the length of each page, and then by the pages without their trailing
  * zeros. Installing an image therefore does not touch the contents of large files. A container's
  * unchanged files have no pages. Its pinned inodes without a name come last, and have no parent. */
-#include "sim/host/disk_image.h"
+#include "sim/host/disk/disk_image.h"
 
 #include "sim/base/base.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 
 #define HOLE UINT16_MAX /* a page length that marks a hole */

@@ -39,7 +39,7 @@
  * Deliberately absent: sectors of another file overwritten, sectors torn inside, and the
  * firmware's own metadata lost; see Zheng et al., "Understanding the Robustness of SSDs under
  * Power Fault", FAST 2013. */
-#include "sim/host/disk_power.h"
+#include "sim/host/disk/disk_power.h"
 
 #include "sim/base/base.h"
 

@@ -30,7 +30,7 @@
  * DISK_UNDO_BYTES_MAX has its oldest operations written back at once, as a kernel does under memory
  * pressure; a program that never syncs, or a disk that lies about syncs, would otherwise eat the
  * machine. */
-#include "sim/host/disk_inode_pages.h"
+#include "sim/host/disk/disk_inode_pages.h"
 
 #define SLOTS_MAX (UINT32_C(1) << 24)
 /* A free slot keeps blocks up to this size for its next file. */

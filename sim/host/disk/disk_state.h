@@ -5,8 +5,8 @@
 #define SQUALL_SIM_DISK_STATE_H
 
 #include "sim/base/units.h"
-#include "sim/host/disk.h"
-#include "sim/host/disk_power.h"
+#include "sim/host/disk/disk.h"
+#include "sim/host/disk/disk_power.h"
 
 /* The interval at which the kernel writes back old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)

@@ -3,7 +3,7 @@
  * Syncs a range of a file. Linux writes only the pages of that range, and the metadata that reading
  * them needs (vfs_fsync_range). Earlier writes to other pages stay unsynced. Undo records can only
  * be dropped from the front, so a range behind such writes gets a record that always survives. */
-#include "sim/host/disk_inode_pages.h"
+#include "sim/host/disk/disk_inode_pages.h"
 
 #define RECORD_BYTES_MAX (UINT64_C(1) << 30)
 

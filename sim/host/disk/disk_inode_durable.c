@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The durable content of an inode, and the pages that a failed sync left stale. */
-#include "sim/host/disk_inode_pages.h"
+#include "sim/host/disk/disk_inode_pages.h"
 
 /* Undoes on a copy of the page `index` what the record did to it. */
 static void undo_on_copy(uint8_t *copy, uint64_t index, struct disk_undo *undo)

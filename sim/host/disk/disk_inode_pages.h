@@ -5,7 +5,7 @@
 #ifndef SQUALL_SIM_HOST_DISK_INODE_PAGES_H
 #define SQUALL_SIM_HOST_DISK_INODE_PAGES_H
 
-#include "sim/host/disk_inode.h"
+#include "sim/host/disk/disk_inode.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

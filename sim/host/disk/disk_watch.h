@@ -5,8 +5,8 @@
 #ifndef SQUALL_SIM_DISK_WATCH_H
 #define SQUALL_SIM_DISK_WATCH_H
 
-#include "sim/host/disk.h"
-#include "sim/host/disk_directory.h"
+#include "sim/host/disk/disk.h"
+#include "sim/host/disk/disk_directory.h"
 
 /* An unsynced operation at a power loss: a write or truncation, or else a change of a name. */
 struct disk_unsynced {

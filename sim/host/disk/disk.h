@@ -13,7 +13,7 @@
 #define SQUALL_SIM_DISK_H
 
 #include "sim/base/rng.h"
-#include "sim/host/disk_pool.h"
+#include "sim/host/disk/disk_pool.h"
 #include "sim/spec/run.h"
 
 struct disk;

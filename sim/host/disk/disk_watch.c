@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/disk_watch.h"
+#include "sim/host/disk/disk_watch.h"
 
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 
 void disk_watch_set(struct disk *disk, struct disk_watch *watch)
 {

@@ -10,7 +10,7 @@
 #define SQUALL_SIM_DISK_DIRECTORY_H
 
 #include "sim/base/map.h"
-#include "sim/host/disk_inode.h"
+#include "sim/host/disk/disk_inode.h"
 
 /* More undurable changes than this and the oldest are committed, as a journal that is full does. */
 #define DISK_DIRECTORY_CHANGES_MAX 1024

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Makes the pending changes of directories durable, or reverts them after a power loss. */
-#include "sim/host/disk_directory_names.h"
+#include "sim/host/disk/disk_directory_names.h"
 
 uint32_t disk_directory_pending(const struct disk_directory *directory)
 {

@@ -38,10 +38,10 @@
  * Not modelled: the device's time for what is written back, and errors that it meets; file systems
  * that go read-only when their journal cannot be written; eviction from the page cache, and a limit
  * on dirty pages that would throttle writers. */
-#include "sim/host/disk.h"
+#include "sim/host/disk/disk.h"
 
 #include "sim/base/base.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 
 #include <string.h>
 

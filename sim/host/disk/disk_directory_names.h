@@ -4,7 +4,7 @@
 #ifndef SQUALL_SIM_HOST_DISK_DIRECTORY_NAMES_H
 #define SQUALL_SIM_HOST_DISK_DIRECTORY_NAMES_H
 
-#include "sim/host/disk_directory.h"
+#include "sim/host/disk/disk_directory.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -3,7 +3,7 @@
  * Read-only queries of a simulated disk for observers: what is durable, and what files hold. */
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/host/disk_state.h"
+#include "sim/host/disk/disk_state.h"
 
 #define MARK_BITS 40 /* bits of a mark that count a file's operations */
 #define MARK_MASK ((UINT64_C(1) << MARK_BITS) - 1)

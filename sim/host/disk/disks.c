@@ -2,7 +2,7 @@
  *
  * Disk inspection for observers. It bypasses the device model: no I/O is served, no random number
  * is consumed, nothing is cached and no time passes. */
-#include "sim/host/disks.h"
+#include "sim/host/disk/disks.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"

@@ -21,7 +21,7 @@
  * The listing is in the order in which entries were created. A rename onto an existing name
  * takes over that entry; onto a new one it makes an entry at the end. The listing is sorted by
  * the numbers of the changes, so an entry is found in it by bisection. */
-#include "sim/host/disk_directory_names.h"
+#include "sim/host/disk/disk_directory_names.h"
 
 #define NAMES_MAX (UINT32_C(1) << 24)
 

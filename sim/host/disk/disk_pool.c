@@ -5,7 +5,7 @@
  * that a truncation has just dropped is the next one handed out, while it is still in the
  * processor's cache. Nothing here is ever returned to the system before the disk itself is freed,
  * and no decision of a run depends on an address. */
-#include "sim/host/disk_pool.h"
+#include "sim/host/disk/disk_pool.h"
 
 #include "sim/base/base.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_SIM_DISK_POWER_H
 #define SQUALL_SIM_DISK_POWER_H
 
-#include "sim/host/disk_watch.h"
+#include "sim/host/disk/disk_watch.h"
 #include "sim/spec/run.h"
 
 struct disk_choice;

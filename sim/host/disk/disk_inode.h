@@ -8,7 +8,7 @@
 #define SQUALL_SIM_DISK_INODE_H
 
 #include "sim/base/vec.h"
-#include "sim/host/disk_pool.h"
+#include "sim/host/disk/disk_pool.h"
 
 #include <stdbool.h>
 #include <sys/stat.h>

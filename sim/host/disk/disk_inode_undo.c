@@ -2,7 +2,7 @@
  *
  * The undo records of an inode. Each describes a change that is not durable yet, so that a power
  * loss can revert it. */
-#include "sim/host/disk_inode_pages.h"
+#include "sim/host/disk/disk_inode_pages.h"
 
 static void drop_first(struct disk_inode_table *table, struct disk_inode *inode)
 {
