@@ -14,8 +14,8 @@ void world_free(struct world *world);
  * `spec` must outlive the run. A later reset or world_free does not access them. */
 void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed,
                  const struct sq_observer *observer);
-/* Runs only the startup phase (sim/host/startup.h). True: the run is paused before the first event
- * of time 0, and `own_seed` may be set to another seed of the same boot. */
+/* Runs only the startup phase (sim/host/program/startup.h). True: the run is paused before the
+ * first event of time 0, and `own_seed` may be set to another seed of the same boot. */
 bool world_boot(struct world *world);
 /* Runs until the time limit, `until_ns` (INT64_MAX: no other bound), or event `until_event`
  * (UINT64_MAX: none). Does nothing if a bound has already passed. Call it again to continue: a run

@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/client/request.h"
 #include "sim/core/net.h"
-#include "sim/host/redis_wire.h"
+#include "sim/host/program/redis_wire.h"
 #include "sim/spec/client_group.h"
 
 #include <string.h>

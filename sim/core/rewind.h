@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Moves the origin of virtual time to the present, at the end of a run's startup phase
- * (sim/host/startup.h). Each function subtracts `ns` from the instants that its module has stored,
- * so that all intervals stay the same. A module that stores an instant during the startup phase
- * needs such a function. */
+ * (sim/host/program/startup.h). Each function subtracts `ns` from the instants that its module has
+ * stored, so that all intervals stay the same. A module that stores an instant during the startup
+ * phase needs such a function. */
 #ifndef SQUALL_SIM_REWIND_H
 #define SQUALL_SIM_REWIND_H
 

@@ -6,7 +6,7 @@
 #include "sim/core/world.h"
 
 #include "sim/core/net.h"
-#include "sim/host/dns_zone.h"
+#include "sim/host/program/dns_zone.h"
 
 void world_spin(struct world *world, const struct sq_env *node)
 {

@@ -7,7 +7,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>

@@ -11,7 +11,7 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 #include "sim/run.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
 #ifndef SQUALL_SIM_FAULT_DNS_H
 #define SQUALL_SIM_FAULT_DNS_H
 
-#include "sim/host/dns_zone.h"
+#include "sim/host/program/dns_zone.h"
 
 struct fault_set;
 

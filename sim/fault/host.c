@@ -11,7 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 static void jump(const struct spec_fault *fault, struct node *node, int64_t offset_ns)
 {

@@ -5,10 +5,10 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/process.h"
-#include "sim/host/dns_zone.h"
+#include "sim/host/program/dns_zone.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
-#include "sim/host/program_options.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program_options.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS (10 * NS_PER_MS)

@@ -6,7 +6,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 static uint64_t limit_of(const struct spec_fault *fault, struct node *node)
 {

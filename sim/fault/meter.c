@@ -7,7 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 /* A clock jump affects only reads of the wall clock. A changed speed affects every use of the
  * clock. */

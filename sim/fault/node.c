@@ -11,9 +11,9 @@
 #include "sim/base/base.h"
 #include "sim/fault/membership.h"
 #include "sim/host/fs/fs_shared.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 

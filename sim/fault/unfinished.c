@@ -3,7 +3,7 @@
 
 #include "sim/core/world.h"
 #include "sim/fault/fault.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"

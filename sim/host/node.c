@@ -13,7 +13,7 @@
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
 #include "sim/host/plugin/plugin.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/spec/model.h"
 
 static _Thread_local struct node *current_node;

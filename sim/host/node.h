@@ -16,7 +16,7 @@
 #include "sim/host/clock.h"
 #include "sim/host/cpu.h"
 #include "sim/host/heap.h"
-#include "sim/host/kernel.h"
+#include "sim/host/program/kernel.h"
 #include "sim/host/plugin/statics.h"
 #include "sim/host/supervisor.h"
 

@@ -8,7 +8,7 @@
 #include "sim/client/read_back.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 #include "sim/host/traffic.h"

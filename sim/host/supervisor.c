@@ -8,7 +8,7 @@
 
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 
 void supervisor_started(struct node *node)

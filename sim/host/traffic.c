@@ -8,7 +8,7 @@
 #include "sim/base/histogram.h"
 #include "sim/host/dialogue/dialogue.h"
 #include "sim/host/node.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/usage.h"
 
 #include <string.h>

@@ -424,7 +424,7 @@ static void check_file_names(const struct subject *subject)
     }
 }
 
-/* The state of a client policy cannot be carried over to time 0 (sim/host/startup.c). */
+/* The state of a client policy cannot be carried over to time 0 (sim/host/program/startup.c). */
 static void check_ready(const struct subject *subject)
 {
     struct build *build = subject->build;

@@ -34,11 +34,11 @@
 #include "sim/process/deploy/trial.h"
 #include "sim/process/arch/timestamp.h"
 #include "models/models.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/program.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/program.h"
 #include "sim/host/traffic.h"
-#include "sim/host/program_options.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/program_options.h"
+#include "sim/host/program/startup.h"
 #include "sim/spec/templates.h"
 
 #include <stdio.h>

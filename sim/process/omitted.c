@@ -5,7 +5,7 @@
 #include "models/models.h"
 #include "sim/process/debug/debugger.h"
 #include "sim/base/mistakes.h"
-#include "sim/host/snapshot.h"
+#include "sim/host/program/snapshot.h"
 #include "sim/image/run_bundle.h"
 
 #include <stdlib.h>

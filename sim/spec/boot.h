@@ -13,7 +13,7 @@ static inline uint64_t spec_boot_size(const struct run_spec *spec)
     return spec_shares_boots(spec) ? spec->seeds_per_boot : 1;
 }
 
-/* True if real programs run before time 0 (sim/host/startup.h). */
+/* True if real programs run before time 0 (sim/host/program/startup.h). */
 static inline bool spec_has_startup(const struct run_spec *spec)
 {
     struct spec_parts at = {.spec = spec};

@@ -69,7 +69,7 @@ static inline bool spec_depends_on(struct spec_dependency dependency, sq_node no
     return dependency.target != NULL && node - dependency.target->first < dependency.target->count;
 }
 
-/* True if the group's own options make it a service (sim/host/lifecycle.h). */
+/* True if the group's own options make it a service (sim/host/program/lifecycle.h). */
 static inline bool spec_declares_service(const struct spec_group *group)
 {
     return spec_runs_programs(group) &&

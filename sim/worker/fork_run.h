@@ -8,7 +8,7 @@
 #define SQUALL_WORKER_FORK_RUN_H
 
 #include "analysis/result.h"
-#include "sim/host/snapshot.h"
+#include "sim/host/program/snapshot.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs a group's `setup` command or the trial of a node's first boot (sim/host/first_boot.h), and
- * encodes its result as one block of bytes. The result depends only on setup_run_key and on the
- * host files that the command read. */
+ * Runs a group's `setup` command or the trial of a node's first boot
+ * (sim/host/program/first_boot.h), and encodes its result as one block of bytes. The result depends
+ * only on setup_run_key and on the host files that the command read. */
 #ifndef SQUALL_WORKER_SETUP_RUN_H
 #define SQUALL_WORKER_SETUP_RUN_H
 
 #include "sim/core/world.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/startup.h"
 #include "sim/worker/setup_cache.h"
 
 /* A mapped result. */

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes the stack traces of a run (sim/host/stacks.h) as text. */
+ * Writes the stack traces of a run (sim/host/program/stacks.h) as text. */
 #ifndef SQUALL_WORKER_STACK_TEXT_H
 #define SQUALL_WORKER_STACK_TEXT_H
 
 #include "analysis/result.h"
 #include "sim/base/text.h"
 #include "sim/core/world.h"
-#include "sim/host/stacks.h"
+#include "sim/host/program/stacks.h"
 
 /* Adds all threads and frames of a report, as indented lines. */
 void stack_text_add(const struct world *world, const struct stack_report *report, struct text *out);

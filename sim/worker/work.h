@@ -4,7 +4,7 @@
 #ifndef SQUALL_WORKER_WORK_H
 #define SQUALL_WORKER_WORK_H
 
-#include "sim/host/snapshot.h"
+#include "sim/host/program/snapshot.h"
 #include "sim/worker/pool.h"
 
 #include <sys/types.h>

@@ -95,7 +95,7 @@ PARTS = {
 ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
-          'sim/host/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
+          'sim/host/program/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
           'sim/base/rooted_path.h', 'sim/host/fs/fs_guard.h']
 # Every part may include the tables of options, which are plain data.
 OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
@@ -203,8 +203,8 @@ def check_checker():
         ('sim/base/text.c', '"sim/base/../host/node.h"', False),
         (host, '"../deploy/log.h"', False),
         (host, '"sim/process/protocol/protocol.h"', False),
-        (host, '"sim/host/program.h"', True),
-        (tcp, '"sim/host/program.h"', False),
+        (host, '"sim/host/program/program.h"', True),
+        (tcp, '"sim/host/program/program.h"', False),
         (PROCESS + 'preload/core/task.c', '"sim/process/preload/net/socket.h"', False),
     ]
     cases = [(f'{name} with {target}', check_includes(name, f'#include {target}'), is_allowed)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The names and hash slots of Redis keys. */
-#include "sim/host/redis_wire.h"
+#include "sim/host/program/redis_wire.h"
 #include "tests/unit/harness.h"
 
 /* The first is the check value of CRC16/XMODEM. The others come from CLUSTER KEYSLOT. */

@@ -8,7 +8,7 @@
 #include "sim/base/order.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/image/pack.h"
 #include "sim/spec/cluster.h"
 

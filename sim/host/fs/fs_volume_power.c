@@ -6,7 +6,7 @@
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/fs/fs_volume.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 
 static struct disk_inode *slot_at(const struct fs_volume *volume, uint32_t index)
 {

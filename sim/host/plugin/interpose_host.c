@@ -4,7 +4,7 @@
  * the environment is empty, the time zone is UTC, and the CPU count comes from the scenario.
  * std::random_device reads entropy from the CPU, which only interposing its own symbol prevents. */
 #include "sim/base/units.h"
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
 

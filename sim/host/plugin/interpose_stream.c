@@ -8,7 +8,7 @@
  * close it at any time. So each stream has a unique number, and each process lists its own streams.
  * Output to a stream that the running process does not list is discarded. */
 #include "sim/base/base.h"
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
 #include "sim/host/plugin/posix_files.h"

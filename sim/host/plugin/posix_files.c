@@ -4,7 +4,7 @@
 #include "sim/host/plugin/posix_files.h"
 
 #include "sim/base/base.h"
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/wait_queue.h"
 

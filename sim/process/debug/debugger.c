@@ -6,9 +6,9 @@
 
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
-#include "sim/host/first_boot.h"
+#include "sim/host/program/first_boot.h"
 #include "sim/host/node.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/startup.h"
 #include "sim/process/debug/objects.h"
 #include "sim/process/debug/server.h"
 #include "sim/process/debug/survey.h"

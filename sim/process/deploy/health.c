@@ -5,8 +5,8 @@
 #include "sim/process/deploy/health.h"
 
 #include "sim/base/units.h"
-#include "sim/host/lifecycle.h"
-#include "sim/host/program.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/program.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/images.h"
 #include "sim/process/shm/shm_container.h"

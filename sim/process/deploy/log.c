@@ -6,9 +6,9 @@
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
 #include "sim/base/json.h"
-#include "sim/host/assertions.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/program.h"
+#include "sim/host/program/assertions.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/program.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -29,7 +29,8 @@ void log_split_end(struct process *process, struct log_splitter *splitter);
 /* Prints and checks the incomplete line of a program that does not run again, without on_line. */
 void log_split_abandon(struct process *process, struct log_splitter *splitter);
 
-/* Adds output to the log. Lines of assertions (sim/host/assertions.h) are evaluated instead. */
+/* Adds output to the log. Lines of assertions (sim/host/program/assertions.h) are evaluated
+ * instead. */
 void log_write(struct process *process, struct shm_writer writer, bool is_assertions,
                const char *data, size_t size);
 /* Completes the last lines of a process that has ended; pid 0: of all processes. */

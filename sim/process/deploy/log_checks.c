@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/log_checks.h"
-#include "sim/host/assertions.h"
-#include "sim/host/program.h"
+#include "sim/host/program/assertions.h"
+#include "sim/host/program/program.h"
 #include "sim/process/deploy/pattern.h"
 
 #include <stdio.h>

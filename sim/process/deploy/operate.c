@@ -12,10 +12,10 @@
 #include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/lifecycle.h"
-#include "sim/host/operator.h"
-#include "sim/host/program.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 
 #include <stdio.h>
 #include <stdlib.h>

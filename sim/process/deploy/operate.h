@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The model's side of sim/host/operator.h: operator commands and orderly stops.
+ * The model's side of sim/host/program/operator.h: operator commands and orderly stops.
  * Also decides whether the exit of a program violates process.runs. */
 #ifndef SQUALL_PROCESS_OPERATE_H
 #define SQUALL_PROCESS_OPERATE_H

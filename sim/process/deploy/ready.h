@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The options `ready` and `readyAfterRestart`: tests a node until all its conditions hold, during
- * the startup phase of a run (sim/host/startup.h) and after a restart (sim/host/operator_ready.h).
+ * the startup phase of a run (sim/host/program/startup.h) and after a restart
+ * (sim/host/program/operator_ready.h).
  */
 #ifndef SQUALL_PROCESS_READY_H
 #define SQUALL_PROCESS_READY_H
 
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 #include "sim/process/host/process.h"
 
 /* Returns NULL if the options are valid, else a message that is valid until the next call. */

@@ -3,7 +3,7 @@
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 
 #include <stdio.h>
 #include <strings.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The model's side of sim/host/session.h. */
+ * The model's side of sim/host/program/session.h. */
 #ifndef SQUALL_PROCESS_SESSION_H
 #define SQUALL_PROCESS_SESSION_H
 
-#include "sim/host/session.h"
+#include "sim/host/program/session.h"
 #include "sim/process/host/process.h"
 
 /* Starts a struct session, or passes on its input and signal. Call it on the main fiber. */

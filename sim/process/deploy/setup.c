@@ -5,13 +5,13 @@
  * image. A file is written again at a boot if an address or a member in its text has changed. */
 #include "sim/process/deploy/setup.h"
 
-#include "sim/host/first_boot.h"
+#include "sim/host/program/first_boot.h"
 #include "sim/host/fs/fs.h"
-#include "sim/host/operator.h"
-#include "sim/host/program.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/host/disk/disk_image.h"
-#include "sim/host/program_options.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/program_options.h"
+#include "sim/host/program/startup.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/host/requires.h"
 #include "sim/process/host/root.h"

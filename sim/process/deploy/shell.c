@@ -5,7 +5,7 @@
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/scripts.h"
 #include "sim/process/host/spawn.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 
 #include <errno.h>
 #include <stdio.h>

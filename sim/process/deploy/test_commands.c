@@ -6,8 +6,8 @@
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/fs/fs.h"
-#include "sim/host/program.h"
-#include "sim/host/templates.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/templates.h"
 #include "sim/spec/templates.h"
 
 #include <dirent.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The model's side of sim/host/templates.h: finds the test commands of a container, and runs
- * them. */
+ * The model's side of sim/host/program/templates.h: finds the test commands of a container, and
+ * runs them. */
 #ifndef SQUALL_PROCESS_TEST_COMMANDS_H
 #define SQUALL_PROCESS_TEST_COMMANDS_H
 

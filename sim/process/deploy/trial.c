@@ -6,9 +6,9 @@
 #include "sim/process/deploy/trial.h"
 
 #include "sim/base/units.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/lifecycle.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/startup.h"
 #include "sim/process/host/images.h"
 
 #define SERVING_NS NS_PER_S /* for which a program must listen before it is stopped */

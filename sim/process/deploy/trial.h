@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One boot of a trial for `cacheFirstBoot` (sim/host/first_boot.h). It succeeds if the program
- * becomes ready, serves a port that other nodes could reach, and then stops cleanly. */
+ * One boot of a trial for `cacheFirstBoot` (sim/host/program/first_boot.h). It succeeds if the
+ * program becomes ready, serves a port that other nodes could reach, and then stops cleanly. */
 #ifndef SQUALL_PROCESS_TRIAL_H
 #define SQUALL_PROCESS_TRIAL_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Waiting for the real processes of programs. In a twin (sim/host/snapshot.h), some of them are
- * children of the twin's parent, which waits for those on request. */
+ * Waiting for the real processes of programs. In a twin (sim/host/program/snapshot.h), some of them
+ * are children of the twin's parent, which waits for those on request. */
 #ifndef SQUALL_PROCESS_CHILDREN_H
 #define SQUALL_PROCESS_CHILDREN_H
 

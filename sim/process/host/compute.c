@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/compute.h"
 
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 
 void compute_begin(struct process *process)
 {

@@ -3,7 +3,7 @@
  * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
  * runs on its own fiber, so one thread can block while the others run. */
 #include "sim/host/fs/fs.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/process.h"
 
 #include <fcntl.h>

@@ -5,8 +5,8 @@
 #include "sim/process/host/dns.h"
 
 #include "sim/base/time.h"
-#include "sim/host/dns_zone.h"
-#include "sim/host/kernel.h"
+#include "sim/host/program/dns_zone.h"
+#include "sim/host/program/kernel.h"
 #include "sim/process/host/dns_answer.h"
 #include "sim/process/host/hosts.h"
 #include "sim/process/shm/shm_udp.h"

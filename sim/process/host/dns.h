@@ -2,7 +2,7 @@
  *
  * The name server of a node, over UDP and TCP. It has a loopback address (shm_dns.h), so network
  * faults do not affect it, and a lookup takes no time unless DNSChaos delays it. The records come
- * from the engine (sim/host/dns_zone.h). */
+ * from the engine (sim/host/program/dns_zone.h). */
 #ifndef SQUALL_PROCESS_DNS_H
 #define SQUALL_PROCESS_DNS_H
 

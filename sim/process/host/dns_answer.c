@@ -5,8 +5,8 @@
 
 #include "sim/base/dns_name.h"
 #include "sim/base/units.h"
-#include "sim/host/dns_zone.h"
-#include "sim/host/program.h"
+#include "sim/host/program/dns_zone.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/dns_message.h"
 
 #include <stdio.h>

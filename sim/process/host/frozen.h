@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One frozen process of a snapshot (sim/host/snapshot.h). It forks copies of itself, which are
- * children of squall. Each function returns false if the host refuses a call or the process has
+ * One frozen process of a snapshot (sim/host/program/snapshot.h). It forks copies of itself, which
+ * are children of squall. Each function returns false if the host refuses a call or the process has
  * died. */
 #ifndef SQUALL_PROCESS_FROZEN_H
 #define SQUALL_PROCESS_FROZEN_H

@@ -4,8 +4,8 @@
 #include "sim/process/host/hosts.h"
 
 #include "sim/base/text.h"
-#include "sim/host/networks.h"
-#include "sim/host/program.h"
+#include "sim/host/program/networks.h"
+#include "sim/host/program/program.h"
 
 static uint32_t add_text(struct process *process, const char *text)
 {

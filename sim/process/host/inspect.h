@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Adds the stack traces of a node's programs to the run (sim/host/stacks.h). The programs do not
- * notice it. */
+ * Adds the stack traces of a node's programs to the run (sim/host/program/stacks.h). The programs
+ * do not notice it. */
 #ifndef SQUALL_PROCESS_INSPECT_H
 #define SQUALL_PROCESS_INSPECT_H
 
-#include "sim/host/stacks.h"
+#include "sim/host/program/stacks.h"
 #include "sim/process/host/process.h"
 
 /* For the process in shm->crash, which waits for squall. Many crashes are no failures, so outside a

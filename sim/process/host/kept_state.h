@@ -4,7 +4,7 @@
 #ifndef SQUALL_PROCESS_KEPT_STATE_H
 #define SQUALL_PROCESS_KEPT_STATE_H
 
-#include "sim/host/kernel.h"
+#include "sim/host/program/kernel.h"
 #include "sim/process/shm/shm.h"
 
 #define KEPT_PORTS 32

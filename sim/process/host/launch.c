@@ -13,10 +13,10 @@
 #include "sim/process/host/requires.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/host/fs/fs.h"
-#include "sim/host/program.h"
-#include "sim/host/program_load.h"
-#include "sim/host/assertions.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
+#include "sim/host/program/assertions.h"
+#include "sim/host/program/startup.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/memory.h"
 
-#include "sim/host/program.h"
-#include "sim/host/program_memory.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>

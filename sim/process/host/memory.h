@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Connects the memory faults (sim/host/program_memory.h) to the node's processes (shm_memory.h). */
+ * Connects the memory faults (sim/host/program/program_memory.h) to the node's processes
+ * (shm_memory.h). */
 #ifndef SQUALL_PROCESS_HOST_MEMORY_H
 #define SQUALL_PROCESS_HOST_MEMORY_H
 

@@ -5,7 +5,7 @@
 #include "sim/process/host/modules.h"
 
 #include "sim/base/hash.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/frozen.h"
 #include "sim/process/host/images.h"
 

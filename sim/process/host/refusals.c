@@ -5,9 +5,9 @@
 #include "sim/base/bug.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/process.h"
-#include "sim/host/dns_zone.h"
-#include "sim/host/program.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/dns_zone.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

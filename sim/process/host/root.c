@@ -6,10 +6,10 @@
 
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/fs/fs.h"
-#include "sim/host/operator.h"
-#include "sim/host/program.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"

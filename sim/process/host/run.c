@@ -8,15 +8,15 @@
 #include "sim/process/host/dns.h"
 #include "sim/process/host/inspect.h"
 #include "sim/process/host/memory.h"
-#include "sim/host/lifecycle.h"
-#include "sim/host/lookahead.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/lookahead.h"
+#include "sim/host/program/operator.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/threads.h"
 #include "sim/process/host/watcher.h"
-#include "sim/host/program.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Implements sim/host/snapshot.h. */
-#include "sim/host/snapshot.h"
+ * Implements sim/host/program/snapshot.h. */
+#include "sim/host/program/snapshot.h"
 
 #include "sim/process/host/children.h"
 #include "sim/process/host/cpu_pin.h"

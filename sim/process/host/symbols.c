@@ -7,7 +7,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/process/host/go_symbols.h"
 
 #include <dwarf.h>

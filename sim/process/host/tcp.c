@@ -5,15 +5,15 @@
  * connections of a process that was killed.
  *
  * A connection is a socket on each node, and each knows the id of the other. With `transport: tcp`,
- * each direction has its own order and retransmission timer (sim/host/kernel.h). Over datagrams, a
- * lost message resets its connection. A sender may have as many bytes in flight as the receiver's
- * buffer holds. Messages within one node take no time and do not enter the network.
+ * each direction has its own order and retransmission timer (sim/host/program/kernel.h). Over
+ * datagrams, a lost message resets its connection. A sender may have as many bytes in flight as the
+ * receiver's buffer holds. Messages within one node take no time and do not enter the network.
  *
  * The request of a simulated client has already crossed the network, so its data arrives without
  * further delay. */
 #include "sim/process/host/tcp.h"
 #include "sim/process/host/kept_state.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 
 #include <errno.h>
 #include <netinet/in.h>

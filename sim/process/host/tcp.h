@@ -6,7 +6,7 @@
 #define SQUALL_PROCESS_TCP_H
 
 #include "sim/process/host/process.h"
-#include "sim/host/kernel.h"
+#include "sim/host/program/kernel.h"
 #include "sim/host/traffic.h"
 
 enum stream_kind {

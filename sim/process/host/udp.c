@@ -2,7 +2,7 @@
  *
  * UDP between nodes. Datagrams arrive also while the process is paused. A broadcast or multicast
  * is one datagram to each other node, so every link applies its own faults. */
-#include "sim/host/kernel.h"
+#include "sim/host/program/kernel.h"
 #include "sim/process/host/process.h"
 #include "sim/process/shm/shm_udp.h"
 

@@ -7,7 +7,7 @@
 #ifndef SQUALL_PROCESS_UNWIND_H
 #define SQUALL_PROCESS_UNWIND_H
 
-#include "sim/host/stacks.h"
+#include "sim/host/program/stacks.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/threads.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_PROCESS_WAITS_H
 #define SQUALL_PROCESS_WAITS_H
 
-#include "sim/host/stacks.h"
+#include "sim/host/program/stacks.h"
 #include "sim/process/host/threads.h"
 
 /* Sets the members of `thread` from `state` to `has_owner_exited`, except the names. */

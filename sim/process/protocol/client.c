@@ -16,15 +16,15 @@
  * A free copy restarts when an address or a member in its command line or environment has changed,
  * as after a rollout of new configuration. A pinned copy does not, because it would lose state that
  * the checks rely on. */
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/process/protocol/client_operations.h"
 #include "sim/base/json.h"
 #include "sim/process/protocol/protocol.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/host/spawn.h"
-#include "sim/host/program_load.h"
-#include "sim/host/program_options.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/program_load.h"
+#include "sim/host/program/program_options.h"
+#include "sim/host/program/startup.h"
 
 #include <inttypes.h>
 #include <signal.h>

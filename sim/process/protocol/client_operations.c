@@ -5,7 +5,7 @@
 #include "sim/process/protocol/client_operations.h"
 
 #include "sim/base/json.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/shm/shm_base.h"
 
 #include <inttypes.h>

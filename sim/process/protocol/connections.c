@@ -4,8 +4,8 @@
  * share as many connections as the option `connections` allows. One more carries signals. */
 #include "sim/process/protocol/protocol.h"
 
-#include "sim/host/program.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/host/tcp.h"
 
 #define REDIS_PORT 6379

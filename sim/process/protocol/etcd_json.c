@@ -3,7 +3,7 @@
  * Writes and reads the JSON of etcd's gateway, in the encoding that etcd.h describes. */
 #include "sim/process/protocol/etcd.h"
 
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 
 #include <resolv.h>
 #include <stdio.h>

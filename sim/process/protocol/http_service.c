@@ -7,7 +7,7 @@
  * can see that its caller has given up. A full accept queue drops the connection request, which is
  * repeated as in Linux. */
 #include "sim/base/json.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/host/tcp.h"
 #include "sim/process/protocol/http.h"
 #include "sim/spec/http.h"

@@ -11,7 +11,7 @@
  * replies to the client. That reply is routed back through the node that received the request. */
 #include "sim/base/json.h"
 #include "sim/process/protocol/maelstrom.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 
 #include <inttypes.h>
 #include <stdio.h>

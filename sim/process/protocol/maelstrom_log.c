@@ -9,7 +9,7 @@
  * Otherwise the send has no result for the checkers, and only a poll reveals the position. This
  * file therefore compares the offset of each send with the later polls through the same process. */
 #include "sim/base/json.h"
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/protocol/maelstrom.h"
 
 #include <inttypes.h>

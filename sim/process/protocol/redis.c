@@ -3,7 +3,7 @@
  * Checks the responses of Redis and turns them into replies. redis.h describes the protocol. */
 #include "sim/process/protocol/redis.h"
 
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/deploy/roles.h"
 
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The protocol redis. A request becomes one or more commands on a client connection,
- * and responses arrive in order. sim/host/redis_wire.h names the keys. Steps that must be atomic
- * run as one Lua script. With the option `wait`, WAIT follows each write. If too few replicas
- * acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
+ * and responses arrive in order. sim/host/program/redis_wire.h names the keys. Steps that must be
+ * atomic run as one Lua script. With the option `wait`, WAIT follows each write. If too few
+ * replicas acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
  *
  * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
  * precedes a read in the same write to the socket, and a replica's response is discarded. A GET
@@ -13,7 +13,7 @@
 #ifndef SQUALL_PROCESS_PROTOCOL_REDIS_H
 #define SQUALL_PROCESS_PROTOCOL_REDIS_H
 
-#include "sim/host/redis_wire.h"
+#include "sim/host/program/redis_wire.h"
 #include "sim/process/protocol/protocol.h"
 #include "sim/process/protocol/resp.h"
 

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Turns the redirections of Redis Cluster into replies (sim/host/redis_wire.h). A server rejects a
- * command with MOVED or ASK before it executes it, so every such reply is a definite failure.
+ * Turns the redirections of Redis Cluster into replies (sim/host/program/redis_wire.h). A server
+ * rejects a command with MOVED or ASK before it executes it, so every such reply is a definite
+ * failure.
  *
  * After MOVED, cluster clients fetch the whole slot map. The reply therefore waits for CLUSTER
  * SLOTS on the same server. That command uses the connection for signals, where no WAIT blocks it.
  */
 #include "sim/process/protocol/redis.h"
 
-#include "sim/host/dns_zone.h"
-#include "sim/host/program.h"
+#include "sim/host/program/dns_zone.h"
+#include "sim/host/program/program.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #define SHM_DEVICE_RANDOM     0x0108
 #define SHM_DEVICE_URANDOM    0x0109
 #define SHM_DEVICE_TTY        0x0500
-#define SHM_DEVICE_ASSERTIONS 0x8800 /* sim/host/assertions.h; it looks like a terminal */
+#define SHM_DEVICE_ASSERTIONS 0x8800 /* sim/host/program/assertions.h; it looks like a terminal */
 
 static const struct {
     const char *path;

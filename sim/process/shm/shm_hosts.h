@@ -4,7 +4,7 @@
  * It has `localhost`, and then each node that runs a program.
  *
  * Each node has a default address. A container also has an assigned address on each of its networks
- * that has a subnet (sim/host/networks.h). All addresses of a node belong to eth0. */
+ * that has a subnet (sim/host/program/networks.h). All addresses of a node belong to eth0. */
 #ifndef SQUALL_PROCESS_SHM_HOSTS_H
 #define SQUALL_PROCESS_SHM_HOSTS_H
 

@@ -4,7 +4,7 @@
  * relocations when the file runs as a program. */
 #include "sim/process/voidstar/voidstar.h"
 
-#include "sim/host/assertions_names.h"
+#include "sim/host/program/assertions_names.h"
 #include "sim/process/arch/x86_64/standalone.h"
 
 #include <errno.h>

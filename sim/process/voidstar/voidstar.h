@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Passes one JSON object to sim/host/assertions.h. */
+/* Passes one JSON object to sim/host/program/assertions.h. */
 void fuzz_json_data(const char *data, size_t size);
 void fuzz_flush(void);
 

@@ -3,7 +3,7 @@
  * Tracks readiness during the startup phase, hides the phase's duration from the observer, and
  * rewinds the state of the hosts at its end. Nodes that call other groups through a client policy
  * boot after the phase, so no client state needs rewinding. */
-#include "sim/host/startup.h"
+#include "sim/host/program/startup.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -12,10 +12,10 @@
 #include "sim/core/rewind.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/fs/fs_shared.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/program.h"
+#include "sim/host/program/program.h"
 #include "sim/spec/program.h"
 
 #include <stdio.h>

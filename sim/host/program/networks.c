@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Searches are linear, because they happen once per boot or DNS query. */
-#include "sim/host/networks.h"
+#include "sim/host/program/networks.h"
 
 #include "sim/base/dns_name.h"
 #include "sim/host/node.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Hash slots follow the Redis Cluster specification, "Key distribution model" and "Hash tags". */
-#include "sim/host/redis_wire.h"
+#include "sim/host/program/redis_wire.h"
 
 #include "sim/base/base.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/program_load.h"
+#include "sim/host/program/program_load.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"

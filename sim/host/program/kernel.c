@@ -2,13 +2,13 @@
  *
  * Connects the network stack of a model to the network and the scheduler. Each of its connections
  * is a private pair of sim/core/tcp.c, so a stalled connection delays no other one. */
-#include "sim/host/kernel.h"
+#include "sim/host/program/kernel.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/core/tcp.h"
-#include "sim/host/first_boot.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/first_boot.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 
 #include <string.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
-#include "sim/host/startup.h"
-#include "sim/host/templates.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/startup.h"
+#include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 

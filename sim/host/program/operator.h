@@ -9,9 +9,9 @@
 #ifndef SQUALL_SIM_OPERATOR_H
 #define SQUALL_SIM_OPERATOR_H
 
-#include "sim/host/stacks.h"
-#include "sim/host/program_memory.h"
-#include "sim/host/session.h"
+#include "sim/host/program/stacks.h"
+#include "sim/host/program/program_memory.h"
+#include "sim/host/program/session.h"
 #include "squall.h"
 
 struct command_check;

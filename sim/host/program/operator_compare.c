@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/operator_compare.h"
+#include "sim/host/program/operator_compare.h"
 
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
-#include "sim/host/program.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/spec/program.h"
 
 #define POLL_NS          (10 * NS_PER_MS) /* interval for polling a round's commands */

@@ -2,14 +2,14 @@
  *
  * An SDK writes {"antithesis_assert": {...}} for the first true and the first false evaluation of a
  * site. A line with "hit": false only announces the site. The message identifies a site. */
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 
 #include "sim/base/json.h"
 #include "sim/base/probe_name.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/program.h"
-#include "sim/host/templates.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/templates.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
 

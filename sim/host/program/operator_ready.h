@@ -12,7 +12,7 @@
 #ifndef SQUALL_SIM_OPERATOR_READY_H
 #define SQUALL_SIM_OPERATOR_READY_H
 
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 /* Whatever can delay a correct program. */
 struct disturbance {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -8,12 +8,12 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/membership.h"
 #include "sim/host/disk/disk_image.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/operator_check.h"
-#include "sim/host/operator_compare.h"
-#include "sim/host/operator_ready.h"
-#include "sim/host/program_options.h"
+#include "sim/host/program/operator_check.h"
+#include "sim/host/program/operator_compare.h"
+#include "sim/host/program/operator_ready.h"
+#include "sim/host/program/program_options.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 

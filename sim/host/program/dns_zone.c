@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Times in this file count from the start of the startup phase, so that they never go back. */
-#include "sim/host/dns_zone.h"
+#include "sim/host/program/dns_zone.h"
 
 #include "sim/base/base.h"
 #include "sim/base/dns_name.h"
 #include "sim/base/node_address.h"
 #include "sim/fault/dns.h"
-#include "sim/host/networks.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/node.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"

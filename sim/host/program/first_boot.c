@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/first_boot.h"
+#include "sim/host/program/first_boot.h"
 
 #include "sim/host/disk/disk_image.h"
 #include "sim/host/node.h"
-#include "sim/host/program.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/startup.h"
 #include "sim/spec/lifecycle.h"
 
 static const char *choice_of(const struct node *node)

@@ -10,7 +10,7 @@
 #ifndef SQUALL_SIM_OPERATOR_CHECK_H
 #define SQUALL_SIM_OPERATOR_CHECK_H
 
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 struct command_checks;
 

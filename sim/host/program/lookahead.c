@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/lookahead.h"
+#include "sim/host/program/lookahead.h"
 
 #include "sim/base/order.h"
 #include "sim/client/audit.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
-#include "sim/host/startup.h"
-#include "sim/host/templates.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/startup.h"
+#include "sim/host/program/templates.h"
 
 #define QUIET_NS_MAX 2000000
 #define TCP_TIMER_NS 1000000 /* the shortest TCP_USER_TIMEOUT, which a send starts */

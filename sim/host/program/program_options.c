@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Expands the placeholders in a node's options. The scenario parser has reported malformed ones. */
-#include "sim/host/program_options.h"
+#include "sim/host/program/program_options.h"
 
 #include "sim/base/placeholder.h"
-#include "sim/host/networks.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/node.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/node_names.h"

@@ -10,7 +10,7 @@
 #ifndef SQUALL_SIM_ASSERTIONS_H
 #define SQUALL_SIM_ASSERTIONS_H
 
-#include "sim/host/assertions_names.h"
+#include "sim/host/program/assertions_names.h"
 #include "squall.h"
 
 /* Names and values of environment variables, by turns, up to a NULL. Empty unless the node's

@@ -2,7 +2,7 @@
  *
  * A node that goes down does not report the end of its commands, so each step first compares the
  * life of each job with that of its node. */
-#include "sim/host/templates.h"
+#include "sim/host/program/templates.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
@@ -10,11 +10,11 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
-#include "sim/host/assertions.h"
+#include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
-#include "sim/host/program.h"
-#include "sim/host/startup.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/startup.h"
 #include "sim/spec/program.h"
 #include "sim/spec/templates.h"
 

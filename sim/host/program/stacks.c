@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/stacks.h"
+#include "sim/host/program/stacks.h"
 
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/operator.h"
+#include "sim/host/program/operator.h"
 
 struct arena *stacks_arena(struct sq_env *env)
 {

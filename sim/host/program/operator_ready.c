@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/operator_ready.h"
+#include "sim/host/program/operator_ready.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
 

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/operator_check.h"
+#include "sim/host/program/operator_check.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/signature.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
-#include "sim/host/lifecycle.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
-#include "sim/host/operator_ready.h"
-#include "sim/host/program_options.h"
+#include "sim/host/program/operator_ready.h"
+#include "sim/host/program/program_options.h"
 #include "sim/spec/judging.h"
 
 #define POLL_NS (10 * NS_PER_MS)
