@@ -11,7 +11,7 @@
 #include "sim/host/program/operator.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
 #include "sim/spec/node_names.h"
 

@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 
 #define WINDOWS_MAX      300
 #define NODE_WINDOWS_MAX (INT64_C(1) << 17) /* nodes times windows, to bound the cost */

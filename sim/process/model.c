@@ -36,7 +36,7 @@
 #include "models/models.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/startup.h"
 #include "sim/spec/templates.h"

@@ -7,7 +7,7 @@
 #include "analysis/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/host/program/operator.h"
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 #include "sim/host/usage.h"
 
 #include <stdio.h>

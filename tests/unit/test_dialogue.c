@@ -4,7 +4,7 @@
  * conversations with random damage. */
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
-#include "sim/host/dialogue/dialogue.h"
+#include "sim/host/traffic/dialogue.h"
 #include "tests/unit/harness.h"
 
 #include <stdlib.h>

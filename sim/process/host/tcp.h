@@ -7,7 +7,7 @@
 
 #include "sim/process/host/process.h"
 #include "sim/host/program/kernel.h"
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 
 enum stream_kind {
     STREAM_NONE,

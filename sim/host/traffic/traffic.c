@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Taps live in the world's arena, because they outlive the process at either end. */
-#include "sim/host/traffic.h"
+#include "sim/host/traffic/traffic.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/histogram.h"
-#include "sim/host/dialogue/dialogue.h"
+#include "sim/host/traffic/dialogue.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/usage.h"

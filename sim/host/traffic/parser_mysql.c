@@ -2,7 +2,7 @@
  *
  * The client/server protocol 4.1 of MySQL and MariaDB. Every command that has a response is a
  * request. The capabilities that both sides announce decide the form of a result set. */
-#include "sim/host/dialogue/parser.h"
+#include "sim/host/traffic/parser.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * PostgreSQL's protocol version 3. The requests are Query, FunctionCall and Execute. A Sync is a
  * request only if it follows a Parse without an Execute. Any other Sync is a marker, which shows
  * how many requests the server skips after an error. */
-#include "sim/host/dialogue/parser.h"
+#include "sim/host/traffic/parser.h"
 
 #include <string.h>
 

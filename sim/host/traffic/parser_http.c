@@ -2,7 +2,7 @@
  *
  * HTTP/1.0 and HTTP/1.1 (RFC 9112). A request counts at the end of its header, because the server
  * may respond before it has read the body. */
-#include "sim/host/dialogue/parser.h"
+#include "sim/host/traffic/parser.h"
 
 #include <string.h>
 

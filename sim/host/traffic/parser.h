@@ -5,7 +5,7 @@
 #ifndef SQUALL_SIM_DIALOGUE_PARSER_H
 #define SQUALL_SIM_DIALOGUE_PARSER_H
 
-#include "sim/host/dialogue/dialogue.h"
+#include "sim/host/traffic/dialogue.h"
 
 #define PARSER_NO_TAG 0 /* nothing is pending */
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Cuts the streams into units, chooses the parser, and keeps the queue of pending requests. */
-#include "sim/host/dialogue/dialogue.h"
+#include "sim/host/traffic/dialogue.h"
 
 #include "sim/base/base.h"
-#include "sim/host/dialogue/parser.h"
+#include "sim/host/traffic/parser.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * Redis: RESP2, RESP3 and inline commands. Every command is a request. Published messages and other
  * pushes are no responses. Nested replies need no stack, because one count of the missing elements
  * finds their end. */
-#include "sim/host/dialogue/parser.h"
+#include "sim/host/traffic/parser.h"
 
 #include <string.h>
 
