@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A story is the list of events in a run, or around a violation. It is built from the trace
- * (sim/worker/recorder.h) or the results file, and written as a diagram or for external tools
+ * (sim/worker/story/recorder.h) or the results file, and written as a diagram or for external tools
  * (reports/story/). Each actor has a lane: nodes first, then loads. */
 #ifndef SQUALL_ANALYSIS_STORY_H
 #define SQUALL_ANALYSIS_STORY_H

@@ -34,7 +34,7 @@
 #include "sim/worker/arms.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/episodes.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 #include "sim/worker/runner.h"
 
 #include <errno.h>

@@ -19,7 +19,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/programs.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>
 #include <stdlib.h>

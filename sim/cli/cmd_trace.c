@@ -10,8 +10,8 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash.h"
-#include "sim/worker/failure_trace.h"
-#include "sim/worker/recorder.h"
+#include "sim/worker/story/failure_trace.h"
+#include "sim/worker/story/recorder.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #define SQUALL_CLI_REPLAY_FAILURE_H
 
 #include "sim/debug/disk_history.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 void replay_run_whole(const struct failure_trace *run, struct run_result *result);
 /* Finds the violation of this check, or the first one if `check` is NULL. False: there is none. */

@@ -7,7 +7,7 @@
 
 #include "sim/debug/disk_history.h"
 #include "sim/process/debug/debugger.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>
 

@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_REPLAY_INSPECT_H
 #define SQUALL_CLI_REPLAY_INSPECT_H
 
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>
 

@@ -5,7 +5,7 @@
 #define SQUALL_CLI_REPLAY_STORIES_H
 
 #include "sim/cli/replay_arguments.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>
 

@@ -8,7 +8,7 @@
 #define SQUALL_DEBUG_DISK_HISTORY_H
 
 #include "sim/base/err.h"
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 /* Larger files end the export. */
 #define DISK_HISTORY_FILE_BYTES (UINT64_C(256) << 20)

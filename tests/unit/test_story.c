@@ -8,7 +8,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
-#include "sim/worker/recorder.h"
+#include "sim/worker/story/recorder.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>

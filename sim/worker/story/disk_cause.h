@@ -5,8 +5,8 @@
 #ifndef SQUALL_WORKER_DISK_CAUSE_H
 #define SQUALL_WORKER_DISK_CAUSE_H
 
-#include "sim/worker/failure_trace.h"
-#include "sim/worker/symptom.h"
+#include "sim/worker/story/failure_trace.h"
+#include "sim/worker/story/symptom.h"
 
 #define DISK_CAUSES_MAX  2
 #define DISK_CAUSE_CPU_S 60 /* no rerun begins once the reruns have used this much CPU time */

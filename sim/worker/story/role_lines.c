@@ -4,7 +4,7 @@
  * option `roles` matched comes at the instant of the change, whatever its words. Where squall knows
  * no roles, the node's last lines that name a role stand in for them. Only what follows the first
  * fault is kept, since every run begins with an election. */
-#include "sim/worker/role_lines.h"
+#include "sim/worker/story/role_lines.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"

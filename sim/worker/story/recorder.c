@@ -5,7 +5,7 @@
  * struct sq_kv_request and struct sq_step. This also matches logs that replicate requests. Models
  * that store the two apart name the key in their description (sq_model.describe), which counts
  * while the operation is in flight. */
-#include "sim/worker/recorder.h"
+#include "sim/worker/story/recorder.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/focus.h"
+#include "sim/worker/story/focus.h"
 
 #include "sim/core/net.h"
 #include "sim/host/node.h"

@@ -4,7 +4,7 @@
 #ifndef SQUALL_WORKER_DISK_CAUSE_TEXT_H
 #define SQUALL_WORKER_DISK_CAUSE_TEXT_H
 
-#include "sim/worker/disk_cause.h"
+#include "sim/worker/story/disk_cause.h"
 
 /* Adds an event for each cause to a story that has a lane for each node, and the sentences of its
  * explanation. */

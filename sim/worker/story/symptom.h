@@ -6,7 +6,7 @@
 #define SQUALL_WORKER_SYMPTOM_H
 
 #include "analysis/result.h"
-#include "sim/worker/disk_survey.h"
+#include "sim/worker/story/disk_survey.h"
 
 enum symptom_kind {
     SYMPTOM_LOST_WRITE, /* a read has missed an acknowledged write of a register */

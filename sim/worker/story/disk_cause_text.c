@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/disk_cause_text.h"
+#include "sim/worker/story/disk_cause_text.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"

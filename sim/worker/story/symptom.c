@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/symptom.h"
+#include "sim/worker/story/symptom.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"

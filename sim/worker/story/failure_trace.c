@@ -3,16 +3,16 @@
  * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
  * operations that show the violation, and once to record their events. This is done only for the
  * few runs that a report shows first, and not for slow ones. */
-#include "sim/worker/failure_trace.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/disk_cause_text.h"
-#include "sim/worker/recorder.h"
-#include "sim/worker/role_lines.h"
+#include "sim/worker/story/disk_cause_text.h"
+#include "sim/worker/story/recorder.h"
+#include "sim/worker/story/role_lines.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -3,7 +3,7 @@
  * A repair should change as little of the run as possible. Most repairs are invisible until the
  * node restarts, and each power loss of a rerun draws from the random stream that it had in the
  * original run. */
-#include "sim/worker/disk_survey.h"
+#include "sim/worker/story/disk_survey.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"

@@ -8,7 +8,7 @@
 #include "analysis/story/story.h"
 #include "sim/base/map.h"
 #include "sim/core/world.h"
-#include "sim/worker/focus.h"
+#include "sim/worker/story/focus.h"
 
 struct recorder {
     struct trace_sink sink; /* first */

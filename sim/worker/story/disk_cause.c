@@ -11,7 +11,7 @@
  * by any later record. So something must have relied on the operation: the acknowledgement, or a
  * later change of the disk. Otherwise, losing it equals a slightly earlier crash, which the program
  * must survive. Only a partial write then counts, and only if its absence cures the symptom too. */
-#include "sim/worker/disk_cause.h"
+#include "sim/worker/story/disk_cause.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_ROLE_LINES_H
 #define SQUALL_WORKER_ROLE_LINES_H
 
-#include "sim/worker/focus.h"
+#include "sim/worker/story/focus.h"
 
 struct role_lines {
     struct trace_sink sink; /* first */
