@@ -252,7 +252,7 @@ struct result_note {
     char text[RESULT_WORDS_SIZE]; /* of the first one */
 };
 
-/* A file of the host that the run has read or looked for (sim/worker/inputs.h). */
+/* A file of the host that the run has read or looked for (sim/worker/software/inputs.h). */
 struct result_input {
     enum sq_input kind;
     uint64_t state; /* differs when the contents do */

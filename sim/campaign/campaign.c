@@ -19,7 +19,7 @@
 #include "sim/campaign/reuse_check.h"
 #include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/inputs.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/pool.h"

@@ -10,11 +10,11 @@
 #include "sim/campaign/software.h"
 #include "sim/spec/cluster.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/cpu_features.h"
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/cpu_features.h"
+#include "sim/worker/software/inputs.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/packages.h"
-#include "sim/worker/programs.h"
+#include "sim/worker/software/packages.h"
+#include "sim/worker/software/programs.h"
 
 #include <inttypes.h>
 #include <libgen.h>

@@ -39,7 +39,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/code_hash.h"
+#include "sim/worker/software/code_hash.h"
 #include "sim/worker/machine.h"
 
 #include <inttypes.h>

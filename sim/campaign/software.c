@@ -10,8 +10,8 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/packages.h"
-#include "sim/worker/programs.h"
+#include "sim/worker/software/packages.h"
+#include "sim/worker/software/programs.h"
 
 #include <gnu/libc-version.h>
 #include <inttypes.h>

@@ -11,7 +11,7 @@
 #include "sim/campaign/identity.h"
 #include "sim/core/engine.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/inputs.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
 

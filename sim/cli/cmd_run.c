@@ -18,7 +18,7 @@
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
-#include "sim/worker/programs.h"
+#include "sim/worker/software/programs.h"
 #include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>

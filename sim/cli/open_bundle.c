@@ -9,7 +9,7 @@
 #include "sim/core/engine.h"
 #include "sim/spec/cluster.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/cpu_features.h"
+#include "sim/worker/software/cpu_features.h"
 
 #include <string.h>
 

@@ -11,9 +11,9 @@
 #include "sim/cache/cache.h"
 #include "sim/core/engine.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/cpu_features.h"
+#include "sim/worker/software/cpu_features.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/programs.h"
+#include "sim/worker/software/programs.h"
 
 #include <errno.h>
 #include <signal.h>

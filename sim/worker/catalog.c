@@ -14,7 +14,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/checker_guard.h"
-#include "sim/worker/programs.h"
+#include "sim/worker/software/programs.h"
 
 #include <stdio.h>
 #include <string.h>

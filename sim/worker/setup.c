@@ -7,7 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/inputs.h"
 #include "sim/worker/setup_cache.h"
 #include "sim/worker/setup_run.h"
 

@@ -22,9 +22,9 @@
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
-#include "sim/worker/code_hash.h"
-#include "sim/worker/cpu_features.h"
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/code_hash.h"
+#include "sim/worker/software/cpu_features.h"
+#include "sim/worker/software/inputs.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #include "analysis/judge.h"
 #include "sim/campaign/identity.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/code_hash.h"
+#include "sim/worker/software/code_hash.h"
 #include "tests/unit/harness.h"
 
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What a program sees of the status of a host's file. A node's kernel shows it, and the state
- * of an input (sim/worker/inputs.h) is a hash of it, so the two cannot disagree. */
+ * of an input (sim/worker/software/inputs.h) is a hash of it, so the two cannot disagree. */
 #ifndef SQUALL_SIM_FS_HOST_STATUS_H
 #define SQUALL_SIM_FS_HOST_STATUS_H
 

@@ -2,7 +2,7 @@
  *
  * Reads the features with the instruction CPUID, as programs do. /proc/cpuinfo can differ from it,
  * for example under an emulator. */
-#include "sim/worker/cpu_features.h"
+#include "sim/worker/software/cpu_features.h"
 
 #include "sim/base/base.h"
 

@@ -3,7 +3,7 @@
  * Queries the dynamic linker for the loaded files and their dependencies. The C library and
  * squall's other own dependencies are not code under test. libraft, SQLite and libdqlite always
  * are, whichever file loaded them. Libraries that a plugin opens with dlopen are not detected. */
-#include "sim/worker/code_hash.h"
+#include "sim/worker/software/code_hash.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"

@@ -4,7 +4,7 @@
  * symbolic link on the way, the error or the status (host_status.h), the right to read and execute,
  * and the contents of a file or the names and types in a listed directory. Inode numbers are not
  * part of it. */
-#include "sim/worker/inputs.h"
+#include "sim/worker/software/inputs.h"
 
 #include "analysis/results/input_rows.h"
 #include "sim/base/base.h"
@@ -15,8 +15,8 @@
 #include "sim/base/text.h"
 #include "sim/host/fs/host_status.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/code_hash.h"
-#include "sim/worker/cpu_features.h"
+#include "sim/worker/software/code_hash.h"
+#include "sim/worker/software/cpu_features.h"
 #include "sim/base/order.h"
 
 #include <dirent.h>

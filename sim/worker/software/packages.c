@@ -3,7 +3,7 @@
  * Any directory above a file can be the root of a dpkg database or of a conda environment. This
  * covers the host's own packages, and those that `make servers` unpacks. The format of rpm's
  * database is private, so rpm is asked about the remaining files. */
-#include "sim/worker/packages.h"
+#include "sim/worker/software/packages.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/map.h"

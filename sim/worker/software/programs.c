@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The model `process` resolves the names. This file combines the results for all groups. */
-#include "sim/worker/programs.h"
+#include "sim/worker/software/programs.h"
 
 #include "analysis/results/software_rows.h"
 #include "models/models.h"
@@ -11,7 +11,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/packages.h"
+#include "sim/worker/software/packages.h"
 
 #include <stdlib.h>
 #include <string.h>
