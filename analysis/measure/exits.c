@@ -2,8 +2,8 @@
  *
  * Counts the processes that exited on their own, for example because they could not boot, and were
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
- * are findings (sim/worker/fatal_signal.c). Processes kept down by a fault are not counted, nor are
- * nodes that have left their cluster and one-shot programs that have completed. */
+ * are findings (sim/worker/crash/fatal_signal.c). Processes kept down by a fault are not counted,
+ * nor are nodes that have left their cluster and one-shot programs that have completed. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
 

@@ -15,7 +15,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/debug/recording.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
 #include <argp.h>

@@ -14,7 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/stored_digest.h"
 #include "sim/spec/coordination.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
 #include <errno.h>

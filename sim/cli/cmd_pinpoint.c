@@ -9,7 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/pinpoint.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/runner.h"
 

@@ -32,7 +32,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/runner.h"

@@ -9,7 +9,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/story/recorder.h"
 

@@ -9,7 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
 #include <argp.h>

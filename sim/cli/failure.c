@@ -15,7 +15,7 @@
 #include "sim/campaign/folder.h"
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
 

@@ -10,7 +10,7 @@
 #include "sim/cli/replay_failure.h"
 #include "sim/debug/breakpoint.h"
 #include "sim/spec/node_names.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 
 #include <string.h>
 

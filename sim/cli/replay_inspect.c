@@ -15,7 +15,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/program.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 
 #include "sim/cli/cli.h" /* last, because sim/spec/program.h would shadow its `commands` */
 

@@ -2,7 +2,7 @@
 #include "sim/cli/replay_stacks.h"
 
 #include "sim/host/node.h"
-#include "sim/worker/stack_text.h"
+#include "sim/worker/crash/stack_text.h"
 
 #include <inttypes.h>
 

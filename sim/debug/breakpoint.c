@@ -9,7 +9,7 @@
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/worker/symbol.h"
+#include "sim/worker/crash/symbol.h"
 #include "sim/worker/trace_format.h"
 
 #include <errno.h>

@@ -10,7 +10,7 @@
 
 #include "analysis/statistics.h"
 #include "sim/base/base.h"
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
 #include <stdlib.h>

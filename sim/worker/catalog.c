@@ -13,7 +13,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
-#include "sim/worker/checker_guard.h"
+#include "sim/worker/crash/checker_guard.h"
 #include "sim/worker/software/programs.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
-#include "sim/worker/stack_text.h"
+#include "sim/worker/crash/stack_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

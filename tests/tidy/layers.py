@@ -70,7 +70,7 @@ LIBRARIES = {
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c', 'sim/image/libarchive.c', 'sim/process/host/elfutils.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/software/code_hash.c',
-                'sim/worker/symbol.c', 'sim/worker/function_coverage.c'],
+                'sim/worker/crash/symbol.c', 'sim/worker/function_coverage.c'],
     'math.h': ['analysis/', 'reports/'],
     'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c'],
     'threads.h': [],

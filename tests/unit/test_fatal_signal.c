@@ -6,7 +6,7 @@
 #include "tests/unit/world_fixture.h"
 
 #include "sim/host/node.h"
-#include "sim/worker/fatal_signal.h"
+#include "sim/worker/crash/fatal_signal.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -7,17 +7,17 @@
  *
  * SIGPROF comes every `cpu_limit_ns` of processor time. If the run has fired an event since the
  * last one, all is well. */
-#include "sim/worker/crash.h"
+#include "sim/worker/crash/crash.h"
 
 #include "analysis/outcome/status.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
-#include "sim/worker/fatal_signal.h"
+#include "sim/worker/crash/fatal_signal.h"
 #include "sim/worker/limit_note.h"
-#include "sim/worker/stack_text.h"
-#include "sim/worker/symbol.h"
+#include "sim/worker/crash/stack_text.h"
+#include "sim/worker/crash/symbol.h"
 
 #include <execinfo.h>
 #include <signal.h>

@@ -2,7 +2,7 @@
  *
  * Runs checker plugins. The handlers of fatal_signal.c detect a crash and jump back here. The only
  * squall frames in between are those that the plugin itself called. */
-#include "sim/worker/checker_guard.h"
+#include "sim/worker/crash/checker_guard.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"

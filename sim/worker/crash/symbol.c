@@ -2,7 +2,7 @@
  *
  * The dynamic linker supplies the file and its exported functions. Other functions, such as a
  * plugin's static ones, come from the file's symbol table, unless it was stripped. */
-#include "sim/worker/symbol.h"
+#include "sim/worker/crash/symbol.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>

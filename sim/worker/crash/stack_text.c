@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/stack_text.h"
+#include "sim/worker/crash/stack_text.h"
 
 #include "sim/base/units.h"
 #include "sim/host/node.h"

@@ -7,15 +7,15 @@
  * again. C library locks held by the dead code belong to this thread, which may take them again.
  *
  * The walk may itself fault if the code has corrupted its stack. No location is reported then. */
-#include "sim/worker/fatal_signal.h"
+#include "sim/worker/crash/fatal_signal.h"
 
 #include "sim/base/base.h"
 #include "sim/base/bug.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
-#include "sim/worker/checker_guard.h"
-#include "sim/worker/symbol.h"
+#include "sim/worker/crash/checker_guard.h"
+#include "sim/worker/crash/symbol.h"
 
 #include <execinfo.h>
 #include <signal.h>
