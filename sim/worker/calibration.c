@@ -12,7 +12,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/setup.h"
+#include "sim/worker/setup/setup.h"
 #include "sim/base/order.h"
 
 #include <inttypes.h>

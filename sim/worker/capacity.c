@@ -21,7 +21,7 @@
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_run.h"
 #include "sim/worker/machine.h"
-#include "sim/worker/setup.h"
+#include "sim/worker/setup/setup.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The option `setup`, as a node sees it. sim/worker/setup.c decides when the command runs, and
- * caches its disk. */
+ * The option `setup`, as a node sees it. sim/worker/setup/setup.c decides when the command runs,
+ * and caches its disk. */
 #ifndef SQUALL_PROCESS_SETUP_H
 #define SQUALL_PROCESS_SETUP_H
 

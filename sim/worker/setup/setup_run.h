@@ -8,7 +8,7 @@
 
 #include "sim/core/world.h"
 #include "sim/host/program/startup.h"
-#include "sim/worker/setup_cache.h"
+#include "sim/worker/setup/setup_cache.h"
 
 /* A mapped result. */
 struct setup_result {

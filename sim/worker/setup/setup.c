@@ -3,13 +3,13 @@
  * A result's inputs are compared before every run, because a run is stored with the state that its
  * inputs have at that time. A failed `setup` is remembered only in memory. A first boot that cannot
  * be cached is stored, because every invocation would repeat its trial. */
-#include "sim/worker/setup.h"
+#include "sim/worker/setup/setup.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 #include "sim/worker/software/inputs.h"
-#include "sim/worker/setup_cache.h"
-#include "sim/worker/setup_run.h"
+#include "sim/worker/setup/setup_cache.h"
+#include "sim/worker/setup/setup_run.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A file's name is its key. The replay of a bundle neither reads nor writes the cache. */
-#include "sim/worker/setup_cache.h"
+#include "sim/worker/setup/setup_cache.h"
 
 #include "sim/base/host_view.h"
 #include "sim/base/order.h"

@@ -7,7 +7,7 @@
  * An encoded result consists of the disk image, the notes, the inputs, their states, the failure's
  * signature and text, and a trailer. The child streams it from the simulated disk to a file, so
  * the data is in memory only once. All workers and nodes then map that file. */
-#include "sim/worker/setup_run.h"
+#include "sim/worker/setup/setup_run.h"
 
 #include "sim/base/base.h"
 #include "sim/base/order.h"
