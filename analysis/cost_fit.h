@@ -18,7 +18,7 @@ struct calibration_node {
     struct meter_totals *windows; /* by round, then by batch size */
 };
 
-/* sim/worker/calibration.h describes the run. */
+/* sim/worker/calibrate/calibration.h describes the run. */
 struct calibration {
     uint32_t rounds;              /* after the warm-up */
     double kernel_ns[COST_COUNT]; /* from kernel_costs_measure */

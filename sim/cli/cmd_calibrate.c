@@ -8,8 +8,8 @@
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cost_file.h"
 #include "sim/input/cpu_costs.h"
-#include "sim/worker/calibration.h"
-#include "sim/worker/kernel_costs.h"
+#include "sim/worker/calibrate/calibration.h"
+#include "sim/worker/calibrate/kernel_costs.h"
 
 #include <inttypes.h>
 

@@ -2,7 +2,7 @@
  *
  * This process is the server. A child echoes its data from another CPU, if there is one. Each cost
  * is the median of many rounds, so rounds in which the host was busy do not count. */
-#include "sim/worker/kernel_costs.h"
+#include "sim/worker/calibrate/kernel_costs.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"

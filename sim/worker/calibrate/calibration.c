@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/worker/calibration.h"
+#include "sim/worker/calibrate/calibration.h"
 
 #include "models/models.h"
 #include "sim/base/base.h"
