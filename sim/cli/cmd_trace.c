@@ -4,7 +4,7 @@
 #include "sim/cli/cli.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
-#include "sim/cli/replay_stories.h"
+#include "sim/cli/replay/replay_stories.h"
 
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"

@@ -5,8 +5,8 @@
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
 #include "analysis/result.h"
-#include "sim/cli/replay_gdb.h"
-#include "sim/cli/replay_inspect.h"
+#include "sim/cli/replay/replay_gdb.h"
+#include "sim/cli/replay/replay_inspect.h"
 #include "sim/base/text.h"
 #include "sim/worker/episodes.h"
 

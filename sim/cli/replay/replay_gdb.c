@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Chooses the node and the moment at which gdb stops. */
-#include "sim/cli/replay_gdb.h"
+#include "sim/cli/replay/replay_gdb.h"
 
 #include "sim/base/diagnostics.h"
 #include "sim/spec/program.h" /* before cli.h, whose `commands` it would shadow */
 #include "sim/cli/cli.h"
-#include "sim/cli/replay_arguments.h"
-#include "sim/cli/replay_failure.h"
+#include "sim/cli/replay/replay_arguments.h"
+#include "sim/cli/replay/replay_failure.h"
 #include "sim/debug/breakpoint.h"
 #include "sim/spec/node_names.h"
 #include "sim/worker/crash/crash.h"

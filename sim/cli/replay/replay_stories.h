@@ -4,7 +4,7 @@
 #ifndef SQUALL_CLI_REPLAY_STORIES_H
 #define SQUALL_CLI_REPLAY_STORIES_H
 
-#include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay/replay_arguments.h"
 #include "sim/worker/story/failure_trace.h"
 
 #include <argp.h>

@@ -2,13 +2,13 @@
  *
  * With --shell and --exec, standard output belongs to the command, and squall's text goes to
  * standard error. */
-#include "sim/cli/replay_inspect.h"
+#include "sim/cli/replay/replay_inspect.h"
 
 #include "analysis/outcome/status.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
-#include "sim/cli/bisect.h"
-#include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay/bisect.h"
+#include "sim/cli/replay/replay_arguments.h"
 #include "sim/debug/copy_files.h"
 #include "sim/debug/log_lines.h"
 #include "sim/debug/shell_session.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/cli/replay_stacks.h"
+#include "sim/cli/replay/replay_stacks.h"
 
 #include "sim/host/node.h"
 #include "sim/worker/crash/stack_text.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/cli/replay_stories.h"
+#include "sim/cli/replay/replay_stories.h"
 
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"

@@ -5,7 +5,7 @@
 #define SQUALL_CLI_REPLAY_BUNDLE_H
 
 #include "sim/cli/open_bundle.h"
-#include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay/replay_arguments.h"
 
 #include <argp.h>
 

@@ -2,7 +2,7 @@
  *
  * Runs a command in a child process for --bisect, because both the option parser and crashing code
  * under test end the process themselves. */
-#include "sim/cli/bisect.h"
+#include "sim/cli/replay/bisect.h"
 
 #include "sim/cli/cli.h"
 

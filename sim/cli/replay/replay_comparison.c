@@ -2,13 +2,13 @@
  *
  * A different digest is called nondeterminism only if the stored run had the same code and inputs.
  * A digest from --expect-hash alone cannot show that. */
-#include "sim/cli/replay_comparison.h"
+#include "sim/cli/replay/replay_comparison.h"
 
 #include "sim/base/diagnostics.h"
 #include "sim/base/outfile.h"
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/replay_bundle.h"
+#include "sim/cli/replay/replay_bundle.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/runner.h"
 

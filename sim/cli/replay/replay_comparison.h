@@ -6,7 +6,7 @@
 #define SQUALL_CLI_REPLAY_COMPARISON_H
 
 #include "sim/campaign/stored_digest.h"
-#include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay/replay_arguments.h"
 
 struct replayed {
     const char *verdict; /* "pass", "fail", "unknown", "error" or "stopped" */

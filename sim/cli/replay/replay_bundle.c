@@ -2,7 +2,7 @@
  *
  * Both replays of --pack run in other processes, because the code under test may end them. Each
  * reports through --format json. The second is a new squall that gets nothing but the bundle. */
-#include "sim/cli/replay_bundle.h"
+#include "sim/cli/replay/replay_bundle.h"
 
 #include "analysis/results/software_rows.h"
 #include "sim/base/diagnostics.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Finds the failure of a run, by running it to its end. */
-#include "sim/cli/replay_failure.h"
+#include "sim/cli/replay/replay_failure.h"
 
 #include <string.h>
 

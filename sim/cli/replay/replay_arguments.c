@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The options of `squall replay`, and which of them go together. */
-#include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay/replay_arguments.h"
 
 #include "sim/base/base.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/replay_stories.h"
-#include "sim/cli/replay_bundle.h"
+#include "sim/cli/replay/replay_stories.h"
+#include "sim/cli/replay/replay_bundle.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
 #include "sim/worker/arms.h"
