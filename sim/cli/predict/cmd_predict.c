@@ -9,7 +9,7 @@
 #include "analysis/theory/predict_text.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/cli/predict.h"
+#include "sim/cli/predict/predict.h"
 #include "sim/worker/capacity.h"
 
 #include <argp.h>

@@ -2,7 +2,7 @@
  *
  * The closed forms of predict_laws.h, and what else is a number of a few parameters, by
  * name: a table of laws, each with its parameters and a function that prints. */
-#include "sim/cli/predict.h"
+#include "sim/cli/predict/predict.h"
 
 #include "analysis/fleet/copysets.h"
 #include "analysis/fleet/fleet_exact.h"

@@ -13,7 +13,7 @@
  * Thresholds are found by the bisection of `squall tip` (experiment.h), seed by seed, with
  * the same arrivals on either side of it. Runs are long enough for what theory expects: the slowest
  * recovery that must be told from none at all is that one percent below the hidden capacity. */
-#include "sim/cli/predict.h"
+#include "sim/cli/predict/predict.h"
 
 #include "analysis/theory/experiment.h"
 #include "analysis/theory/predict_beside.h"

@@ -3,7 +3,7 @@
  * Laws beside simulation: each law that a model server can show is run with the law's own numbers,
  * that of full copies with a primary and a replica, and that of gossip with nodes that do. What the
  * laws of caches speak of is no single server; their scenarios are under scenarios/. */
-#include "sim/cli/predict.h"
+#include "sim/cli/predict/predict.h"
 
 #include "analysis/theory/experiment.h"
 #include "analysis/theory/predict_beside.h"
