@@ -21,7 +21,7 @@ if ! "$squall" list models | grep -q '^process '; then
     finish
     exit
 fi
-${CC:-cc} -D_GNU_SOURCE -iquote . -o "$work/like-docker" tests/process/like_docker.c sim/cli/container_filter.c || exit 2
+${CC:-cc} -D_GNU_SOURCE -iquote . -o "$work/like-docker" tests/process/like_docker.c sim/cli/doctor/container_filter.c || exit 2
 cp -r scenarios "$work"
 [[ "$*" != *compose/shop* ]] || "$work/scenarios/compose/shop/build.sh" >"$log" 2>&1 || bad 'the image of the shop'
 # nobody may be unable to reach the build, for example below root's home directory.

@@ -28,7 +28,7 @@ cp "$squall_path" installed/bin/
 cp "${squall_path%/*}/squall-load" installed/lib/squall/
 cp "$(command -v redis-server)" installed/bin/redis-server
 ${CC:-cc} -D_GNU_SOURCE -iquote "$root" -o installed/bin/like-docker "$root/tests/process/like_docker.c" \
-    "$root/sim/cli/container_filter.c" || exit 2
+    "$root/sim/cli/doctor/container_filter.c" || exit 2
 chmod 755 "$work"
 chmod -R a+rwX ci
 

@@ -142,7 +142,7 @@ mkdir -p installed/bin installed/lib/squall elsewhere
 cp "$squall_path" installed/bin/
 cp "${squall_path%/*}"/{squall-load,libvoidstar.so} installed/lib/squall/
 ${CC:-cc} -D_GNU_SOURCE -iquote "$root" -o installed/bin/like-docker "$root/tests/process/like_docker.c" \
-    "$root/sim/cli/container_filter.c" || exit 2
+    "$root/sim/cli/doctor/container_filter.c" || exit 2
 image -d layer oci dynamic busybox bash
 digest=$(replay dynamic 'command: [bash, -c, "ls -lai / /etc; echo $RANDOM; id; env; sleep 99"], commands: {run: ./show}' \
     "$run_command" | grep -Eo 'digest [0-9a-f]{16}')

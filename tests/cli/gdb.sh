@@ -51,7 +51,7 @@ if ! gdb -q -batch -ex run --args true 2>&1 | grep -q 'exited normally'; then
     finish
     exit
 fi
-cc -D_GNU_SOURCE -I"$root" -o like_docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
+cc -D_GNU_SOURCE -I"$root" -o like_docker "$root/tests/process/like_docker.c" "$root/sim/cli/doctor/container_filter.c"
 expect 5 @missing-tool ptrace -- ./like_docker "${replay[@]}" --gdb --until 1ms
 mkdir empty
 expect 5 @missing-tool -- env PATH="$work/empty" "$(command -v squall)" "${replay[@]:1}" --gdb --until 1ms

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 ${CC:-cc} -D_GNU_SOURCE -O1 -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" \
-    "$root/sim/cli/container_filter.c" || exit 2
+    "$root/sim/cli/doctor/container_filter.c" || exit 2
 mkdir -p scratch victim damaged project/data/{inner/deep,listed/directory}
 ${CC:-cc} -D_GNU_SOURCE -O1 -o project/program "$root/tests/process/bundled.c" || exit 2
 export TMPDIR=$PWD/scratch

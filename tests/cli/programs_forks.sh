@@ -8,7 +8,7 @@ compile()
     ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
 }
 
-compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
+compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/doctor/container_filter.c"
 compile -pthread -o forked "$root/tests/process/forked.c"
 compile -o effects "$root/tests/process/fork_effects.c"
 compile -o slow "$root/tests/process/slow_server.c"

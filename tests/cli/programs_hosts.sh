@@ -8,7 +8,7 @@ compile()
     ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
 }
 
-compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
+compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/doctor/container_filter.c"
 compile -c "$root/tests/process/memory.c"
 compile -o dynamic memory.o
 compile -o static -static memory.o 2>/dev/null

@@ -33,7 +33,7 @@ plugin -o stores.so -D_GNU_SOURCE -DPLUGIN -DSYNCS=200 "$source"
 reads_little plugin.yaml
 
 ${CC:-cc} -D_GNU_SOURCE -iquote "$root" -o like-docker "$root/tests/process/like_docker.c" \
-    "$root/sim/cli/container_filter.c" || exit 2
+    "$root/sim/cli/doctor/container_filter.c" || exit 2
 ${CC:-cc} -O1 -D_GNU_SOURCE -DUSES_MPROTECT -o stores "$source" || exit 2
 expect 0 '^ *10\.0.*stores are done' -- ./like-docker squall replay program.yaml --allow-processes --seed 1 --program-log
 # The shared boot ends amid the stores.

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 ${CC:-cc} -D_GNU_SOURCE -O1 -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" \
-    "$root/sim/cli/container_filter.c" || exit 2
+    "$root/sim/cli/doctor/container_filter.c" || exit 2
 on_overlay()
 {
     unshare --mount sh -c 'mount -t tmpfs tmpfs empty && mount -t overlay -o lowerdir=empty:/usr overlay /usr && exec "$@"' sh "$@"

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Runs a command under the restrictions of Docker's default seccomp profile. Build it with
- * sim/cli/container_filter.c. REFUSE=NUMBER or REFUSE=NUMBER,FIRST_ARGUMENT refuses one more call.
+ * sim/cli/doctor/container_filter.c. REFUSE=NUMBER or REFUSE=NUMBER,FIRST_ARGUMENT refuses one more
+ * call.
  */
-#include "sim/cli/container_filter.h"
+#include "sim/cli/doctor/container_filter.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -36,10 +36,10 @@ WRITES_LAYERS = ('sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/cam
 WRITERS = {
     'sim/base/outfile.c': r'.*',  # the implementation
     'sim/campaign/folder.c': r'O_RDWR|O_CREAT',  # the empty lock file
-    'sim/cli/cmd_doctor.c': r'O_WRONLY|O_CREAT|O_TRUNC',  # its own temporary directory
+    'sim/cli/doctor/cmd_doctor.c': r'O_WRONLY|O_CREAT|O_TRUNC',  # its own temporary directory
     'sim/debug/disk_history.c': r'rename\(',  # a finished directory, which replaces at most an empty one
     'analysis/results/freeze.c': r'O_WRONLY|O_CREAT',  # a private copy of a results file
-    'sim/cli/doctor_host.c': r'O_WRONLY|O_RDWR|O_CREAT',  # doctor's temporary directory and id maps
+    'sim/cli/doctor/doctor_host.c': r'O_WRONLY|O_RDWR|O_CREAT',  # doctor's temporary directory and id maps
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
     'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote
 }

@@ -2,10 +2,10 @@
  *
  * Programs see the absolute paths of their scripts, so the copy on tmpfs must keep the path of the
  * original. That needs a private mount namespace. */
-#include "sim/cli/doctor_host.h"
+#include "sim/cli/doctor/doctor_host.h"
 
 #include "sim/campaign/open.h"
-#include "sim/cli/container_filter.h"
+#include "sim/cli/doctor/container_filter.h"
 
 #include <elf.h>
 #include <errno.h>

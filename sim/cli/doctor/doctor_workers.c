@@ -2,7 +2,7 @@
  *
  * The seeds run in one worker, and then in reverse order in several. Like the replays, each seed is
  * one simulation, without the further arms of a recovery test or the episodes of an estimate. */
-#include "sim/cli/doctor_workers.h"
+#include "sim/cli/doctor/doctor_workers.h"
 
 #include "analysis/outcome/asked.h"
 #include "analysis/result_flat.h"

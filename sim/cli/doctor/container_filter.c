@@ -2,7 +2,7 @@
  *
  * Docker's profile lists the allowed calls. This filter lists the refused ones that concern
  * addresses, namespaces, tracing and memory placement. */
-#include "sim/cli/container_filter.h"
+#include "sim/cli/doctor/container_filter.h"
 
 #include <errno.h>
 #include <linux/filter.h>

@@ -10,8 +10,8 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "sim/cli/doctor_host.h"
-#include "sim/cli/doctor_workers.h"
+#include "sim/cli/doctor/doctor_host.h"
+#include "sim/cli/doctor/doctor_workers.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
 
