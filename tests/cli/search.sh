@@ -64,8 +64,8 @@ holds 'the keys of a distribution are printed once' [ "$(grep -c '^[^ ]*\.p99: '
 expect 0 '^    keys: .* disk.default.read$' -- squall explain disk
 
 # Every term of a row of synonyms finds every name of that row.
-sed -n 's/^SYNONYMS("\(.*\)", "\(.*\)")$/\1\t\2/p' "$root/sim/cli/synonyms.def" >rows
-holds 'all rows of synonyms are read' [ "$(wc -l <rows)" = "$(grep -c '^SYNONYMS' "$root/sim/cli/synonyms.def")" ]
+sed -n 's/^SYNONYMS("\(.*\)", "\(.*\)")$/\1\t\2/p' "$root/sim/cli/help/synonyms.def" >rows
+holds 'all rows of synonyms are read' [ "$(wc -l <rows)" = "$(grep -c '^SYNONYMS' "$root/sim/cli/help/synonyms.def")" ]
 while IFS="$(printf '\t')" read -r terms names; do
     echo "$terms" | tr '|' '\n' >terms
     while read -r term; do

@@ -71,7 +71,7 @@ KEPT: dict[str, str] = {
     'reports/formats.c': r'^"something was judged"$',  # the name of a check in JSON and JUnit
     'reports/html/run_draw.c': r'class=\\"strike',  # a CSS class
     'sim/cli/new/templates.def': r'Will it come back',  # an old name that is still accepted
-    'sim/cli/synonyms.def': r'\|utilisation\|',  # a search term
+    'sim/cli/help/synonyms.def': r'\|utilisation\|',  # a search term
 }
 
 

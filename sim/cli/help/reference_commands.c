@@ -4,7 +4,7 @@
  * private to each command, but argp passes them to the hook of --version. It then exits, so each
  * command is run in a child process. */
 #include "sim/cli/cli.h"
-#include "sim/cli/reference.h"
+#include "sim/cli/help/reference.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  *
  * Reads the names and descriptions of scenario files. The files are only parsed, so listing them
  * loads no plugin and needs no program that they name. */
-#include "sim/cli/examples.h"
+#include "sim/cli/help/examples.h"
 
 #include "sim/base/text.h"
 #include "sim/campaign/open.h"

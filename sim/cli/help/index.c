@@ -2,7 +2,7 @@
  *
  * Builds the index. A mapping that occurs at several paths of the scenario format, such as a
  * distribution, is indexed at the first one. A name that several models report is indexed once. */
-#include "sim/cli/index.h"
+#include "sim/cli/help/index.h"
 
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
@@ -11,7 +11,7 @@
 #include "models/models.h"
 #include "sim/base/map.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/examples.h"
+#include "sim/cli/help/examples.h"
 #include "sim/input/preset.h"
 #include "sim/input/schema.h"
 #include "sim/spec/model.h"

@@ -3,7 +3,7 @@
  * A query is first searched as a phrase of whole words, together with its synonyms. Only if that
  * finds nothing is it searched loosely: each of its words must then begin a word of the entry. A
  * query with a dot is a path, and is not searched loosely, so that a typo gets a correction. */
-#include "sim/cli/search.h"
+#include "sim/cli/help/search.h"
 
 #include "sim/base/text.h"
 #include "sim/cli/terminal.h"
@@ -31,7 +31,7 @@ static const struct {
     const char *names;
 } synonyms[] = {
 #define SYNONYMS(terms, names) {terms, names},
-#include "sim/cli/synonyms.def"
+#include "sim/cli/help/synonyms.def"
 };
 
 static const struct {

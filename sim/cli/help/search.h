@@ -5,8 +5,8 @@
 #ifndef SQUALL_CLI_SEARCH_H
 #define SQUALL_CLI_SEARCH_H
 
-#include "sim/cli/examples.h"
-#include "sim/cli/index.h"
+#include "sim/cli/help/examples.h"
+#include "sim/cli/help/index.h"
 
 /* Prints the entries that match, by kind and best first. Unless `is_whole`, only the best of each
  * kind are printed, with short descriptions. Returns false, and prints nothing, if none matches. */

@@ -7,8 +7,8 @@
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/text.h"
-#include "sim/cli/reference.h"
-#include "sim/cli/search.h"
+#include "sim/cli/help/reference.h"
+#include "sim/cli/help/search.h"
 #include "sim/cli/terminal.h"
 #include "sim/spec/status.h"
 

@@ -3,12 +3,12 @@
  * The table of reference pages, and the pages on models, checks and example scenarios. A new row
  * is written by `make docs` and checked by tests/cli/reference.sh. Pages contain no library
  * versions or paths of the host, so every build generates the same text. */
-#include "sim/cli/reference.h"
+#include "sim/cli/help/reference.h"
 
 #include "models/models.h"
 #include "sim/base/text.h"
-#include "sim/cli/examples.h"
-#include "sim/cli/index.h"
+#include "sim/cli/help/examples.h"
+#include "sim/cli/help/index.h"
 #include "sim/input/compose/system.h"
 #include "sim/input/option.h"
 #include "sim/input/schema.h"
