@@ -18,7 +18,7 @@
 #include "sim/process/host/container.h"
 #include "sim/process/host/dns.h"
 #include "sim/process/host/images.h"
-#include "sim/process/host/inspect.h"
+#include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/root.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/deploy/health.h"

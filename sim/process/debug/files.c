@@ -6,7 +6,7 @@
 #include "sim/process/debug/objects.h"
 #include "sim/process/debug/remote.h"
 #include "sim/process/host/images.h"
-#include "sim/process/host/modules.h"
+#include "sim/process/host/stack/modules.h"
 
 #include <endian.h>
 #include <fcntl.h>

@@ -8,7 +8,7 @@
 
 #include "sim/base/vec.h"
 #include "sim/process/arch/debug.h"
-#include "sim/process/host/threads.h"
+#include "sim/process/host/stack/threads.h"
 
 enum tracee_event {
     TRACEE_NOTHING, /* it runs */

@@ -9,7 +9,7 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
 #include "sim/process/host/container.h"
-#include "sim/process/host/inspect.h"
+#include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program/first_boot.h"

@@ -16,7 +16,7 @@
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
-#include "sim/process/host/inspect.h"
+#include "sim/process/host/stack/inspect.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #ifndef SQUALL_PROCESS_SYMBOLS_H
 #define SQUALL_PROCESS_SYMBOLS_H
 
-#include "sim/process/host/elfutils.h"
-#include "sim/process/host/modules.h"
+#include "sim/process/host/stack/elfutils.h"
+#include "sim/process/host/stack/modules.h"
 
 #define SYMBOLS_DEPTH_MAX 32 /* functions at one address */
 

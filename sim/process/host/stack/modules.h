@@ -9,7 +9,7 @@
 
 #include "sim/base/vec.h"
 #include "sim/process/host/process.h"
-#include "sim/process/host/threads.h"
+#include "sim/process/host/stack/threads.h"
 
 struct module {
     char *path;     /* as the program sees it, without symbolic links */

@@ -2,7 +2,7 @@
  *
  * A module begins at a mapping of a file that starts with an ELF header. A pack holds many files,
  * so the offset of that mapping need not be 0. */
-#include "sim/process/host/modules.h"
+#include "sim/process/host/stack/modules.h"
 
 #include "sim/base/hash.h"
 #include "sim/host/program/program.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The structs follow pcHeader, functab and _func in Go's package runtime. */
-#include "sim/process/host/go_symbols.h"
+#include "sim/process/host/stack/go_symbols.h"
 
 #include <elf.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * libdw depends on libelf, so one handle finds the functions of both. */
-#include "sim/process/host/elfutils.h"
+#include "sim/process/host/stack/elfutils.h"
 
 #include "sim/base/base.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The file calls bypass libc, whose functions would reach the disk of a running node. */
-#include "sim/process/host/threads.h"
+#include "sim/process/host/stack/threads.h"
 
 #include <fcntl.h>
 #include <linux/futex.h>

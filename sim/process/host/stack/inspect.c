@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/process/host/inspect.h"
+#include "sim/process/host/stack/inspect.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
-#include "sim/process/host/symbols.h"
-#include "sim/process/host/unwind.h"
-#include "sim/process/host/waits.h"
+#include "sim/process/host/stack/symbols.h"
+#include "sim/process/host/stack/unwind.h"
+#include "sim/process/host/stack/waits.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #define SQUALL_PROCESS_WAITS_H
 
 #include "sim/host/program/stacks.h"
-#include "sim/process/host/threads.h"
+#include "sim/process/host/stack/threads.h"
 
 /* Sets the members of `thread` from `state` to `has_owner_exited`, except the names. */
 void waits_describe(const struct threads *threads, uint32_t slot, struct stack_thread *thread);

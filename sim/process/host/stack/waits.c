@@ -2,7 +2,7 @@
  *
  * The kernel sees only the address of a futex. The memory around it tells the kind of lock, because
  * glibc stores the owner there. A wrong guess only changes a description. */
-#include "sim/process/host/waits.h"
+#include "sim/process/host/stack/waits.h"
 
 #include "sim/process/shm/shm_socket.h"
 

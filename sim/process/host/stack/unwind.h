@@ -9,7 +9,7 @@
 
 #include "sim/host/program/stacks.h"
 #include "sim/process/host/process.h"
-#include "sim/process/host/threads.h"
+#include "sim/process/host/stack/threads.h"
 
 #define UNWIND_FRAMES_MAX 128
 

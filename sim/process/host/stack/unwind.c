@@ -2,12 +2,12 @@
  *
  * libdw gets every file, register and memory word through the callbacks here. Its own callbacks
  * would use ptrace(2) and debuginfod. */
-#include "sim/process/host/unwind.h"
+#include "sim/process/host/stack/unwind.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/process/host/images.h"
-#include "sim/process/host/symbols.h"
+#include "sim/process/host/stack/symbols.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -2,13 +2,13 @@
  *
  * Reading debug information can take a second, and many runs of a campaign crash in one place. Each
  * worker therefore remembers its results. */
-#include "sim/process/host/symbols.h"
+#include "sim/process/host/stack/symbols.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/host/program/program.h"
-#include "sim/process/host/go_symbols.h"
+#include "sim/process/host/stack/go_symbols.h"
 
 #include <dwarf.h>
 #include <inttypes.h>
