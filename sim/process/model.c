@@ -16,7 +16,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/compute.h"
 #include "sim/process/host/container.h"
-#include "sim/process/host/dns.h"
+#include "sim/process/host/net/dns.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/root.h"

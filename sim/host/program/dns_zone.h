@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The records of the simulated name server: `localhost`, the nodes that run programs with their
- * aliases (networks.h), and the names of the scenario key `dns`. sim/process/host/dns.c serves them
- * to programs.
+ * aliases (networks.h), and the names of the scenario key `dns`. sim/process/host/net/dns.c serves
+ * them to programs.
  *
  * The zone keeps the history of each node's address, role and state. Records that lag behind
  * (`dns.delay`) and stale answers are those of an earlier time. Addresses are IPv4 in host order.

@@ -5,7 +5,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
-#include "sim/process/host/dns.h"
+#include "sim/process/host/net/dns.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/host/program/lifecycle.h"

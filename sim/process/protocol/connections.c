@@ -6,7 +6,7 @@
 
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 
 #define REDIS_PORT 6379
 

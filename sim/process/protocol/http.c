@@ -4,7 +4,7 @@
  * has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 
 #include <http_parser.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * Turns the requests of simulated clients into Redis commands, and keeps the epochs of the role
  * cache. */
 #include "sim/host/program/program_load.h"
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 #include "sim/process/protocol/redis.h"
 
 #include <inttypes.h>

@@ -11,7 +11,7 @@
  *
  * The request of a simulated client has already crossed the network, so its data arrives without
  * further delay. */
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 #include "sim/process/host/kept_state.h"
 #include "sim/host/program/lifecycle.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Adds a container's host name, networks and extra hosts to its table of hosts. */
-#include "sim/process/host/hosts.h"
+#include "sim/process/host/net/hosts.h"
 
 #include "sim/base/text.h"
 #include "sim/host/program/networks.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * libresolv parses the queries. It has no functions that write a response. */
-#include "sim/process/host/dns_message.h"
+#include "sim/process/host/net/dns_message.h"
 
 #include "sim/base/dns_name.h"
 

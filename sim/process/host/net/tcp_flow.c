@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The ports and packet sizes that network faults see of a TCP connection (sim/core/flow.h). */
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 
 #define IPV6_EXTRA_BYTES 20 /* of its header, compared with IPv4 */
 #define TIMESTAMP_BYTES  12 /* the maximum segment size includes this TCP option (RFC 6691) */

@@ -2,13 +2,13 @@
  *
  * The transports of the name server. A TCP connection to it has only the program's socket, and no
  * stream in tcp.c. */
-#include "sim/process/host/dns.h"
+#include "sim/process/host/net/dns.h"
 
 #include "sim/base/time.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/kernel.h"
-#include "sim/process/host/dns_answer.h"
-#include "sim/process/host/hosts.h"
+#include "sim/process/host/net/dns_answer.h"
+#include "sim/process/host/net/hosts.h"
 #include "sim/process/shm/shm_udp.h"
 
 #include <poll.h>

@@ -3,7 +3,7 @@
  * The timers of a TCP connection, after Linux's net/ipv4/tcp_timer.c and tcp(7): retries of the
  * connection request, TCP_USER_TIMEOUT, keepalive, and probes of a full receive buffer.
  * sim/core/tcp.c retransmits data. */
-#include "sim/process/host/tcp.h"
+#include "sim/process/host/net/tcp.h"
 
 #define NS_PER_MS       INT64_C(1000000)
 #define NS_PER_S        INT64_C(1000000000)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Translates between DNS messages and the engine's zone. */
-#include "sim/process/host/dns_answer.h"
+#include "sim/process/host/net/dns_answer.h"
 
 #include "sim/base/dns_name.h"
 #include "sim/base/units.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/program.h"
-#include "sim/process/host/dns_message.h"
+#include "sim/process/host/net/dns_message.h"
 
 #include <stdio.h>
 
