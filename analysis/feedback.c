@@ -4,7 +4,7 @@
  * directly. */
 #include "analysis/feedback.h"
 
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #ifndef SQUALL_ANALYSIS_FEEDBACK_H
 #define SQUALL_ANALYSIS_FEEDBACK_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/run.h"
 
 /* The prefix, then "CALLER -> GROUP:PORT". Every hop has the first, which is per second. */

@@ -41,7 +41,7 @@
 #ifndef SQUALL_ANALYSIS_METASTABILITY_H
 #define SQUALL_ANALYSIS_METASTABILITY_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/spec/run.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_MITIGATION_TEXT_H
 #define SQUALL_ANALYSIS_MITIGATION_TEXT_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/spec/run.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_WINDOW_SUM_H
 #define SQUALL_ANALYSIS_WINDOW_SUM_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 /* Each member is the sum of the member of struct result_window that has the same name. */
 struct window_sum {

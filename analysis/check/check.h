@@ -15,7 +15,7 @@
 #include "analysis/history/finding.h"
 #include "analysis/history/op_history.h"
 #include "analysis/measure/kv_history.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"

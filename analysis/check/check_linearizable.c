@@ -16,7 +16,7 @@
 
 #include "analysis/history/linearizability.h"
 #include "analysis/history/zones.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"

@@ -15,7 +15,7 @@
 #include "analysis/check/check.h"
 
 #include "analysis/measure/freshness.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"

@@ -8,7 +8,7 @@
 #include "analysis/check/evidence.h"
 
 #include "analysis/history/record.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/spec/status.h"
 

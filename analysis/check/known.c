@@ -4,7 +4,7 @@
 #include "analysis/check/known.h"
 
 #include "analysis/check/signature.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/versions.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_PROBES_H
 #define SQUALL_ANALYSIS_PROBES_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/vec.h"
 
 struct probes {

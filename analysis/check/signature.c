@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "analysis/check/signature.h"
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/spec/judging.h"
 

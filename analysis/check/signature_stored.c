@@ -4,7 +4,7 @@
  * messages never come here, so these phrases stay as they are when a message is reworded. */
 #include "analysis/check/signature.h"
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -21,7 +21,7 @@
 
 #include "analysis/fleet/decompose.h"
 #include "analysis/measure/client_view.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/spec/run.h"
 

@@ -10,7 +10,7 @@
 #ifndef SQUALL_ANALYSIS_ESTIMATE_H
 #define SQUALL_ANALYSIS_ESTIMATE_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/statistics.h"
 #include "sim/fault/fleet.h"
 

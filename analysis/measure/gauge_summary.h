@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_GAUGE_SUMMARY_H
 #define SQUALL_ANALYSIS_GAUGE_SUMMARY_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 #define GAUGE_SUMMARY_NODES 64 /* up to this many nodes are shown individually */
 #define GAUGE_SUMMARY_ROWS  3  /* maximum number of aggregate series */

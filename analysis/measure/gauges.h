@@ -15,7 +15,7 @@
 #define SQUALL_ANALYSIS_GAUGES_H
 
 #include "analysis/measure/threshold.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/map.h"
 #include "sim/spec/run.h"
 #include "sim/spec/threshold.h"

@@ -14,7 +14,7 @@
 #ifndef SQUALL_ANALYSIS_KIND_RECOVERY_H
 #define SQUALL_ANALYSIS_KIND_RECOVERY_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "squall_check.h"
 

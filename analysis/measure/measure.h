@@ -13,7 +13,7 @@
 #include "analysis/measure/gauges.h"
 #include "analysis/measure/kv_history.h"
 #include "analysis/measure/metrics.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
 

@@ -20,7 +20,7 @@
 
 #include "analysis/measure/cut_off.h"
 #include "analysis/measure/kind_recovery.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
 #include "sim/spec/status.h"

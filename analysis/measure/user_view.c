@@ -13,7 +13,7 @@
 #include "analysis/measure/user_view.h"
 
 #include "analysis/measure/measure.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/histogram.h"
 #include "sim/base/time.h"

@@ -7,7 +7,7 @@
 
 #include "analysis/fleet/estimate.h"
 #include "analysis/measure/threshold.h"
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/results/boot_rows.h"
 #include "analysis/statistics.h"
 #include "analysis/tally.h"

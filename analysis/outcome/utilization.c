@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Loads four tables from the metrics of analysis/usage_names.h: the rates chosen for loads that are
- * given as a utilization, the utilization and the memory of each group, and the attempts of each
- * tier. Results without these metrics have no rows. */
+ * Loads four tables from the metrics of analysis/run/usage_names.h: the rates chosen for loads that
+ * are given as a utilization, the utilization and the memory of each group, and the attempts of
+ * each tier. Results without these metrics have no rows. */
 #include "analysis/outcome/judging.h"
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_RESULTS_INPUT_ROWS_H
 #define SQUALL_ANALYSIS_RESULTS_INPUT_ROWS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/results/results.h"
 
 /* The path of the input whose state is the set of the host's CPU features. */

@@ -11,7 +11,7 @@
 #ifndef SQUALL_ANALYSIS_RESULTS_H
 #define SQUALL_ANALYSIS_RESULTS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/err.h"
 #include "sim/base/text.h"
 #include "sim/base/vec.h"

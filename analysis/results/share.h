@@ -19,7 +19,7 @@
 #ifndef SQUALL_ANALYSIS_RESULTS_SHARE_H
 #define SQUALL_ANALYSIS_RESULTS_SHARE_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 /* The names of a cell's checks and probes. */
 struct share_names {

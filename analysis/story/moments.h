@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_MOMENTS_H
 #define SQUALL_ANALYSIS_MOMENTS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/story/story.h"
 
 /* Appends a struct result_moment for each lane, each event, and each kind that is left out. */

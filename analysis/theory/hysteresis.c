@@ -10,7 +10,7 @@
  * hysteresis_settling_s says what the ramp would need. */
 #include "analysis/theory/hysteresis.h"
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "analysis/window_sum.h"

@@ -6,7 +6,7 @@
  * more than two decades has a logarithmic axis. */
 #include "reports/plot/plot.h"
 
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 
 #include <math.h>

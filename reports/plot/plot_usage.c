@@ -4,7 +4,7 @@
  * request of each tier, over time. */
 #include "reports/plot/plot.h"
 
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -5,7 +5,7 @@
 #ifndef SQUALL_REPORTS_TIME_CHART_H
 #define SQUALL_REPORTS_TIME_CHART_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #ifndef SQUALL_CAMPAIGN_BOOT_COST_H
 #define SQUALL_CAMPAIGN_BOOT_COST_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/input/plan.h"
 
 #define BOOT_COST_SEEDS 20 /* per boot, in the suggestion */

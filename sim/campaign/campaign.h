@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_CAMPAIGN_H
 #define SQUALL_CLI_CAMPAIGN_H
 
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "analysis/results/results.h"
 #include "sim/campaign/boot_cost.h"
 #include "sim/campaign/shard.h"

@@ -10,10 +10,10 @@
  *           cell's expected verdict, which is one of those checks.
  *   code    the bytes of the code under test (code_hash.h). A fleet estimate runs none.
  *   engine  the engine number (sim/core/engine.h). An estimate needs none either.
- *   judge   the judge number (analysis/judge.h) and the bytes of checker plugins, so that a cell's
- *           rows never mix two definitions of success or recovery. Fleet estimates have none.
- *   asks    metrics that are stored only because thresholds use them. A cell with more of them than
- *           needed is reusable. Once runs with fewer are added, the cell has fewer.
+ *   judge   the judge number (analysis/run/judge.h) and the bytes of checker plugins, so that a
+ * cell's rows never mix two definitions of success or recovery. Fleet estimates have none. asks
+ * metrics that are stored only because thresholds use them. A cell with more of them than needed is
+ * reusable. Once runs with fewer are added, the cell has fewer.
  *
  * They are stored in the table `cell_identity`, which is never hashed. Its cells keep their ids
  * when campaigns with other texts, labels or builds reuse them, and always show the newest.
@@ -26,7 +26,7 @@
  * verifies the reuse by repeating some of the runs. */
 #include "sim/campaign/identity.h"
 
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/asked.h"
 #include "sim/base/base.h"

@@ -6,7 +6,7 @@
 #ifndef SQUALL_DEBUG_BREAKPOINT_H
 #define SQUALL_DEBUG_BREAKPOINT_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/worker/runner.h"
 
 /* Identifies a record by its number and the count of later records that no digest covers. The two

@@ -5,7 +5,7 @@
  * strength. */
 #include "sim/search/pin.h"
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_SEARCH_TRIALS_H
 #define SQUALL_SEARCH_TRIALS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/input/plan.h"
 
 struct trials {

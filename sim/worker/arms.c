@@ -11,7 +11,7 @@
 
 #include "analysis/feedback.h"
 #include "analysis/metastability.h"
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/fault/fault.h"

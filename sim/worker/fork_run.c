@@ -5,7 +5,7 @@
  * blocked twin. */
 #include "sim/worker/fork_run.h"
 
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/host/fs/fs.h"
 #include "sim/worker/machine.h"

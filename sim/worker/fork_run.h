@@ -7,7 +7,7 @@
 #ifndef SQUALL_WORKER_FORK_RUN_H
 #define SQUALL_WORKER_FORK_RUN_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/host/program/snapshot.h"
 
 #include <stdbool.h>

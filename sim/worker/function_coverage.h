@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_FUNCTION_COVERAGE_H
 #define SQUALL_WORKER_FUNCTION_COVERAGE_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 /* Forgets the calls so far. */
 void function_coverage_begin(void);

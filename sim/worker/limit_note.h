@@ -4,7 +4,7 @@
 #ifndef SQUALL_WORKER_LIMIT_NOTE_H
 #define SQUALL_WORKER_LIMIT_NOTE_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/core/world.h"
 
 /* Call it before world_finish. If time.cpuLimit has ended the run while no program was running, it

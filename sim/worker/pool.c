@@ -22,7 +22,7 @@
 #include "sim/worker/pool.h"
 
 #include "analysis/outcome/asked.h"
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_POOL_H
 #define SQUALL_CLI_POOL_H
 
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "sim/input/plan.h"
 
 /* Worker processes at most. */

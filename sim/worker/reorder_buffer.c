@@ -4,7 +4,7 @@
  * orders while HELD_MAX results wait for a slow one. */
 #include "sim/worker/reorder_buffer.h"
 
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/base.h"
 
 struct held_item {

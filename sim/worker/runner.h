@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_RUNNER_H
 #define SQUALL_CLI_RUNNER_H
 
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "sim/run.h"
 #include "sim/input/plan.h"
 

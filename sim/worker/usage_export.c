@@ -4,7 +4,7 @@
  * never displace them when a result is full. */
 #include "sim/worker/usage_export.h"
 
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/traffic/traffic.h"

@@ -39,20 +39,20 @@ LAYERS = {
     'models/': ['sim/include/squall.h', 'models/'],
     'models/example/': ['sim/include/'],
     'models/example/highest.c': ['models/merging/merge/merge.h', 'models/models.h'],  # built with merging/branch
-    'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.', 'sim/include/'],
+    'analysis/run/result.': ['sim/base/', 'sim/spec/', 'analysis/run/result.', 'sim/include/'],
     'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
-    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/result.h', 'analysis/statistics.h',
+    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/run/result.h', 'analysis/statistics.h',
                           'sim/include/'],
     'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'sim/include/'],
     'analysis/check/': ['sim/base/', 'sim/spec/', 'analysis/check/', 'analysis/history/', 'analysis/measure/',
-                        'analysis/result.h', 'sim/include/'],
+                        'analysis/run/result.h', 'sim/include/'],
     'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'sim/include/'],
     'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
     'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
                  'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/results/boot_rows.h',
-                 'analysis/story/', 'analysis/tally.h', 'analysis/usage_names.h', 'sim/spec/program.h', 'reports/'],
+                 'analysis/story/', 'analysis/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {

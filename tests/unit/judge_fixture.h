@@ -6,7 +6,7 @@
 #ifndef SQUALL_TESTS_UNIT_JUDGE_FIXTURE_H
 #define SQUALL_TESTS_UNIT_JUDGE_FIXTURE_H
 
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "sim/base/units.h"
 #include "sim/spec/judging.h"

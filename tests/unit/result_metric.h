@@ -4,7 +4,7 @@
 #ifndef SQUALL_TESTS_RESULT_METRIC_H
 #define SQUALL_TESTS_RESULT_METRIC_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Model `content` in small scenarios, verified by checks, counters and git. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "models/merging/content/edition.h"
 #include "sim/host/node.h"
 #include "sim/run.h"

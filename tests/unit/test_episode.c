@@ -3,7 +3,7 @@
  * Episodes: what is derived from a scenario and a class of transitions, and what comes out of them
  * with a SQLite that dies and, where it is there, with libraft. */
 #include "analysis/fleet/episode.h"
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
 #include "sim/fault/fleet.h"

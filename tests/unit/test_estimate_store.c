@@ -3,7 +3,7 @@
  * Replications on their way from a worker to results.sqlite and back: nothing is lost, sums do not
  * depend on the order of arrival, and a choice of seeds is a choice of seeds. */
 #include "analysis/fleet/estimate_store.h"
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "tests/unit/harness.h"
 
 #include <math.h>

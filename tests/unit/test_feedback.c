@@ -4,7 +4,7 @@
  * thresholds on them. The trigger lasts from 10 s to 20 s of 50 s. */
 #include "analysis/feedback.h"
 #include "analysis/outcome/feedback_table.h"
-#include "analysis/usage_names.h"
+#include "analysis/run/usage_names.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/input_catalog.h"

@@ -2,7 +2,7 @@
  *
  * Gauges and counters of models: windows, stretches of time, nodes, and the way through a
  * threshold. */
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "tests/unit/judge_fixture.h"
 #include "tests/unit/snapshot.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The staircase, and loops drawn by hand. */
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/theory/hysteresis_text.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"

@@ -2,7 +2,7 @@
  *
  * Cell identity: the changes that affect it, those that do not, and which stored cell a campaign
  * resumes. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "sim/campaign/identity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/code_hash.h"

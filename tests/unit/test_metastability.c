@@ -3,7 +3,7 @@
  * The verdict of the four arms: its logic on series made by hand, the arms on real worlds (the same
  * randomness in each, and nothing but the relief in a probe), and the way of a verdict into the
  * results file. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "analysis/metastability.h"
 #include "analysis/results/results.h"
 #include "sim/base/base.h"

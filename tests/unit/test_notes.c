@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/core/notes.h"
 
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "tests/unit/harness.h"
 
 #include <stdio.h>

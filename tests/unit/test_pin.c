@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Pinning random faults: a run with the recorded faults equals the original run. */
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/run.h"
 #include "sim/search/pin.h"
 #include "sim/search/tree_edit.h"

@@ -3,7 +3,7 @@
  * Model `quorum`: its laws of delays against their closed forms, its rows against a plain array,
  * and the store in worlds that small scenarios describe, judged by gauges and checks. The PBS
  * figures are those of the scenarios pbs-*.yaml, here with fewer trials and wider margins. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "models/quorum/mixture.h"
 #include "models/quorum/rows.h"
 #include "sim/base/base.h"

@@ -2,7 +2,7 @@
  *
  * Election times of the real libraft against closed forms: a light version of the scenarios
  * election-timeouts.yaml and election-after-crash.yaml, which say where the forms come from. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "sim/base/base.h"
 #include "sim/run.h"
 #include "tests/unit/harness.h"

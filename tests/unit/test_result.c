@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The flat form of a result: what is written is read back, and nothing else is. */
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"

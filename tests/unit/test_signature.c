@@ -3,7 +3,7 @@
  * Signatures: equal for one cause, different for two, and safe for any message. */
 #include "analysis/check/signature.h"
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
 

@@ -4,7 +4,7 @@
  * that plays a script of calls, the tier under test, a store of the test's own that counts what
  * reaches it, and a memcache. The last tests put a load in place of the driver and let the judge
  * say whether the keys are linearizable. What load does to these tiers is in test_cache.c. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -5,7 +5,7 @@
 #include "sim/cli/doctor/doctor_workers.h"
 
 #include "analysis/outcome/asked.h"
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
 #include "sim/cli/cli.h"
 #include "sim/worker/runner.h"

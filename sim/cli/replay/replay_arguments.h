@@ -4,7 +4,7 @@
 #ifndef SQUALL_CLI_REPLAY_ARGUMENTS_H
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/cli/replay/replay_gdb.h"
 #include "sim/cli/replay/replay_inspect.h"
 #include "sim/base/text.h"

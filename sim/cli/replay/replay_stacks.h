@@ -4,7 +4,7 @@
 #ifndef SQUALL_CLI_REPLAY_STACKS_H
 #define SQUALL_CLI_REPLAY_STACKS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/core/world.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_WORKER_STACK_TEXT_H
 #define SQUALL_WORKER_STACK_TEXT_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/text.h"
 #include "sim/core/world.h"
 #include "sim/host/program/stacks.h"

@@ -6,7 +6,7 @@
 #ifndef SQUALL_WORKER_INPUTS_H
 #define SQUALL_WORKER_INPUTS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/results/results.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"

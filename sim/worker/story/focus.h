@@ -4,7 +4,7 @@
 #ifndef SQUALL_WORKER_FOCUS_H
 #define SQUALL_WORKER_FOCUS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "analysis/story/story.h"
 #include "sim/core/world.h"
 

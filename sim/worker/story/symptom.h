@@ -5,7 +5,7 @@
 #ifndef SQUALL_WORKER_SYMPTOM_H
 #define SQUALL_WORKER_SYMPTOM_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/worker/story/disk_survey.h"
 
 enum symptom_kind {

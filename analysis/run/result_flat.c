@@ -12,7 +12,7 @@
  *
  * A worker can die in the middle of a message. The reader therefore verifies the checksum first. It
  * then checks each length against the remaining bytes, and each count against its limit. */
-#include "analysis/result_flat.h"
+#include "analysis/run/result_flat.h"
 
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
@@ -200,7 +200,7 @@ static const struct {
     const struct field *fields;
 } vectors[] = {
 #define VECTOR(member, type, limit) {offsetof(struct run_result, member), member##_fields},
-#include "analysis/result.def"
+#include "analysis/run/result.def"
 #undef VECTOR
 };
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_RESULT_FLAT_H
 #define SQUALL_ANALYSIS_RESULT_FLAT_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/base/err.h"
 #include "sim/base/vec.h"
 

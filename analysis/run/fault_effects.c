@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/fault_effects.h"
+#include "analysis/run/fault_effects.h"
 
 #include <stdio.h>
 

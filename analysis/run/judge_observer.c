@@ -4,7 +4,7 @@
  * plugins. */
 #include "analysis/check/signature.h"
 #include "analysis/history/record.h"
-#include "analysis/judge_state.h"
+#include "analysis/run/judge_state.h"
 #include "sim/base/base.h"
 
 #include <string.h>

@@ -16,7 +16,7 @@
 #ifndef SQUALL_ANALYSIS_JUDGE_H
 #define SQUALL_ANALYSIS_JUDGE_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"

@@ -8,7 +8,7 @@
 #include "analysis/check/check.h"
 #include "analysis/check/check_plugin.h"
 #include "analysis/check/probes.h"
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 #include "analysis/measure/measure.h"
 #include "sim/spec/templates.h"
 

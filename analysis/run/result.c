@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Made and filled by many; the flat form for pipes is in result_flat.c. */
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
@@ -27,7 +27,7 @@ void result_init(struct run_result *result)
     ASSERT(result != NULL);
     memset(result, 0, sizeof(*result));
 #define VECTOR(member, type, limit) vec_init(&result->member, sizeof(type), limit);
-#include "analysis/result.def"
+#include "analysis/run/result.def"
 #undef VECTOR
     vec_init(&result->inputs, 1, RESULT_INPUT_BYTES_MAX);
     result_clear(result);
@@ -37,7 +37,7 @@ void result_release(struct run_result *result)
 {
     ASSERT(result != NULL);
 #define VECTOR(member, type, limit) vec_release(&result->member);
-#include "analysis/result.def"
+#include "analysis/run/result.def"
 #undef VECTOR
     vec_release(&result->inputs);
 }
@@ -49,7 +49,7 @@ void result_clear(struct run_result *result)
     result->recovery_ns = RESULT_RECOVERY_NO_FAULT;
     result->baseline_per_1000s = -1;
 #define VECTOR(member, type, limit) vec_clear(&result->member);
-#include "analysis/result.def"
+#include "analysis/run/result.def"
 #undef VECTOR
     vec_clear(&result->inputs);
     histogram_clear(&result->latency);

@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_FAULT_EFFECTS_H
 #define SQUALL_ANALYSIS_FAULT_EFFECTS_H
 
-#include "analysis/result.h"
+#include "analysis/run/result.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/run.h"
 

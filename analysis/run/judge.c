@@ -16,12 +16,12 @@
  *
  * The model's own invariants are always judged: a model that says it is broken is believed without
  * being asked. */
-#include "analysis/judge.h"
+#include "analysis/run/judge.h"
 
 #include "analysis/check/known.h"
 #include "analysis/check/signature.h"
-#include "analysis/fault_effects.h"
-#include "analysis/judge_state.h"
+#include "analysis/run/fault_effects.h"
+#include "analysis/run/judge_state.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "sim/base/base.h"
