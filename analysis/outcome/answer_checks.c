@@ -5,7 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "analysis/measure/freshness.h"
-#include "analysis/metastability.h"
+#include "analysis/recovery/metastability.h"
 #include "sim/base/base.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"

@@ -6,8 +6,8 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/check/evidence.h"
-#include "analysis/metastability.h"
-#include "analysis/tally.h"
+#include "analysis/recovery/metastability.h"
+#include "analysis/recovery/tally.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "analysis/window_sum.h"
+#include "analysis/recovery/window_sum.h"
 
 #include <string.h>
 

@@ -11,7 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
-#include "analysis/window_sum.h"
+#include "analysis/recovery/window_sum.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -52,7 +52,7 @@ LAYERS = {
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
                  'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/results/boot_rows.h',
-                 'analysis/story/', 'analysis/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h', 'reports/'],
+                 'analysis/story/', 'analysis/recovery/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {

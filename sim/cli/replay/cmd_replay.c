@@ -15,7 +15,7 @@
 #include "sim/cli/replay/replay_stacks.h"
 #include "sim/cli/replay/replay_stories.h"
 
-#include "analysis/metastability.h"
+#include "analysis/recovery/metastability.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
 #include "sim/base/base.h"

@@ -13,15 +13,15 @@
  *
  * The trigger arm's windows are those of the run itself. Sums are integers, compared by products in
  * 128 bits: the verdict has no rounding. */
-#include "analysis/metastability.h"
+#include "analysis/recovery/metastability.h"
 
 #include "analysis/measure/metrics.h"
-#include "analysis/mitigation_text.h"
+#include "analysis/recovery/mitigation_text.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/spec/program.h"
-#include "analysis/window_sum.h"
+#include "analysis/recovery/window_sum.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -2,7 +2,7 @@
  *
  * Only windows that lie entirely within a period count, so the trigger affects neither period
  * directly. */
-#include "analysis/feedback.h"
+#include "analysis/recovery/feedback.h"
 
 #include "analysis/run/usage_names.h"
 

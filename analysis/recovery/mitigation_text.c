@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Sentences about the mitigation of a recovery test. */
-#include "analysis/mitigation_text.h"
+#include "analysis/recovery/mitigation_text.h"
 
-#include "analysis/metastability.h"
+#include "analysis/recovery/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
