@@ -7,7 +7,7 @@
 #define SQUALL_REPORTS_DATA_H
 
 #include "analysis/results/results.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 

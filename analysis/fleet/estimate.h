@@ -11,7 +11,7 @@
 #define SQUALL_ANALYSIS_ESTIMATE_H
 
 #include "analysis/run/result.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/fault/fleet.h"
 
 #include <stdbool.h>

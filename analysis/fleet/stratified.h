@@ -11,7 +11,7 @@
 #ifndef SQUALL_ANALYSIS_STRATIFIED_H
 #define SQUALL_ANALYSIS_STRATIFIED_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 
 #include <stdbool.h>
 #include <stdint.h>

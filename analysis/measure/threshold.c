@@ -4,7 +4,7 @@
  * has an interval. Equality has no worse end and takes no `@`. */
 #include "analysis/measure/threshold.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
 #include "sim/base/mistakes.h"

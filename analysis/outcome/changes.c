@@ -17,7 +17,7 @@
 #include "analysis/outcome/pairs.h"
 
 #include "analysis/measure/threshold.h"
-#include "analysis/permutation_test.h"
+#include "analysis/statistics/permutation_test.h"
 #include "sim/base/base.h"
 
 #include <math.h>

@@ -8,7 +8,7 @@
 #define SQUALL_ANALYSIS_COMPARE_H
 
 #include "analysis/results/results.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 
 #define COMPARE_CELLS_MAX    256
 #define COMPARE_SERVICE_SIZE 64

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The gate of `metastability.gate`: Wald's sequential test (analysis/statistics.h) of the share of
+ * The gate of `metastability.gate`: Wald's sequential test (analysis/statistics/statistics.h) of the share of
  * a cell's runs that are stuck, which takes the seeds in the order of the plan and decides at the
  * first that settles it. So what it says does not depend on how many seeds there are beyond that
  * one, on workers, or on interruptions. */
@@ -9,7 +9,7 @@
 
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 
 struct gate_outcome {
     enum sprt_decision decision;

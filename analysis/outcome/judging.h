@@ -7,7 +7,7 @@
 
 #include "analysis/outcome/gate.h"
 #include "analysis/outcome/outcome.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
 

@@ -18,7 +18,7 @@
 #include "analysis/outcome/software.h"
 #include "analysis/outcome/status.h"
 #include "analysis/results/results.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/arena.h"
 #include "sim/spec/status.h"
 

@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_PAIRS_H
 #define SQUALL_ANALYSIS_PAIRS_H
 
-#include "analysis/boot_sample.h"
+#include "analysis/statistics/boot_sample.h"
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"
 

@@ -9,7 +9,7 @@
 #include "analysis/measure/threshold.h"
 #include "analysis/run/result.h"
 #include "analysis/results/boot_rows.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/recovery/tally.h"
 
 struct compare_question;

@@ -10,7 +10,7 @@
 #ifndef SQUALL_ANALYSIS_TALLY_H
 #define SQUALL_ANALYSIS_TALLY_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 
 #include <stdint.h>
 

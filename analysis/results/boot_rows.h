@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_RESULTS_BOOT_ROWS_H
 #define SQUALL_ANALYSIS_RESULTS_BOOT_ROWS_H
 
-#include "analysis/boot_sample.h"
+#include "analysis/statistics/boot_sample.h"
 #include "analysis/results/results.h"
 
 /* In SQL: the boot of the run `r`, for boot_rows_read. */

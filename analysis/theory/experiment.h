@@ -7,7 +7,7 @@
 #ifndef SQUALL_ANALYSIS_EXPERIMENT_H
 #define SQUALL_ANALYSIS_EXPERIMENT_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/recovery/tally.h"
 
 #include <stdbool.h>

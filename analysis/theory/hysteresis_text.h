@@ -4,7 +4,7 @@
 #ifndef SQUALL_ANALYSIS_HYSTERESIS_TEXT_H
 #define SQUALL_ANALYSIS_HYSTERESIS_TEXT_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/theory/hysteresis.h"
 #include "analysis/theory/predict_text.h"
 

@@ -5,7 +5,7 @@
 #ifndef SQUALL_ANALYSIS_PREDICT_BESIDE_H
 #define SQUALL_ANALYSIS_PREDICT_BESIDE_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/theory/predict_text.h"
 
 enum beside_unit {

@@ -3,11 +3,11 @@
  * Recovery time over load: what the runs of one load say together, and what theory expects.
  *
  * A run that was not back when it was last looked at is censored: it takes longer. The median over
- * the seeds is that of Kaplan and Meier (analysis/statistics.h). */
+ * the seeds is that of Kaplan and Meier (analysis/statistics/statistics.h). */
 #ifndef SQUALL_ANALYSIS_RECOVERY_H
 #define SQUALL_ANALYSIS_RECOVERY_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/theory/predict_text.h"
 
 /* The runs of one load and trigger. */

@@ -3,7 +3,7 @@
  * The cells side by side: runs, operations, availability, recovery. */
 #include "reports/html/page.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "reports/text/recovery_summary.h"
 #include "sim/base/base.h"
 

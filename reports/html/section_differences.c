@@ -4,7 +4,7 @@
 #include "reports/html/page.h"
 
 #include "analysis/outcome/compare.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 
 #include <math.h>

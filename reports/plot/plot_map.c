@@ -10,7 +10,7 @@
  * What is drawn over the tiles comes from the results file, as the command computed it. */
 #include "reports/plot/plot.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "reports/plot/experiment.h"
 #include "sim/base/base.h"
 

@@ -10,7 +10,7 @@
 #include "reports/plot/plot.h"
 
 #include "analysis/results/boot_rows.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 

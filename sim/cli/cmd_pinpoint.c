@@ -5,7 +5,7 @@
 #include "sim/cli/failure.h"
 #include "sim/debug/trace_text.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/pinpoint.h"

@@ -5,7 +5,7 @@
 #ifndef SQUALL_CLI_COST_FILE_H
 #define SQUALL_CLI_COST_FILE_H
 
-#include "analysis/cost_fit.h"
+#include "analysis/statistics/cost_fit.h"
 #include "sim/base/arena.h"
 #include "sim/base/err.h"
 #include "sim/input/yaml.h"

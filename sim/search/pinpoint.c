@@ -8,7 +8,7 @@
  * continuation could still pass. */
 #include "sim/search/pinpoint.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The fit of CPU costs, on readings that are made from known costs. */
-#include "analysis/cost_fit.h"
+#include "analysis/statistics/cost_fit.h"
 #include "tests/unit/harness.h"
 
 #include <math.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The sign-flip permutation test: cases that can be counted by hand, and its false alarm rate. */
-#include "analysis/permutation_test.h"
+#include "analysis/statistics/permutation_test.h"
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"

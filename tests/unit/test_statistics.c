@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Intervals against published tables and closed forms. */
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
 

@@ -6,7 +6,7 @@
 
 #include "analysis/fleet/copysets.h"
 #include "analysis/fleet/fleet_exact.h"
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "analysis/theory/exploration.h"
 #include "analysis/theory/predict_laws.h"
 #include "analysis/theory/predict_mean_field.h"

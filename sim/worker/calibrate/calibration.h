@@ -7,7 +7,7 @@
 #ifndef SQUALL_WORKER_CALIBRATION_H
 #define SQUALL_WORKER_CALIBRATION_H
 
-#include "analysis/cost_fit.h"
+#include "analysis/statistics/cost_fit.h"
 #include "sim/base/arena.h"
 #include "sim/base/err.h"
 #include "sim/spec/run.h"

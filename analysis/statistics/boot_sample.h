@@ -6,7 +6,7 @@
 #ifndef SQUALL_ANALYSIS_BOOT_SAMPLE_H
 #define SQUALL_ANALYSIS_BOOT_SAMPLE_H
 
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 #include "sim/base/vec.h"
 
 #define BOOT_UNSHARED 0 /* in place of a boot seed: the run has a boot of its own */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/cost_fit.h"
+#include "analysis/statistics/cost_fit.h"
 
 #include "sim/base/base.h"
 

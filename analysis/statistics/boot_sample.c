@@ -2,7 +2,7 @@
  *
  * Means and ratios get their variance from the boots' sums, as in cluster sampling. Proportions
  * and quantiles have exact intervals that estimate no variance, so they assume the worst case. */
-#include "analysis/boot_sample.h"
+#include "analysis/statistics/boot_sample.h"
 
 #include "sim/base/base.h"
 

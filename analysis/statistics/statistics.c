@@ -7,7 +7,7 @@
  *
  * GSL's error handler ends the program; it is switched off before every call that could meet it,
  * and results that are no numbers are returned as such. */
-#include "analysis/statistics.h"
+#include "analysis/statistics/statistics.h"
 
 #include "sim/base/base.h"
 #include "sim/base/rng.h"

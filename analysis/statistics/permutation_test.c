@@ -3,7 +3,7 @@
  * The sign-flip test. Sums are integers, so they do not depend on item order, and a tie counts
  * against a difference. The observed signs are one of the assignments, so the p-value is never 0,
  * and the test keeps its level with any number of sampled assignments. */
-#include "analysis/permutation_test.h"
+#include "analysis/statistics/permutation_test.h"
 
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
