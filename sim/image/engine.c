@@ -5,7 +5,7 @@
 #include "sim/image/engine.h"
 
 #include "sim/base/mistakes.h"
-#include "sim/image/bundle.h"
+#include "sim/image/archive.h"
 #include "sim/image/name.h"
 
 #include <errno.h>
@@ -138,7 +138,7 @@ bool engine_save(const char *tool, const char *id, const char *name, int file, s
     if (error != 0) {
         return err_input(err, MISTAKE_MISSING_TOOL, "cannot run %s: %s", tool, strerror(error));
     }
-    if (!bundle_spool(running.output, file, name, err)) {
+    if (!image_archive_spool(running.output, file, name, err)) {
         (void)kill(running.pid, SIGTERM);
         (void)finish(&running, NULL);
         return false;

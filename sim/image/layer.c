@@ -23,8 +23,8 @@
 struct reading {
     struct tree *tree;
     struct import_meter *meter;
-    struct bundle_member rest;    /* what has not been read yet */
-    struct archive *decompressor; /* NULL: the data is passed unchanged */
+    struct image_archive_member rest; /* what has not been read yet */
+    struct archive *decompressor;     /* NULL: the data is passed unchanged */
     struct archive *tar;
     const char *failure; /* of reading or decompressing */
     bool is_padded;
@@ -41,7 +41,7 @@ struct reading {
 static la_ssize_t read_stored(struct archive *reader, void *context, const void **data)
 {
     struct reading *reading = context;
-    struct bundle_member *rest = &reading->rest;
+    struct image_archive_member *rest = &reading->rest;
     const size_t size = rest->size < CHUNK_BYTES ? rest->size : CHUNK_BYTES;
     (void)reader;
     *data = reading->stored;
@@ -352,11 +352,11 @@ static bool verify(struct reading *reading, const struct layer *layer, bool is_a
            is_applied;
 }
 
-bool layer_apply(const struct layer *layer, struct bundle *bundle, struct tree *tree,
+bool layer_apply(const struct layer *layer, struct image_archive *archive, struct tree *tree,
                  struct import_meter *meter, struct err *err)
 {
-    struct bundle_member member;
-    if (!libarchive_load(err) || !bundle_open_member(bundle, layer->member, &member, err)) {
+    struct image_archive_member member;
+    if (!libarchive_load(err) || !image_archive_open_member(archive, layer->member, &member, err)) {
         return false;
     }
     struct reading *reading = calloc(1, sizeof(*reading));
@@ -367,7 +367,7 @@ bool layer_apply(const struct layer *layer, struct bundle *bundle, struct tree *
     image_digest_init(&reading->stored_hash);
     image_digest_init(&reading->plain_hash);
     reading->tar = libarchive_new_tar();
-    if (bundle_is_compressed(member.file, member.offset)) {
+    if (image_archive_is_compressed(member.file, member.offset)) {
         open_decompressor(reading);
     }
     const bool is_fine = verify(reading, layer, apply_entries(reading, err), err);

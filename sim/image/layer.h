@@ -5,18 +5,18 @@
 #ifndef SQUALL_IMAGE_LAYER_H
 #define SQUALL_IMAGE_LAYER_H
 
-#include "sim/image/bundle.h"
+#include "sim/image/archive.h"
 #include "sim/image/meter.h"
 #include "sim/image/tree.h"
 
 struct layer {
-    const char *member;  /* its name in the bundle */
+    const char *member;  /* its name in the archive */
     const char *digest;  /* of the member; NULL: the format has none */
     const char *diff_id; /* the digest of the uncompressed archive */
 };
 
 /* Also verifies both digests. After a failure, the tree must not be used. */
-bool layer_apply(const struct layer *layer, struct bundle *bundle, struct tree *tree,
+bool layer_apply(const struct layer *layer, struct image_archive *archive, struct tree *tree,
                  struct import_meter *meter, struct err *err);
 
 #endif

@@ -21,68 +21,69 @@
 #define NAMES_BYTES_MAX 300
 
 struct search {
-    struct bundle *bundle;
+    struct image_archive *archive;
     const char *name;
     struct manifest *manifest;
     struct err *err;
 };
 
 /* "" if the value is no string. */
-static const char *string_of(struct bundle *bundle, const char *value)
+static const char *string_of(struct image_archive *archive, const char *value)
 {
     char *decoded = json_string(value);
-    const char *copy = decoded != NULL ? arena_strdup(&bundle->arena, decoded) : "";
+    const char *copy = decoded != NULL ? arena_strdup(&archive->arena, decoded) : "";
     free(decoded);
     return copy;
 }
 
-static const char *annotation(struct bundle *bundle, const char *descriptor, const char *key)
+static const char *annotation(struct image_archive *archive, const char *descriptor,
+                              const char *key)
 {
-    return string_of(bundle, json_find(json_find(descriptor, "annotations"), key));
+    return string_of(archive, json_find(json_find(descriptor, "annotations"), key));
 }
 
 /* A full name if there is one, else a tag. */
-static const char *name_of(struct bundle *bundle, const char *descriptor, bool is_full)
+static const char *name_of(struct image_archive *archive, const char *descriptor, bool is_full)
 {
-    const char *full = annotation(bundle, descriptor, "io.containerd.image.name");
+    const char *full = annotation(archive, descriptor, "io.containerd.image.name");
     return is_full && full[0] != '\0'
                ? full
-               : annotation(bundle, descriptor, "org.opencontainers.image.ref.name");
+               : annotation(archive, descriptor, "org.opencontainers.image.ref.name");
 }
 
 /* ----------------------------------------------------------------------------------- documents */
 
 static const char *read_digest(const struct search *search, const char *value)
 {
-    const char *digest = string_of(search->bundle, value);
+    const char *digest = string_of(search->archive, value);
     if (!image_name_is_digest(digest)) {
         err_input(search->err, MISTAKE_INVALID_IMAGE, "%.100s is not a SHA-256 digest",
                   digest[0] != '\0'
-                      ? arena_strndup(&search->bundle->arena, value, json_length(value))
+                      ? arena_strndup(&search->archive->arena, value, json_length(value))
                       : "a missing value");
         return NULL;
     }
     return digest;
 }
 
-static const char *blob_name(struct bundle *bundle, const char *digest)
+static const char *blob_name(struct image_archive *archive, const char *digest)
 {
-    return arena_printf(&bundle->arena, "blobs/sha256/%s", digest + strlen("sha256:"));
+    return arena_printf(&archive->arena, "blobs/sha256/%s", digest + strlen("sha256:"));
 }
 
-static const char *digest_of(struct bundle *bundle, const char *text)
+static const char *digest_of(struct image_archive *archive, const char *text)
 {
-    return arena_printf(&bundle->arena, "sha256:%s", sha256_of(text, strlen(text)).hex);
+    return arena_printf(&archive->arena, "sha256:%s", sha256_of(text, strlen(text)).hex);
 }
 
 /* `digest` may be NULL. */
 static const char *read_verified(const struct search *search, const char *member,
                                  const char *digest)
 {
-    const char *text = bundle_read_json(search->bundle, member, search->err);
-    if (text != NULL && digest != NULL && strcmp(digest_of(search->bundle, text), digest) != 0) {
+    const char *text = image_archive_read_json(search->archive, member, search->err);
+    if (text != NULL && digest != NULL && strcmp(digest_of(search->archive, text), digest) != 0) {
         err_input(search->err, MISTAKE_DAMAGED_IMAGE, "'%.200s' has the digest %s", member,
-                  digest_of(search->bundle, text));
+                  digest_of(search->archive, text));
         return NULL;
     }
     return text;
@@ -91,7 +92,8 @@ static const char *read_verified(const struct search *search, const char *member
 static const char *read_blob(const struct search *search, const char *descriptor)
 {
     const char *digest = read_digest(search, json_find(descriptor, "digest"));
-    return digest != NULL ? read_verified(search, blob_name(search->bundle, digest), digest) : NULL;
+    return digest != NULL ? read_verified(search, blob_name(search->archive, digest), digest)
+                          : NULL;
 }
 
 /* An absent value is no obstacle. */
@@ -104,13 +106,13 @@ static bool is_our_platform(const char *platform)
             json_is(architecture, ""));
 }
 
-static const char *platform_name(struct bundle *bundle, const char *platform)
+static const char *platform_name(struct image_archive *archive, const char *platform)
 {
     struct text name;
     text_init(&name);
-    text_printf(&name, "%.20s/%.20s", string_of(bundle, json_find(platform, "os")),
-                string_of(bundle, json_find(platform, "architecture")));
-    const char *copy = arena_one_line(&bundle->arena, text_of(&name));
+    text_printf(&name, "%.20s/%.20s", string_of(archive, json_find(platform, "os")),
+                string_of(archive, json_find(platform, "architecture")));
+    const char *copy = arena_one_line(&archive->arena, text_of(&name));
     text_release(&name);
     return copy;
 }
@@ -130,7 +132,7 @@ static bool read_image(const struct search *search, const char *config, const ch
         return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
                          "it is built for %s, but squall runs only linux/" ARCHITECTURE
                          ". Pull or build it with --platform linux/" ARCHITECTURE,
-                         platform_name(search->bundle, config));
+                         platform_name(search->archive, config));
     }
     for (; item != NULL && diff_id != NULL; item = json_next(item), diff_id = json_next(diff_id)) {
         if (manifest->layer_count == MANIFEST_LAYERS_MAX) {
@@ -145,10 +147,10 @@ static bool read_image(const struct search *search, const char *config, const ch
             return false;
         }
         layer->member =
-            is_name ? string_of(search->bundle, item) : blob_name(search->bundle, layer->digest);
+            is_name ? string_of(search->archive, item) : blob_name(search->archive, layer->digest);
     }
     manifest->config = config;
-    manifest->id = digest_of(search->bundle, config);
+    manifest->id = digest_of(search->archive, config);
     return (item == NULL && diff_id == NULL) ||
            err_input(search->err, MISTAKE_INVALID_IMAGE,
                      "its manifest and its configuration list different numbers of layers");
@@ -180,13 +182,13 @@ static uint32_t rank_of(const char *descriptor)
 
 static bool has_name(const struct search *search, const char *descriptor, const char *name)
 {
-    return name[0] == '\0' || strcmp(name, name_of(search->bundle, descriptor, false)) == 0 ||
-           image_name_matches(name, name_of(search->bundle, descriptor, true));
+    return name[0] == '\0' || strcmp(name, name_of(search->archive, descriptor, false)) == 0 ||
+           image_name_matches(name, name_of(search->archive, descriptor, true));
 }
 
 static bool refuse_ambiguous(const struct search *search)
 {
-    const char *names = manifest_list_names(search->bundle);
+    const char *names = manifest_list_names(search->archive);
     return search->name[0] == '\0'
                ? err_input(search->err, MISTAKE_AMBIGUOUS_IMAGE,
                            "it holds several images (%s). Select one with PATH:NAME", names)
@@ -210,14 +212,14 @@ static bool choose(const struct search *search, const char *index, const char *n
             *chosen = item;
             is_ambiguous = false;
         } else if (name != NULL && rank_of(item) == rank_of(*chosen)) {
-            is_ambiguous |= strcmp(string_of(search->bundle, json_find(item, "digest")),
-                                   string_of(search->bundle, json_find(*chosen, "digest"))) != 0;
+            is_ambiguous |= strcmp(string_of(search->archive, json_find(item, "digest")),
+                                   string_of(search->archive, json_find(*chosen, "digest"))) != 0;
         }
     }
     if (*chosen != NULL && rank_of(*chosen) == 0) {
         return err_input(search->err, MISTAKE_IMAGE_PLATFORM,
                          "it is built for %s, and has no variant for linux/" ARCHITECTURE,
-                         platform_name(search->bundle, json_find(*chosen, "platform")));
+                         platform_name(search->archive, json_find(*chosen, "platform")));
     }
     return !is_ambiguous || refuse_ambiguous(search);
 }
@@ -244,11 +246,11 @@ static bool find_in_layout(const struct search *search)
     const char *pinned = image_name_digest(search->name);
     const char *chosen = NULL;
     if (pinned != NULL) {
-        const char *member = blob_name(search->bundle, pinned);
-        return !bundle_has(search->bundle, member) ||
+        const char *member = blob_name(search->archive, pinned);
+        return !image_archive_has(search->archive, member) ||
                descend(search, read_verified(search, member, pinned));
     }
-    const char *index = bundle_read_json(search->bundle, OCI_INDEX, search->err);
+    const char *index = image_archive_read_json(search->archive, OCI_INDEX, search->err);
     return index != NULL && choose(search, index, search->name, &chosen) &&
            (chosen == NULL || descend(search, read_blob(search, chosen)));
 }
@@ -258,29 +260,29 @@ static bool find_in_layout(const struct search *search)
 static bool has_repo_tag(const struct search *search, const char *item)
 {
     const char *tag = json_first(json_find(item, "RepoTags"));
-    while (tag != NULL && !image_name_matches(search->name, string_of(search->bundle, tag))) {
+    while (tag != NULL && !image_name_matches(search->name, string_of(search->archive, tag))) {
         tag = json_next(tag);
     }
     return tag != NULL || search->name[0] == '\0';
 }
 
 /* A configuration is named after its digest, as in HEX.json, sha256:HEX or blobs/sha256/HEX. */
-static const char *digest_in_name(struct bundle *bundle, const char *member)
+static const char *digest_in_name(struct image_archive *archive, const char *member)
 {
     const size_t length = strlen(member) - (text_glob("*.json", member) ? strlen(".json") : 0);
     const char *digest =
-        length >= 64 ? arena_printf(&bundle->arena, "sha256:%.64s", member + length - 64) : "";
+        length >= 64 ? arena_printf(&archive->arena, "sha256:%.64s", member + length - 64) : "";
     return image_name_is_digest(digest) ? digest : NULL;
 }
 
 static bool find_in_archive(const struct search *search)
 {
-    const char *list = bundle_read_json(search->bundle, DOCKER_MANIFEST, search->err);
+    const char *list = image_archive_read_json(search->archive, DOCKER_MANIFEST, search->err);
     const char *chosen = NULL;
     const char *member = NULL;
     for (const char *item = json_first(list); item != NULL; item = json_next(item)) {
         if (has_repo_tag(search, item)) {
-            const char *own = string_of(search->bundle, json_find(item, "Config"));
+            const char *own = string_of(search->archive, json_find(item, "Config"));
             if (member != NULL && strcmp(member, own) != 0) {
                 return refuse_ambiguous(search);
             }
@@ -291,16 +293,16 @@ static bool find_in_archive(const struct search *search)
     if (chosen == NULL) {
         return list != NULL;
     }
-    const char *config = read_verified(search, member, digest_in_name(search->bundle, member));
+    const char *config = read_verified(search, member, digest_in_name(search->archive, member));
     return config != NULL && read_image(search, config, json_find(chosen, "Layers"));
 }
 
-bool manifest_find(struct bundle *bundle, const char *name, struct manifest *manifest,
+bool manifest_find(struct image_archive *archive, const char *name, struct manifest *manifest,
                    struct err *err)
 {
-    const struct search search = {bundle, name, manifest, err};
-    const bool is_layout = bundle_has(bundle, OCI_INDEX);
-    const bool is_archive = bundle_has(bundle, DOCKER_MANIFEST);
+    const struct search search = {archive, name, manifest, err};
+    const bool is_layout = image_archive_has(archive, OCI_INDEX);
+    const bool is_archive = image_archive_has(archive, DOCKER_MANIFEST);
     manifest->id = NULL;
     manifest->layer_count = 0;
     if (!is_layout && !is_archive) {
@@ -321,24 +323,25 @@ static void add_name(struct text *names, const char *name)
     }
 }
 
-const char *manifest_list_names(struct bundle *bundle)
+const char *manifest_list_names(struct image_archive *archive)
 {
-    const char *index = bundle_read_json(bundle, OCI_INDEX, NULL);
+    const char *index = image_archive_read_json(archive, OCI_INDEX, NULL);
     struct text names;
     text_init(&names);
     for (const char *item = json_first(json_find(index, "manifests")); item != NULL;
          item = json_next(item)) {
-        add_name(&names, name_of(bundle, item, true));
+        add_name(&names, name_of(archive, item, true));
     }
-    const char *list = names.length == 0 ? bundle_read_json(bundle, DOCKER_MANIFEST, NULL) : NULL;
+    const char *list =
+        names.length == 0 ? image_archive_read_json(archive, DOCKER_MANIFEST, NULL) : NULL;
     for (const char *item = json_first(list); item != NULL; item = json_next(item)) {
         for (const char *tag = json_first(json_find(item, "RepoTags")); tag != NULL;
              tag = json_next(tag)) {
-            add_name(&names, string_of(bundle, tag));
+            add_name(&names, string_of(archive, tag));
         }
     }
     const char *copy =
-        names.length > 0 ? arena_strdup(&bundle->arena, text_of(&names)) : "none has a name";
+        names.length > 0 ? arena_strdup(&archive->arena, text_of(&names)) : "none has a name";
     text_release(&names);
     return copy;
 }
@@ -417,8 +420,8 @@ static bool add_config(struct tree *tree, const char *config, struct err *err)
     return true;
 }
 
-bool manifest_unpack(const struct manifest *manifest, struct bundle *bundle, const char *name,
-                     struct tree *tree, struct err *err)
+bool manifest_unpack(const struct manifest *manifest, struct image_archive *archive,
+                     const char *name, struct tree *tree, struct err *err)
 {
     struct import_meter meter = {.action = "importing", .name = name};
     (void)snprintf(tree->header.digest, PACK_DIGEST_SIZE, "%s", manifest->id);
@@ -426,15 +429,15 @@ bool manifest_unpack(const struct manifest *manifest, struct bundle *bundle, con
         return false;
     }
     for (uint32_t i = 0; i < manifest->layer_count; i++) {
-        struct bundle_member member;
-        if (!bundle_open_member(bundle, manifest->layers[i].member, &member, err)) {
+        struct image_archive_member member;
+        if (!image_archive_open_member(archive, manifest->layers[i].member, &member, err)) {
             return err_wrap(err, "layer %u", i + 1);
         }
         meter.total_bytes += member.size;
         close(member.file);
     }
     for (uint32_t i = 0; i < manifest->layer_count; i++) {
-        if (!layer_apply(&manifest->layers[i], bundle, tree, &meter, err)) {
+        if (!layer_apply(&manifest->layers[i], archive, tree, &meter, err)) {
             return err_wrap(err, "layer %u", i + 1);
         }
     }

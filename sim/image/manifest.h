@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Selects an image in a bundle, and reads its manifest and configuration. The digest of each
- * document is verified. */
+ * Selects an image in an image archive, and reads its manifest and configuration. The digest of
+ * each document is verified. */
 #ifndef SQUALL_IMAGE_MANIFEST_H
 #define SQUALL_IMAGE_MANIFEST_H
 
@@ -9,7 +9,7 @@
 
 #define MANIFEST_LAYERS_MAX 500
 
-/* The texts are in the bundle's arena. */
+/* The texts are in the archive's arena. */
 struct manifest {
     const char *id;     /* the digest of the configuration; NULL: no image has the name */
     const char *config; /* JSON */
@@ -17,13 +17,13 @@ struct manifest {
     uint32_t layer_count;
 };
 
-/* `name` is a tag, an image name, NAME@DIGEST, or "" for the bundle's only image. */
-bool manifest_find(struct bundle *bundle, const char *name, struct manifest *manifest,
+/* `name` is a tag, an image name, NAME@DIGEST, or "" for the archive's only image. */
+bool manifest_find(struct image_archive *archive, const char *name, struct manifest *manifest,
                    struct err *err);
-/* The names of the bundle's images for a message, separated by commas. */
-const char *manifest_list_names(struct bundle *bundle);
+/* The names of the archive's images for a message, separated by commas. */
+const char *manifest_list_names(struct image_archive *archive);
 /* Applies all layers to a new tree, and sets its configuration and digest. */
-bool manifest_unpack(const struct manifest *manifest, struct bundle *bundle, const char *name,
-                     struct tree *tree, struct err *err);
+bool manifest_unpack(const struct manifest *manifest, struct image_archive *archive,
+                     const char *name, struct tree *tree, struct err *err);
 
 #endif

@@ -101,7 +101,7 @@ static void publish(struct outfile *output, const struct pack *pack, const char 
     }
 }
 
-static bool create(const struct manifest *manifest, struct bundle *bundle, const char *name,
+static bool create(const struct manifest *manifest, struct image_archive *archive, const char *name,
                    struct pack *pack, struct err *err)
 {
     struct outfile output = {0};
@@ -114,7 +114,7 @@ static bool create(const struct manifest *manifest, struct bundle *bundle, const
     }
     const int file = is_cached ? fileno(output.stream) : pack_cache_scratch(err);
     tree_init(&tree, file);
-    const bool is_open = file >= 0 && manifest_unpack(manifest, bundle, name, &tree, err) &&
+    const bool is_open = file >= 0 && manifest_unpack(manifest, archive, name, &tree, err) &&
                          tree_finish(&tree, PACK_ROOT, err) && pack_cache_reopen(file, pack, err);
     tree_release(&tree);
     if (!is_cached) {
@@ -126,15 +126,15 @@ static bool create(const struct manifest *manifest, struct bundle *bundle, const
     return is_open;
 }
 
-bool pack_cache_import(const struct manifest *manifest, struct bundle *bundle, const char *name,
-                       struct pack *pack, struct err *err)
+bool pack_cache_import(const struct manifest *manifest, struct image_archive *archive,
+                       const char *name, struct pack *pack, struct err *err)
 {
     if (pack_cache_open(manifest->id, pack)) {
         return true;
     }
     const int lock = cache_lock(&images, hash_text(manifest->id));
     const bool is_open =
-        pack_cache_open(manifest->id, pack) || create(manifest, bundle, name, pack, err);
+        pack_cache_open(manifest->id, pack) || create(manifest, archive, name, pack, err);
     close(lock);
     return is_open;
 }

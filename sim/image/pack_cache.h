@@ -12,8 +12,8 @@
 bool pack_cache_open(const char *id, struct pack *pack);
 /* Opens the image's pack, and creates it first if necessary. Of several processes, one creates it
  * while the others wait. `name` is for messages. */
-bool pack_cache_import(const struct manifest *manifest, struct bundle *bundle, const char *name,
-                       struct pack *pack, struct err *err);
+bool pack_cache_import(const struct manifest *manifest, struct image_archive *archive,
+                       const char *name, struct pack *pack, struct err *err);
 
 /* An alias is a short text under a key. Reading a missing one gives "". */
 void pack_cache_read_alias(uint64_t key, char text[PACK_DIGEST_SIZE]);

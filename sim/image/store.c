@@ -24,7 +24,7 @@
 struct lookup {
     const char *title; /* the image as the scenario names it */
     const char *name;  /* for manifest_find */
-    bool is_required;  /* a bundle without the name is an error */
+    bool is_required;  /* an image archive without the name is an error */
     bool is_found;
     struct pack pack;
     struct err *err;
@@ -35,22 +35,22 @@ struct lookup {
 /* Owns `file`. */
 static bool look_in_bundle(struct lookup *lookup, int file)
 {
-    struct bundle bundle;
+    struct image_archive archive;
     struct manifest *manifest = calloc(1, sizeof(*manifest));
     ASSERT(manifest != NULL);
-    bool is_fine = bundle_open(&bundle, file, lookup->err) &&
-                   manifest_find(&bundle, lookup->name, manifest, lookup->err);
+    bool is_fine = image_archive_open(&archive, file, lookup->err) &&
+                   manifest_find(&archive, lookup->name, manifest, lookup->err);
     if (is_fine && manifest->id != NULL) {
-        is_fine = pack_cache_import(manifest, &bundle, lookup->title, &lookup->pack, lookup->err);
+        is_fine = pack_cache_import(manifest, &archive, lookup->title, &lookup->pack, lookup->err);
         lookup->is_found = is_fine;
     } else if (is_fine && lookup->is_required) {
         is_fine = lookup->name[0] == '\0'
                       ? err_input(lookup->err, MISTAKE_MISSING_IMAGE, "it holds no image")
                       : err_input(lookup->err, MISTAKE_MISSING_IMAGE,
                                   "no image is named '%.200s' (the images: %s)", lookup->name,
-                                  manifest_list_names(&bundle));
+                                  manifest_list_names(&archive));
     }
-    bundle_close(&bundle);
+    image_archive_close(&archive);
     free(manifest);
     return is_fine;
 }
@@ -74,7 +74,7 @@ static bool look_in_compressed(struct lookup *lookup, int file, const struct sta
         return true;
     }
     const int copy = pack_cache_scratch(lookup->err);
-    if (copy < 0 || !bundle_spool(file, copy, lookup->title, lookup->err)) {
+    if (copy < 0 || !image_archive_spool(file, copy, lookup->title, lookup->err)) {
         close(copy);
         return false;
     }
@@ -99,7 +99,7 @@ static bool look_in_path(struct lookup *lookup, const char *path)
         return err_input(lookup->err, MISTAKE_INVALID_IMAGE,
                          "it is neither a directory nor a regular file");
     }
-    if (!bundle_is_compressed(file, 0)) {
+    if (!image_archive_is_compressed(file, 0)) {
         return look_in_bundle(lookup, file);
     }
     const bool is_fine = look_in_compressed(lookup, file, &status);

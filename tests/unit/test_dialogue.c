@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parsers of sim/host/dialogue: conversations with known events, in random splits, and the same
+ * The parsers of sim/host/traffic: conversations with known events, in random splits, and the same
  * conversations with random damage. */
 #include "sim/base/base.h"
 #include "sim/base/rng.h"

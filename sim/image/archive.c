@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * `docker save` stores a repeated layer as a symbolic link to the first copy. */
-#include "sim/image/bundle.h"
+#include "sim/image/archive.h"
 
 #include "sim/base/json.h"
 #include "sim/base/mistakes.h"
@@ -30,7 +30,7 @@ struct member {
 
 /* --------------------------------------------------------------------------------- compression */
 
-bool bundle_is_compressed(int file, uint64_t offset)
+bool image_archive_is_compressed(int file, uint64_t offset)
 {
     static const char *const magics[] = {"\x1f\x8b", "\x28\xb5\x2f\xfd", "\x50\x2a\x4d\x18",
                                          "\xfd\x37zXZ", "BZh"};
@@ -66,7 +66,7 @@ static bool copy_data(struct archive *reader, int to, const char *name, struct e
                                   libarchive_error(reader));
 }
 
-bool bundle_spool(int from, int to, const char *name, struct err *err)
+bool image_archive_spool(int from, int to, const char *name, struct err *err)
 {
     struct archive_entry *entry = NULL;
     if (!libarchive_load(err)) {
@@ -98,39 +98,40 @@ static const char *clean_name(struct arena *arena, const char *beside, const cha
                                                                        : NULL;
 }
 
-static void add_member(struct bundle *bundle, struct archive_entry *entry, uint64_t offset)
+static void add_member(struct image_archive *archive, struct archive_entry *entry, uint64_t offset)
 {
     const char *path = libarchive.entry_pathname(entry);
     const char *hard = libarchive.entry_hardlink(entry);
     const char *target = hard != NULL ? hard : libarchive.entry_symlink(entry);
-    struct member member = {.name = path != NULL ? clean_name(&bundle->arena, "", path) : NULL,
+    struct member member = {.name = path != NULL ? clean_name(&archive->arena, "", path) : NULL,
                             .offset = offset,
                             .size = (uint64_t)libarchive.entry_size(entry)};
     if (member.name != NULL && target != NULL) {
         member.target =
-            clean_name(&bundle->arena, hard != NULL || *target == '/' ? "" : member.name, target);
+            clean_name(&archive->arena, hard != NULL || *target == '/' ? "" : member.name, target);
     }
     if (member.name != NULL && (member.target != NULL || S_ISREG(libarchive.entry_mode(entry)))) {
-        vec_append(&bundle->members, &member);
+        vec_append(&archive->members, &member);
     }
 }
 
-static bool list_members(struct bundle *bundle, struct err *err)
+static bool list_members(struct image_archive *archive, struct err *err)
 {
     struct archive *reader = libarchive_new_tar();
     struct archive_entry *entry = NULL;
     uint32_t count = 0;
-    (void)lseek(bundle->file, 0, SEEK_SET);
-    int result = libarchive.read_open_fd(reader, bundle->file, CHUNK_BYTES);
-    while ((result == ARCHIVE_OK || result == ARCHIVE_WARN) && count++ <= BUNDLE_MEMBERS_MAX) {
+    (void)lseek(archive->file, 0, SEEK_SET);
+    int result = libarchive.read_open_fd(reader, archive->file, CHUNK_BYTES);
+    while ((result == ARCHIVE_OK || result == ARCHIVE_WARN) &&
+           count++ <= IMAGE_ARCHIVE_MEMBERS_MAX) {
         result = libarchive.read_next_header(reader, &entry);
         if (result == ARCHIVE_OK || result == ARCHIVE_WARN) {
-            add_member(bundle, entry, (uint64_t)libarchive.filter_bytes(reader, 0));
+            add_member(archive, entry, (uint64_t)libarchive.filter_bytes(reader, 0));
         }
     }
     if (result == ARCHIVE_OK || result == ARCHIVE_WARN) {
         err_input(err, MISTAKE_IMAGE_TOO_LARGE, "the archive has more than %d members",
-                  BUNDLE_MEMBERS_MAX);
+                  IMAGE_ARCHIVE_MEMBERS_MAX);
     } else if (result != ARCHIVE_EOF) {
         err_input(err, MISTAKE_INVALID_IMAGE, "the file is not a complete tar archive: %s",
                   libarchive_error(reader));
@@ -139,28 +140,28 @@ static bool list_members(struct bundle *bundle, struct err *err)
     return result == ARCHIVE_EOF;
 }
 
-bool bundle_open(struct bundle *bundle, int file, struct err *err)
+bool image_archive_open(struct image_archive *archive, int file, struct err *err)
 {
     struct stat status;
-    *bundle = (struct bundle){.file = file};
-    vec_init(&bundle->members, sizeof(struct member), BUNDLE_MEMBERS_MAX + 1);
-    arena_init(&bundle->arena);
-    bundle->is_directory = fstat(file, &status) == 0 && S_ISDIR(status.st_mode);
-    return bundle->is_directory || (libarchive_load(err) && list_members(bundle, err));
+    *archive = (struct image_archive){.file = file};
+    vec_init(&archive->members, sizeof(struct member), IMAGE_ARCHIVE_MEMBERS_MAX + 1);
+    arena_init(&archive->arena);
+    archive->is_directory = fstat(file, &status) == 0 && S_ISDIR(status.st_mode);
+    return archive->is_directory || (libarchive_load(err) && list_members(archive, err));
 }
 
-void bundle_close(struct bundle *bundle)
+void image_archive_close(struct image_archive *archive)
 {
-    close(bundle->file);
-    vec_release(&bundle->members);
-    arena_release(&bundle->arena);
+    close(archive->file);
+    vec_release(&archive->members);
+    arena_release(&archive->arena);
 }
 
 /* As with tar, the last member of a name counts. */
-static const struct member *find_member(const struct bundle *bundle, const char *name)
+static const struct member *find_member(const struct image_archive *archive, const char *name)
 {
-    for (uint32_t i = bundle->members.count, links = 0; i > 0 && links < LINKS_MAX;) {
-        const struct member *member = vec_at(&bundle->members, --i);
+    for (uint32_t i = archive->members.count, links = 0; i > 0 && links < LINKS_MAX;) {
+        const struct member *member = vec_at(&archive->members, --i);
         if (strcmp(member->name, name) != 0) {
             continue;
         }
@@ -168,32 +169,32 @@ static const struct member *find_member(const struct bundle *bundle, const char 
             return member;
         }
         name = member->target;
-        i = bundle->members.count;
+        i = archive->members.count;
         links++;
     }
     return NULL;
 }
 
-bool bundle_open_member(struct bundle *bundle, const char *name, struct bundle_member *member,
-                        struct err *err)
+bool image_archive_open_member(struct image_archive *archive, const char *name,
+                               struct image_archive_member *member, struct err *err)
 {
     char clean[PACK_PATH_MAX + 1];
     struct stat status;
-    *member = (struct bundle_member){.file = -1};
+    *member = (struct image_archive_member){.file = -1};
     errno = ENOENT;
-    if (image_path_clean(name, clean) && bundle->is_directory) {
-        member->file = openat(bundle->file, clean, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (image_path_clean(name, clean) && archive->is_directory) {
+        member->file = openat(archive->file, clean, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
         if (member->file >= 0 && fstat(member->file, &status) == 0 && S_ISREG(status.st_mode)) {
             member->size = (uint64_t)status.st_size;
         } else if (member->file >= 0) {
             close(member->file);
             return err_input(err, MISTAKE_INVALID_IMAGE, "'%.200s' is not a regular file", name);
         }
-    } else if (!bundle->is_directory) {
-        const struct member *found = find_member(bundle, clean);
+    } else if (!archive->is_directory) {
+        const struct member *found = find_member(archive, clean);
         if (found != NULL) {
-            *member = (struct bundle_member){fcntl(bundle->file, F_DUPFD_CLOEXEC, 0), found->offset,
-                                             found->size};
+            *member = (struct image_archive_member){fcntl(archive->file, F_DUPFD_CLOEXEC, 0),
+                                                    found->offset, found->size};
         }
     }
     return member->file >= 0 ||
@@ -201,27 +202,28 @@ bool bundle_open_member(struct bundle *bundle, const char *name, struct bundle_m
 }
 
 /* A file that cannot be read counts, so that reading it reports the cause. */
-bool bundle_has(struct bundle *bundle, const char *name)
+bool image_archive_has(struct image_archive *archive, const char *name)
 {
-    return bundle->is_directory ? faccessat(bundle->file, name, F_OK, 0) == 0 || errno != ENOENT
-                                : find_member(bundle, name) != NULL;
+    return archive->is_directory ? faccessat(archive->file, name, F_OK, 0) == 0 || errno != ENOENT
+                                 : find_member(archive, name) != NULL;
 }
 
-const char *bundle_read_json(struct bundle *bundle, const char *name, struct err *err)
+const char *image_archive_read_json(struct image_archive *archive, const char *name,
+                                    struct err *err)
 {
-    struct bundle_member member;
-    if (!bundle_open_member(bundle, name, &member, err)) {
+    struct image_archive_member member;
+    if (!image_archive_open_member(archive, name, &member, err)) {
         return NULL;
     }
     char *text = NULL;
-    if (member.size > (uint64_t)BUNDLE_JSON_MIB_MAX << 20) {
+    if (member.size > (uint64_t)IMAGE_ARCHIVE_JSON_MIB_MAX << 20) {
         err_input(err, MISTAKE_IMAGE_TOO_LARGE, "'%.200s' exceeds the limit of %d MiB", name,
-                  BUNDLE_JSON_MIB_MAX);
-    } else if (bundle->arena.used_bytes > JSON_TOTAL_MAX) {
+                  IMAGE_ARCHIVE_JSON_MIB_MAX);
+    } else if (archive->arena.used_bytes > JSON_TOTAL_MAX) {
         err_input(err, MISTAKE_IMAGE_TOO_LARGE, "the manifests exceed the limit of %zu MiB",
                   JSON_TOTAL_MAX >> 20);
     } else {
-        text = arena_alloc(&bundle->arena, member.size + 1);
+        text = arena_alloc(&archive->arena, member.size + 1);
         if (pread(member.file, text, member.size, (off_t)member.offset) != (ssize_t)member.size ||
             strlen(text) != member.size || !json_is_valid(text)) {
             err_input(err, MISTAKE_INVALID_IMAGE, "'%.200s' is not valid JSON", name);
