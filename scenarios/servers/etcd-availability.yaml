@@ -41,4 +41,4 @@ thresholds:
   "downtime{service:majority,machines:5}": ["value > 4s", "value < 20s"]
   "downtime{service:majority,machines:7}": ["value > 3s", "value < 20s"]
 
-# tests/servers.sh replays only leader-lost:3-2 with system.nodes=3, and expects an outage of 0.5 to 5 s.
+# tests/scenarios/servers.sh replays only leader-lost:3-2 with system.nodes=3, and expects an outage of 0.5 to 5 s.

@@ -37,4 +37,4 @@ knownDefects:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=3s --set load.watches.workload.watch.pastReadsInUpdates=10% --set knownDefects=[] --set expect.violated=[revisions,watch]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set load.watches.workload.watch.pastReadsInUpdates=10% --set knownDefects=[] --set expect.violated=[revisions,watch]

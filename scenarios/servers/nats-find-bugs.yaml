@@ -21,4 +21,4 @@ knownDefects:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=12s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]
+# tests/scenarios/servers.sh adds: --set time.limit=12s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]

@@ -19,4 +19,4 @@ sweep:
 expect: {violated: [linearizable], cells: [leader=isolated]}
 seeds: 1..10
 # A write can hide the state after a kill from all reads. The control then has no verdict.
-# tests/servers.sh adds: --set load.writes.workload.recordCount=2 --set load.writes.workload.updateProportion=20%
+# tests/scenarios/servers.sh adds: --set load.writes.workload.recordCount=2 --set load.writes.workload.updateProportion=20%

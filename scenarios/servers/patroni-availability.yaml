@@ -24,4 +24,4 @@ sweep:
   replication=system.groups.db.options.environment.REPLICATION: [async, sync]
 seeds: 1
 seedsPerBoot: 1
-# tests/servers.sh replays only follower-lost:2-1 with system.groups.db.options.environment.REPLICATION=sync, and expects an outage of 15 to 45 s.
+# tests/scenarios/servers.sh replays only follower-lost:2-1 with system.groups.db.options.environment.REPLICATION=sync, and expects an outage of 15 to 45 s.

@@ -25,4 +25,4 @@ knownDefects:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=2s
+# tests/scenarios/servers.sh adds: --set time.limit=2s

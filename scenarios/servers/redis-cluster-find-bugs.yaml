@@ -26,4 +26,4 @@ thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
 seedsPerBoot: 1
-# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[migrate,kill,power-loss,partition,pause] --set knownDefects=[]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.skip=[migrate,kill,power-loss,partition,pause] --set knownDefects=[]

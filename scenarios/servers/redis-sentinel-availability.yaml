@@ -76,4 +76,4 @@ thresholds:
   "downtime{service:any-copy,machines:2}": ["value > 3m", "value < 5m"]
   "downtime{service:any-copy,machines:3}": ["value > 100s", "value < 3m"]
 
-# tests/servers.sh replays only leader-lost:3-2 with system.groups.redis.nodes=3, and expects an outage of 29 to 35 s.
+# tests/scenarios/servers.sh replays only leader-lost:3-2 with system.groups.redis.nodes=3, and expects an outage of 29 to 35 s.

@@ -75,4 +75,4 @@ thresholds:
   "downtime{service:majority,machines:3}": ["value > 5m", "value < 7m"]
   "downtime{service:majority,machines:5}": ["value > 30s", "value < 70s"]
 
-# tests/servers.sh replays only leader-lost:3-2 with system.groups.zk.nodes=3, and expects an outage of 8 to 13 s.
+# tests/scenarios/servers.sh replays only leader-lost:3-2 with system.groups.zk.nodes=3, and expects an outage of 8 to 13 s.

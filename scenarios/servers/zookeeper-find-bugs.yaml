@@ -19,4 +19,4 @@ thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
 seedsPerBoot: 1  # restarts take most of the CPU time, and each boot draws other options
-# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]
+# tests/scenarios/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]

@@ -13,7 +13,7 @@ replays()
     SQUALL_DIAGNOSTICS=$diagnostics squall run "$name.yaml" -j1 -q --seed 1 --out stored "$@" >run.log 2>&1
     holds "the results store the sweep of $name" has_diagnostic '!@inexact-sweep'
     mv "$name.yaml" away
-    expect 0 "^$cells passed, 0 failed" -- "$root/tests/replays.py" "$squall_path" stored/results.sqlite
+    expect 0 "^$cells passed, 0 failed" -- "$root/tests/scenarios/replays.py" "$squall_path" stored/results.sqlite
     mv away "$name.yaml"
 }
 

@@ -57,18 +57,18 @@ def scenario_items(squall):
         group, text = Path(path).parent.name, (ROOT / path).read_text()
         name = f'{group}/{stem}'
         if path.startswith('scenarios/'):
-            yield script(f'soak/{name}', 'tests/soak.sh', squall, path, tier='soak', source=path)
+            yield script(f'soak/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path)
         if name in TOO_LONG:
             continue
         if group == 'servers':
-            yield script(f'server/{stem}', 'tests/servers.sh', squall, path, tier='extra', source=path)
+            yield script(f'server/{stem}', 'tests/scenarios/servers.sh', squall, path, tier='extra', source=path)
         elif not re.search(r'^labels:.*tier: soak', text, re.M):
             if stem not in SOAK_ONLY:
-                yield script(f'scenario/{name}', 'tests/scenarios.sh', squall, path, source=path)
+                yield script(f'scenario/{name}', 'tests/scenarios/scenarios.sh', squall, path, source=path)
             # A scenario may inherit its sweep.
             has_sweep = re.search(r'^(sweep|extends):', text, re.M)
             if has_sweep and group != 'process' and stem != 'downtime-by-replica-count':
-                yield script(f'replay/{name}', 'tests/replays.py', squall, path, tier='extra', source='')
+                yield script(f'replay/{name}', 'tests/scenarios/replays.py', squall, path, tier='extra', source='')
 
 
 def tidy_items(build):
@@ -77,7 +77,7 @@ def tidy_items(build):
         yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
                      tier='extra' if check in SLOW_TIDY else 'quick',
                      targets=('all',) * (check in ('symbols', 'cycles')))
-    yield script('tidy/patterns', 'tests/patterns.py', tier='quick', targets=())
+    yield script('tidy/patterns', 'tests/wording/patterns.py', tier='quick', targets=())
     yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', targets=())
 
 
@@ -89,14 +89,14 @@ def check_items(build, squall):
     yield script('compose-keys', 'tests/import/compose_keys.py', squall)
     yield script('image/sources', 'tests/image/sources.py', squall)
     yield script('runner', 'tests/runner/test.sh', targets=())
-    yield script('excerpt', 'tests/excerpt_test.py', targets=())
+    yield script('excerpt', 'tests/docs/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
         if topic != 'lib':
             yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path,
                        is_alone=topic in MEASURES_CPU)
     for page in (path[len(f'{ROOT}/'):] for path in source_files() if path.endswith('.md')):
         yield script(f'docs/{page.removeprefix("docs/").removesuffix(".md")}' if page != 'docs/README.md'
-                     else 'docs/index', 'tests/docs.py', squall, page, source=page)
+                     else 'docs/index', 'tests/docs/docs.py', squall, page, source=page)
 
 
 def extra_items(build, squall):
@@ -114,13 +114,13 @@ def extra_items(build, squall):
                  targets=('build-debug',), reports_cases=False)
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
     for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
-        yield script(f'forks/{name}', 'tests/forks.sh', squall, '2', FORKED[name])
+        yield script(f'forks/{name}', 'tests/scenarios/forks.sh', squall, '2', FORKED[name])
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
-    yield script('machines', 'tests/machines.sh', squall)
-    yield script('package', 'tests/package.sh', squall)
+    yield script('machines', 'tests/platform/machines.sh', squall)
+    yield script('package', 'tests/platform/package.sh', squall)
     # Nothing else in CI compiles the benchmarks.
-    yield script('omitted', 'tests/omitted.sh', build, targets=('all', f'{build}/bench'))
+    yield script('omitted', 'tests/platform/omitted.sh', build, targets=('all', f'{build}/bench'))
     for name in ('collapse', 'baseline'):
         yield script(f'theory/{name}', f'tests/theory/{name}.py', squall, 'light')
     yield script('calibration/partition', 'tests/calibration/check.py', squall)
@@ -141,13 +141,13 @@ def soak_items(build, squall):
     yield script('soak/traffic/mariadb', 'tests/cli/traffic_servers.sh', squall, f'{build}/mine.so', 'mariadbd',
                  source='')
     for name, path in FORKED.items():
-        yield script(f'soak/forks/{name}', 'tests/forks.sh', squall, '20', path, source='')
+        yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
-    yield script('soak/package', 'tests/package.sh', squall, 'whole')
-    yield script('soak/reworded', 'tests/reworded.sh', build, targets=('all', f'{build}/unit'))
+    yield script('soak/package', 'tests/platform/package.sh', squall, 'whole')
+    yield script('soak/reworded', 'tests/wording/reworded.sh', build, targets=('all', f'{build}/unit'))
 
 
 def items(build):

@@ -4,7 +4,7 @@
 # they still have to be read, to mean the same, and to come out the same.
 #   scenarios.sh SQUALL SCENARIO...
 set -u
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh

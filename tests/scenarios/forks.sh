@@ -3,7 +3,7 @@
 # restrictions of Docker's default seccomp profile, and as the user nobody if this script runs as root.
 #   forks.sh SQUALL SEEDS SCENARIO...    SEEDS is a number up to 20
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh

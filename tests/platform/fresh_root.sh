@@ -3,7 +3,7 @@
 # This finds packages that the Makefile forgets to install. It needs root. MIRROR selects another Debian mirror.
 #   fresh_root.sh [RELEASE]     12 or bookworm, 13 or trixie (default)
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 case ${1:-13} in
 12 | bookworm) release=bookworm ;;
 13 | trixie) release=trixie ;;

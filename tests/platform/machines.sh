@@ -6,7 +6,7 @@
 #   machines.sh SQUALL
 set -u
 squall=$(realpath "$1")
-tests=$(realpath "$(dirname "$0")")
+tests=$(realpath "$(dirname "$0")/..")
 # shellcheck source=tests/lib.sh
 . "$tests/lib.sh"
 work=$(mktemp -d)
@@ -244,7 +244,7 @@ EOF
 # The job fails, with one pod for each shard.
 refused()
 {
-    ! timeout 60 python3 "$tests/kubelet.py" && [ "$(kubectl get jobs -o 'jsonpath={.items[*].status.failed}')" = 2 ]
+    ! timeout 60 python3 "$tests/platform/kubelet.py" && [ "$(kubectl get jobs -o 'jsonpath={.items[*].status.failed}')" = 2 ]
 }
 
 if ! find_kubernetes; then
@@ -256,7 +256,7 @@ else
     MARK=$work/killed-kubernetes RESULTS=$work/by-kubernetes
     squall plan machines.yaml --out by-kubernetes --shards 2 --export k8s >job.yaml
     holds 'Kubernetes takes the job' kubectl create --validate=strict -f job.yaml
-    holds 'Kubernetes: it ends' timeout 120 python3 "$tests/kubelet.py"
+    holds 'Kubernetes: it ends' timeout 120 python3 "$tests/platform/kubelet.py"
     joined Kubernetes by-kubernetes
     kubectl delete job --all >>log 2>&1
     sed 's/machines.yaml/missing.yaml/' job.yaml >refused.yaml

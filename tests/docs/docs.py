@@ -24,9 +24,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import excerpt
-import report
 
-ROOT = Path(__file__).resolve().parent.parent
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
+
+ROOT = Path(__file__).resolve().parents[2]
 END = "--- end of command ---"
 BLOCK = re.compile(r"^```(\w+) ?(\S*)\n(.*?)^```$", re.M | re.S)
 COMMAND = re.compile(r"^\$ ((?:.*\\\n)*.*)\n", re.M)

@@ -5,7 +5,7 @@
 # the manual, and uninstalls.
 #   package.sh SQUALL [whole]
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 root=$PWD
@@ -52,7 +52,7 @@ list_root()
 
 holds 'make install' make SQUALL="$1" install PREFIX="$work/prefix"
 begins 'below a prefix' below_prefix
-holds 'the links of the installed manual work' tests/docs.py --links "$work/prefix"
+holds 'the links of the installed manual work' tests/docs/docs.py --links "$work/prefix"
 holds 'make uninstall' make SQUALL="$1" uninstall PREFIX="$work/prefix"
 holds 'uninstall leaves no file' test -z "$(find "$work/prefix" ! -type d)"
 
@@ -64,7 +64,7 @@ if command -v dh >/dev/null && command -v lintian >/dev/null; then
     if "$1" list models | grep -q '^raft '; then
         holds 'it refuses a newer series of libraft' sh -c 'dpkg-deb -f build/deb/*.deb Depends | grep -q "libraft[^ ]* (<< "'
     fi
-    holds 'the links of the packaged manual work' tests/docs.py --links build/deb/squall/debian/squall
+    holds 'the links of the packaged manual work' tests/docs/docs.py --links build/deb/squall/debian/squall
 else
     skip 'the Debian package' 'debhelper or lintian is not installed'
 fi

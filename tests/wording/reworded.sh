@@ -1,9 +1,9 @@
 #!/bin/bash
-# Runs tests on a copy of the build whose messages are reworded (tests/reword.py), and lets them rewrite their snapshots.
+# Runs tests on a copy of the build whose messages are reworded (tests/wording/reword.py), and lets them rewrite their snapshots.
 # A test that fails quotes a message outside a snapshot. The snapshots are rewritten in a copy of the source tree.
 #   reworded.sh BUILD [SELECTION...]     default: unit tests, commands, manual, importers, scenarios and digests
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 build=$(realpath "$1")
@@ -20,7 +20,7 @@ git -C "$copy" init -q && git -C "$copy" add -A || exit 2
 mkdir -p "$copy/build/original"
 find "$build" -maxdepth 1 -type f -exec cp -t "$copy/build/original" {} +
 ln -s "$PWD/build/servers" "$build/../share" "$copy/build"
-tests/reword.py "$copy/build/original" "$copy/build/release" || exit 2
+tests/wording/reword.py "$copy/build/original" "$copy/build/release" || exit 2
 cd "$copy" || exit 2
 # This is `make docs`, which would build squall again.
 for page in $(build/release/squall list pages | cut -d ' ' -f 1); do

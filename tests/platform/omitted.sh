@@ -3,7 +3,7 @@
 # build without the optional models, and compiles the CPU-specific sources for arm64.
 #   omitted.sh BUILD_DIRECTORY
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 built=$1

@@ -2,7 +2,7 @@
 # Cross-builds squall for arm64 and tests it under qemu-user. `make check-arm64` installs the compiler and fills DIRECTORY/sysroot.
 #   arm64.sh DIRECTORY
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 sysroot=$(cd "$1/sysroot" && pwd)
 export CC="aarch64-linux-gnu-gcc --sysroot=$sysroot"
 # The default CPU model has extensions that are slow to emulate.

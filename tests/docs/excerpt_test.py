@@ -2,10 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests how the manual's console blocks are updated."""
 import sys
+from pathlib import Path
 
 import docs
 import excerpt
-import report
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
 
 # The old excerpt, the new output, and the new excerpt.
 UPDATES = (

@@ -3,7 +3,7 @@
 # The results stay in out/soak, and what is there already is not run again.
 #   soak.sh SQUALL SCENARIO
 set -u
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh
@@ -24,5 +24,5 @@ elif program=$(missing_program "$out.json"); then
 else
     bad "$2"
 fi
-[ ! -e "$out/results.sqlite" ] || holds "$2 replays" tests/replays.py "$1" "$out/results.sqlite"
+[ ! -e "$out/results.sqlite" ] || holds "$2 replays" tests/scenarios/replays.py "$1" "$out/results.sqlite"
 finish

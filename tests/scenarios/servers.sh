@@ -3,10 +3,10 @@
 # that seed fails in the failing configuration and passes in the control. A scenario is skipped if its server is missing,
 # if it declares another version of it (expect.library), or if the build has no programs.
 # A file without its own `seeds` runs seed 1. Of an availability estimate, only the episode that its last comment names is run.
-# A comment "# tests/servers.sh adds: OPTION..." gives a long scenario a short form.
+# A comment "# tests/scenarios/servers.sh adds: OPTION..." gives a long scenario a short form.
 #   servers.sh SQUALL [SCENARIO...]
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/lib.sh
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh
@@ -24,7 +24,7 @@ json=$out/json
 # therefore added while the expected failure has not occurred. The control must pass in all of them.
 run_seeds()
 {
-    more=$(sed -n 's/^# tests.servers.sh adds: //p' "$1")
+    more=$(sed -n 's/^# tests.scenarios.servers.sh adds: //p' "$1")
     for last in $(seq "$2" $(($2 + 9))); do
         # shellcheck disable=SC2086
         "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% $more --format json="$json" \
@@ -45,7 +45,7 @@ run_episode()
 
 run_scenario()
 {
-    episode=$(sed -n 's/^# tests.servers.sh replays only \(.*\) with \(.*\), and .* of \(.*\) to \(.*\) s\.$/\1 \2 \3 \4/p' "$1")
+    episode=$(sed -n 's/^# tests.scenarios.servers.sh replays only \(.*\) with \(.*\), and .* of \(.*\) to \(.*\) s\.$/\1 \2 \3 \4/p' "$1")
     if [ -n "$episode" ]; then
         # shellcheck disable=SC2086
         run_episode "$1" $episode

@@ -16,7 +16,7 @@ import sys
 from pathlib import Path
 from typing import Iterator
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 SOURCES = ("sim", "analysis", "reports", "models")
 REWORDED = ("squall", "unit")
 COPIED = ("squall-load", "libvoidstar.so")  # squall looks for these beside its real path

@@ -15,9 +15,10 @@ import tempfile
 from contextlib import closing
 from pathlib import Path
 
-import report
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 EVENT_LIMIT = 20000
 NO_DIGEST = "0" * 16  # of a closed form, which has no events; its values are compared instead
 

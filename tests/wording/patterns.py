@@ -12,10 +12,13 @@ only names, numbers or the output of another program.
 """
 import re
 import sys
+from pathlib import Path
 from typing import Iterator, NamedTuple
 
-import report
 import reword
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import report  # noqa: E402
 
 EXEMPTION = "# not squall's wording"
 DESCRIBING = {"bad", "echo", "fail", "holds", "printf"}  # their first argument is not a pattern
