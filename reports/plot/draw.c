@@ -12,6 +12,7 @@
 #include "reports/plot/draw.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_cpus.h"
 #include "sim/base/mistakes.h"
 
 #include <errno.h>
@@ -255,10 +256,7 @@ bool gnuplot_draw(const char *folder, enum report_format format, const char *con
     ASSERT(names != NULL || count == 0);
     struct drawing drawing = {.folder = folder, .format = format};
     struct child children[CHILDREN_MAX];
-    const long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    const uint32_t room = processors < 1              ? 1
-                          : processors > CHILDREN_MAX ? CHILDREN_MAX
-                                                      : (uint32_t)processors;
+    const uint32_t room = host_cpus_usable(CHILDREN_MAX);
     bool is_fine = true;
     uint32_t started = 0;
     find_program(drawing.program);
