@@ -40,10 +40,9 @@ static const char doc[] =
     "Exit status: 0 the costs were measured, 2 usage or scenario error, 3 the costs could not be "
     "measured, 5 internal or host error.";
 
-enum { KEY_SET = 256, KEY_CELL, KEY_ROUNDS };
+enum { KEY_CELL = 256, KEY_ROUNDS };
 
 static const struct argp_option options[] = {
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"cell", KEY_CELL, "LABEL", 0, "the configuration of a sweep to measure (default: the first)",
      0},
     {"rounds", KEY_ROUNDS, "N", 0,
@@ -56,8 +55,6 @@ static const struct argp_option options[] = {
 struct arguments {
     const char *scenario;
     const char *label;
-    const char *sets[64];
-    uint32_t set_count;
     uint32_t rounds;
 };
 
@@ -65,10 +62,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
     switch (key) {
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
-        return 0;
     case KEY_CELL:
         arguments->label = argument;
         return 0;
@@ -279,13 +272,13 @@ static int calibrate(const struct run_spec *spec, uint32_t rounds)
 
 int cmd_calibrate(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {0};
     struct opened opened;
     uint32_t cell = 0;
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    const struct plan_options plan_options = {.sets = arguments.sets,
-                                              .set_count = arguments.set_count};
+    const struct plan_options plan_options = {.sets = shared_options.sets,
+                                              .set_count = shared_options.set_count};
     cpu_costs_begin_calibration();
     int status = open_plan(&opened, arguments.scenario, &plan_options);
     if (status != EXIT_HELD) {

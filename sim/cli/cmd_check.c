@@ -22,7 +22,7 @@ static const char doc[] =
     "  squall check --upgrade mine.yaml | diff mine.yaml -\n"
     "  squall check --upgrade --in-place *.yaml\n\n"
     "Exit status: 0 if all scenarios are valid; 2 if one is invalid or cannot be upgraded.";
-enum { KEY_SET = 256, KEY_UPGRADE, KEY_FORMAT };
+enum { KEY_UPGRADE = 256, KEY_FORMAT };
 
 static const struct argp_option options[] = {
     {"normalise", 'n', NULL, 0, "print the scenario with all defaults filled in", 0},
@@ -30,7 +30,6 @@ static const struct argp_option options[] = {
      0},
     {"in-place", 'i', NULL, 0, "with --upgrade: rewrite the files instead of printing them", 0},
     {"schema", 'S', NULL, 0, "print the JSON Schema of the scenario format", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"format", KEY_FORMAT, "text|json", 0,
      "the output format; JSON has an identifier for each error", 0},
     {0},
@@ -42,8 +41,6 @@ struct arguments {
     bool is_upgrade;
     bool is_in_place;
     bool is_json;
-    const char *sets[64];
-    uint32_t set_count;
     char **files;
 };
 
@@ -53,7 +50,7 @@ static void check_upgrade(const struct arguments *arguments, struct argp_state *
     if (arguments->is_in_place && !arguments->is_upgrade) {
         usage_error(state, MISTAKE_MISSING_PREREQUISITE, "--in-place requires --upgrade");
     }
-    if (arguments->is_upgrade && (arguments->is_normalised || arguments->set_count > 0)) {
+    if (arguments->is_upgrade && (arguments->is_normalised || shared_options.set_count > 0)) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
                     "--upgrade cannot be combined with --normalise or --set");
     }
@@ -90,10 +87,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
                         argument);
         }
         arguments->is_json = strcmp(argument, "json") == 0;
-        return 0;
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
         return 0;
     case ARGP_KEY_ARGS:
         arguments->files = state->argv + state->next;
@@ -167,7 +160,8 @@ static void add_scenario(struct text *list, const char *file, const struct plan 
 
 int cmd_check(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO...", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options,          parse, "SCENARIO...", doc,
+                                     scenario_options, NULL,  NULL};
     struct arguments arguments = {0};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (arguments.is_schema) {
@@ -183,8 +177,8 @@ int cmd_check(int argc, char **argv)
     upgrade_files_init(&files);
     for (char **file = arguments.files; *file != NULL; file++) {
         struct opened opened;
-        struct plan_options plan_options = {.sets = arguments.sets,
-                                            .set_count = arguments.set_count};
+        struct plan_options plan_options = {.sets = shared_options.sets,
+                                            .set_count = shared_options.set_count};
         int one = open_plan(&opened, *file, &plan_options);
         status = exit_worse(status, one);
         add_scenario(&scenarios, *file, one == EXIT_HELD ? &opened.plan : NULL);

@@ -40,7 +40,6 @@ static const struct argp_option options[] = {
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"cell", 'c', "LABEL", 0, "only this configuration of a sweep, by its cell label", 0},
     {"passing", KEY_PASSING, NULL, 0, "with prune: also remove seeds that pass now", 0},
-    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
     {0},
 };
 
@@ -49,7 +48,6 @@ struct arguments {
     const char *name;
     const char *seeds;
     const char *label;
-    uint32_t jobs;
     bool takes_passing;
 };
 
@@ -65,9 +63,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_PASSING:
         arguments->takes_passing = true;
-        return 0;
-    case 'j':
-        arguments->jobs = parse_jobs(state, argument);
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
@@ -120,10 +115,10 @@ static bool is_cancelled(void *context)
     return interrupt_seen();
 }
 
-static int make_runs(const struct plan *plan, struct runs *runs, uint32_t jobs)
+static int make_runs(const struct plan *plan, struct runs *runs)
 {
     const struct pool_options pool = {.plan = plan,
-                                      .jobs = jobs,
+                                      .jobs = shared_options.jobs,
                                       .windows = JUDGE_WINDOWS_NONE,
                                       .is_in_order = true,
                                       .next = next_order,
@@ -226,7 +221,7 @@ static int find_by_running(struct findings *findings, const struct plan *plan)
     }
     findings->plan = plan;
     struct runs runs = {&orders, 0, keep_failing, findings};
-    const int status = make_runs(plan, &runs, arguments->jobs);
+    const int status = make_runs(plan, &runs);
     vec_release(&orders);
     return status;
 }
@@ -482,8 +477,7 @@ static int judge_lines(const struct pruning *pruning, const char *path, const st
         }
     }
     struct runs runs = {&orders, 0, note_passing, (void *)(uintptr_t)pruning};
-    const int status =
-        orders.count > 0 ? make_runs(plan, &runs, pruning->arguments->jobs) : EXIT_HELD;
+    const int status = orders.count > 0 ? make_runs(plan, &runs) : EXIT_HELD;
     vec_release(&orders);
     return status;
 }
@@ -626,9 +620,10 @@ int cmd_corpus(int argc, char **argv)
         const char *name;
         int (*act)(const struct arguments *arguments, struct corpus *corpus);
     } actions[] = {{"list", list}, {"prune", prune}};
+    static const struct argp_child children[] = {{.argp = &jobs_argp}, {.argp = &trust_argp}, {0}};
     static const struct argp argp = {
-        options, parse, "add|list|prune [RESULTS|SCENARIO]", doc, trust_options, NULL, NULL};
-    struct arguments arguments = {.jobs = jobs_usual()};
+        options, parse, "add|list|prune [RESULTS|SCENARIO]", doc, children, NULL, NULL};
+    struct arguments arguments = {0};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (strcmp(arguments.action, "add") == 0) {
         return add(&arguments);

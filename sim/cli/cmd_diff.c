@@ -33,11 +33,8 @@ static const char doc[] =
     "Exit status: 0 if the runs are identical; 1 if they diverge; 3 if the stored digests differ "
     "but this build cannot reproduce the difference.";
 
-enum { KEY_SET = 256 };
-
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "the seed of both runs; give it twice for different seeds", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenarios", 0},
     {"cell", 'c', "LABEL", 0, "the configuration of a sweep, by its cell label", 0},
     {0},
 };
@@ -83,10 +80,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case 's':
         parse_seed(state, argument);
         return 0;
-    case KEY_SET:
-        add_setting(state, arguments->both.sets, FAILURE_SETS, &arguments->both.set_count,
-                    argument);
-        return 0;
     case 'c':
         arguments->both.label = argument;
         return 0;
@@ -101,6 +94,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_END:
         check_names(state, arguments);
+        arguments->both.sets = shared_options.sets;
+        arguments->both.set_count = shared_options.set_count;
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -165,10 +160,10 @@ static int open_side(struct side *side, const struct failure_options *asked, str
     if (side->is_recorded) {
         own = (struct failure_options){.scenario = head.scenario,
                                        .label = head.label[0] != '\0' ? head.label : NULL,
+                                       .sets = head.sets,
                                        .set_count = head.set_count,
                                        .seed = head.seed,
                                        .has_seed = true};
-        memcpy(own.sets, head.sets, sizeof(head.sets));
         side->is_open = head.scenario[0] != '\0' && failure_open(&side->failure, &own) == EXIT_HELD;
         return EXIT_HELD; /* continue without descriptions */
     }
@@ -427,7 +422,7 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
 
 int cmd_diff(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "A [B]", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options, parse, "A [B]", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {.name_count = 0};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct arena arena;

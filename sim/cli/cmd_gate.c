@@ -35,7 +35,7 @@ static const struct argp_option options[] = {
     {0},
 };
 
-static const struct argp_option shared_options[] = {
+static const struct argp_option judging_options[] = {
     {"seed", 's', "SEEDS", 0, "evaluate these seeds instead of the campaign's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"min-runs", KEY_MIN_RUNS, "N", 0, "accept N runs per configuration", 0},
@@ -68,7 +68,7 @@ static error_t parse_shared(int key, char *argument, struct argp_state *state)
     }
 }
 
-const struct argp gate_argp = {shared_options, parse_shared, NULL, NULL, NULL, NULL, NULL};
+const struct argp gate_argp = {judging_options, parse_shared, NULL, NULL, NULL, NULL, NULL};
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {

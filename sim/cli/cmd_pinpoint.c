@@ -27,12 +27,8 @@ static const char doc[] =
     "Exit status: 0 on success; 2 if no check fails in the run; 3 if the time budget ran out; 130 "
     "if interrupted.";
 
-enum { KEY_TIME = 256 };
-
 static const struct argp_option options[] = {
     {"continuations", 'n', "N", 0, "number of continuations from each time (default 20)", 0},
-    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
-    {"time-budget", KEY_TIME, "DURATION", 0, "stop after this much wall-clock time", 0},
     {0},
 };
 
@@ -51,12 +47,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case 'n':
         arguments->pinpoint.continuations =
             (uint32_t)parse_count(state, argument, CONTINUATIONS_MAX);
-        return 0;
-    case 'j':
-        arguments->pinpoint.jobs = parse_jobs(state, argument);
-        return 0;
-    case KEY_TIME:
-        arguments->pinpoint.deadline_ns = parse_deadline(state, argument);
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -146,17 +136,18 @@ static int tell(const struct arguments *arguments, const struct failure *failure
 
 int cmd_pinpoint(int argc, char **argv)
 {
-    static const struct argp_child children[] = {{&failure_check_argp, 0, NULL, 0}, {0}};
+    static const struct argp_child children[] = {
+        {.argp = &failure_check_argp}, {.argp = &workers_argp}, {0}};
     static const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
-    struct arguments arguments = {.pinpoint = {.jobs = jobs_usual(),
-                                               .continuations = CONTINUATIONS_USUAL,
-                                               .deadline_ns = INT64_MAX}};
+    struct arguments arguments = {.pinpoint = {.continuations = CONTINUATIONS_USUAL}};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct failure failure;
     int status = failure_open(&failure, &arguments.failure);
     if (status != EXIT_HELD) {
         return status;
     }
+    arguments.pinpoint.jobs = shared_options.jobs;
+    arguments.pinpoint.deadline_ns = shared_options.deadline_ns;
     arguments.pinpoint.cell = failure.cell;
     arguments.pinpoint.seed = failure.seed;
     arguments.pinpoint.check = arguments.failure.check;

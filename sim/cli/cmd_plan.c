@@ -27,7 +27,7 @@ static const char doc[] =
     "  k8s        a Kubernetes indexed Job\n"
     "  github     a GitHub Actions workflow";
 
-enum { KEY_SET = 256, KEY_EXPORT, KEY_SHARDS, KEY_NO_REGRESSIONS };
+enum { KEY_EXPORT = 256, KEY_SHARDS, KEY_NO_REGRESSIONS };
 
 static const struct argp_option options[] = {
     {"export", KEY_EXPORT, "ENGINE", 0, "print the jobs for this scheduler", 0},
@@ -35,15 +35,12 @@ static const struct argp_option options[] = {
     {"jobs", 'j', "N", 0, "CPUs per shard (default 1; all CPUs for parallel and github)", 0},
     {"seed", 's', "SEEDS", 0, "seeds to run instead of the scenario's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"out", 'o', "DIR", 0, "directory for the results (default out/NAME)", 0},
     {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "omit the seeds in " CORPUS_FILE, 0},
     {0},
 };
 
 struct arguments {
-    const char *sets[64];
-    uint32_t set_count;
     const char *seeds;
     const char *out;
     const struct job_export_format *format; /* NULL: none */
@@ -92,10 +89,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_NO_REGRESSIONS:
         arguments->has_no_regressions = true;
-        return 0;
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
         return 0;
     case ARGP_KEY_ARGS:
         arguments->files = state->argv + state->next;
@@ -174,9 +167,9 @@ static void add_command(struct vec *words, const struct arguments *arguments)
     for (char **file = arguments->files; *file != NULL; file++) {
         add_word(words, *file);
     }
-    for (uint32_t i = 0; i < arguments->set_count; i++) {
+    for (uint32_t i = 0; i < shared_options.set_count; i++) {
         add_word(words, "--set");
-        add_word(words, arguments->sets[i]);
+        add_word(words, shared_options.sets[i]);
     }
     if (arguments->seeds != NULL) {
         add_word(words, "--seed");
@@ -234,7 +227,7 @@ static void add_regressions(struct plan *plan, const struct arguments *arguments
     struct err err = {0};
     uint32_t count = 0;
     if (arguments->seeds == NULL && !arguments->has_no_regressions &&
-        !corpus_apply(plan, arguments->set_count > 0, &count, &err)) {
+        !corpus_apply(plan, shared_options.set_count > 0, &count, &err)) {
         diagnostics_warn(err_kind_or(&err, MISTAKE_INVALID_INPUT), "warning: %s", err.text);
     }
 }
@@ -266,7 +259,8 @@ static int check_directory(const struct vec *names, const struct vec *files, con
 
 int cmd_plan(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO...", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options,          parse, "SCENARIO...", doc,
+                                     scenario_options, NULL,  NULL};
     struct arguments arguments = {.shards = SHARDS_USUAL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct arena arena;
@@ -277,8 +271,9 @@ int cmd_plan(int argc, char **argv)
     vec_init(&names, sizeof(const char *), UINT32_MAX);
     vec_init(&files, sizeof(const char *), UINT32_MAX);
     for (char **file = arguments.files; *file != NULL; file++) {
-        const struct plan_options plan_options = {
-            .sets = arguments.sets, .set_count = arguments.set_count, .seeds = arguments.seeds};
+        const struct plan_options plan_options = {.sets = shared_options.sets,
+                                                  .set_count = shared_options.set_count,
+                                                  .seeds = arguments.seeds};
         struct opened opened;
         const int one = open_plan(&opened, *file, &plan_options);
         status = exit_worse(status, one);

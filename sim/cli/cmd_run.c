@@ -43,9 +43,7 @@ static const char doc[] =
     "With --baseline: " BASELINE_PROMISE;
 
 enum {
-    KEY_SET = 256,
-    KEY_BUDGET,
-    KEY_FAIL_FAST,
+    KEY_FAIL_FAST = 256,
     KEY_RESTART,
     KEY_RESUME,
     KEY_RECHECK,
@@ -64,9 +62,6 @@ enum {
 static const struct argp_option options[] = {
     {"seed", 's', "SEEDS", 0, "seeds to run instead of the scenario's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"jobs", 'j', "N", 0, "worker processes (default: one per CPU)", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
-    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this wall-clock time", 0},
     {"min-runs", KEY_MIN_RUNS, "N", 0,
      "accept N runs per configuration if the time budget ends the campaign", 0},
     {"fail-fast", KEY_FAIL_FAST, "N", OPTION_ARG_OPTIONAL, "stop after N failing runs (default 1)",
@@ -99,11 +94,7 @@ static const struct argp_option options[] = {
 };
 
 struct arguments {
-    const char *sets[64];
-    uint32_t set_count;
     const char *seeds;
-    uint32_t jobs;
-    int64_t deadline_ns;
     uint64_t fail_fast;
     uint64_t runs_min;
     bool is_restart;
@@ -191,16 +182,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     switch (key) {
     case 's':
         arguments->seeds = argument;
-        return 0;
-    case 'j':
-        arguments->jobs = parse_jobs(state, argument);
-        return 0;
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
-        return 0;
-    case KEY_BUDGET:
-        arguments->deadline_ns = parse_deadline(state, argument);
         return 0;
     case KEY_FAIL_FAST:
         arguments->fail_fast = argument == NULL ? 1 : parse_count(state, argument, UINT64_MAX);
@@ -361,8 +342,8 @@ static bool judge(const struct ended *ended, struct asked *asked, struct outcome
                   struct err *err)
 {
     const struct arguments *arguments = ended->arguments;
-    const struct question_options question = {ended->campaign->cell_ids, arguments->sets,
-                                              arguments->set_count, ended->out};
+    const struct question_options question = {ended->campaign->cell_ids, shared_options.sets,
+                                              shared_options.set_count, ended->out};
     if (!question_of_plan(ended->plan, &question, ended->results, asked, err)) {
         return false;
     }
@@ -386,9 +367,9 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
 {
     const struct arguments *arguments = ended->arguments;
     const struct pool_options pool = {.plan = ended->plan,
-                                      .sets = arguments->sets,
-                                      .set_count = arguments->set_count,
-                                      .jobs = arguments->jobs};
+                                      .sets = shared_options.sets,
+                                      .set_count = shared_options.set_count,
+                                      .jobs = shared_options.jobs};
     if (ended->campaign->is_interrupted || ended->campaign->is_late ||
         arguments->windows == JUDGE_WINDOWS_NONE) {
         return true;
@@ -466,10 +447,10 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
                      struct err *err)
 {
     struct campaign_options asked = {
-        .sets = arguments->sets,
-        .set_count = arguments->set_count,
-        .jobs = arguments->jobs,
-        .deadline_ns = arguments->deadline_ns,
+        .sets = shared_options.sets,
+        .set_count = shared_options.set_count,
+        .jobs = shared_options.jobs,
+        .deadline_ns = shared_options.deadline_ns,
         .fail_fast = arguments->fail_fast,
         .recheck_percent = arguments->recheck,
         .trusts_forks = arguments->recheck == 0 && arguments->is_record_only,
@@ -607,13 +588,13 @@ static int add_regressions(struct entry *entry, bool is_part)
 
 static void open_one(struct entry *entry, const char *file, const struct arguments *arguments)
 {
-    struct plan_options plan_options = {.sets = arguments->sets,
-                                        .set_count = arguments->set_count,
+    struct plan_options plan_options = {.sets = shared_options.sets,
+                                        .set_count = shared_options.set_count,
                                         .seeds = arguments->seeds,
                                         .is_quick = arguments->is_quick};
     entry->status = open_plan(&entry->opened, file, &plan_options);
     if (entry->status == EXIT_HELD && arguments->seeds == NULL && !arguments->has_no_regressions) {
-        entry->status = add_regressions(entry, arguments->set_count > 0);
+        entry->status = add_regressions(entry, shared_options.set_count > 0);
         if (entry->status != EXIT_HELD) {
             close_plan(&entry->opened);
         }
@@ -812,13 +793,13 @@ static int run_all(struct arguments *arguments)
 
 int cmd_run(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO...", doc, trust_options, NULL, NULL};
+    static const struct argp_child children[] = {
+        {.argp = &workers_argp}, {.argp = &set_argp}, {.argp = &trust_argp}, {0}};
+    static const struct argp argp = {options, parse, "SCENARIO...", doc, children, NULL, NULL};
     struct text command_line;
     text_init(&command_line);
     add_command_line(&command_line, "run", argv);
     struct arguments arguments = {
-        .jobs = jobs_usual(),
-        .deadline_ns = INT64_MAX,
         .fail_fast = UINT64_MAX,
         .recheck = 5,
         .windows = JUDGE_WINDOWS_FAILING,

@@ -23,21 +23,17 @@ static const char doc[] =
     "Exit status: 0 if a scenario was written; 2 if no check fails in the run; 3 if the time "
     "budget ran out during the first run; 130 if interrupted.";
 
-enum { KEY_RUNS = 256, KEY_TIME };
+enum { KEY_RUNS = 256 };
 
 static const struct argp_option options[] = {
-    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
     {"max-runs", KEY_RUNS, "N", 0, "stop after this many runs (default 10000)", 0},
-    {"time-budget", KEY_TIME, "DURATION", 0, "stop after this much wall-clock time", 0},
     {"quiet", 'q', NULL, 0, "do not print progress", 0},
     {0},
 };
 
 struct arguments {
     struct failure_options failure;
-    uint32_t jobs;
     uint64_t runs_max;
-    int64_t deadline_ns;
     bool is_quiet;
 };
 
@@ -48,14 +44,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case ARGP_KEY_INIT:
         state->child_inputs[0] = &arguments->failure;
         return 0;
-    case 'j':
-        arguments->jobs = parse_jobs(state, argument);
-        return 0;
     case KEY_RUNS:
         arguments->runs_max = parse_count(state, argument, UINT32_MAX);
-        return 0;
-    case KEY_TIME:
-        arguments->deadline_ns = parse_deadline(state, argument);
         return 0;
     case 'q':
         arguments->is_quiet = true;
@@ -93,9 +83,9 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     const struct shrink_options asked = {.cell = failure->cell,
                                          .seed = failure->seed,
                                          .check = arguments->failure.check,
-                                         .jobs = arguments->jobs,
+                                         .jobs = shared_options.jobs,
                                          .runs_max = arguments->runs_max,
-                                         .deadline_ns = arguments->deadline_ns,
+                                         .deadline_ns = shared_options.deadline_ns,
                                          .on_step = arguments->is_quiet ? NULL : on_step};
     struct shrink_found found;
     struct interrupt interrupt;
@@ -135,10 +125,10 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
 
 int cmd_shrink(int argc, char **argv)
 {
-    static const struct argp_child children[] = {{&failure_output_argp, 0, NULL, 0}, {0}};
+    static const struct argp_child children[] = {
+        {.argp = &failure_output_argp}, {.argp = &workers_argp}, {0}};
     static const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
-    struct arguments arguments = {
-        .jobs = jobs_usual(), .runs_max = RUNS_USUAL, .deadline_ns = INT64_MAX};
+    struct arguments arguments = {.runs_max = RUNS_USUAL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     const char *output = arguments.failure.output;
     if (output != NULL &&

@@ -18,10 +18,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#define SETS_MAX    32
 #define WIDTH_USUAL 100
 #define WIDTH_ASKED 10000
-#define KEY_SET     256
 
 static const char doc[] =
     "Runs one seed and plots goodput, attempts, pending operations and latency over time. With "
@@ -34,7 +32,6 @@ static const char doc[] =
     "scenario error.";
 
 static const struct argp_option options[] = {
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
     {"cell", 'c', "LABEL", 0,
      "the configuration of a sweep, by its cell label (default: the first)", 0},
@@ -51,7 +48,6 @@ struct arguments {
     const char *label;
     uint64_t seed;
     bool is_chosen;
-    struct settings all;
 };
 
 static error_t parse(int key, char *argument, struct argp_state *state)
@@ -59,9 +55,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     struct arguments *arguments = state->input;
     struct err err = {0};
     switch (key) {
-    case KEY_SET:
-        add_setting(state, arguments->all.sets, SETS_MAX, &arguments->all.count, argument);
-        return 0;
     case 's':
         if (!units_u64(argument, &arguments->seed, &err)) {
             usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SEEDS), "--seed: %s", err.text);
@@ -93,13 +86,14 @@ static bool is_same_key(const char *left, const char *right)
 
 /* Splits the settings. The left side gets each key's first value, and the right side its last. If
  * no key is set twice, the left side gets no settings. Returns the number of charts. */
-static uint32_t part_settings(const struct settings *all, struct settings *sides)
+static uint32_t part_settings(struct settings *sides)
 {
+    const struct shared_options *all = &shared_options;
     bool has_pair = false;
-    for (uint32_t i = 0; i < all->count; i++) {
+    for (uint32_t i = 0; i < all->set_count; i++) {
         bool is_first = true;
         bool is_last = true;
-        for (uint32_t j = 0; j < all->count; j++) {
+        for (uint32_t j = 0; j < all->set_count; j++) {
             const bool is_same = i != j && is_same_key(all->sets[i], all->sets[j]);
             is_first = is_first && !(is_same && j < i);
             is_last = is_last && !(is_same && j > i);
@@ -113,7 +107,7 @@ static uint32_t part_settings(const struct settings *all, struct settings *sides
         }
     }
     sides[0].count = has_pair ? sides[0].count : 0;
-    return all->count > 0 ? 2 : 1;
+    return all->set_count > 0 ? 2 : 1;
 }
 
 static const char *title_of(struct arena *arena, const struct settings *side)
@@ -179,7 +173,7 @@ static uint32_t terminal_width(void)
 
 int cmd_try(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {.seed = 1};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct settings sides[TIME_CHARTS_MAX] = {0};
@@ -187,7 +181,7 @@ int cmd_try(int argc, char **argv)
     struct time_chart charts[TIME_CHARTS_MAX];
     struct arena arena;
     arena_init(&arena);
-    const uint32_t count = part_settings(&arguments.all, sides);
+    const uint32_t count = part_settings(sides);
     int status = EXIT_HELD;
     for (uint32_t i = 0; i < count; i++) {
         result_init(&results[i]);

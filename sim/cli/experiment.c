@@ -6,19 +6,16 @@
 
 #include <string.h>
 
-enum { KEY_SET = 512, KEY_BUDGET, KEY_RESTART, KEY_QUICK };
+enum { KEY_RESTART = 512, KEY_QUICK };
 
 static const struct argp_option options_of_all[] = {
-    {"seeds", 's', "SEEDS", 0, "seeds to run at each point (default: the scenario's)", 1},
-    {"seed", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 1},
-    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 1},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 1},
-    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this wall-clock time", 1},
-    {"restart", KEY_RESTART, NULL, 0, "discard earlier results", 1},
+    {"seeds", 's', "SEEDS", 0, "seeds to run at each point (default: the scenario's)", 0},
+    {"seed", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
+    {"restart", KEY_RESTART, NULL, 0, "discard earlier results", 0},
     {"out", 'o', "DIR", 0, "directory for the results and the report (default out/NAME-COMMAND)",
-     1},
-    {"quick", KEY_QUICK, NULL, 0, "run only the first 10 seeds", 1},
-    {"quiet", 'q', NULL, 0, "do not show progress", 1},
+     0},
+    {"quick", KEY_QUICK, NULL, 0, "run only the first 10 seeds", 0},
+    {"quiet", 'q', NULL, 0, "do not show progress", 0},
     {0},
 };
 
@@ -28,15 +25,6 @@ static error_t parse_all(int key, char *argument, struct argp_state *state)
     switch (key) {
     case 's':
         options->seeds = argument;
-        return 0;
-    case 'j':
-        options->jobs = parse_jobs(state, argument);
-        return 0;
-    case KEY_SET:
-        add_setting(state, options->sets, EXPERIMENT_SETS_MAX, &options->set_count, argument);
-        return 0;
-    case KEY_BUDGET:
-        options->deadline_ns = parse_deadline(state, argument);
         return 0;
     case KEY_RESTART:
         options->is_restart = true;
@@ -66,16 +54,14 @@ static error_t parse_all(int key, char *argument, struct argp_state *state)
     }
 }
 
-static void parse_arms(struct argp_state *state, struct experiment_options *options,
-                       const char *text)
+static void parse_arms(struct argp_state *state, const char *text)
 {
     bool is_stuck = strcmp(text, "stuck") == 0;
     if (!is_stuck && strcmp(text, "all") != 0) {
         usage_error(state, MISTAKE_UNKNOWN_VALUE, "--arms takes 'all' or 'stuck', not '%s'", text);
     }
     if (is_stuck) {
-        add_setting(state, options->sets, EXPERIMENT_SETS_MAX, &options->set_count,
-                    "metastability.probe=none");
+        add_setting(state, "metastability.probe=none");
     }
 }
 
@@ -93,7 +79,7 @@ error_t experiment_parse(int key, char *argument, struct argp_state *state)
         options->trigger = argument;
         return 0;
     case EXPERIMENT_KEY_ARMS:
-        parse_arms(state, options, argument);
+        parse_arms(state, argument);
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -103,17 +89,23 @@ error_t experiment_parse(int key, char *argument, struct argp_state *state)
 int experiment_command(const struct experiment_command *command, void *arguments, int argc,
                        char **argv)
 {
-    static const struct argp all = {options_of_all, parse_all, NULL, NULL, NULL, NULL, NULL};
+    static const struct argp_child children_of_all[] = {
+        {.argp = &set_argp}, {.argp = &workers_argp}, {0}};
+    static const struct argp all = {options_of_all,  parse_all, NULL, NULL,
+                                    children_of_all, NULL,      NULL};
     const struct argp_child children[] = {
-        {&all, 0, "Options of all experiments:", 1}, trust_options[0], {0}};
+        {&all, 0, "Options of all experiments:", 1}, {.argp = &trust_argp}, {0}};
     const struct argp argp = {command->options, command->parse, "SCENARIO", command->doc,
                               children,         NULL,           NULL};
     struct experiment_options *options = arguments;
-    options->jobs = jobs_usual();
-    options->deadline_ns = INT64_MAX;
     text_init(&options->command_line);
     add_command_line(&options->command_line, command->kind.name, argv);
     argp_parse(&argp, argc, argv, 0, NULL, arguments);
+    static_assert(SETS_MAX == EXPERIMENT_SETS_MAX, "an experiment takes every --set");
+    memcpy(options->sets, shared_options.sets, sizeof(shared_options.sets));
+    options->set_count = shared_options.set_count;
+    options->jobs = shared_options.jobs;
+    options->deadline_ns = shared_options.deadline_ns;
     struct experiment experiment;
     int status = experiment_begin(&experiment, &command->kind, options);
     if (status == EXIT_HELD) {

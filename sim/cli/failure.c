@@ -22,13 +22,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEY_SET = 0x3000, KEY_OUT, KEY_CHECK, KEY_HASH };
+enum { KEY_OUT = 0x3000, KEY_CHECK, KEY_HASH };
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "seed of the run (default: the shortest failed run in the results)",
      0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a scenario key", 0},
     {"cell", 'c', "LABEL", 0, "configuration of a sweep, by its cell label", 0},
     {"out", KEY_OUT, "DIR", 0, "results directory (default: out/NAME)", 0},
     {"expect-hash", KEY_HASH, "DIGEST", 0, "exit with status 4 unless the run has this digest", 0},
@@ -46,9 +45,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
             usage_error(state, err_kind_or(&err, MISTAKE_INVALID_SEEDS), "%s", err.text);
         }
         return 0;
-    case KEY_SET:
-        add_setting(state, asked->sets, FAILURE_SETS, &asked->set_count, argument);
-        return 0;
     case KEY_OUT:
         asked->out = argument;
         return 0;
@@ -64,6 +60,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         }
         asked->scenario = argument;
         return 0;
+    case ARGP_KEY_END:
+        asked->sets = shared_options.sets;
+        asked->set_count = shared_options.set_count;
+        return 0;
     case ARGP_KEY_NO_ARGS:
         usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario or results given");
         return 0;
@@ -72,7 +72,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-const struct argp failure_argp = {options, parse, NULL, NULL, trust_options, NULL, NULL};
+const struct argp failure_argp = {options, parse, NULL, NULL, scenario_options, NULL, NULL};
 
 static error_t parse_check(int key, char *argument, struct argp_state *state)
 {

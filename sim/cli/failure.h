@@ -10,13 +10,11 @@
 
 #include <argp.h>
 
-#define FAILURE_SETS 64
-
 struct failure_options {
     const char *scenario; /* or results: a directory or a file */
     /* Cell label; NULL: the first cell, or that of the shortest failing run. */
     const char *label;
-    const char *sets[FAILURE_SETS];
+    const char *const *sets;
     uint32_t set_count;
     uint64_t seed;
     bool has_seed;

@@ -34,7 +34,6 @@ static const char doc[] =
     "sweep is tested: select another with --set.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown. The status is 3 if a run did not finish, so that workers could not be compared.";
-enum { KEY_SET = 256 };
 
 #define JOBS_DEFAULT 4
 #define NOT_VARIED   125 /* the exit status of a child that could not change its host */
@@ -43,15 +42,12 @@ static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"jobs", 'j', "N", 0, "number of worker processes to compare with one (default 4)", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {0},
 };
 
 struct arguments {
     const char *scenario;
     const char *seed;
-    const char *sets[32];
-    uint32_t set_count;
     uint32_t jobs;
     struct doctor_host host; /* `scenario` is NULL unless it has programs */
 };
@@ -117,10 +113,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case 'j':
         arguments->jobs = parse_jobs(state, argument);
         return 0;
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
-        return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
             argp_usage(state);
@@ -183,11 +175,11 @@ static int run_self(const struct arguments *arguments, const char *const *words,
 }
 
 /* Adds what every run of the scenario is told; returns the new count. */
-static uint32_t add_settings(const struct arguments *arguments, const char **words, uint32_t count)
+static uint32_t add_settings(const char **words, uint32_t count)
 {
-    for (uint32_t i = 0; i < arguments->set_count; i++) {
+    for (uint32_t i = 0; i < shared_options.set_count; i++) {
         words[count++] = "--set";
-        words[count++] = arguments->sets[i];
+        words[count++] = shared_options.sets[i];
     }
     if (catalog_refuses_plugins()) {
         words[count++] = "--no-plugins";
@@ -229,13 +221,13 @@ static void renew_directory(const struct arguments *arguments, const struct vari
 static int record_variant(const struct arguments *arguments, const struct variant *variant,
                           const char *path, const char *output)
 {
-    const char *words[128] = {"squall",       "replay",       scenario_for(arguments, variant),
-                              "--out",        "/nonexistent", "--seed",
-                              arguments->seed};
+    const char *words[2 * SETS_MAX + 32] = {
+        "squall", "replay",       scenario_for(arguments, variant), "--out", "/nonexistent",
+        "--seed", arguments->seed};
     uint32_t count = 7;
     words[count++] = "--record";
     words[count++] = path;
-    count = add_settings(arguments, words, count);
+    count = add_settings(words, count);
     for (uint32_t i = 0; variant->flags[i] != NULL; i++) {
         words[count++] = variant->flags[i];
     }
@@ -261,8 +253,8 @@ static void show_command(const struct arguments *arguments, int64_t time_ns)
 {
     printf("    inspect: squall replay %s%s", arguments->scenario,
            catalog_allows_programs() ? " --allow-processes" : "");
-    for (uint32_t i = 0; i < arguments->set_count; i++) {
-        printf(" --set '%s'", arguments->sets[i]);
+    for (uint32_t i = 0; i < shared_options.set_count; i++) {
+        printf(" --set '%s'", shared_options.sets[i]);
     }
     printf(" --seed %s --trace text --from %lldns --until %lldns\n", arguments->seed,
            (long long)time_ns, (long long)time_ns + 1);
@@ -278,10 +270,11 @@ static void show_call(const struct arguments *arguments, const struct variant *v
     char lines[2][512];
     FILE *files[2];
     for (uint32_t i = 0; i < 2; i++) {
-        const char *words[128] = {"squall", "replay",       scenario_for(arguments, sides[i]),
-                                  "--out",  "/nonexistent", "--log=all",
-                                  "--seed", arguments->seed};
-        uint32_t count = add_settings(arguments, words, 8);
+        const char *words[2 * SETS_MAX + 32] = {
+            "squall", "replay",       scenario_for(arguments, sides[i]),
+            "--out",  "/nonexistent", "--log=all",
+            "--seed", arguments->seed};
+        uint32_t count = add_settings(words, 8);
         for (uint32_t k = 0; sides[i]->flags[k] != NULL; k++) {
             words[count++] = sides[i]->flags[k];
         }
@@ -418,8 +411,8 @@ static int show_variant(const struct arguments *arguments, const struct variant 
 static int compare_workers(const struct arguments *arguments, struct opened *opened)
 {
     const struct pool_options pool = {.plan = &opened->plan,
-                                      .sets = arguments->sets,
-                                      .set_count = arguments->set_count,
+                                      .sets = shared_options.sets,
+                                      .set_count = shared_options.set_count,
                                       .jobs = arguments->jobs};
     uint64_t seed = 0;
     return doctor_workers_compare(&pool, units_u64(arguments->seed, &seed, NULL) ? seed : 1);
@@ -476,7 +469,7 @@ static void find_programs(struct arguments *arguments, const struct plan *plan)
 
 int cmd_doctor(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO", doc, trust_options, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {.seed = "1", .jobs = JOBS_DEFAULT};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
@@ -485,7 +478,8 @@ int cmd_doctor(int argc, char **argv)
         return EXIT_USAGE;
     }
     struct opened opened;
-    const struct plan_options settings = {.sets = arguments.sets, .set_count = arguments.set_count};
+    const struct plan_options settings = {.sets = shared_options.sets,
+                                          .set_count = shared_options.set_count};
     if (open_plan(&opened, arguments.scenario, &settings) != EXIT_HELD) {
         return EXIT_USAGE;
     }

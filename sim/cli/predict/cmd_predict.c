@@ -86,7 +86,6 @@ enum {
     KEY_FACTOR,
     KEY_DURATION,
     KEY_LAST = KEY_DURATION, /* of those above, which describe the system */
-    KEY_SET,
     KEY_SIMULATE,
     KEY_SEEDS,
     KEY_LAW,
@@ -115,7 +114,6 @@ static const struct argp_option options[] = {
      "relative capacity or load during the trigger, such as 20%", 0},
     {"duration", KEY_DURATION, "TIME", 0,
      "duration of the trigger (default: print only the tipping duration)", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario, as `squall run` does", 0},
     {"simulate", KEY_SIMULATE, NULL, 0,
      "also simulate the system, and compare the results with the prediction", 0},
     {"beside", KEY_SIMULATE, NULL, OPTION_ALIAS, NULL, 0},
@@ -146,8 +144,6 @@ struct arguments {
     bool has_factor;
     struct given given[GIVEN_MAX]; /* options in the order of the command line */
     uint32_t given_count;
-    const char *sets[GIVEN_MAX];
-    uint32_t set_count;
     bool is_simulated;
     uint32_t seeds;
     struct opened opened; /* with is_simulated, the scenario */
@@ -293,19 +289,14 @@ static uint32_t parse_seeds(struct argp_state *state, const char *text)
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
-    if (key >= KEY_CAPACITY && key <= KEY_LAW) {
-        if (arguments->given_count == GIVEN_MAX || arguments->set_count == GIVEN_MAX) {
+    if (key >= KEY_CAPACITY && key <= KEY_LAST) {
+        if (arguments->given_count == GIVEN_MAX) {
             usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than %d options", GIVEN_MAX);
         }
-    }
-    if (key >= KEY_CAPACITY && key <= KEY_LAST) {
         arguments->given[arguments->given_count++] = (struct given){key, argument};
         return 0;
     }
     switch (key) {
-    case KEY_SET:
-        arguments->sets[arguments->set_count++] = argument;
-        return 0;
     case KEY_SIMULATE:
         arguments->is_simulated = true;
         return 0;
@@ -323,7 +314,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         if (arguments->law == NULL && arguments->word_count > 1) {
             usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "more than one scenario");
         }
-        if (arguments->set_count > 0 && arguments->word_count == 0) {
+        if (shared_options.set_count > 0 && arguments->word_count == 0) {
             usage_error(state, MISTAKE_MISSING_ARGUMENT, "--set needs a scenario");
         }
         return 0;
@@ -416,7 +407,7 @@ static void measure_capacity(struct arguments *arguments, const struct run_spec 
 static int read_scenario(struct arguments *arguments, struct text *notes)
 {
     struct opened opened;
-    struct plan_options plan = {.sets = arguments->sets, .set_count = arguments->set_count};
+    struct plan_options plan = {.sets = shared_options.sets, .set_count = shared_options.set_count};
     int status = open_plan(&opened, arguments->words[0], &plan);
     if (status != EXIT_HELD) {
         return status;
@@ -508,7 +499,7 @@ static int predict(struct arguments *arguments, struct text *text, struct text *
 int cmd_predict(int argc, char **argv)
 {
     static const struct argp argp = {
-        options, parse, "[SCENARIO | KEY=VALUE...]", doc, trust_options, NULL, NULL};
+        options, parse, "[SCENARIO | KEY=VALUE...]", doc, scenario_options, NULL, NULL};
     struct arguments arguments = {
         .request = {.system = {.servers = 1, .budget = -1}, .trigger = {.load_factor = 1}},
         .seeds = 5};

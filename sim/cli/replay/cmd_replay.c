@@ -326,7 +326,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
                                       .label = arguments->label != NULL ? arguments->label : "",
                                       .seed = arguments->seed,
                                       .set_count = arguments->set_count};
-        memcpy(head.sets, arguments->sets, sizeof(head.sets));
+        memcpy(head.sets, arguments->sets, arguments->set_count * sizeof(*head.sets));
         recording_write_head(trace->records, &head);
     }
     trace_sink_add(&world->trace, &trace->sink);
@@ -581,6 +581,7 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
     struct failure failure;
     struct failure_options asked = {.scenario = arguments->scenario,
                                     .label = arguments->label,
+                                    .sets = arguments->sets,
                                     .set_count = arguments->set_count,
                                     .seed = arguments->seed,
                                     .has_seed = arguments->has_seed,

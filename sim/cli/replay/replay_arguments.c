@@ -32,7 +32,6 @@ enum {
     KEY_RECORD,
     KEY_SLOT,
     KEY_FILL,
-    KEY_SET,
     KEY_ARM,
     KEY_SERVICE,
     KEY_EPISODE,
@@ -58,7 +57,6 @@ static const struct argp_option options[] = {
      "estimator 'restart'",
      0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"cell", 'c', "LABEL", 0, "the configuration of a sweep, by its cell label", 0},
     {"arm", KEY_ARM, "ARM", 0,
      "run only this arm of a recovery test: trigger, control, doubled or probe", 0},
@@ -313,10 +311,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case KEY_SERVICE:
         arguments->service = argument;
         return 0;
-    case KEY_SET:
-        add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
-                    argument);
-        return 0;
     case 'c':
         arguments->label = argument;
         return 0;
@@ -363,6 +357,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         usage_error(state, MISTAKE_MISSING_ARGUMENT, "no scenario given");
         return 0;
     case ARGP_KEY_END:
+        arguments->sets = shared_options.sets;
+        arguments->set_count = shared_options.set_count;
         check_together(state, arguments);
         replay_bundle_check(state, arguments);
         return 0;
@@ -373,8 +369,11 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments)
 {
-    const struct argp_child children[] = {
-        {&replay_inspect_argp, 0, NULL, 0}, {&replay_gdb_argp, 0, NULL, 0}, trust_options[0], {0}};
+    const struct argp_child children[] = {{.argp = &replay_inspect_argp},
+                                          {.argp = &replay_gdb_argp},
+                                          {.argp = &set_argp},
+                                          {.argp = &trust_argp},
+                                          {0}};
     const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children, NULL, NULL};
     *arguments = (struct replay_arguments){.until_ns = INT64_MAX,
                                            .until_event = UINT64_MAX,

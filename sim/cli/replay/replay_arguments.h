@@ -23,7 +23,7 @@ struct replay_arguments {
     uint32_t episode_number;
     bool has_episode;
     uint64_t order; /* delivery order; 0: the seed's own */
-    const char *sets[64];
+    const char *const *sets;
     uint32_t set_count;
     uint64_t seed;
     bool has_seed;
