@@ -13,7 +13,7 @@ system:
     db:
       options:
         compare: mariadb --no-defaults -S /tmp/mysql.sock -u app -e 'SELECT * FROM app.kv ORDER BY k'
-        probes:  # docs/guides/galera.md explains these failures
+        probes:  # docs/guides/recipes.md explains these failures
           galera.reversed-history: Reversing history
           galera.view-ahead-of-position: SST script passed bogus GTID
           galera.transfer-failed: 'Will never receive state|Donor .* is no longer in the group'

@@ -39,10 +39,9 @@ def members(value: Any) -> set[str]:
 
 def json_differences(document: Any) -> Iterator[str]:
     """The page for users explains every member."""
-    page = ''
-    for name in ('output-formats.md', 'json-lists.md'):
-        with open(os.path.join(os.path.dirname(__file__), '../../docs/reference', name), encoding='utf-8') as file:
-            page += file.read()
+    with open(os.path.join(os.path.dirname(__file__), '../../docs/reference/output-formats.md'),
+              encoding='utf-8') as file:
+        page = file.read()
     for name in sorted(members(document)):
         if f'`{name}`' not in page:
             yield f'docs/reference/output-formats.md does not explain `{name}`'
