@@ -195,7 +195,7 @@ def check_accept_kinds(page: Path) -> Iterator[Result]:
     source = read(ROOT / "sim/spec/unmet.def") + read(ROOT / "sim/spec/interference.def")
     kinds = re.findall(r'^UNMET\(\w+,\s+"(.*?)"|^INTERFERENCE\(\w+,\s+"(.*?)",\s+"(.*?)"', source, re.M)
     wanted = {(unmet or word, key) for unmet, word, key in kinds}
-    rows = set(re.findall(r"^\| `([\w-]+)` \|[^|]*\|[^|]*\| (?:`(.*?)`|–) \|", read(page), re.M))
+    rows = set(re.findall(r"^\| `([\w-]+)` \|[^|\n]*\|[^|\n]*\| (?:`(.*?)`|–) \|", read(page), re.M))
     yield bool(rows) and rows == wanted, f"lacks the kinds {wanted - rows}, and should not have {rows - wanted}"
 
 
