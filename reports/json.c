@@ -9,101 +9,45 @@
 #include "analysis/outcome/reach.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/json_writer.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-/* Begins a member, or an item where `name` is NULL. */
-static void begin(struct text *out, const char *name)
-{
-    const char *last = text_of(out) + out->length - 1;
-    text_add(out, *last == '{' || *last == '[' ? "" : ",");
-    if (name != NULL) {
-        text_printf(out, "\"%s\":", name);
-    }
-}
-
-static void add_string(struct text *out, const char *name, const char *value)
-{
-    begin(out, name);
-    text_add_json(out, value);
-}
-
-/* null if there is no identifier. */
-static void add_identifier(struct text *out, const char *name, const char *value)
-{
-    if (value == NULL) {
-        begin(out, name);
-        text_add(out, "null");
-    } else {
-        add_string(out, name, value);
-    }
-}
-
-static void add_integer(struct text *out, const char *name, int64_t value)
-{
-    begin(out, name);
-    text_printf(out, "%lld", (long long)value);
-}
-
-/* null for the value that means that there is none. */
-static void add_optional(struct text *out, const char *name, uint32_t value, uint32_t none)
-{
-    if (value == none) {
-        begin(out, name);
-        text_add(out, "null");
-    } else {
-        add_integer(out, name, value);
-    }
-}
-
-static void add_bool(struct text *out, const char *name, bool value)
-{
-    begin(out, name);
-    text_add(out, value ? "true" : "false");
-}
-
-/* The shortest text that reads as the same number. */
+/* The shortest text that reads as the same number. sim/base has no floating-point output. */
 static void add_number(struct text *out, const char *name, double value)
 {
     char digits[32];
-    begin(out, name);
-    if (!isfinite(value)) {
-        text_add(out, "null");
-        return;
-    }
     snprintf(digits, sizeof(digits), "%.15g", value);
     if (strtod(digits, NULL) != value) {
         snprintf(digits, sizeof(digits), "%.17g", value);
     }
-    text_add(out, digits);
+    json_add_raw(out, name, isfinite(value) ? digits : "null");
 }
 
 static void add_range(struct text *out, const char *name, const struct outcome_range *range)
 {
-    begin(out, name);
-    text_add(out, "{");
+    json_add_raw(out, name, "{");
     add_number(out, "value", range->value);
     add_number(out, "low", range->low);
     add_number(out, "high", range->high);
-    add_bool(out, "bound", range->is_bound);
+    json_add_bool(out, "bound", range->is_bound);
     text_add(out, "}");
 }
 
 static void add_status(struct text *out, int status)
 {
-    add_integer(out, "status", status);
-    add_string(out, "result", exit_word(status));
+    json_add_integer(out, "status", status);
+    json_add_string(out, "result", exit_word(status));
 }
 
 static void add_arms(struct text *out, const struct outcome_arms *arms)
 {
-    begin(out, "arms");
-    text_add(out, "{");
+    json_add_raw(out, "arms", "{");
     for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
-        add_integer(out, outcome_verdict_name(i), arms->verdicts[i]);
+        json_add_integer(out, outcome_verdict_name(i), arms->verdicts[i]);
     }
-    add_integer(out, "stuck", arms->stuck);
+    json_add_integer(out, "stuck", arms->stuck);
     add_number(out, "goodput", arms->goodput);
     add_number(out, "attempts", arms->attempts);
     add_number(out, "useless", arms->useless);
@@ -111,8 +55,8 @@ static void add_arms(struct text *out, const struct outcome_arms *arms)
     add_number(out, "censored_s", arms->censored_s);
     add_number(out, "probe_s", (double)arms->probe_ns / 1e9);
     add_number(out, "probes_extended", (double)arms->extended);
-    add_string(out, "gate", arms->gate == NULL ? "" : arms->gate);
-    add_integer(out, "gate_needed", (int64_t)arms->gate_needed);
+    json_add_string(out, "gate", arms->gate == NULL ? "" : arms->gate);
+    json_add_count(out, "gate_needed", arms->gate_needed);
     text_add(out, "}");
 }
 
@@ -120,44 +64,42 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
 {
     char id[24];
     snprintf(id, sizeof(id), "%lld", (long long)cell->id);
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "id", id);
-    add_string(out, "label", cell->label);
-    add_string(out, "name", cell->name);
-    add_string(out, "because", cell->because == NULL ? "" : cell->because);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "id", id);
+    json_add_string(out, "label", cell->label);
+    json_add_string(out, "name", cell->name);
+    json_add_string(out, "because", cell->because == NULL ? "" : cell->because);
     add_status(out, cell->status);
-    add_integer(out, "asked", (int64_t)cell->asked);
-    add_integer(out, "spared", (int64_t)cell->spared);
-    add_integer(out, "missing", (int64_t)cell->missing);
-    add_integer(out, "runs", cell->runs);
-    add_integer(out, "boots", cell->boots);
-    add_integer(out, "boots_failed", cell->boots_failed);
-    add_integer(out, "pass", cell->pass);
-    add_integer(out, "fail", cell->fail);
-    add_integer(out, "unknown", cell->unknown);
-    add_integer(out, "error", cell->error);
-    add_integer(out, "offered", cell->offered);
-    add_integer(out, "ok", cell->ok);
-    add_integer(out, "attempts", cell->attempts);
-    begin(out, "unanswered");
-    text_add(out, "{");
+    json_add_count(out, "asked", cell->asked);
+    json_add_count(out, "spared", cell->spared);
+    json_add_count(out, "missing", cell->missing);
+    json_add_integer(out, "runs", cell->runs);
+    json_add_integer(out, "boots", cell->boots);
+    json_add_integer(out, "boots_failed", cell->boots_failed);
+    json_add_integer(out, "pass", cell->pass);
+    json_add_integer(out, "fail", cell->fail);
+    json_add_integer(out, "unknown", cell->unknown);
+    json_add_integer(out, "error", cell->error);
+    json_add_integer(out, "offered", cell->offered);
+    json_add_integer(out, "ok", cell->ok);
+    json_add_integer(out, "attempts", cell->attempts);
+    json_add_raw(out, "unanswered", "{");
     for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
         if (cell->unanswered[i] > 0) {
-            add_integer(out, status_failure_name(i), cell->unanswered[i]);
+            json_add_integer(out, status_failure_name(i), cell->unanswered[i]);
         }
     }
     text_add(out, "}");
-    add_integer(out, "dropped", cell->dropped);
-    add_integer(out, "cut_off", cell->cut_off);
-    add_integer(out, "conflicts", cell->conflicts);
-    add_integer(out, "gone", cell->gone);
+    json_add_integer(out, "dropped", cell->dropped);
+    json_add_integer(out, "cut_off", cell->cut_off);
+    json_add_integer(out, "conflicts", cell->conflicts);
+    json_add_integer(out, "gone", cell->gone);
     add_range(out, "success", &cell->success);
     add_range(out, "availability", &cell->availability);
     add_range(out, "stuck", &cell->stuck);
-    add_integer(out, "struck", cell->struck);
-    add_integer(out, "recovered", cell->recovered);
-    add_integer(out, "never_recovered", cell->struck - cell->recovered - cell->unclear);
+    json_add_integer(out, "struck", cell->struck);
+    json_add_integer(out, "recovered", cell->recovered);
+    json_add_integer(out, "never_recovered", cell->struck - cell->recovered - cell->unclear);
     add_number(out, "recovery_s", cell->recovery_s);
     add_number(out, "recovery_s_max", cell->recovery_s_max);
     add_arms(out, &cell->arms);
@@ -166,67 +108,57 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
 
 static void add_claim(struct text *out, const struct outcome_claim *claim)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "kind", outcome_kind_name(claim->kind));
-    add_optional(out, "cell", claim->cell, OUTCOME_WHOLE);
-    add_string(out, "name", claim->name);
-    add_string(out, "topic", claim->topic);
-    add_string(out, "observed", claim->observed);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "kind", outcome_kind_name(claim->kind));
+    json_add_optional(out, "cell", claim->cell, OUTCOME_WHOLE);
+    json_add_string(out, "name", claim->name);
+    json_add_string(out, "topic", claim->topic);
+    json_add_string(out, "observed", claim->observed);
     add_number(out, "value", claim->value);
     add_number(out, "low", claim->interval.low);
     add_number(out, "high", claim->interval.high);
     add_status(out, claim->status);
-    add_bool(out, "expected", claim->is_expected);
-    add_bool(out, "open", claim->is_open);
-    add_integer(out, "needed", (int64_t)claim->needed);
-    add_optional(out, "line", claim->line, 0);
-    add_string(out, "message", claim->message);
-    add_string(out, "replay", claim->replay);
-    add_identifier(out, "gap", claim->gap);
+    json_add_bool(out, "expected", claim->is_expected);
+    json_add_bool(out, "open", claim->is_open);
+    json_add_count(out, "needed", claim->needed);
+    json_add_optional(out, "line", claim->line, 0);
+    json_add_string(out, "message", claim->message);
+    json_add_string(out, "replay", claim->replay);
+    json_add_string(out, "gap", claim->gap);
     text_add(out, "}");
 }
 
 static void add_check(struct text *out, const struct outcome_check *check)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "name", check->name);
-    add_string(out, "topic", check->topic);
-    add_integer(out, "runs", check->runs);
-    add_integer(out, "fail", check->violated);
-    add_integer(out, "known", check->known);
-    add_integer(out, "unknown", check->unknown);
-    add_integer(out, "observations", check->comparisons);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "name", check->name);
+    json_add_string(out, "topic", check->topic);
+    json_add_integer(out, "runs", check->runs);
+    json_add_integer(out, "fail", check->violated);
+    json_add_integer(out, "known", check->known);
+    json_add_integer(out, "unknown", check->unknown);
+    json_add_integer(out, "observations", check->comparisons);
     text_add(out, "}");
 }
 
 static void add_fault(struct text *out, const struct outcome_fault *fault)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "name", fault->name);
-    add_string(out, "action", fault->action);
-    add_integer(out, "line", fault->line);
-    add_integer(out, "strikes", fault->strikes);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "name", fault->name);
+    json_add_string(out, "action", fault->action);
+    json_add_integer(out, "line", fault->line);
+    json_add_integer(out, "strikes", fault->strikes);
     add_number(out, "mean_s", fault->mean_s);
     add_number(out, "batch_mean_s", fault->batch_mean_s);
-    add_integer(out, "passed", (int64_t)fault->passed);
-    add_integer(out, "changed", (int64_t)fault->changed);
+    json_add_count(out, "passed", fault->passed);
+    json_add_count(out, "changed", fault->changed);
     add_number(out, "asked", fault->asked);
     add_number(out, "asked_most", fault->asked_most);
-    add_string(out, "effect", fault->effect);
+    json_add_string(out, "effect", fault->effect);
     const bool is_counted = fault->power.counted > 0;
     add_number(out, "unsynced", is_counted ? (double)fault->power.unsynced : NAN);
     add_number(out, "discarded", is_counted ? (double)fault->power.discarded : NAN);
     text_add(out, "}");
-}
-
-static void add_seed(struct text *out, uint64_t seed)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "0x%016llx", (unsigned long long)seed);
-    add_string(out, "seed", text);
 }
 
 static void add_value(struct text *out, const struct table_column *column,
@@ -235,17 +167,17 @@ static void add_value(struct text *out, const struct table_column *column,
     switch (column->type) {
     case COLUMN_NAME:
     case COLUMN_TEXT:
-        add_string(out, column->json_key, value->text);
+        json_add_string(out, column->json_key, value->text);
         break;
     case COLUMN_COUNT:
         if (value->count < 0) {
             add_number(out, column->json_key, NAN);
         } else {
-            add_integer(out, column->json_key, value->count);
+            json_add_integer(out, column->json_key, value->count);
         }
         break;
     case COLUMN_PART:
-        add_integer(out, column->json_key, value->part.count);
+        json_add_integer(out, column->json_key, value->part.count);
         break;
     case COLUMN_RATIO:
     case COLUMN_RATE:
@@ -254,16 +186,17 @@ static void add_value(struct text *out, const struct table_column *column,
         add_number(out, column->json_key, value->number);
         break;
     case COLUMN_RECOVERY:
-        add_integer(out, "struck", value->recovery.struck);
-        add_integer(out, "recovered", value->recovery.recovered);
-        add_integer(out, "never_recovered",
-                    value->recovery.struck - value->recovery.recovered - value->recovery.unclear);
+        json_add_integer(out, "struck", value->recovery.struck);
+        json_add_integer(out, "recovered", value->recovery.recovered);
+        json_add_integer(out, "never_recovered",
+                         value->recovery.struck - value->recovery.recovered -
+                             value->recovery.unclear);
         add_number(out, column->json_key, value->recovery.mean_s);
         break;
     case COLUMN_WORST:
         add_number(out, column->json_key, value->worst.share);
-        add_string(out, "name", value->worst.name);
-        add_seed(out, value->worst.seed);
+        json_add_string(out, "name", value->worst.name);
+        json_add_seed(out, "seed", value->worst.seed);
         break;
     }
 }
@@ -271,9 +204,8 @@ static void add_value(struct text *out, const struct table_column *column,
 static void add_rows(struct text *out, const struct outcome_table *table)
 {
     for (const struct table_row *row = table->first; row != NULL; row = row->next) {
-        begin(out, NULL);
-        text_add(out, "\n{");
-        add_integer(out, "cell", row->cell);
+        json_add_line(out, NULL, "{");
+        json_add_integer(out, "cell", row->cell);
         for (uint32_t i = 0; i < table->schema->column_count; i++) {
             if (table->schema->columns[i].json_key != NULL) {
                 add_value(out, &table->schema->columns[i], &row->values[i]);
@@ -285,54 +217,52 @@ static void add_rows(struct text *out, const struct outcome_table *table)
 
 static void add_failure(struct text *out, const struct outcome_failure *failure)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_integer(out, "cell", failure->cell);
-    add_seed(out, failure->seed);
-    add_string(out, "verdict", failure->verdict);
-    add_string(out, "reason", failure->reason);
-    add_string(out, "message", failure->message);
-    add_string(out, "replay", failure->replay);
-    add_string(out, "struck", failure->struck);
+    json_add_line(out, NULL, "{");
+    json_add_integer(out, "cell", failure->cell);
+    json_add_seed(out, "seed", failure->seed);
+    json_add_string(out, "verdict", failure->verdict);
+    json_add_string(out, "reason", failure->reason);
+    json_add_string(out, "message", failure->message);
+    json_add_string(out, "replay", failure->replay);
+    json_add_string(out, "struck", failure->struck);
     add_number(out, "at_s", failure->at_s);
-    add_integer(out, "events", failure->events);
-    add_bool(out, "expected", failure->is_expected);
+    json_add_integer(out, "events", failure->events);
+    json_add_bool(out, "expected", failure->is_expected);
     text_add(out, "}");
 }
 
 static void add_finding(struct text *out, const struct outcome_finding *finding)
 {
     const struct outcome_failure *example = &finding->example;
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "signature", finding->signature);
-    add_string(out, "check", example->reason);
-    add_bool(out, "accepted", finding->is_accepted);
-    add_bool(out, "expected", example->is_expected);
-    add_string(out, "reason", finding->reason);
-    add_string(out, "conditions", finding->conditions);
-    add_integer(out, "runs", finding->runs);
-    add_integer(out, "first_in", finding->first_in);
-    add_integer(out, "cell", example->cell);
-    add_seed(out, example->seed);
-    add_integer(out, "events", example->events);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "signature", finding->signature);
+    json_add_string(out, "check", example->reason);
+    json_add_bool(out, "accepted", finding->is_accepted);
+    json_add_bool(out, "expected", example->is_expected);
+    json_add_string(out, "reason", finding->reason);
+    json_add_string(out, "conditions", finding->conditions);
+    json_add_integer(out, "runs", finding->runs);
+    json_add_integer(out, "first_in", finding->first_in);
+    json_add_integer(out, "cell", example->cell);
+    json_add_seed(out, "seed", example->seed);
+    json_add_integer(out, "events", example->events);
     add_number(out, "at_s", example->at_s);
-    add_string(out, "message", example->message);
-    add_string(out, "stack", finding->stack);
-    add_string(out, "replay", example->replay);
-    add_string(out, "struck", example->struck);
+    json_add_string(out, "message", example->message);
+    json_add_string(out, "stack", finding->stack);
+    json_add_string(out, "replay", example->replay);
+    json_add_string(out, "struck", example->struck);
     text_add(out, "}");
 }
 
 static void add_findings(struct text *out, const struct outcome_findings *findings)
 {
-    text_add(out, ",\n\"findings\":[");
+    json_add_line(out, "findings", "[");
     for (uint32_t i = 0; findings != NULL && i < findings->count; i++) {
         add_finding(out, &findings->items[i]);
     }
     text_add(out, "],\n\"unmatched_signatures\":[");
     for (uint32_t i = 0; findings != NULL && i < findings->unmatched_count; i++) {
-        add_string(out, NULL, findings->unmatched[i]);
+        json_add_string(out, NULL, findings->unmatched[i]);
     }
     text_add(out, "]");
 }
@@ -344,31 +274,29 @@ static void add_reach(struct text *out, const struct outcome_reach *reach)
         return;
     }
     for (uint32_t i = 0; i < reach->probe_count; i++) {
-        begin(out, NULL);
-        text_add(out, "\n{");
-        add_string(out, "name", reach->probes[i].name);
-        add_integer(out, "runs", reach->probes[i].runs);
+        json_add_line(out, NULL, "{");
+        json_add_string(out, "name", reach->probes[i].name);
+        json_add_integer(out, "runs", reach->probes[i].runs);
         text_add(out, "}");
     }
     text_add(out, "],\n\"commands\":[");
     for (uint32_t i = 0; i < reach->command_count; i++) {
-        begin(out, NULL);
-        text_add(out, "\n{");
-        add_string(out, "name", reach->commands[i].name);
-        add_integer(out, "runs", reach->commands[i].runs);
-        add_integer(out, "starts", reach->commands[i].starts);
-        add_bool(out, "ignored", reach->commands[i].is_ignored);
+        json_add_line(out, NULL, "{");
+        json_add_string(out, "name", reach->commands[i].name);
+        json_add_integer(out, "runs", reach->commands[i].runs);
+        json_add_integer(out, "starts", reach->commands[i].starts);
+        json_add_bool(out, "ignored", reach->commands[i].is_ignored);
         text_add(out, "}");
     }
     text_add(out, "],\n\"functions_missed\":[");
     for (uint32_t i = 0; i < reach->functions_missed_count; i++) {
-        add_string(out, NULL, reach->functions_missed[i]);
+        json_add_string(out, NULL, reach->functions_missed[i]);
     }
     text_add(out, "]");
-    add_integer(out, "functions", reach->function_count);
+    json_add_integer(out, "functions", reach->function_count);
     add_number(out, "novelty", reach->novelty);
-    add_string(out, "warning", reach->warning);
-    add_identifier(out, "weakness", reach->weakness);
+    json_add_string(out, "warning", reach->warning);
+    json_add_string(out, "weakness", reach->weakness);
     text_add(out, "}");
 }
 
@@ -376,7 +304,7 @@ static void end_with_cells(struct text *out, const struct software_item *item)
 {
     text_add(out, ",\"cells\":[");
     for (uint32_t k = 0; k < item->cell_count; k++) {
-        add_integer(out, NULL, item->cells[k]);
+        json_add_integer(out, NULL, item->cells[k]);
     }
     text_add(out, "]}");
 }
@@ -384,18 +312,17 @@ static void end_with_cells(struct text *out, const struct software_item *item)
 static void add_files(struct text *out, const char *name, const struct software_list *list,
                       bool are_programs)
 {
-    text_printf(out, ",\n\"%s\":[", name);
+    json_add_line(out, name, "[");
     for (uint32_t i = 0; i < list->count; i++) {
         const struct software_item *item = &list->items[i];
-        begin(out, NULL);
-        text_add(out, "\n{");
-        add_string(out, "name", item->name);
-        add_string(out, "path", item->path);
-        add_string(out, "package", item->package);
-        add_string(out, "version", item->version);
+        json_add_line(out, NULL, "{");
+        json_add_string(out, "name", item->name);
+        json_add_string(out, "path", item->path);
+        json_add_string(out, "package", item->package);
+        json_add_string(out, "version", item->version);
         if (are_programs) {
-            add_bool(out, "main", item->is_main);
-            add_string(out, "other", item->other);
+            json_add_bool(out, "main", item->is_main);
+            json_add_string(out, "other", item->other);
         }
         end_with_cells(out, item);
     }
@@ -405,13 +332,12 @@ static void add_files(struct text *out, const char *name, const struct software_
 static void add_digests(struct text *out, const char *name, const struct software_list *list,
                         const char *path_member)
 {
-    text_printf(out, ",\n\"%s\":[", name);
+    json_add_line(out, name, "[");
     for (uint32_t i = 0; i < list->count; i++) {
-        begin(out, NULL);
-        text_add(out, "\n{");
-        add_string(out, "group", list->items[i].name);
-        add_string(out, path_member, list->items[i].path);
-        add_string(out, "digest", list->items[i].version);
+        json_add_line(out, NULL, "{");
+        json_add_string(out, "group", list->items[i].name);
+        json_add_string(out, path_member, list->items[i].path);
+        json_add_string(out, "digest", list->items[i].version);
         end_with_cells(out, &list->items[i]);
     }
     text_add(out, "]");
@@ -423,12 +349,11 @@ static void add_software(struct text *out, const struct outcome_software *softwa
     add_files(out, "libraries", &software->libraries, false);
     add_digests(out, "images", &software->images, "name");
     add_digests(out, "mounts", &software->mounts, "path");
-    text_add(out, ",\n\"host\":[");
+    json_add_line(out, "host", "[");
     for (uint32_t i = 0; i < software->host.count; i++) {
-        begin(out, NULL);
-        text_add(out, "{");
-        add_string(out, "name", software->host.items[i].name);
-        add_string(out, "version", software->host.items[i].version);
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "name", software->host.items[i].name);
+        json_add_string(out, "version", software->host.items[i].version);
         text_add(out, "}");
     }
     text_add(out, "]");
@@ -436,14 +361,13 @@ static void add_software(struct text *out, const struct outcome_software *softwa
 
 static void add_filesystems(struct text *out, const struct outcome_filesystems *all)
 {
-    text_add(out, ",\n\"filesystems\":[");
+    json_add_line(out, "filesystems", "[");
     for (uint32_t i = 0; i < all->count; i++) {
-        begin(out, NULL);
-        text_add(out, "{");
-        add_string(out, "name", all->items[i].name);
-        add_integer(out, "runs", all->items[i].runs);
-        add_integer(out, "failed", all->items[i].failed);
-        add_bool(out, "needed", all->needed != NULL && all->items[i].failed > 0);
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "name", all->items[i].name);
+        json_add_integer(out, "runs", all->items[i].runs);
+        json_add_integer(out, "failed", all->items[i].failed);
+        json_add_bool(out, "needed", all->needed != NULL && all->items[i].failed > 0);
         text_add(out, "}");
     }
     text_add(out, "]");
@@ -455,26 +379,23 @@ static void add_answer(struct text *out, const struct outcome *outcome)
     const uint32_t claim =
         answer->claim == NULL ? UINT32_MAX : (uint32_t)(answer->claim - outcome->claims);
     ASSERT(answer->claim == NULL || claim < outcome->claim_count);
-    begin(out, "answer");
-    text_add(out, "{");
-    add_string(out, "text", answer->text);
-    add_string(out, "question", outcome_question_name(answer->question));
-    add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
-    add_string(out, "remark", answer->remark);
-    add_optional(out, "claim", claim, UINT32_MAX);
+    json_add_raw(out, "answer", "{");
+    json_add_string(out, "text", answer->text);
+    json_add_string(out, "question", outcome_question_name(answer->question));
+    json_add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
+    json_add_string(out, "remark", answer->remark);
+    json_add_optional(out, "claim", claim, UINT32_MAX);
     text_add(out, "}");
 }
 
 static void add_causes(struct text *out, const struct outcome_downtime *row)
 {
-    begin(out, "causes");
-    text_add(out, "[");
+    json_add_raw(out, "causes", "[");
     for (uint32_t i = 0; i < row->cause_count; i++) {
         const struct downtime_cause *cause = &row->causes[i];
-        begin(out, NULL);
-        text_add(out, "{");
-        add_string(out, "cause", cause_name(cause->kind));
-        add_string(out, "group", cause->group == NULL ? "" : cause->group);
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "cause", cause_name(cause->kind));
+        json_add_string(out, "group", cause->group == NULL ? "" : cause->group);
         add_number(out, "share", cause->share);
         add_number(out, "seconds_per_year", cause->seconds);
         text_add(out, "}");
@@ -484,20 +405,18 @@ static void add_causes(struct text *out, const struct outcome_downtime *row)
 
 static void add_downtime(struct text *out, const struct outcome_downtime *row)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_integer(out, "cell", row->cell);
-    add_string(out, "service", row->service);
-    add_integer(out, "replicas", row->replicas);
-    add_string(out, "method", estimate_method_name(row->sums->method));
+    json_add_line(out, NULL, "{");
+    json_add_integer(out, "cell", row->cell);
+    json_add_string(out, "service", row->service);
+    json_add_integer(out, "replicas", row->replicas);
+    json_add_string(out, "method", estimate_method_name(row->sums->method));
     add_number(out, "confidence", row->confidence);
     add_range(out, "seconds_per_year", &row->seconds);
     add_number(out, "events_per_year", row->estimate.outages_per_h * downtime_s_per_year(1) / 3600);
     add_causes(out, row);
-    add_string(out, "cause_note", row->cause_note);
-    add_string(out, "advice", row->advice);
-    begin(out, "precision_advice");
-    text_add(out, *row->precision_note == '\0' ? "null" : "{");
+    json_add_string(out, "cause_note", row->cause_note);
+    json_add_string(out, "advice", row->advice);
+    json_add_raw(out, "precision_advice", *row->precision_note == '\0' ? "null" : "{");
     if (*row->precision_note != '\0') {
         const struct precision_advice *advice = &row->precision;
         add_number(out, "episodes_count", advice->count > 0 ? advice->count : (double)NAN);
@@ -506,11 +425,10 @@ static void add_downtime(struct text *out, const struct outcome_downtime *row)
                    advice->window_ns > 0 ? (double)advice->window_ns / 1e9 : (double)NAN);
         text_add(out, "}");
     }
-    begin(out, "gain");
-    text_add(out, row->fewer == NULL ? "null" : "{");
+    json_add_raw(out, "gain", row->fewer == NULL ? "null" : "{");
     if (row->fewer != NULL) {
-        add_integer(out, "from_cell", row->fewer->cell);
-        add_integer(out, "from_replicas", row->fewer->replicas);
+        json_add_integer(out, "from_cell", row->fewer->cell);
+        json_add_integer(out, "from_replicas", row->fewer->replicas);
         add_range(out, "seconds_per_year", &row->gain);
         text_add(out, "}");
     }
@@ -519,30 +437,29 @@ static void add_downtime(struct text *out, const struct outcome_downtime *row)
 
 static void add_outcome(struct text *out, const struct outcome *outcome)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_string(out, "scenario", outcome->scenario);
-    add_string(out, "file", outcome->file);
-    add_string(out, "summary", outcome->summary);
-    add_string(out, "description", outcome->description);
-    add_string(out, "seeds", outcome->seeds);
-    add_string(out, "digest", outcome->digest);
+    json_add_line(out, NULL, "{");
+    json_add_string(out, "scenario", outcome->scenario);
+    json_add_string(out, "file", outcome->file);
+    json_add_string(out, "summary", outcome->summary);
+    json_add_string(out, "description", outcome->description);
+    json_add_string(out, "seeds", outcome->seeds);
+    json_add_string(out, "digest", outcome->digest);
     add_status(out, outcome->status);
-    add_bool(out, "skipped", format_is_skipped(outcome));
-    add_integer(out, "asked", (int64_t)outcome->asked);
-    add_integer(out, "missing", (int64_t)outcome->missing);
-    add_integer(out, "spared", (int64_t)outcome->spared);
-    add_integer(out, "runs", outcome->runs);
-    add_integer(out, "boots", outcome->boots);
-    add_integer(out, "failing", outcome->failing);
-    add_integer(out, "nondeterministic", outcome->nondeterministic);
-    add_bool(out, "estimate", outcome->is_estimate);
+    json_add_bool(out, "skipped", format_is_skipped(outcome));
+    json_add_count(out, "asked", outcome->asked);
+    json_add_count(out, "missing", outcome->missing);
+    json_add_count(out, "spared", outcome->spared);
+    json_add_integer(out, "runs", outcome->runs);
+    json_add_integer(out, "boots", outcome->boots);
+    json_add_integer(out, "failing", outcome->failing);
+    json_add_integer(out, "nondeterministic", outcome->nondeterministic);
+    json_add_bool(out, "estimate", outcome->is_estimate);
     add_answer(out, outcome);
     add_findings(out, outcome->findings);
     add_reach(out, outcome->reach);
     add_software(out, &outcome->software);
     add_filesystems(out, &outcome->filesystems);
-    text_add(out, ",\n\"cells\":[");
+    json_add_line(out, "cells", "[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);
     }

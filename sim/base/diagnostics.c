@@ -4,6 +4,7 @@
 #include "sim/base/diagnostics.h"
 
 #include "sim/base/base.h"
+#include "sim/base/json_writer.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -13,25 +14,6 @@
 static struct text list; /* empty, or a complete array */
 static bool has_error;
 
-static void add_string(const char *name, const char *value)
-{
-    text_printf(&list, ",\"%s\":", name);
-    if (value == NULL) {
-        text_add(&list, "null");
-    } else {
-        text_add_json(&list, value);
-    }
-}
-
-static void add_position(const char *name, uint32_t value)
-{
-    if (value == 0) {
-        text_printf(&list, ",\"%s\":null", name);
-    } else {
-        text_printf(&list, ",\"%s\":%u", name, value);
-    }
-}
-
 void diagnostics_record(const struct diagnostic *diagnostic)
 {
     ASSERT(diagnostic->id != NULL && diagnostic->id[0] != '\0');
@@ -40,15 +22,16 @@ void diagnostics_record(const struct diagnostic *diagnostic)
     if (list.length == 0) {
         text_add(&list, "[");
     } else {
-        list.data[list.length - 1] = ','; /* replaces the closing bracket */
+        list.length--; /* removes the closing bracket */
     }
-    text_printf(&list, "\n{\"severity\":\"%s\"", diagnostic->is_warning ? "warning" : "error");
-    add_string("id", diagnostic->id);
-    add_string("message", diagnostic->message);
-    add_string("file", diagnostic->file);
-    add_position("line", diagnostic->line);
-    add_position("column", diagnostic->line == 0 ? 0 : diagnostic->column);
-    add_string("suggestion", diagnostic->suggestion);
+    json_add_line(&list, NULL, "{");
+    json_add_string(&list, "severity", diagnostic->is_warning ? "warning" : "error");
+    json_add_string(&list, "id", diagnostic->id);
+    json_add_string(&list, "message", diagnostic->message);
+    json_add_string(&list, "file", diagnostic->file);
+    json_add_optional(&list, "line", diagnostic->line, 0);
+    json_add_optional(&list, "column", diagnostic->line == 0 ? 0 : diagnostic->column, 0);
+    json_add_string(&list, "suggestion", diagnostic->suggestion);
     text_add(&list, "}]");
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/json_writer.h"
 #include "sim/cli/upgrade_files.h"
 #include "sim/input/schema.h"
 #include "sim/input/upgrade.h"
@@ -148,14 +149,16 @@ static void print_plan(const struct opened *opened, const char *file, bool is_no
 /* Adds an item to the JSON array `scenarios`. `plan` is NULL if the scenario is invalid. */
 static void add_scenario(struct text *list, const char *file, const struct plan *plan)
 {
-    text_printf(list, "%s\n{\"file\":", list->length == 0 ? "" : ",");
-    text_add_json(list, file);
-    if (plan == NULL) {
-        text_add(list, ",\"valid\":false,\"configurations\":null,\"seeds\":null}");
+    json_add_line(list, NULL, "{");
+    json_add_string(list, "file", file);
+    json_add_bool(list, "valid", plan != NULL);
+    json_add_optional(list, "configurations", plan != NULL ? plan->cell_count : 0, 0);
+    if (plan != NULL) {
+        json_add_count(list, "seeds", plan->seed_count);
     } else {
-        text_printf(list, ",\"valid\":true,\"configurations\":%u,\"seeds\":%llu}", plan->cell_count,
-                    (unsigned long long)plan->seed_count);
+        json_add_raw(list, "seeds", "null");
     }
+    text_add(list, "}");
 }
 
 int cmd_check(int argc, char **argv)

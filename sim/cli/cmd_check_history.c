@@ -14,6 +14,7 @@
 #include "analysis/history/transactions.h"
 #include "analysis/history/weak_consistency.h"
 #include "sim/base/base.h"
+#include "sim/base/json_writer.h"
 #include "sim/input/source.h"
 
 #include <inttypes.h>
@@ -321,46 +322,39 @@ static void print_text(const struct judged *judged)
     printf("%s (exit %d)\n", exit_word(judged->status), judged->status);
 }
 
-static void add_pair(struct text *out, const char *key, const char *value)
-{
-    text_printf(out, ",\"%s\":", key);
-    text_add_json(out, value);
-}
-
 static void print_json(const struct judged *judged)
 {
     const struct finding *finding = &judged->finding;
     struct text out;
     text_init(&out);
-    text_printf(
-        &out, "{\"exit\":%d,\"operations\":%" PRIu32 ",\"compared\":%" PRIu64 ",\"steps\":%" PRIu64,
-        judged->status, judged->op_history->operations.count, finding->compared, finding->spent);
-    add_pair(&out, "file", judged->arguments->file);
-    add_pair(&out, "model", jepsen_model_name(judged->arguments->model));
-    add_pair(&out, "consistency", judged->arguments->consistency);
-    add_pair(&out, "verdict",
-             judged->status == EXIT_HELD           ? "valid"
-             : judged->status == EXIT_CHECK_FAILED ? "violated"
-                                                   : "unknown");
+    text_add(&out, "{");
+    json_add_integer(&out, "exit", judged->status);
+    json_add_count(&out, "operations", judged->op_history->operations.count);
+    json_add_count(&out, "compared", finding->compared);
+    json_add_count(&out, "steps", finding->spent);
+    json_add_string(&out, "file", judged->arguments->file);
+    json_add_string(&out, "model", jepsen_model_name(judged->arguments->model));
+    json_add_string(&out, "consistency", judged->arguments->consistency);
+    json_add_string(&out, "verdict",
+                    judged->status == EXIT_HELD           ? "valid"
+                    : judged->status == EXIT_CHECK_FAILED ? "violated"
+                                                          : "unknown");
     if (finding->anomaly != NULL) {
-        add_pair(&out, "anomaly", finding->anomaly);
+        json_add_string(&out, "anomaly", finding->anomaly);
     }
     if (finding->breaks != NULL) {
-        add_pair(&out, "breaks", finding->breaks);
+        json_add_string(&out, "breaks", finding->breaks);
     }
-    add_pair(&out, "text", text_of(&finding->text));
-    text_add(&out, ",\"involved\":[");
+    json_add_string(&out, "text", text_of(&finding->text));
+    json_add_raw(&out, "involved", "[");
     for (uint32_t i = 0; i < finding->operation_count; i++) {
-        text_printf(&out, "%s%" PRIu64, i > 0 ? "," : "",
-                    op_history_at(judged->op_history, finding->operations[i])->id);
+        json_add_count(&out, NULL, op_history_at(judged->op_history, finding->operations[i])->id);
     }
-    text_add(&out, "],\"anomalies\":{");
-    const char *comma = "";
+    text_add(&out, "]");
+    json_add_raw(&out, "anomalies", "{");
     for (uint32_t i = 0; i < ANOMALY_COUNT; i++) {
         if (judged->anomalies[i] > 0) {
-            text_printf(&out, "%s\"%s\":%" PRIu64, comma, anomaly_name((enum anomaly)i),
-                        judged->anomalies[i]);
-            comma = ",";
+            json_add_count(&out, anomaly_name((enum anomaly)i), judged->anomalies[i]);
         }
     }
     text_add(&out, "}}\n");

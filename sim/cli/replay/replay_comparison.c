@@ -5,6 +5,7 @@
 #include "sim/cli/replay/replay_comparison.h"
 
 #include "sim/base/diagnostics.h"
+#include "sim/base/json_writer.h"
 #include "sim/base/outfile.h"
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
@@ -269,40 +270,29 @@ static void print_comparison(const struct comparison *comparison)
 
 /* ---------------------------------------------------------------------------------------- JSON */
 
-/* An empty or absent text becomes null if `is_optional`. */
-static void add_member(struct text *out, const char *name, const char *value, bool is_optional)
-{
-    text_printf(out, "%s\"%s\":", out->data[out->length - 1] == '{' ? "" : ",", name);
-    if (is_optional && (value == NULL || value[0] == '\0')) {
-        text_add(out, "null");
-    } else {
-        text_add_json(out, value);
-    }
-}
-
 static void add_comparison(struct text *out, const struct comparison *comparison)
 {
     static const char *const answers[] = {"null", "false", "true"};
     const struct stored_digest *stored = &comparison->original;
-    text_printf(out, ",\"identical\":%s,\"failure_recurred\":%s,\"nondeterministic\":%s",
-                answers[is_identical(comparison)], answers[has_recurred(comparison)],
-                is_nondeterministic(comparison) ? "true" : "false");
-    text_add(out, stored->run_id != 0 ? ",\n\"stored\":{" : ",\n\"stored\":null");
+    json_add_raw(out, "identical", answers[is_identical(comparison)]);
+    json_add_raw(out, "failure_recurred", answers[has_recurred(comparison)]);
+    json_add_bool(out, "nondeterministic", is_nondeterministic(comparison));
+    json_add_line(out, "stored", stored->run_id != 0 ? "{" : "null");
     if (stored->run_id != 0) {
-        add_member(out, "verdict", stored->verdict, false);
-        add_member(out, "reason", stored->reason, false);
-        add_member(out, "digest", stored->hex, true);
+        json_add_string(out, "verdict", stored->verdict);
+        json_add_string(out, "reason", stored->reason);
+        json_add_nonempty(out, "digest", stored->hex);
         text_add(out, "}");
     }
-    text_add(out, ",\n\"differences\":[");
+    json_add_line(out, "differences", "[");
     for (uint32_t i = 0; i < comparison->differences.count; i++) {
         const struct difference *difference = vec_at(&comparison->differences, i);
-        text_add(out, i > 0 ? ",\n{" : "\n{");
-        add_member(out, "kind", differences_kind_name(difference->kind), false);
-        add_member(out, "name", difference->name, false);
-        add_member(out, "stored", difference->stored, false);
-        add_member(out, "current", difference->current, false);
-        add_member(out, "package", difference->package, false);
+        json_add_line(out, NULL, "{");
+        json_add_string(out, "kind", differences_kind_name(difference->kind));
+        json_add_string(out, "name", difference->name);
+        json_add_string(out, "stored", difference->stored);
+        json_add_string(out, "current", difference->current);
+        json_add_string(out, "package", difference->package);
         text_add(out, "}");
     }
     text_add(out, "]");
@@ -314,18 +304,19 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     struct err err = {0};
     struct text out;
     text_init(&out);
-    text_printf(&out, "{\"format\":1,\"status\":%d,\"seed\":\"0x%016" PRIx64 "\"", status,
-                arguments->seed);
-    add_member(&out, "scenario", plan->name, false);
-    add_member(&out, "verdict", comparison->replayed->verdict, false);
-    add_member(&out, "reason", comparison->replayed->reason, false);
-    add_member(&out, "digest", comparison->hex, true);
-    add_member(&out, "expected_digest", arguments->expected, true);
+    text_add(&out, "{\"format\":1");
+    json_add_integer(&out, "status", status);
+    json_add_seed(&out, "seed", arguments->seed);
+    json_add_string(&out, "scenario", plan->name);
+    json_add_string(&out, "verdict", comparison->replayed->verdict);
+    json_add_string(&out, "reason", comparison->replayed->reason);
+    json_add_nonempty(&out, "digest", comparison->hex);
+    json_add_nonempty(&out, "expected_digest", arguments->expected);
     add_comparison(&out, comparison);
     const char *cause = text_of(&arguments->disk_cause);
-    text_printf(&out, ",\n\"disk_cause\":%s", cause[0] != '\0' ? cause : "null");
-    text_printf(&out, ",\n\"stacks\":[%s]", text_of(&arguments->stacks));
-    text_add(&out, "}\n");
+    json_add_line(&out, "disk_cause", cause[0] != '\0' ? cause : "null");
+    json_add_line(&out, "stacks", "[");
+    text_printf(&out, "%s]}\n", text_of(&arguments->stacks));
     if (arguments->json_stream != NULL) {
         (void)fputs(text_of(&out), arguments->json_stream);
         status = fflush(arguments->json_stream) == 0 ? status : exit_worse(status, EXIT_INTERNAL);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/replay/replay_stacks.h"
 
+#include "sim/base/json_writer.h"
 #include "sim/host/node.h"
 #include "sim/worker/crash/stack_text.h"
 
@@ -23,18 +24,11 @@ static bool is_shown(const struct stack_report *report, const struct run_result 
            (result->verdict != VERDICT_PASS && result->ok < result->offered);
 }
 
-static void add_text(struct text *out, const char *name, const char *value)
+static void add_address(struct text *out, bool is_known, uint64_t address)
 {
-    text_add_json_member(out, name, value[0] != '\0' ? value : NULL);
-}
-
-static void add_number(struct text *out, const char *name, int64_t value)
-{
-    if (value == 0) {
-        text_printf(out, ",\"%s\":null", name);
-    } else {
-        text_printf(out, ",\"%s\":%" PRId64, name, value);
-    }
+    char text[24];
+    (void)snprintf(text, sizeof(text), "0x%" PRIx64, address);
+    json_add_string(out, "address", is_known ? text : NULL);
 }
 
 static void add_thread(struct text *out, const struct stack_thread *thread)
@@ -43,20 +37,24 @@ static void add_thread(struct text *out, const struct stack_thread *thread)
         [STACK_RUNNING] = "running", [STACK_RUNNABLE] = "runnable", [STACK_STOPPED] = "stopped",
         [STACK_IN_CALL] = "call",    [STACK_FUTEX] = "futex",       [STACK_LOCK] = "lock",
         [STACK_JOIN] = "join"};
-    text_printf(out, "{\"pid\":%" PRId32 ",\"tid\":%" PRId32, thread->pid, thread->tid);
-    add_text(out, "name", thread->name);
-    add_text(out, "state", states[thread->state]);
-    add_text(out, "call", thread->call);
-    add_text(out, "lock", thread->lock_name);
-    add_number(out, "owner", thread->owner);
-    text_printf(out, ",\"deadlocked\":%s,\"frames\":[", thread->is_deadlocked ? "true" : "false");
+    json_add_line(out, NULL, "{");
+    json_add_integer(out, "pid", thread->pid);
+    json_add_integer(out, "tid", thread->tid);
+    json_add_nonempty(out, "name", thread->name);
+    json_add_nonempty(out, "state", states[thread->state]);
+    json_add_nonempty(out, "call", thread->call);
+    json_add_nonempty(out, "lock", thread->lock_name);
+    json_add_optional(out, "owner", thread->owner, 0);
+    json_add_bool(out, "deadlocked", thread->is_deadlocked);
+    json_add_raw(out, "frames", "[");
     for (uint32_t i = 0; i < thread->frame_count; i++) {
         const struct stack_frame *frame = &thread->frames[i];
-        text_printf(out, "%s{\"address\":\"0x%" PRIx64 "\"", i > 0 ? "," : "", frame->address);
-        add_text(out, "module", frame->module);
-        add_text(out, "function", frame->function);
-        add_text(out, "file", frame->file);
-        add_number(out, "line", frame->line);
+        json_add_raw(out, NULL, "{");
+        add_address(out, true, frame->address);
+        json_add_nonempty(out, "module", frame->module);
+        json_add_nonempty(out, "function", frame->function);
+        json_add_nonempty(out, "file", frame->file);
+        json_add_optional(out, "line", frame->line, 0);
         text_add(out, "}");
     }
     text_add(out, "]}");
@@ -70,18 +68,14 @@ static void add_report(struct text *out, const struct world *world,
         [STACK_BUSIEST] = "busiest", [STACK_NOT_READY] = "not-ready",
         [STACK_HANG] = "hang",       [STACK_REQUESTED] = "requested"};
     const struct stack_signal *signal = &report->signal;
-    text_printf(out, "%s\n{\"at_ns\":%" PRId64, out->length > 0 ? "," : "", report->time_ns);
-    add_text(out, "kind", kinds[report->kind]);
-    add_text(out, "node", world->nodes[report->node].env.name);
-    add_text(out, "signal", signal->fault[0] != '\0' ? signal->fault : signal->name);
-    if (signal->has_address) {
-        text_printf(out, ",\"address\":\"0x%" PRIx64 "\"", signal->address);
-    } else {
-        text_add(out, ",\"address\":null");
-    }
-    text_add(out, ",\"threads\":[");
+    json_add_line(out, NULL, "{");
+    json_add_integer(out, "at_ns", report->time_ns);
+    json_add_nonempty(out, "kind", kinds[report->kind]);
+    json_add_nonempty(out, "node", world->nodes[report->node].env.name);
+    json_add_nonempty(out, "signal", signal->fault[0] != '\0' ? signal->fault : signal->name);
+    add_address(out, signal->has_address, signal->address);
+    json_add_raw(out, "threads", "[");
     for (uint32_t i = 0; i < report->thread_count; i++) {
-        text_add(out, i > 0 ? ",\n" : "\n");
         add_thread(out, &report->threads[i]);
     }
     text_add(out, "]}");

@@ -2,6 +2,7 @@
 #include "sim/worker/story/disk_cause_text.h"
 
 #include "sim/base/base.h"
+#include "sim/base/json_writer.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 
@@ -362,40 +363,42 @@ static void add_json_cause(struct text *out, const struct disk_causes *causes,
     const struct survey_damage *damage = cause->damage;
     const struct survey_call *call = &damage->call;
     struct text words;
-    text_printf(out, "{\"confirmed\":%s", cause->outcome == SYMPTOM_CURED ? "true" : "false");
-    text_add_json_member(out, "doubt",
-                         cause->outcome == SYMPTOM_CURED      ? NULL
-                         : cause->outcome == SYMPTOM_DIVERGED ? "diverged"
-                                                              : "untested");
-    text_add_json_member(out, "node", node_of_damage(causes, damage));
-    text_add_json_member(out, "fate", fate_names[damage->fate]);
-    text_add_json_member(out, "operation", operation_names[call->operation]);
-    text_add_json_member(out, "file", call->path);
-    text_add_json_member(out, "to", call->path_to);
-    text_add_json_member(out, "error", call->status != SQ_OK ? error_of(call) : NULL);
-    text_add_json_member(out, "sync",
-                         survey_is_power(damage)
-                             ? sync_names[find_sync(causes->symptom.survey, damage).state]
-                             : NULL);
-    text_printf(out,
-                ",\"offset\":%" PRIu64 ",\"bytes\":%" PRIu64 ",\"time_ns\":%" PRId64
-                ",\"fault_time_ns\":%" PRId64,
-                call->offset, call->size, call->at_ns, damage->at_ns);
+    json_add_line(out, NULL, "{");
+    json_add_bool(out, "confirmed", cause->outcome == SYMPTOM_CURED);
+    json_add_string(out, "doubt",
+                    cause->outcome == SYMPTOM_CURED      ? NULL
+                    : cause->outcome == SYMPTOM_DIVERGED ? "diverged"
+                                                         : "untested");
+    json_add_string(out, "node", node_of_damage(causes, damage));
+    json_add_string(out, "fate", fate_names[damage->fate]);
+    json_add_string(out, "operation", operation_names[call->operation]);
+    json_add_string(out, "file", call->path);
+    json_add_string(out, "to", call->path_to);
+    json_add_string(out, "error", call->status != SQ_OK ? error_of(call) : NULL);
+    json_add_string(out, "sync",
+                    survey_is_power(damage)
+                        ? sync_names[find_sync(causes->symptom.survey, damage).state]
+                        : NULL);
+    json_add_count(out, "offset", call->offset);
+    json_add_count(out, "bytes", call->size);
+    json_add_integer(out, "time_ns", call->at_ns);
+    json_add_integer(out, "fault_time_ns", damage->at_ns);
     text_init(&words);
     add_damage(&words, causes, cause);
-    text_add_json_member(out, "text", text_of(&words));
+    json_add_string(out, "text", text_of(&words));
     text_release(&words);
     text_add(out, "}");
 }
 
 void disk_causes_write_json(const struct disk_causes *causes, struct text *out)
 {
-    text_printf(out, "{\"reruns\":%u,\"ruled_out\":%u,\"complete\":%s", causes->reruns,
-                causes->ruled_out, causes->is_incomplete ? "false" : "true");
-    text_add_json_member(out, "check", causes->symptom.violation->check);
-    text_add(out, ",\"causes\":[");
+    text_add(out, "{");
+    json_add_count(out, "reruns", causes->reruns);
+    json_add_count(out, "ruled_out", causes->ruled_out);
+    json_add_bool(out, "complete", !causes->is_incomplete);
+    json_add_string(out, "check", causes->symptom.violation->check);
+    json_add_raw(out, "causes", "[");
     for (uint32_t i = 0; i < causes->count; i++) {
-        text_add(out, i > 0 ? ",\n" : "\n");
         add_json_cause(out, causes, &causes->items[i]);
     }
     text_add(out, "]}");
