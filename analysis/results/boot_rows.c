@@ -11,13 +11,8 @@ const struct boot_figure boot_figure_runs = {"0", "1"};
 bool boot_rows_add(struct results *results, int64_t run_id, uint64_t boot_seed, struct err *err)
 {
     char hex[19];
-    sqlite3_stmt *statement = store_write(results, "REPLACE INTO run_boot VALUES(?1,?2)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_text(statement, 2, store_hex(boot_seed, hex));
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id), as_text(store_hex(boot_seed, hex))};
+    return store_put(results, "REPLACE INTO run_boot VALUES(?1,?2)", row, ARRAY_COUNT(row), err);
 }
 
 uint64_t boot_rows_read(const struct results_value *value)

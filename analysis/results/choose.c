@@ -34,13 +34,10 @@ static bool keep_seeds(struct results *results, const struct vec *seeds, struct 
     bool is_fine = true;
     for (uint32_t i = 0; i < seeds->count && is_fine; i++) {
         char hex[19];
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO temp.chosen(seed) VALUES(?1)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_text(statement, 1, store_hex(*(const uint64_t *)vec_at(seeds, i), hex));
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {
+            as_text(store_hex(*(const uint64_t *)vec_at(seeds, i), hex))};
+        is_fine = store_put(results, "INSERT INTO temp.chosen(seed) VALUES(?1)", row,
+                            ARRAY_COUNT(row), err);
     }
     return is_fine;
 }

@@ -52,15 +52,6 @@ static bool has_all(struct results *results, int64_t cell_id, const char *kept, 
     return true;
 }
 
-static void bind_identity(sqlite3_stmt *statement, const struct results_identity *identity)
-{
-    bind_text(statement, 2, identity->spec);
-    bind_text(statement, 3, identity->code);
-    bind_integer(statement, 4, identity->engine);
-    bind_text(statement, 5, identity->variant);
-    bind_integer(statement, 7, identity->judge);
-}
-
 bool results_find_cell(struct results *results, const struct results_identity *identity,
                        struct results_found *found, struct err *err)
 {
@@ -69,14 +60,18 @@ bool results_find_cell(struct results *results, const struct results_identity *i
         results,
         "SELECT i.cell_id, c.scenario_id, c.build_id, i.asks, b.version FROM cell_identity i "
         "JOIN cell c USING(cell_id) JOIN build b USING(build_id) "
-        "WHERE i.spec=?2 AND i.code=?3 AND i.engine=?4 AND i.variant=?5 AND i.judge=?7 "
+        "WHERE i.spec=?1 AND i.code=?2 AND i.engine=?3 AND i.variant=?4 AND i.judge=?5 "
         "ORDER BY (SELECT count(*) FROM run r WHERE r.cell_id=i.cell_id) DESC, i.cell_id",
         err);
     if (statement == NULL) {
         return false;
     }
     *found = (struct results_found){0};
-    bind_identity(statement, identity);
+    bind_text(statement, 1, identity->spec);
+    bind_text(statement, 2, identity->code);
+    bind_integer(statement, 3, identity->engine);
+    bind_text(statement, 4, identity->variant);
+    bind_integer(statement, 5, identity->judge);
     int rc;
     while ((rc = sqlite3_step(statement)) == SQLITE_ROW && found->cell_id == 0) {
         const int64_t cell_id = sqlite3_column_int64(statement, 0);
@@ -113,18 +108,14 @@ static bool find_id(struct results *results, const struct results_identity *iden
 bool results_identify_cell(struct results *results, int64_t cell_id,
                            const struct results_identity *identity, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results,
-                    "INSERT INTO cell_identity VALUES(?1,?2,?3,?4,?5,?6,?7) ON CONFLICT DO UPDATE "
-                    "SET spec=excluded.spec",
-                    err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    bind_identity(statement, identity);
-    bind_text(statement, 6, identity->asks);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id),        as_text(identity->spec),
+                                      as_text(identity->code),    as_integer(identity->engine),
+                                      as_text(identity->variant), as_text(identity->asks),
+                                      as_integer(identity->judge)};
+    return store_put(results,
+                     "INSERT INTO cell_identity VALUES(?1,?2,?3,?4,?5,?6,?7) ON CONFLICT DO UPDATE "
+                     "SET spec=excluded.spec",
+                     row, ARRAY_COUNT(row), err);
 }
 
 /* Deletes the rows that an earlier version of the scenario derived from the runs. */
@@ -184,23 +175,14 @@ bool results_forget_unused(struct results *results, int64_t scenario_id, int64_t
 
 bool results_keep_asks(struct results *results, int64_t cell_id, const char *asks, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "UPDATE cell_identity SET asks=?2 WHERE cell_id=?1 AND asks<>?2", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    bind_text(statement, 2, asks);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id), as_text(asks)};
+    return store_put(results, "UPDATE cell_identity SET asks=?2 WHERE cell_id=?1 AND asks<>?2", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool results_give_up_cell(struct results *results, int64_t cell_id, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "UPDATE cell_identity SET engine=0 WHERE cell_id=?1", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id)};
+    return store_put(results, "UPDATE cell_identity SET engine=0 WHERE cell_id=?1", row,
+                     ARRAY_COUNT(row), err);
 }

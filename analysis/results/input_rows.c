@@ -32,16 +32,10 @@ static bool add_set(struct results *results, int64_t set_id, const struct run_re
     struct result_input input;
     bool is_fine = true;
     for (uint32_t at = 0; is_fine && result_next_input(result, &at, &input);) {
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO input VALUES(?1,?2,?3,?4)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, set_id);
-        bind_text(statement, 2, kinds[input.kind]);
-        bind_text(statement, 3, input.path);
-        bind_integer(statement, 4, (int64_t)input.state);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_integer(set_id), as_text(kinds[input.kind]),
+                                          as_text(input.path), as_integer((int64_t)input.state)};
+        is_fine =
+            store_put(results, "INSERT INTO input VALUES(?1,?2,?3,?4)", row, ARRAY_COUNT(row), err);
     }
     return is_fine;
 }
@@ -61,13 +55,8 @@ bool input_rows_add(struct results *results, int64_t run_id, const struct run_re
         (is_known == 0 && !add_set(results, set_id, result, err))) {
         return false;
     }
-    sqlite3_stmt *statement = store_write(results, "INSERT INTO run_input VALUES(?1,?2)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_integer(statement, 2, set_id);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id), as_integer(set_id)};
+    return store_put(results, "INSERT INTO run_input VALUES(?1,?2)", row, ARRAY_COUNT(row), err);
 }
 
 struct testing {

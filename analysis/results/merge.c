@@ -188,13 +188,9 @@ static bool find_strange(struct results *results, const struct merge *merge, str
         if (merge->is_asked(merge->context, seed)) {
             continue;
         }
-        sqlite3_stmt *statement = store_write(results, "INSERT INTO temp.strange VALUES(?1)", err);
-        if (statement == NULL) {
-            is_fine = false;
-            break;
-        }
-        bind_text(statement, 1, store_hex(seed, hex));
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_text(store_hex(seed, hex))};
+        is_fine =
+            store_put(results, "INSERT INTO temp.strange VALUES(?1)", row, ARRAY_COUNT(row), err);
     }
     vec_release(&seeds);
     return is_fine;
@@ -357,13 +353,9 @@ static bool take_surplus(struct results *results, void *context, sqlite3_stmt *r
     if (dropping->is_needed(dropping->context, strtoull(seed, NULL, 16))) {
         return true;
     }
-    sqlite3_stmt *statement = store_write(results, "INSERT INTO temp.surplus VALUES(?1)", err);
-    if (statement == NULL) {
-        return false;
-    }
     dropping->count++;
-    bind_integer(statement, 1, sqlite3_column_int64(row, 0));
-    return store_finish(results, statement, err);
+    const struct store_value run_id = as_integer(sqlite3_column_int64(row, 0));
+    return store_put(results, "INSERT INTO temp.surplus VALUES(?1)", &run_id, 1, err);
 }
 
 bool merge_drop(struct results *results, int64_t cell_id,

@@ -6,56 +6,33 @@
 
 #include "analysis/results/store.h"
 
-/* Binds the first three parameters. */
-static sqlite3_stmt *write_file(struct results *results, const char *sql,
-                                const struct software_file *file, struct err *err)
-{
-    sqlite3_stmt *statement = store_write(results, sql, err);
-    if (statement != NULL) {
-        bind_text(statement, 1, file->real_path);
-        bind_text(statement, 2, file->package);
-        bind_text(statement, 3, file->version);
-    }
-    return statement;
-}
-
 bool software_rows_set_input(struct results *results, const struct software_input *input,
                              struct err *err)
 {
-    sqlite3_stmt *statement = write_file(
-        results, "REPLACE INTO input_package VALUES(?4,?5,?6,?1,?2,?3)", &input->file, err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_text(statement, 4, input->path);
-    bind_integer(statement, 5, input->state);
-    bind_text(statement, 6, input->kind);
-    return store_finish(results, statement, err);
+    const struct software_file *file = &input->file;
+    const struct store_value row[] = {as_text(input->path),   as_integer(input->state),
+                                      as_text(input->kind),   as_text(file->real_path),
+                                      as_text(file->package), as_text(file->version)};
+    return store_put(results, "REPLACE INTO input_package VALUES(?1,?2,?3,?4,?5,?6)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool software_rows_set_programs(struct results *results, int64_t cell_id,
                                 const struct software_program *programs, uint32_t count,
                                 struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "DELETE FROM cell_program WHERE cell_id=?1", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    bool is_fine = store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id)};
+    bool is_fine =
+        store_put(results, "DELETE FROM cell_program WHERE cell_id=?1", row, ARRAY_COUNT(row), err);
     for (uint32_t i = 0; i < count && is_fine; i++) {
-        statement = write_file(results, "INSERT INTO cell_program VALUES(?4,?5,?6,?7,?1,?2,?3,?8)",
-                               &programs[i].file, err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 4, cell_id);
-        bind_integer(statement, 5, i);
-        bind_text(statement, 6, programs[i].name);
-        bind_integer(statement, 7, programs[i].is_named ? 1 : 0);
-        bind_text(statement, 8, programs[i].other);
-        is_fine = store_finish(results, statement, err);
+        const struct software_file *file = &programs[i].file;
+        const struct store_value program[] = {
+            as_integer(cell_id),       as_integer(i),
+            as_text(programs[i].name), as_integer(programs[i].is_named),
+            as_text(file->real_path),  as_text(file->package),
+            as_text(file->version),    as_text(programs[i].other)};
+        is_fine = store_put(results, "INSERT INTO cell_program VALUES(?1,?2,?3,?4,?5,?6,?7,?8)",
+                            program, ARRAY_COUNT(program), err);
     }
     return is_fine;
 }
@@ -63,31 +40,19 @@ bool software_rows_set_programs(struct results *results, int64_t cell_id,
 bool software_rows_set_image(struct results *results, int64_t cell_id,
                              const struct software_image *image, uint32_t index, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "REPLACE INTO cell_image VALUES(?1,?2,?3,?4,?5,?6)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    bind_integer(statement, 2, index);
-    bind_text(statement, 3, image->group);
-    bind_text(statement, 4, image->kind);
-    bind_text(statement, 5, image->name);
-    bind_text(statement, 6, image->digest);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id),   as_integer(index),
+                                      as_text(image->group), as_text(image->kind),
+                                      as_text(image->name),  as_text(image->digest)};
+    return store_put(results, "REPLACE INTO cell_image VALUES(?1,?2,?3,?4,?5,?6)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool software_rows_add_host(struct results *results, int64_t shard_id, const char *name,
                             const char *version, struct err *err)
 {
-    sqlite3_stmt *statement = store_write(results, "REPLACE INTO shard_host VALUES(?1,?2,?3)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, shard_id);
-    bind_text(statement, 2, name);
-    bind_text(statement, 3, version);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(shard_id), as_text(name), as_text(version)};
+    return store_put(results, "REPLACE INTO shard_host VALUES(?1,?2,?3)", row, ARRAY_COUNT(row),
+                     err);
 }
 
 const char *software_rows_sqlite_version(void)

@@ -117,7 +117,7 @@ bool store_begin(struct results *results, struct err *err)
     return results->in_transaction;
 }
 
-sqlite3_stmt *store_write(struct results *results, const char *sql, struct err *err)
+static sqlite3_stmt *prepare_write(struct results *results, const char *sql, struct err *err)
 {
     if (results->is_choosing) {
         return store_prepare(results, sql, err);
@@ -143,23 +143,63 @@ void bind_integer(sqlite3_stmt *statement, int index, int64_t value)
     ASSERT(rc == SQLITE_OK);
 }
 
-void bind_count(sqlite3_stmt *statement, int index, uint64_t value)
+struct store_value as_text(const char *text)
 {
-    bind_integer(statement, index, value > INT64_MAX ? INT64_MAX : (int64_t)value);
+    return (struct store_value){.type = text != NULL ? STORE_TEXT : STORE_NULL, .text = text};
 }
 
-void bind_optional(sqlite3_stmt *statement, int index, int64_t value)
+struct store_value as_integer(int64_t value)
 {
-    int rc = value < 0 ? sqlite3_bind_null(statement, index)
-                       : sqlite3_bind_int64(statement, index, value);
-    ASSERT(rc == SQLITE_OK);
+    return (struct store_value){.type = STORE_INTEGER, .integer = value};
 }
 
-void bind_real(sqlite3_stmt *statement, int index, double value)
+struct store_value as_count(uint64_t value)
 {
-    int rc = isnan(value) ? sqlite3_bind_null(statement, index)
-                          : sqlite3_bind_double(statement, index, value);
-    ASSERT(rc == SQLITE_OK);
+    return as_integer(value > INT64_MAX ? INT64_MAX : (int64_t)value);
+}
+
+struct store_value as_optional(int64_t value)
+{
+    return (struct store_value){.type = value >= 0 ? STORE_INTEGER : STORE_NULL, .integer = value};
+}
+
+struct store_value as_real(double value)
+{
+    return (struct store_value){.type = isnan(value) ? STORE_NULL : STORE_REAL, .real = value};
+}
+
+/* SQLite need not copy the value, because store_finish clears the bindings. */
+static int bind_value(sqlite3_stmt *statement, int index, const struct store_value *value)
+{
+    switch (value->type) {
+    case STORE_NULL:
+        return sqlite3_bind_null(statement, index);
+    case STORE_INTEGER:
+        return sqlite3_bind_int64(statement, index, value->integer);
+    case STORE_REAL:
+        return sqlite3_bind_double(statement, index, value->real);
+    case STORE_TEXT:
+        return sqlite3_bind_text(statement, index, value->text, -1, SQLITE_STATIC);
+    case STORE_BLOB:
+        return sqlite3_bind_blob(statement, index, value->bytes->items, (int)value->bytes->count,
+                                 SQLITE_STATIC);
+    }
+    UNREACHABLE();
+}
+
+bool store_put(struct results *results, const char *sql, const struct store_value *values,
+               uint32_t count, struct err *err)
+{
+    sqlite3_stmt *statement = prepare_write(results, sql, err);
+    if (statement == NULL) {
+        return false;
+    }
+    ASSERT(sqlite3_bind_parameter_count(statement) == (int)count);
+    for (uint32_t i = 0; i < count; i++) {
+        const int rc = bind_value(statement, (int)i + 1, &values[i]);
+        ASSERT(rc == SQLITE_OK);
+    }
+    return store_finish(results, statement, err);
 }
 
 bool store_finish(struct results *results, sqlite3_stmt *statement, struct err *err)

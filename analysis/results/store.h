@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Internal interface of an open results file: its connection, errors and statements. Code outside
- * this directory includes results.h. A writer gets a statement, binds its values and finishes it:
+ * this directory includes results.h. A writer lists the values of its statement's parameters:
  *
- *     sqlite3_stmt *statement = store_write(results, "INSERT INTO recheck VALUES(?1,?2)", err);
- *     if (statement == NULL) {
- *         return false;
- *     }
- *     bind_integer(statement, 1, run_id);
- *     bind_text(statement, 2, digest);
- *     return store_finish(results, statement, err); */
+ *     const struct store_value row[] = {as_integer(run_id), as_text(digest)};
+ *     return store_put(results, "INSERT INTO recheck VALUES(?1,?2)", row, ARRAY_COUNT(row), err);
+ */
 #ifndef SQUALL_ANALYSIS_RESULTS_STORE_H
 #define SQUALL_ANALYSIS_RESULTS_STORE_H
 
@@ -98,17 +94,33 @@ void store_forget_questions(struct results *results);
 
 /* `sql` must be a literal: its statement is kept by its address. NULL: err is set. */
 sqlite3_stmt *store_prepare(struct results *results, const char *sql, struct err *err);
-/* The same for a statement that writes, in a transaction. */
-sqlite3_stmt *store_write(struct results *results, const char *sql, struct err *err);
 /* Runs a statement that gives no rows, and makes it ready for the next time. */
 bool store_finish(struct results *results, sqlite3_stmt *statement, struct err *err);
 
 void bind_text(sqlite3_stmt *statement, int index, const char *text); /* NULL becomes NULL */
 void bind_integer(sqlite3_stmt *statement, int index, int64_t value);
+
+/* The value of a parameter. A zeroed value is NULL. */
+struct store_value {
+    enum { STORE_NULL, STORE_INTEGER, STORE_REAL, STORE_TEXT, STORE_BLOB } type;
+    union {
+        int64_t integer;
+        double real;
+        const char *text;
+        const struct vec *bytes;
+    };
+};
+struct store_value as_text(const char *text); /* NULL becomes NULL */
+struct store_value as_integer(int64_t value);
 /* Values beyond 63 bits are clamped to the maximum, because SQLite's integers are signed. */
-void bind_count(sqlite3_stmt *statement, int index, uint64_t value);
-void bind_optional(sqlite3_stmt *statement, int index, int64_t value); /* < 0 becomes NULL */
-void bind_real(sqlite3_stmt *statement, int index, double value);      /* NaN becomes NULL */
+struct store_value as_count(uint64_t value);
+struct store_value as_optional(int64_t value); /* < 0 becomes NULL */
+struct store_value as_real(double value);      /* NaN becomes NULL */
+/* Runs a statement that writes, in a transaction. `sql` must be a literal with `count` parameters.
+ */
+bool store_put(struct results *results, const char *sql, const struct store_value *values,
+               uint32_t count, struct err *err);
+
 /* "0x" and 16 hexadecimal digits, as seeds are written; returns `out`. */
 const char *store_hex(uint64_t value, char out[19]);
 

@@ -13,22 +13,19 @@ bool results_set_story(struct results *results, int64_t run_id, const struct vec
     bool is_fine = true;
     for (uint32_t i = 0; i < moments->count && is_fine; i++) {
         const struct result_moment *moment = vec_at(moments, i);
-        sqlite3_stmt *statement = store_write(
+        const struct store_value row[] = {
+            as_integer(run_id),
+            as_integer(i),
+            as_text(moment->kind),
+            as_integer(moment->start_ns),
+            as_optional(moment->end_ns == INT64_MAX ? -1 : moment->end_ns),
+            as_text(moment->who),
+            as_text(moment->whom),
+            as_integer(moment->is_marked),
+            as_text(moment->text)};
+        is_fine = store_put(
             results, "INSERT INTO story VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9) ON CONFLICT DO NOTHING",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, moment->kind);
-        bind_integer(statement, 4, moment->start_ns);
-        bind_optional(statement, 5, moment->end_ns == INT64_MAX ? -1 : moment->end_ns);
-        bind_text(statement, 6, moment->who);
-        bind_text(statement, 7, moment->whom);
-        bind_integer(statement, 8, moment->is_marked);
-        bind_text(statement, 9, moment->text);
-        is_fine = store_finish(results, statement, err);
+            row, ARRAY_COUNT(row), err);
     }
     return is_fine;
 }

@@ -187,19 +187,13 @@ static bool flush_histogram(struct results *results, int64_t cell_id, const char
         if (sum->bins[i] == 0) {
             continue;
         }
-        sqlite3_stmt *statement = store_write(
-            results,
-            "INSERT INTO hist VALUES(?1,?2,'',?3,?4,?5) ON CONFLICT DO UPDATE SET n=n+excluded.n",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, cell_id);
-        bind_text(statement, 2, metric);
-        bind_count(statement, 3, histogram_bin_lo(bin));
-        bind_count(statement, 4, histogram_bin_hi(bin));
-        bind_integer(statement, 5, sum->bins[i]);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {
+            as_integer(cell_id), as_text(metric), as_count(histogram_bin_lo(bin)),
+            as_count(histogram_bin_hi(bin)), as_integer(sum->bins[i])};
+        if (!store_put(results,
+                       "INSERT INTO hist VALUES(?1,?2,'',?3,?4,?5) ON CONFLICT DO UPDATE SET "
+                       "n=n+excluded.n",
+                       row, ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -210,24 +204,17 @@ static bool flush_checks(struct results *results, const struct pending_cell *cel
 {
     for (uint32_t i = 0; i < cell->checks.count; i++) {
         const struct pending_name *sum = vec_at(&cell->checks, i);
-        sqlite3_stmt *statement = store_write(
-            results,
-            "INSERT INTO check_count VALUES(?1,?2,?3,?4,?5,?6,?7) ON CONFLICT DO UPDATE SET "
-            "runs=runs+excluded.runs, violated=violated+excluded.violated, "
-            "known=known+excluded.known,"
-            " unknown=unknown+excluded.unknown, comparisons=comparisons+excluded.comparisons",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, cell->cell_id);
-        bind_text(statement, 2, sum->name);
-        bind_count(statement, 3, sum->runs);
-        bind_count(statement, 4, sum->violated);
-        bind_count(statement, 5, sum->known);
-        bind_count(statement, 6, sum->unknown);
-        bind_count(statement, 7, sum->comparisons);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {as_integer(cell->cell_id), as_text(sum->name),
+                                          as_count(sum->runs),       as_count(sum->violated),
+                                          as_count(sum->known),      as_count(sum->unknown),
+                                          as_count(sum->comparisons)};
+        if (!store_put(
+                results,
+                "INSERT INTO check_count VALUES(?1,?2,?3,?4,?5,?6,?7) ON CONFLICT DO UPDATE SET "
+                "runs=runs+excluded.runs, violated=violated+excluded.violated, "
+                "known=known+excluded.known,"
+                " unknown=unknown+excluded.unknown, comparisons=comparisons+excluded.comparisons",
+                row, ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -249,22 +236,17 @@ static bool flush_probes(struct results *results, const struct pending_cell *cel
 {
     for (uint32_t i = 0; i < cell->probes.count; i++) {
         const struct pending_name *sum = vec_at(&cell->probes, i);
-        sqlite3_stmt *statement = store_write(
-            results,
-            "INSERT INTO probe VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO UPDATE SET "
-            "hits=hits+excluded.hits, first_seed=min(coalesce(first_seed,excluded.first_seed),"
-            "coalesce(excluded.first_seed,first_seed))",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
         char seed[19];
-        bind_integer(statement, 1, cell->cell_id);
-        bind_text(statement, 2, sum->name);
-        bind_text(statement, 3, source_of(sum->name));
-        bind_count(statement, 4, sum->comparisons);
-        bind_text(statement, 5, sum->comparisons > 0 ? store_hex(sum->first_seed, seed) : NULL);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {
+            as_integer(cell->cell_id), as_text(sum->name), as_text(source_of(sum->name)),
+            as_count(sum->comparisons),
+            as_text(sum->comparisons > 0 ? store_hex(sum->first_seed, seed) : NULL)};
+        if (!store_put(
+                results,
+                "INSERT INTO probe VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO UPDATE SET "
+                "hits=hits+excluded.hits, first_seed=min(coalesce(first_seed,excluded.first_seed),"
+                "coalesce(excluded.first_seed,first_seed))",
+                row, ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -276,24 +258,16 @@ static bool flush_calls(struct results *results, const struct pending_cell *cell
 {
     for (uint32_t i = 0; i < cell->calls.count; i++) {
         const struct pending_call *sum = vec_at(&cell->calls, i);
-        sqlite3_stmt *statement = store_write(
-            results,
-            "INSERT INTO call_count VALUES(?1,?2,?3,?4,?5,?6,?7,?8) ON CONFLICT DO UPDATE SET "
-            "runs=runs+excluded.runs, measured_us=measured_us+excluded.measured_us, "
-            "sent=sent+excluded.sent, ok=ok+excluded.ok",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, cell->cell_id);
-        bind_integer(statement, 2, sum->call.is_load);
-        bind_text(statement, 3, sum->call.caller);
-        bind_text(statement, 4, sum->call.callee);
-        bind_count(statement, 5, sum->runs);
-        bind_integer(statement, 6, sum->measured_us);
-        bind_count(statement, 7, sum->call.sent);
-        bind_count(statement, 8, sum->call.ok);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {as_integer(cell->cell_id), as_integer(sum->call.is_load),
+                                          as_text(sum->call.caller), as_text(sum->call.callee),
+                                          as_count(sum->runs),       as_integer(sum->measured_us),
+                                          as_count(sum->call.sent),  as_count(sum->call.ok)};
+        if (!store_put(
+                results,
+                "INSERT INTO call_count VALUES(?1,?2,?3,?4,?5,?6,?7,?8) ON CONFLICT DO UPDATE SET "
+                "runs=runs+excluded.runs, measured_us=measured_us+excluded.measured_us, "
+                "sent=sent+excluded.sent, ok=ok+excluded.ok",
+                row, ARRAY_COUNT(row), err)) {
             return false;
         }
     }

@@ -14,57 +14,44 @@
 static bool add_arm(struct results *results, int64_t run_id, const struct result_arm *arm,
                     struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
-        results,
-        "INSERT INTO arm VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17,?18)",
-        err);
-    if (statement == NULL) {
-        return false;
-    }
     char digest[17];
     snprintf(digest, sizeof(digest), "%016" PRIx64, arm->digest);
-    bind_integer(statement, 1, run_id);
-    bind_text(statement, 2, arm_name(arm->arm));
-    bind_text(statement, 3, digest);
-    bind_text(statement, 4, arm_outcome_name(arm->outcome));
-    bind_count(statement, 5, arm->events);
-    bind_integer(statement, 6, arm->sim_ns);
-    bind_integer(statement, 7, arm->since_ns);
-    bind_optional(statement, 8, arm->after_ns);
-    bind_integer(statement, 9, arm->looked_ns);
-    bind_count(statement, 10, arm->offered);
-    bind_count(statement, 11, arm->good);
-    bind_count(statement, 12, arm->attempts);
-    bind_count(statement, 13, arm->ok);
-    bind_count(statement, 14, arm->timeouts);
-    bind_count(statement, 15, arm->unwanted);
-    bind_real(statement, 16, metastability_ratio(arm));
-    bind_real(statement, 17, metastability_amplification(arm));
-    bind_real(statement, 18, metastability_useless(arm));
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id),
+                                      as_text(arm_name(arm->arm)),
+                                      as_text(digest),
+                                      as_text(arm_outcome_name(arm->outcome)),
+                                      as_count(arm->events),
+                                      as_integer(arm->sim_ns),
+                                      as_integer(arm->since_ns),
+                                      as_optional(arm->after_ns),
+                                      as_integer(arm->looked_ns),
+                                      as_count(arm->offered),
+                                      as_count(arm->good),
+                                      as_count(arm->attempts),
+                                      as_count(arm->ok),
+                                      as_count(arm->timeouts),
+                                      as_count(arm->unwanted),
+                                      as_real(metastability_ratio(arm)),
+                                      as_real(metastability_amplification(arm)),
+                                      as_real(metastability_useless(arm))};
+    return store_put(
+        results,
+        "INSERT INTO arm VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17,?18)",
+        row, ARRAY_COUNT(row), err);
 }
 
 static bool add_arm_window(struct results *results, int64_t run_id,
                            const struct result_arm_window *one, struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
-        results, "INSERT INTO arm_window VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)", err);
-    if (statement == NULL) {
-        return false;
-    }
     const struct result_window *window = &one->window;
-    bind_integer(statement, 1, run_id);
-    bind_text(statement, 2, arm_name(one->arm));
-    bind_integer(statement, 3, window->t_ns);
-    bind_integer(statement, 4, window->duration_ns);
-    bind_integer(statement, 5, window->offered);
-    bind_integer(statement, 6, window->judged);
-    bind_integer(statement, 7, window->good);
-    bind_integer(statement, 8, window->attempts);
-    bind_integer(statement, 9, window->ok);
-    bind_integer(statement, 10, window->timeouts);
-    bind_integer(statement, 11, window->unwanted);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id),          as_text(arm_name(one->arm)),
+                                      as_integer(window->t_ns),    as_integer(window->duration_ns),
+                                      as_integer(window->offered), as_integer(window->judged),
+                                      as_integer(window->good),    as_integer(window->attempts),
+                                      as_integer(window->ok),      as_integer(window->timeouts),
+                                      as_integer(window->unwanted)};
+    return store_put(results, "INSERT INTO arm_window VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)",
+                     row, ARRAY_COUNT(row), err);
 }
 
 bool write_verdict(struct results *results, int64_t run_id, const struct run_result *result,
@@ -74,22 +61,18 @@ bool write_verdict(struct results *results, int64_t run_id, const struct run_res
     if (result->metastability == METASTABILITY_NONE || arm == NULL) {
         return true;
     }
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO metastability VALUES(?1,?2,?3,?4,?5)", err);
-    if (statement == NULL) {
-        return false;
-    }
     bool has_recovery = result->metastability == METASTABILITY_STABLE;
     const struct result_arm *doubled = result_arm_find(result, ARM_DOUBLED);
     const bool is_stuck =
         tally_class(metastability_name(result->metastability),
                     doubled == NULL ? "" : arm_outcome_name(doubled->outcome)) == TALLY_STUCK;
-    bind_integer(statement, 1, run_id);
-    bind_text(statement, 2, metastability_name(result->metastability));
-    bind_integer(statement, 3, arm->since_ns);
-    bind_optional(statement, 4, has_recovery ? arm->after_ns : RESULT_RECOVERY_NEVER);
-    bind_integer(statement, 5, arm->looked_ns);
-    bool is_fine = store_finish(results, statement, err) &&
+    const struct store_value row[] = {
+        as_integer(run_id), as_text(metastability_name(result->metastability)),
+        as_integer(arm->since_ns),
+        as_optional(has_recovery ? arm->after_ns : RESULT_RECOVERY_NEVER),
+        as_integer(arm->looked_ns)};
+    bool is_fine = store_put(results, "INSERT INTO metastability VALUES(?1,?2,?3,?4,?5)", row,
+                             ARRAY_COUNT(row), err) &&
                    write_metric(results, run_id, "metastability.stuck", is_stuck, err) &&
                    write_metric(results, run_id, "metastability.goodput_ratio",
                                 metastability_ratio(arm), err) &&

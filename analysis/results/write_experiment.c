@@ -11,50 +11,34 @@
 static bool add_experiment_axis(struct results *results, const char *kind, uint32_t index,
                                 const struct results_axis *axis, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO experiment_axis VALUES(?1,?2,?3,?4,?5)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_text(statement, 1, kind);
-    bind_integer(statement, 2, index);
-    bind_text(statement, 3, axis->name);
-    bind_text(statement, 4, axis->path);
-    bind_text(statement, 5, axis->unit);
-    bool is_fine = store_finish(results, statement, err);
+    const struct store_value row[] = {as_text(kind), as_integer(index), as_text(axis->name),
+                                      as_text(axis->path), as_text(axis->unit)};
+    bool is_fine = store_put(results, "INSERT INTO experiment_axis VALUES(?1,?2,?3,?4,?5)", row,
+                             ARRAY_COUNT(row), err);
     for (uint32_t i = 0; i < axis->count && is_fine; i++) {
-        statement =
-            store_write(results, "INSERT INTO experiment_point VALUES(?1,?2,?3,?4,?5)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_text(statement, 1, kind);
-        bind_integer(statement, 2, index);
-        bind_integer(statement, 3, i);
-        bind_text(statement, 4, axis->values[i]);
-        bind_real(statement, 5, axis->numbers[i]);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value point[] = {as_text(kind), as_integer(index), as_integer(i),
+                                            as_text(axis->values[i]), as_real(axis->numbers[i])};
+        is_fine = store_put(results, "INSERT INTO experiment_point VALUES(?1,?2,?3,?4,?5)", point,
+                            ARRAY_COUNT(point), err);
     }
     return is_fine;
+}
+
+static struct store_value as_finite(double value)
+{
+    return as_real(isfinite(value) ? value : (double)NAN);
 }
 
 static bool add_experiment_value(struct results *results, const char *kind, uint32_t ord,
                                  const struct results_point *point, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO experiment_value VALUES(?1,?2,?3,?4,?5,?6,?7,?8)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    const double numbers[] = {point->x, point->y, point->low, point->high};
-    bind_text(statement, 1, kind);
-    bind_text(statement, 2, point->series);
-    bind_integer(statement, 3, ord);
-    for (int i = 0; i < 4; i++) {
-        bind_real(statement, 4 + i, isfinite(numbers[i]) ? numbers[i] : (double)NAN);
-    }
-    bind_text(statement, 8, point->note == NULL ? "" : point->note);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {
+        as_text(kind),          as_text(point->series),
+        as_integer(ord),        as_finite(point->x),
+        as_finite(point->y),    as_finite(point->low),
+        as_finite(point->high), as_text(point->note == NULL ? "" : point->note)};
+    return store_put(results, "INSERT INTO experiment_value VALUES(?1,?2,?3,?4,?5,?6,?7,?8)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 static bool replace_experiment(struct results *results, const struct results_experiment *experiment,
@@ -65,17 +49,11 @@ static bool replace_experiment(struct results *results, const struct results_exp
     if (!store_begin(results, err) || !store_delete(results, sql, err)) {
         return false;
     }
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO experiment VALUES(?1,?2,?3,?4,?5)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_text(statement, 1, experiment->kind);
-    bind_integer(statement, 2, experiment->scenario_id);
-    bind_integer(statement, 3, experiment->build_id);
-    bind_count(statement, 4, experiment->seeds);
-    bind_text(statement, 5, experiment->theory);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {
+        as_text(experiment->kind), as_integer(experiment->scenario_id),
+        as_integer(experiment->build_id), as_count(experiment->seeds), as_text(experiment->theory)};
+    return store_put(results, "INSERT INTO experiment VALUES(?1,?2,?3,?4,?5)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool results_set_experiment(struct results *results, const struct results_experiment *experiment,

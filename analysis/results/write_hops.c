@@ -7,8 +7,9 @@
 #include "sim/base/base.h"
 
 #define COUNT_PARAMETERS "?,?,?,?,?,?,?,?,?,?,?,?,?,?,?"
+#define COUNTS           (sizeof(struct traffic_counts) / sizeof(int64_t))
 
-static void bind_counts(sqlite3_stmt *statement, int first, const struct traffic_counts *counts)
+static void fill_counts(struct store_value row[COUNTS], const struct traffic_counts *counts)
 {
     const int64_t values[] = {
         counts->connections,     counts->failed_connections, counts->bytes_sent,
@@ -19,44 +20,35 @@ static void bind_counts(sqlite3_stmt *statement, int first, const struct traffic
     };
     _Static_assert(sizeof(values) == sizeof(*counts), "every figure has a column");
     for (uint32_t i = 0; i < ARRAY_COUNT(values); i++) {
-        bind_optional(statement, first + (int)i, values[i]);
+        row[i] = as_optional(values[i]);
     }
 }
 
 static bool add_hop(struct results *results, int64_t run_id, const struct result_hop *hop,
                     uint32_t ord, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO hop VALUES(?,?,?,?,?,?,?,?," COUNT_PARAMETERS ")", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_integer(statement, 2, ord);
-    bind_integer(statement, 3, hop->is_load);
-    bind_text(statement, 4, hop->caller);
-    bind_text(statement, 5, hop->callee);
-    bind_integer(statement, 6, hop->port);
-    bind_text(statement, 7, hop->protocol[0] != '\0' ? hop->protocol : NULL);
-    bind_integer(statement, 8, hop->duration_ns);
-    bind_counts(statement, 9, &hop->counts);
-    return store_finish(results, statement, err);
+    struct store_value row[8 + COUNTS] = {as_integer(run_id),
+                                          as_integer(ord),
+                                          as_integer(hop->is_load),
+                                          as_text(hop->caller),
+                                          as_text(hop->callee),
+                                          as_integer(hop->port),
+                                          as_text(hop->protocol[0] != '\0' ? hop->protocol : NULL),
+                                          as_integer(hop->duration_ns)};
+    fill_counts(&row[8], &hop->counts);
+    return store_put(results, "INSERT INTO hop VALUES(?,?,?,?,?,?,?,?," COUNT_PARAMETERS ")", row,
+                     ARRAY_COUNT(row), err);
 }
 
 static bool add_window(struct results *results, int64_t run_id,
                        const struct result_hop_window *window, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO hop_window VALUES(?,?,?,?," COUNT_PARAMETERS ")", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_integer(statement, 2, window->hop);
-    bind_integer(statement, 3, window->t_ns);
-    bind_integer(statement, 4, window->duration_ns);
-    bind_counts(statement, 5, &window->counts);
-    return store_finish(results, statement, err);
+    struct store_value row[4 + COUNTS] = {as_integer(run_id), as_integer(window->hop),
+                                          as_integer(window->t_ns),
+                                          as_integer(window->duration_ns)};
+    fill_counts(&row[4], &window->counts);
+    return store_put(results, "INSERT INTO hop_window VALUES(?,?,?,?," COUNT_PARAMETERS ")", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool write_hops(struct results *results, int64_t run_id, const struct run_result *result,

@@ -9,22 +9,13 @@
 static bool write_head(struct results *results, const struct results_outcome *outcome,
                        struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO outcome VALUES(1,?1,?2,?3,?4,?5,?6,?7,?8,?9,?10)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_text(statement, 1, outcome->scenario);
-    bind_text(statement, 2, outcome->file);
-    bind_text(statement, 3, outcome->yaml);
-    bind_text(statement, 4, outcome->seeds);
-    bind_count(statement, 5, outcome->runs_min);
-    bind_text(statement, 6, outcome->ended);
-    bind_count(statement, 7, outcome->asked);
-    bind_count(statement, 8, outcome->runs);
-    bind_count(statement, 9, outcome->missing);
-    bind_integer(statement, 10, outcome->status);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_text(outcome->scenario),  as_text(outcome->file),
+                                      as_text(outcome->yaml),      as_text(outcome->seeds),
+                                      as_count(outcome->runs_min), as_text(outcome->ended),
+                                      as_count(outcome->asked),    as_count(outcome->runs),
+                                      as_count(outcome->missing),  as_integer(outcome->status)};
+    return store_put(results, "INSERT INTO outcome VALUES(1,?1,?2,?3,?4,?5,?6,?7,?8,?9,?10)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 static bool write_cells(struct results *results, const struct results_outcome *outcome,
@@ -32,15 +23,10 @@ static bool write_cells(struct results *results, const struct results_outcome *o
 {
     bool is_fine = true;
     for (uint32_t i = 0; i < outcome->cell_count && is_fine; i++) {
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO outcome_cell VALUES(?1,?2,?3)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, i);
-        bind_integer(statement, 2, outcome->cell_ids[i]);
-        bind_integer(statement, 3, outcome->cell_statuses[i]);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_integer(i), as_integer(outcome->cell_ids[i]),
+                                          as_integer(outcome->cell_statuses[i])};
+        is_fine = store_put(results, "INSERT INTO outcome_cell VALUES(?1,?2,?3)", row,
+                            ARRAY_COUNT(row), err);
     }
     return is_fine;
 }
@@ -48,37 +34,26 @@ static bool write_cells(struct results *results, const struct results_outcome *o
 static bool write_claim(struct results *results, uint32_t ord, const struct results_claim *claim,
                         struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO claim VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, ord);
-    if (claim->cell_id != 0) {
-        bind_integer(statement, 2, claim->cell_id);
-    }
-    bind_text(statement, 3, claim->kind);
-    bind_text(statement, 4, claim->name);
-    bind_text(statement, 5, claim->observed);
-    bind_integer(statement, 6, claim->status);
-    bind_integer(statement, 7, claim->is_expected);
-    bind_optional(statement, 8, claim->line == 0 ? -1 : (int64_t)claim->line);
-    bind_text(statement, 9, claim->message);
-    bind_text(statement, 10, claim->replay);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(ord),
+                                      claim->cell_id != 0 ? as_integer(claim->cell_id)
+                                                          : as_text(NULL),
+                                      as_text(claim->kind),
+                                      as_text(claim->name),
+                                      as_text(claim->observed),
+                                      as_integer(claim->status),
+                                      as_integer(claim->is_expected),
+                                      as_optional(claim->line == 0 ? -1 : (int64_t)claim->line),
+                                      as_text(claim->message),
+                                      as_text(claim->replay)};
+    return store_put(results, "INSERT INTO claim VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool write_no_outcome(struct results *results, struct err *err)
 {
-    static const char *const sql[] = {"DELETE FROM claim", "DELETE FROM outcome_cell",
-                                      "DELETE FROM outcome"};
-    for (uint32_t i = 0; i < sizeof(sql) / sizeof(sql[0]); i++) {
-        sqlite3_stmt *statement = store_write(results, sql[i], err);
-        if (statement == NULL || !store_finish(results, statement, err)) {
-            return false;
-        }
-    }
-    return true;
+    return store_put(results, "DELETE FROM claim", NULL, 0, err) &&
+           store_put(results, "DELETE FROM outcome_cell", NULL, 0, err) &&
+           store_put(results, "DELETE FROM outcome", NULL, 0, err);
 }
 
 bool results_set_outcome(struct results *results, const struct results_outcome *outcome,

@@ -6,6 +6,7 @@
 #include "analysis/results/write_plan.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/json_writer.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -45,17 +46,12 @@ bool results_add_scenario(struct results *results, const struct results_scenario
     add_part(&content, scenario->yaml);
     *scenario_id = id_of(&content);
     text_release(&content);
-    sqlite3_stmt *statement = store_write(
-        results, "INSERT INTO scenario VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO NOTHING", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, *scenario_id);
-    bind_text(statement, 2, scenario->name);
-    bind_text(statement, 3, sha256_of(scenario->yaml, strlen(scenario->yaml)).hex);
-    bind_text(statement, 4, scenario->yaml);
-    bind_integer(statement, 5, scenario->schema_version);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {
+        as_integer(*scenario_id), as_text(scenario->name),
+        as_text(sha256_of(scenario->yaml, strlen(scenario->yaml)).hex), as_text(scenario->yaml),
+        as_integer(scenario->schema_version)};
+    return store_put(results, "INSERT INTO scenario VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO NOTHING",
+                     row, ARRAY_COUNT(row), err);
 }
 
 bool results_add_build(struct results *results, const struct results_build *build,
@@ -72,35 +68,23 @@ bool results_add_build(struct results *results, const struct results_build *buil
     }
     *build_id = id_of(&content);
     text_release(&content);
-    sqlite3_stmt *statement = store_write(
-        results, "INSERT INTO build VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO NOTHING", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, *build_id);
-    bind_text(statement, 2, build->version);
-    bind_text(statement, 3, build->git_commit);
-    bind_text(statement, 4, build->compiler);
-    bind_text(statement, 5, build->models_json);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(*build_id), as_text(build->version),
+                                      as_text(build->git_commit), as_text(build->compiler),
+                                      as_text(build->models_json)};
+    return store_put(results, "INSERT INTO build VALUES(?1,?2,?3,?4,?5) ON CONFLICT DO NOTHING",
+                     row, ARRAY_COUNT(row), err);
 }
 
 static bool add_param(struct results *results, int64_t cell_id, const struct results_param *param,
                       struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
-        results, "INSERT INTO cell_param VALUES(?1,?2,?3,?4) ON CONFLICT DO NOTHING", err);
-    if (statement == NULL) {
-        return false;
-    }
     char *end = NULL;
     double number = strtod(param->value, &end);
     bool is_number = end != param->value && *end == '\0' && isfinite(number);
-    bind_integer(statement, 1, cell_id);
-    bind_text(statement, 2, param->name);
-    bind_text(statement, 3, param->value);
-    bind_real(statement, 4, is_number ? number : NAN);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id), as_text(param->name),
+                                      as_text(param->value), as_real(is_number ? number : NAN)};
+    return store_put(results, "INSERT INTO cell_param VALUES(?1,?2,?3,?4) ON CONFLICT DO NOTHING",
+                     row, ARRAY_COUNT(row), err);
 }
 
 int64_t write_cell_id(const struct results_identity *identity, int64_t attempt)
@@ -122,32 +106,22 @@ bool write_cell(struct results *results, int64_t cell_id, const struct results_c
                 struct err *err)
 {
     ASSERT(cell->label != NULL);
-    sqlite3_stmt *statement = store_write(
-        results,
-        "INSERT INTO cell VALUES(?1,?2,?3,?4,?5,?6) ON CONFLICT DO UPDATE SET "
-        "scenario_id=excluded.scenario_id, build_id=excluded.build_id, label=excluded.label, "
-        "replicas=excluded.replicas, params=excluded.params",
-        err);
-    if (statement == NULL) {
-        return false;
-    }
     struct text json;
     text_init(&json);
     text_add(&json, "{");
     for (uint32_t i = 0; i < cell->param_count; i++) {
-        text_add(&json, i > 0 ? "," : "");
-        text_add_json(&json, cell->params[i].name);
-        text_add(&json, ":");
-        text_add_json(&json, cell->params[i].value);
+        json_add_string(&json, cell->params[i].name, cell->params[i].value);
     }
     text_add(&json, "}");
-    bind_integer(statement, 1, cell_id);
-    bind_integer(statement, 2, cell->scenario_id);
-    bind_integer(statement, 3, cell->build_id);
-    bind_text(statement, 4, cell->label);
-    bind_optional(statement, 5, cell->replicas);
-    bind_text(statement, 6, text_of(&json));
-    bool is_fine = store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(cell_id),         as_integer(cell->scenario_id),
+                                      as_integer(cell->build_id),  as_text(cell->label),
+                                      as_optional(cell->replicas), as_text(text_of(&json))};
+    bool is_fine = store_put(
+        results,
+        "INSERT INTO cell VALUES(?1,?2,?3,?4,?5,?6) ON CONFLICT DO UPDATE SET "
+        "scenario_id=excluded.scenario_id, build_id=excluded.build_id, label=excluded.label, "
+        "replicas=excluded.replicas, params=excluded.params",
+        row, ARRAY_COUNT(row), err);
     text_release(&json);
     for (uint32_t i = 0; i < cell->param_count && is_fine; i++) {
         is_fine = add_param(results, cell_id, &cell->params[i], err);
@@ -176,14 +150,9 @@ bool results_add_cell(struct results *results, const struct results_cell *cell, 
 bool results_set_replay(struct results *results, int64_t cell_id, const char *command,
                         struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
+    const struct store_value row[] = {as_integer(cell_id), as_text(command)};
+    return store_put(
         results,
         "INSERT INTO cell_replay VALUES(?1,?2) ON CONFLICT DO UPDATE SET command=excluded.command",
-        err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, cell_id);
-    bind_text(statement, 2, command);
-    return store_finish(results, statement, err);
+        row, ARRAY_COUNT(row), err);
 }

@@ -70,35 +70,31 @@ bool results_has_run(struct results *results, int64_t cell_id, uint64_t seed, bo
 static bool add_run_row(struct results *results, int64_t run_id, int64_t cell_id,
                         const struct run_result *result, struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
-        results,
-        "INSERT INTO run VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17,?18)",
-        err);
-    if (statement == NULL) {
-        return false;
-    }
     char hex[19];
     char digest[17];
     snprintf(digest, sizeof(digest), "%016" PRIx64, result->digest);
-    bind_integer(statement, 1, run_id);
-    bind_integer(statement, 2, cell_id);
-    bind_text(statement, 3, store_hex(result->seed, hex));
-    bind_text(statement, 4, verdict_name(result->verdict));
-    bind_text(statement, 5, result->reason);
-    bind_text(statement, 6, digest);
-    bind_count(statement, 7, result->events);
-    bind_integer(statement, 8, result->sim_ns);
-    bind_count(statement, 9, result->offered);
-    bind_count(statement, 10, result->attempts);
-    bind_count(statement, 11, result->ok);
-    bind_count(statement, 12, result->failed);
-    bind_count(statement, 13, result->info);
-    bind_integer(statement, 14, result->up_ns);
-    bind_integer(statement, 15, result->measured_ns);
-    bind_count(statement, 16, result->fault_total);
-    bind_integer(statement, 17, result->is_metastable);
-    bind_optional(statement, 18, result->recovery_ns);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id),
+                                      as_integer(cell_id),
+                                      as_text(store_hex(result->seed, hex)),
+                                      as_text(verdict_name(result->verdict)),
+                                      as_text(result->reason),
+                                      as_text(digest),
+                                      as_count(result->events),
+                                      as_integer(result->sim_ns),
+                                      as_count(result->offered),
+                                      as_count(result->attempts),
+                                      as_count(result->ok),
+                                      as_count(result->failed),
+                                      as_count(result->info),
+                                      as_integer(result->up_ns),
+                                      as_integer(result->measured_ns),
+                                      as_count(result->fault_total),
+                                      as_integer(result->is_metastable),
+                                      as_optional(result->recovery_ns)};
+    return store_put(
+        results,
+        "INSERT INTO run VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17,?18)",
+        row, ARRAY_COUNT(row), err);
 }
 
 /* Violations that fail the run come first, so `ord` 0 is the most relevant. */
@@ -110,28 +106,23 @@ static bool add_violations(struct results *results, int64_t run_id, const struct
         if (violation->is_known != is_known) {
             continue;
         }
-        sqlite3_stmt *statement = store_write(
-            results,
-            "INSERT INTO violation(run_id,ord,invariant,sim_ns,event_no,node,message,known,detail) "
-            "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,iif(?10='',json_object('signature',?9),"
-            "json_object('signature',?9,'stack',?10)))",
-            err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, (*ord)++);
-        bind_text(statement, 3, violation->check);
-        bind_integer(statement, 4, violation->time_ns);
-        bind_integer(statement, 5,
-                     violation->event == RESULT_EVENT_NONE ? -1 : (int64_t)violation->event);
-        bind_text(statement, 6, violation->node_name[0] == '\0' ? NULL : violation->node_name);
-        bind_text(statement, 7, violation->message);
-        bind_integer(statement, 8, violation->is_known);
-        bind_text(statement, 9,
-                  violation->signature.text[0] == '\0' ? NULL : violation->signature.text);
-        bind_text(statement, 10, violation->stack);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {
+            as_integer(run_id),
+            as_integer((*ord)++),
+            as_text(violation->check),
+            as_integer(violation->time_ns),
+            as_integer(violation->event == RESULT_EVENT_NONE ? -1 : (int64_t)violation->event),
+            as_text(violation->node_name[0] == '\0' ? NULL : violation->node_name),
+            as_text(violation->message),
+            as_integer(violation->is_known),
+            as_text(violation->signature.text[0] == '\0' ? NULL : violation->signature.text),
+            as_text(violation->stack)};
+        if (!store_put(results,
+                       "INSERT INTO "
+                       "violation(run_id,ord,invariant,sim_ns,event_no,node,message,known,detail) "
+                       "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,iif(?10='',json_object('signature',?9),"
+                       "json_object('signature',?9,'stack',?10)))",
+                       row, ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -146,16 +137,10 @@ static bool add_doubts(struct results *results, int64_t run_id, const struct run
         if (!check->is_unknown || check->why[0] == '\0') {
             continue;
         }
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO doubt VALUES(?1,?2,?3,?4)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, check->name);
-        bind_text(statement, 4, check->why);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {as_integer(run_id), as_integer(i), as_text(check->name),
+                                          as_text(check->why)};
+        if (!store_put(results, "INSERT INTO doubt VALUES(?1,?2,?3,?4)", row, ARRAY_COUNT(row),
+                       err)) {
             return false;
         }
     }
@@ -165,22 +150,18 @@ static bool add_doubts(struct results *results, int64_t run_id, const struct run
 /* All in one statement: that costs a third of one for each. */
 static bool write_metrics(struct results *results, int64_t run_id, struct err *err)
 {
-    sqlite3_stmt *statement = store_write(
+    struct store_value row[1 + 2 * METRICS_AT_ONCE] = {as_integer(run_id)};
+    for (uint32_t i = 0; i < results->metric_count; i++) {
+        row[1 + 2 * i] = as_text(results->metrics[i].name);
+        row[2 + 2 * i] = as_real(results->metrics[i].value);
+    }
+    results->metric_count = 0;
+    return store_put(
         results,
         "INSERT OR FAIL INTO metric SELECT ?1, column1, column2 FROM (VALUES(?2,?3),(?4,?5),"
         "(?6,?7),(?8,?9),(?10,?11),(?12,?13),(?14,?15),(?16,?17),(?18,?19),(?20,?21),(?22,?23),"
         "(?24,?25)) WHERE column1 IS NOT NULL",
-        err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    for (uint32_t i = 0; i < results->metric_count; i++) {
-        bind_text(statement, (int)(2 * i + 2), results->metrics[i].name);
-        bind_real(statement, (int)(2 * i + 3), results->metrics[i].value);
-    }
-    results->metric_count = 0;
-    return store_finish(results, statement, err);
+        row, ARRAY_COUNT(row), err);
 }
 
 bool write_metric(struct results *results, int64_t run_id, const char *name, double value,
@@ -229,15 +210,10 @@ static bool add_unanswered(struct results *results, int64_t run_id, const struct
         if (result->unanswered[i] == 0) {
             continue;
         }
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO unanswered VALUES(?1,?2,?3)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_text(statement, 2, status_failure_name(i));
-        bind_count(statement, 3, result->unanswered[i]);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_integer(run_id), as_text(status_failure_name(i)),
+                                          as_count(result->unanswered[i])};
+        is_fine = store_put(results, "INSERT INTO unanswered VALUES(?1,?2,?3)", row,
+                            ARRAY_COUNT(row), err);
     }
     return is_fine;
 }
@@ -248,19 +224,12 @@ static bool add_notes(struct results *results, int64_t run_id, const struct run_
     bool is_fine = true;
     for (uint32_t i = 0; i < result->notes.count && is_fine; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO note VALUES(?1,?2,?3,?4,?5,?6,?7)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, note_kind_name(note->kind));
-        bind_text(statement, 4, note->node);
-        bind_text(statement, 5, note->subject);
-        bind_text(statement, 6, note->text);
-        bind_count(statement, 7, note->count);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {
+            as_integer(run_id),   as_integer(i),          as_text(note_kind_name(note->kind)),
+            as_text(note->node),  as_text(note->subject), as_text(note->text),
+            as_count(note->count)};
+        is_fine = store_put(results, "INSERT INTO note VALUES(?1,?2,?3,?4,?5,?6,?7)", row,
+                            ARRAY_COUNT(row), err);
     }
     return is_fine;
 }
@@ -288,27 +257,23 @@ static bool add_regions(struct results *results, int64_t run_id, const struct ru
     for (uint32_t i = 0; i < result->regions.count && is_fine; i++) {
         const struct result_region *region = vec_at(&result->regions, i);
         const bool is_known = region->recovery_ns >= RESULT_RECOVERY_NEVER;
-        sqlite3_stmt *statement = store_write(
-            results, "INSERT INTO region VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12)", err);
-        if (statement == NULL) {
-            is_fine = false;
-            break;
-        }
         text_clear(&latency);
         add_latency(&latency, &region->latency);
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, region->name);
-        bind_count(statement, 4, region->offered);
-        bind_count(statement, 5, region->attempts);
-        bind_count(statement, 6, region->ok);
-        bind_count(statement, 7, region->cut_off);
-        bind_integer(statement, 8, region->up_ns);
-        bind_integer(statement, 9, region->measured_ns);
-        bind_optional(statement, 10, is_known ? region->recovery_ns >= 0 : -1);
-        bind_optional(statement, 11, region->recovery_ns);
-        bind_text(statement, 12, text_of(&latency));
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_integer(run_id),
+                                          as_integer(i),
+                                          as_text(region->name),
+                                          as_count(region->offered),
+                                          as_count(region->attempts),
+                                          as_count(region->ok),
+                                          as_count(region->cut_off),
+                                          as_integer(region->up_ns),
+                                          as_integer(region->measured_ns),
+                                          as_optional(is_known ? region->recovery_ns >= 0 : -1),
+                                          as_optional(region->recovery_ns),
+                                          as_text(text_of(&latency))};
+        is_fine =
+            store_put(results, "INSERT INTO region VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12)",
+                      row, ARRAY_COUNT(row), err);
     }
     text_release(&latency);
     return is_fine;
@@ -318,18 +283,11 @@ static bool add_regions(struct results *results, int64_t run_id, const struct ru
 static bool add_window_good(struct results *results, int64_t run_id,
                             const struct result_window *window, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO window_good VALUES(?1,?2,?3,?4,?5,?6)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_integer(statement, 2, window->t_ns);
-    bind_integer(statement, 3, window->judged);
-    bind_integer(statement, 4, window->good);
-    bind_integer(statement, 5, window->timeouts);
-    bind_integer(statement, 6, window->unwanted);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(run_id),           as_integer(window->t_ns),
+                                      as_integer(window->judged),   as_integer(window->good),
+                                      as_integer(window->timeouts), as_integer(window->unwanted)};
+    return store_put(results, "INSERT INTO window_good VALUES(?1,?2,?3,?4,?5,?6)", row,
+                     ARRAY_COUNT(row), err);
 }
 
 static bool add_windows(struct results *results, int64_t run_id, const struct run_result *result,
@@ -337,23 +295,19 @@ static bool add_windows(struct results *results, int64_t run_id, const struct ru
 {
     for (uint32_t i = 0; i < result->windows.count; i++) {
         const struct result_window *window = vec_at(&result->windows, i);
-        sqlite3_stmt *statement = store_write(
-            results, "INSERT INTO window VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, window->t_ns);
-        bind_integer(statement, 3, window->duration_ns);
-        bind_integer(statement, 4, window->offered);
-        bind_integer(statement, 5, window->attempts);
-        bind_integer(statement, 6, window->ok);
-        bind_integer(statement, 7, (int64_t)window->failed + window->info);
-        bind_optional(statement, 8, window->p50_ns);
-        bind_optional(statement, 9, window->p99_ns);
-        bind_real(statement, 10, window->in_flight);
-        bind_integer(statement, 11, window->is_up);
-        if (!store_finish(results, statement, err) ||
+        const struct store_value row[] = {as_integer(run_id),
+                                          as_integer(window->t_ns),
+                                          as_integer(window->duration_ns),
+                                          as_integer(window->offered),
+                                          as_integer(window->attempts),
+                                          as_integer(window->ok),
+                                          as_integer((int64_t)window->failed + window->info),
+                                          as_optional(window->p50_ns),
+                                          as_optional(window->p99_ns),
+                                          as_real(window->in_flight),
+                                          as_integer(window->is_up)};
+        if (!store_put(results, "INSERT INTO window VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)",
+                       row, ARRAY_COUNT(row), err) ||
             !add_window_good(results, run_id, window, err)) {
             return false;
         }
@@ -367,23 +321,15 @@ static bool add_gauges(struct results *results, int64_t run_id, const struct run
     for (uint32_t i = 0; i < result->gauge_windows.count; i++) {
         const struct result_gauge_window *window = vec_at(&result->gauge_windows, i);
         const struct result_gauge *gauge = vec_at(&result->gauges, window->gauge);
-        sqlite3_stmt *statement = store_write(
-            results, "INSERT INTO gauge VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_text(statement, 2, gauge->name);
-        bind_text(statement, 3, gauge->node);
-        bind_text(statement, 4, gauge->is_counter ? "counter" : "gauge");
-        bind_integer(statement, 5, window->t_ns);
-        bind_integer(statement, 6, gauge->window_ns);
-        bind_count(statement, 7, window->count);
-        bind_integer(statement, 8, window->sum);
-        bind_integer(statement, 9, window->minimum);
-        bind_integer(statement, 10, window->maximum);
-        bind_integer(statement, 11, window->last);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {
+            as_integer(run_id),          as_text(gauge->name),
+            as_text(gauge->node),        as_text(gauge->is_counter ? "counter" : "gauge"),
+            as_integer(window->t_ns),    as_integer(gauge->window_ns),
+            as_count(window->count),     as_integer(window->sum),
+            as_integer(window->minimum), as_integer(window->maximum),
+            as_integer(window->last)};
+        if (!store_put(results, "INSERT INTO gauge VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11)", row,
+                       ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -395,20 +341,17 @@ static bool add_faults(struct results *results, int64_t run_id, const struct run
 {
     for (uint32_t i = 0; i < result->faults.count; i++) {
         const struct result_fault *fault = vec_at(&result->faults, i);
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO fault VALUES(?1,?2,?7,?3,?8,?4,?5,?6,NULL)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, fault->kind);
-        bind_text(statement, 4, fault->target);
-        bind_integer(statement, 5, fault->start_ns);
-        bind_optional(statement, 6, fault->end_ns == INT64_MAX ? -1 : fault->end_ns);
-        bind_text(statement, 7, fault->name);
-        bind_text(statement, 8, fault->action);
-        if (!store_finish(results, statement, err)) {
+        const struct store_value row[] = {
+            as_integer(run_id),
+            as_integer(i),
+            as_text(fault->kind),
+            as_text(fault->target),
+            as_integer(fault->start_ns),
+            as_optional(fault->end_ns == INT64_MAX ? -1 : fault->end_ns),
+            as_text(fault->name),
+            as_text(fault->action)};
+        if (!store_put(results, "INSERT INTO fault VALUES(?1,?2,?7,?3,?8,?4,?5,?6,NULL)", row,
+                       ARRAY_COUNT(row), err)) {
             return false;
         }
     }
@@ -421,19 +364,15 @@ static bool add_effects(struct results *results, int64_t run_id, const struct ru
     bool is_fine = true;
     for (uint32_t i = 0; i < result->effects.count && is_fine; i++) {
         const struct result_effect *effect = vec_at(&result->effects, i);
-        sqlite3_stmt *statement =
-            store_write(results, "INSERT INTO fault_effect VALUES(?1,?2,?3,?4,?5,?6,?7)", err);
-        if (statement == NULL) {
-            return false;
-        }
-        bind_integer(statement, 1, run_id);
-        bind_integer(statement, 2, i);
-        bind_text(statement, 3, effect->name);
-        bind_count(statement, 4, effect->count.began);
-        bind_count(statement, 5, effect->count.passed);
-        bind_count(statement, 6, effect->count.changed);
-        bind_integer(statement, 7, (int64_t)effect->count.reach);
-        is_fine = store_finish(results, statement, err);
+        const struct store_value row[] = {as_integer(run_id),
+                                          as_integer(i),
+                                          as_text(effect->name),
+                                          as_count(effect->count.began),
+                                          as_count(effect->count.passed),
+                                          as_count(effect->count.changed),
+                                          as_integer((int64_t)effect->count.reach)};
+        is_fine = store_put(results, "INSERT INTO fault_effect VALUES(?1,?2,?3,?4,?5,?6,?7)", row,
+                            ARRAY_COUNT(row), err);
     }
     return is_fine;
 }
@@ -441,34 +380,25 @@ static bool add_effects(struct results *results, int64_t run_id, const struct ru
 static bool add_cost(struct results *results, int64_t run_id, const struct run_result *result,
                      const struct results_cost *cost, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO run_cost VALUES(?1,?2,?3,?4,?5)", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, run_id);
-    bind_optional(statement, 2, cost->shard_id == 0 ? -1 : cost->shard_id);
-    bind_integer(statement, 3, result->cpu_ns);
-    bind_optional(statement, 4, cost->wall_ns == 0 ? -1 : cost->wall_ns);
-    bind_optional(statement, 5, cost->rss_kib == 0 ? -1 : cost->rss_kib);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {
+        as_integer(run_id), as_optional(cost->shard_id == 0 ? -1 : cost->shard_id),
+        as_integer(result->cpu_ns), as_optional(cost->wall_ns == 0 ? -1 : cost->wall_ns),
+        as_optional(cost->rss_kib == 0 ? -1 : cost->rss_kib)};
+    return store_put(results, "INSERT INTO run_cost VALUES(?1,?2,?3,?4,?5)", row, ARRAY_COUNT(row),
+                     err);
 }
 
 static bool add_share(struct results *results, int64_t run_id, const struct run_result *result,
                       struct err *err)
 {
-    sqlite3_stmt *statement = store_write(results, "INSERT INTO run_share VALUES(?1,?2)", err);
-    if (statement == NULL) {
-        return false;
-    }
     struct vec bytes;
     vec_init(&bytes, 1, UINT32_MAX);
     share_encode(result, &bytes);
-    bind_integer(statement, 1, run_id);
-    const int rc = sqlite3_bind_blob(statement, 2, bytes.items, (int)bytes.count, SQLITE_TRANSIENT);
+    const struct store_value row[] = {as_integer(run_id), {.type = STORE_BLOB, .bytes = &bytes}};
+    const bool is_fine =
+        store_put(results, "INSERT INTO run_share VALUES(?1,?2)", row, ARRAY_COUNT(row), err);
     vec_release(&bytes);
-    ASSERT(rc == SQLITE_OK);
-    return store_finish(results, statement, err);
+    return is_fine;
 }
 
 bool results_add_run(struct results *results, int64_t cell_id, const struct run_result *result,
@@ -517,28 +447,19 @@ bool results_add_run(struct results *results, int64_t cell_id, const struct run_
 bool results_add_recheck(struct results *results, int64_t cell_id, uint64_t seed, uint64_t digest,
                          int64_t shard_id, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "INSERT INTO recheck VALUES(?1,?2,?3) ON CONFLICT DO NOTHING", err);
-    if (statement == NULL) {
-        return false;
-    }
     char hex[17];
     snprintf(hex, sizeof(hex), "%016" PRIx64, digest);
-    bind_integer(statement, 1, results_run_id(results, cell_id, seed));
-    bind_optional(statement, 2, shard_id == 0 ? -1 : shard_id);
-    bind_text(statement, 3, hex);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(results_run_id(results, cell_id, seed)),
+                                      as_optional(shard_id == 0 ? -1 : shard_id), as_text(hex)};
+    return store_put(results, "INSERT INTO recheck VALUES(?1,?2,?3) ON CONFLICT DO NOTHING", row,
+                     ARRAY_COUNT(row), err);
 }
 
 bool results_set_metastable(struct results *results, int64_t cell_id, uint64_t seed,
                             bool is_metastable, struct err *err)
 {
-    sqlite3_stmt *statement =
-        store_write(results, "UPDATE run SET metastable=?2 WHERE run_id=?1", err);
-    if (statement == NULL) {
-        return false;
-    }
-    bind_integer(statement, 1, results_run_id(results, cell_id, seed));
-    bind_integer(statement, 2, is_metastable);
-    return store_finish(results, statement, err);
+    const struct store_value row[] = {as_integer(results_run_id(results, cell_id, seed)),
+                                      as_integer(is_metastable)};
+    return store_put(results, "UPDATE run SET metastable=?2 WHERE run_id=?1", row, ARRAY_COUNT(row),
+                     err);
 }
