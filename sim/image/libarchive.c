@@ -4,10 +4,8 @@
 #include "sim/image/libarchive.h"
 
 #include "sim/base/base.h"
+#include "sim/base/library.h"
 #include "sim/base/mistakes.h"
-
-#include <dlfcn.h>
-#include <string.h>
 
 #define LIBRARY "libarchive.so.13"
 
@@ -15,28 +13,18 @@ struct libarchive libarchive;
 
 bool libarchive_load(struct err *err)
 {
-    static const struct {
-        const char *name;
-        void *member;
-    } functions[] = {
+    static const struct library_function functions[] = {
 #define ROW(name) {"archive_" #name, &libarchive.name},
         LIBARCHIVE_FUNCTIONS(ROW)
 #undef ROW
     };
     static bool is_loaded;
-    if (is_loaded) {
-        return true;
-    }
-    void *library = dlopen(LIBRARY, RTLD_LAZY | RTLD_LOCAL);
-    is_loaded = library != NULL;
-    for (uint32_t i = 0; i < ARRAY_COUNT(functions) && is_loaded; i++) {
-        void *function = dlsym(library, functions[i].name);
-        memcpy(functions[i].member, (const void *)&function, sizeof(function));
-        is_loaded = function != NULL;
-    }
+    const char *failure =
+        is_loaded ? NULL : library_load(LIBRARY, functions, ARRAY_COUNT(functions));
+    is_loaded = failure == NULL;
     return is_loaded ||
            err_system(err, MISTAKE_SYSTEM_ERROR,
-                      "cannot load libarchive: %s. Install the package libarchive13", dlerror());
+                      "cannot load libarchive: %s. Install the package libarchive13", failure);
 }
 
 static struct archive *new_reader(void)

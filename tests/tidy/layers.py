@@ -68,7 +68,7 @@ LIBRARIES = {
     'elfutils/': ['sim/process/host/stack/elfutils.h'],
     'nettle/': ['sim/image/digest.'],
     'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['models/raft/heap.c', 'sim/image/libarchive.c', 'sim/process/host/stack/elfutils.c',
+    'dlfcn.h': ['models/raft/heap.c', 'sim/base/library.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/software/code_hash.c',
                 'sim/worker/crash/symbol.c', 'sim/worker/function_coverage.c'],
     'math.h': ['analysis/', 'reports/'],

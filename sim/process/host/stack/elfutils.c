@@ -4,8 +4,8 @@
 #include "sim/process/host/stack/elfutils.h"
 
 #include "sim/base/base.h"
+#include "sim/base/library.h"
 
-#include <dlfcn.h>
 #include <string.h>
 
 #define RUST_HASH_DIGITS 16
@@ -14,25 +14,13 @@ struct elfutils elfutils;
 
 bool elfutils_load(void)
 {
-    static const struct {
-        const char *name;
-        void *member;
-    } functions[] = {
+    static const struct library_function functions[] = {
 #define ROW(name) {#name, &elfutils.name},
         ELFUTILS_FUNCTIONS(ROW)
 #undef ROW
     };
     static bool is_loaded;
-    if (is_loaded) {
-        return true;
-    }
-    void *library = dlopen("libdw.so.1", RTLD_LAZY | RTLD_LOCAL);
-    is_loaded = library != NULL;
-    for (uint32_t i = 0; i < ARRAY_COUNT(functions) && is_loaded; i++) {
-        void *function = dlsym(library, functions[i].name);
-        memcpy(functions[i].member, (const void *)&function, sizeof(function));
-        is_loaded = function != NULL;
-    }
+    is_loaded = is_loaded || library_load("libdw.so.1", functions, ARRAY_COUNT(functions)) == NULL;
     return is_loaded;
 }
 
@@ -54,9 +42,8 @@ char *elfutils_demangle(const char *symbol)
         return NULL;
     }
     if (!has_tried) {
-        void *library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_LOCAL);
-        void *function = library != NULL ? dlsym(library, "__cxa_demangle") : NULL;
-        memcpy((void *)&demangle, (const void *)&function, sizeof(function));
+        const struct library_function function = {"__cxa_demangle", (void *)&demangle};
+        (void)library_load("libstdc++.so.6", &function, 1);
         has_tried = true;
     }
     int status = 0;
