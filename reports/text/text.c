@@ -7,6 +7,7 @@
 #include "analysis/recovery/metastability.h"
 #include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
+#include "analysis/outcome/judging.h"
 #include "reports/text/clients.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/compare.h"
@@ -440,11 +441,12 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     fprintf(page->out, "    %s ", mark(page, is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD));
     dotted(page, claim->topic, claim->name + strlen(claim->topic) + strlen(": "));
     fputs(claim->observed, page->out);
-    if (claim->boots_needed > 0) {
-        fprintf(page->out, "   needs %llu boots (%llu runs)",
-                (unsigned long long)claim->boots_needed, (unsigned long long)claim->needed);
-    } else if (claim->needed > 0) {
-        fprintf(page->out, "   needs %llu runs", (unsigned long long)claim->needed);
+    if (claim->needed > 0) {
+        struct arena arena;
+        arena_init(&arena);
+        fprintf(page->out, "   needs %s",
+                judging_needed_text(&arena, claim->needed, "runs", claim->boots_needed));
+        arena_release(&arena);
     }
     if (claim->message[0] != '\0') {
         fprintf(page->out, "   %s", claim->message);
