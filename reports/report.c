@@ -11,6 +11,7 @@
 #include "reports/plot/plot.h"
 #include "reports/systems.h"
 #include "sim/base/base.h"
+#include "sim/base/directory.h"
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"
 
@@ -33,36 +34,6 @@ bool report_plot(uint32_t index, const char **name, const char **summary)
     return false;
 }
 
-/* Makes the folder and those above it. */
-static bool make_folder(const char *path, struct err *err)
-{
-    struct text partial;
-    text_init(&partial);
-    bool is_fine = *path != '\0';
-    int error = is_fine ? 0 : ENOENT;
-    for (const char *at = path; is_fine && *at != '\0';) {
-        size_t length = strcspn(at, "/");
-        text_add_bytes(&partial, at, length);
-        at += length;
-        if (length > 0 && mkdir(text_of(&partial), 0777) != 0 && errno != EEXIST) {
-            error = errno;
-            is_fine = false;
-        }
-        if (*at == '/') {
-            text_add(&partial, "/");
-            at++;
-        }
-    }
-    struct stat status;
-    if (is_fine && (stat(path, &status) != 0 || !S_ISDIR(status.st_mode))) {
-        error = ENOTDIR;
-        is_fine = false;
-    }
-    text_release(&partial);
-    return is_fine || err_system(err, MISTAKE_UNWRITABLE_FILE,
-                                 "creating the directory '%.700s': %s", path, strerror(error));
-}
-
 static bool make_folders(const char *folder, struct err *err)
 {
     static const char *const names[] = {"", "/img", "/plot", "/data"};
@@ -70,7 +41,7 @@ static bool make_folders(const char *folder, struct err *err)
         struct text path;
         text_init(&path);
         text_printf(&path, "%s%s", folder, names[i]);
-        bool is_fine = make_folder(text_of(&path), err);
+        bool is_fine = directory_create(text_of(&path), 0777, err);
         text_release(&path);
         if (!is_fine) {
             return false;

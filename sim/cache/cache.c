@@ -3,6 +3,7 @@
  * A file's modification time is that of its last use. */
 #include "sim/cache/cache.h"
 
+#include "sim/base/directory.h"
 #include "sim/base/host_view.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
@@ -35,23 +36,18 @@ bool cache_path(const struct cache *cache, const char *name, char path[PATH_MAX]
 }
 
 /* The files may contain private keys, so only the user can read the directory. */
-static void make_parents(char *path)
+static bool create_directory(const struct cache *cache, char path[PATH_MAX])
 {
-    for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
-        *slash = '\0';
-        (void)mkdir(path, 0700);
-        *slash = '/';
-    }
+    return cache_path(cache, "", path) && directory_create(path, 0700, NULL);
 }
 
 /* The function polls, because a worker that sleeps for long counts as blocked (patience.h). */
 int cache_lock(const struct cache *cache, uint64_t key)
 {
     char path[PATH_MAX];
-    if (!cache_path(cache, LOCK_NAME, path)) {
+    if (!create_directory(cache, path) || !cache_path(cache, LOCK_NAME, path)) {
         return -1;
     }
-    make_parents(path);
     const int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     struct flock range = {.l_type = F_WRLCK, .l_start = (off_t)(key % LOCK_OFFSETS), .l_len = 1};
     while (file >= 0 && fcntl(file, F_SETLK, &range) != 0 && (errno == EAGAIN || errno == EACCES)) {
@@ -166,13 +162,10 @@ static int scratch_in(const char *directory)
 int cache_scratch(const struct cache *cache)
 {
     char path[PATH_MAX];
-    const bool has_cache = !host_view_is_rooted() && cache_path(cache, "", path);
+    const bool has_cache = !host_view_is_rooted() && create_directory(cache, path);
     const char *const directories[] = {has_cache ? path : NULL, getenv("TMPDIR"), "/var/tmp",
                                        "/tmp"};
     int file = -1;
-    if (has_cache) {
-        make_parents(path);
-    }
     for (uint32_t i = 0; i < ARRAY_COUNT(directories) && file < 0; i++) {
         file = scratch_in(directories[i]);
     }

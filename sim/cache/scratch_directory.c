@@ -4,11 +4,11 @@
 #include "sim/cache/scratch_directory.h"
 
 #include "sim/base/base.h"
+#include "sim/base/directory.h"
 #include "sim/base/mistakes.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -18,29 +18,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define NAME             "/squall-bundle-XXXXXX"
-#define OPEN_DIRECTORIES 32
+#define NAME "/squall-bundle-XXXXXX"
 
 static char directory[PATH_MAX + sizeof(NAME)];
 static pid_t owner;
 static pid_t remover;
 
-static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    (void)status, (void)type, (void)place;
-    (void)remove(path);
-    return 0;
-}
-
-static void remove_all(void)
-{
-    (void)nftw(directory, remove_entry, OPEN_DIRECTORIES, FTW_DEPTH | FTW_PHYS);
-}
-
 static void remove_at_exit(void)
 {
     if (getpid() == owner) {
-        remove_all();
+        directory_remove(directory);
         (void)kill(remover, SIGKILL);
         (void)waitpid(remover, NULL, 0);
     }
@@ -55,7 +42,7 @@ static _Noreturn void remove_after(int pipe_end)
     closefrom(STDIN_FILENO + 1);
     while (read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR) {
     }
-    remove_all();
+    directory_remove(directory);
     _exit(0);
 }
 
@@ -94,7 +81,7 @@ const char *scratch_directory_create(size_t length_max, struct err *err)
     }
     if (remover < 0) {
         err_system(err, MISTAKE_SYSTEM_ERROR, "cannot start a process: %s", strerror(errno));
-        remove_all();
+        directory_remove(directory);
         return NULL;
     }
     close(ends[0]);

@@ -9,6 +9,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/directory.h"
 #include "sim/base/mistakes.h"
 #include "sim/campaign/campaign.h"
 
@@ -23,27 +24,6 @@ bool folder_exists(const char *path)
 {
     struct stat status;
     return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
-}
-
-bool folder_make(const char *path, struct err *err)
-{
-    char folder[4096];
-    snprintf(folder, sizeof(folder), "%s", path);
-    for (char *at = folder + 1;; at++) {
-        if (*at != '/' && *at != '\0') {
-            continue;
-        }
-        char was = *at;
-        *at = '\0';
-        if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-            return err_system(err, MISTAKE_UNWRITABLE_FILE, "cannot create directory '%s': %s",
-                              folder, strerror(errno));
-        }
-        *at = was;
-        if (was == '\0') {
-            return true;
-        }
-    }
 }
 
 /* Is this file, which is to be thrown away, one of ours? An empty one is, and one that is cut
@@ -167,7 +147,7 @@ static bool enter(struct folder *folder, const struct folder_options *options, s
         name_usual(folder, options->name);
     }
     snprintf(folder->path, sizeof(folder->path), "%s/results.sqlite", folder->name);
-    return folder_make(folder->name, err) && take_lock(folder, err);
+    return directory_create(folder->name, 0777, err) && take_lock(folder, err);
 }
 
 bool folder_open(struct folder *folder, const struct folder_options *options, struct err *err)

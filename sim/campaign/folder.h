@@ -23,8 +23,6 @@ struct folder {
 
 /* Is there a folder of this name? */
 bool folder_exists(const char *path);
-/* Makes the folder, if it is not there, and those above it. */
-bool folder_make(const char *path, struct err *err);
 /* Makes the folder and those above it, and opens its results.sqlite. False: `err` says why, as when
  * another campaign is using the folder or the file is damaged; there is nothing to close.
  *

@@ -4,10 +4,10 @@
  * durable files there, by the same rules as the fault. Both views thus copy the page cache. */
 #include "sim/debug/copy_files.h"
 
+#include "sim/base/directory.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
-#include "sim/campaign/folder.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/fs/fs_volume.h"
 
@@ -208,7 +208,7 @@ bool copy_files(struct world *world, const struct copy_files_options *options,
     const struct node_set nodes = options->node != NULL ? node_set_range(options->node->index, 1)
                                                         : node_set_range(0, world->node_count);
     struct copy copy = {.options = options, .count = count, .err = err};
-    if (!folder_make(options->directory, err)) {
+    if (!directory_create(options->directory, 0777, err)) {
         return false;
     }
     copy.root = open(options->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -10,10 +10,10 @@
  * stack of the code under test, so they only take notes. */
 #include "sim/debug/disk_history_state.h"
 
+#include "sim/base/directory.h"
 #include "sim/base/mistakes.h"
 #include "sim/debug/disk_history.h"
 
-#include "sim/campaign/folder.h"
 #include "sim/host/disk/disk_inode.h"
 #include "sim/host/node.h"
 #include "sim/worker/interrupt.h"
@@ -21,7 +21,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <ftw.h>
 #include <stdlib.h>
 
 /* --------------------------------------------------------------------------------- taking notes */
@@ -373,7 +372,7 @@ static void listen(struct export *export, const struct failure_trace *run)
 
 static bool make_repositories(const struct export *export, const char *folder)
 {
-    bool is_fine = folder_make(folder, export->err);
+    bool is_fine = directory_create(folder, 0777, export->err);
     for (uint32_t i = 0; i < export->world->node_count && is_fine; i++) {
         struct recorded *recorded = &export->nodes[i];
         char path[PATH_MAX];
@@ -381,19 +380,6 @@ static bool make_repositories(const struct export *export, const char *folder)
         is_fine = git_import_begin(&recorded->import, path, export->err);
     }
     return is_fine;
-}
-
-static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *at)
-{
-    (void)status;
-    (void)kind;
-    (void)at;
-    return remove(path);
-}
-
-static void remove_folder(const char *folder)
-{
-    nftw(folder, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 
 /* Tags the failure in the node's own repository, unless that commit no longer exists. */
@@ -424,7 +410,7 @@ static bool copy_own(const struct export *export, const char *folder)
             (void)snprintf(path, sizeof(path), "%.3000s/%.200s.git", folder,
                            recorded->node->env.name);
             is_fine = git_import_end(&recorded->import, export->err);
-            remove_folder(path);
+            directory_remove(path);
             is_fine = is_fine && git_bare_copy(recorded->node->disk, path, export->err) &&
                       tag_own(recorded, path);
             git_import_prune(path);
@@ -510,7 +496,7 @@ bool disk_history_write(const struct failure_trace *run, const struct disk_histo
         printf("  its disks: git clone %s/%s.git\n", order->folder,
                export->world->nodes[0].env.name);
     } else {
-        remove_folder(unfinished);
+        directory_remove(unfinished);
     }
     free(export);
     signal(SIGPIPE, on_pipe);

@@ -4,6 +4,7 @@
  * standard ones even when they are empty. */
 #include "sim/debug/git_bare.h"
 
+#include "sim/base/directory.h"
 #include "sim/base/outfile.h"
 #include "sim/campaign/folder.h"
 
@@ -88,7 +89,7 @@ static bool copy_file(const struct disk *disk, const char *name, const char *fol
     (void)snprintf(path, sizeof(path), "%.3000s/%.300s", folder, name);
     char *end = strrchr(path, '/');
     *end = '\0';
-    if (!folder_exists(path) && !folder_make(path, err)) {
+    if (!folder_exists(path) && !directory_create(path, 0777, err)) {
         return false;
     }
     *end = '/';
@@ -108,7 +109,7 @@ bool git_bare_copy(const struct disk *disk, const char *folder, struct err *err)
     for (uint32_t i = 0; i < 2 && is_fine; i++) {
         char path[PATH_MAX];
         (void)snprintf(path, sizeof(path), "%.3000s/%s", folder, folders[i]);
-        is_fine = folder_make(path, err);
+        is_fine = directory_create(path, 0777, err);
     }
     for (uint32_t i = 0; is_fine && (name = disk_list(disk, i)) != NULL; i++) {
         is_fine = !is_inside(name) || copy_file(disk, name, folder, err);

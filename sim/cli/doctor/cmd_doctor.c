@@ -8,6 +8,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
+#include "sim/base/directory.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/cli/doctor/doctor_host.h"
@@ -18,7 +19,6 @@
 #include <argp.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -195,18 +195,6 @@ static const char *scenario_for(const struct arguments *arguments, const struct 
     return variant->change != NULL ? arguments->host.scenario : arguments->scenario;
 }
 
-static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    (void)status, (void)type, (void)place;
-    remove(path);
-    return 0;
-}
-
-static void remove_folder(const char *folder)
-{
-    nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
-}
-
 /* Gives the next replay an empty directory. */
 static void renew_directory(const struct arguments *arguments, const struct variant *variant,
                             const char *folder)
@@ -214,7 +202,7 @@ static void renew_directory(const struct arguments *arguments, const struct vari
     const bool may_change_user =
         variant->change == doctor_change_user || variant->combined_count > 0;
     chmod(folder, may_change_user ? 0711 : 0700);
-    remove_folder(arguments->host.directory);
+    directory_remove(arguments->host.directory);
     mkdir(arguments->host.directory, 0700);
 }
 
@@ -505,7 +493,7 @@ int cmd_doctor(int argc, char **argv)
     uint32_t not_varied = 0;
     int status = examine(&arguments, &opened, folder, &not_varied);
     close_plan(&opened);
-    remove_folder(folder);
+    directory_remove(folder);
     if (status == EXIT_HELD && not_varied > 0) {
         printf("deterministic: all replays are identical, but %u %s not possible here\n",
                not_varied, not_varied == 1 ? "variation was" : "variations were");
