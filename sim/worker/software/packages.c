@@ -29,6 +29,7 @@ struct lookup {
     struct map index;    /* hash of a real path -> the first file that has it */
     struct map claimed;  /* indexes of the files that a package lists */
     struct map searched; /* hashes of directories */
+    bool *has_ending;    /* by ending_of, for the real paths */
     char *line;          /* for getline */
     size_t line_size;
 };
@@ -38,6 +39,12 @@ struct package {
     const char *version;
     time_t installed_s;
 };
+
+/* The two bytes before `end`. */
+static uint16_t ending_of(const char *end)
+{
+    return (uint16_t)(((uint8_t)end[-2] << 8) | (uint8_t)end[-1]);
+}
 
 static bool read_line(struct lookup *lookup, FILE *file)
 {
@@ -121,13 +128,36 @@ static void read_dpkg_status(struct lookup *lookup, const char *root, struct map
     close_file(file);
 }
 
+/* A host lists over 100,000 paths. The last two bytes of a line rule out nearly all of them. */
+static void read_dpkg_list(struct lookup *lookup, FILE *list, const char *root,
+                           const struct package *package)
+{
+    if (getdelim(&lookup->line, &lookup->line_size, '\0', list) <= 0) {
+        return;
+    }
+    char *rest = lookup->line;
+    for (char *path = rest; rest != NULL; path = rest) {
+        char *end = strchrnul(path, '\n');
+        rest = *end != '\0' ? end + 1 : NULL;
+        *end = '\0';
+        if (end - path < 2 || !lookup->has_ending[ending_of(end)]) {
+            continue;
+        }
+        claim(lookup, root, path, package);
+        /* These directories are links into /usr, and older packages still list them. */
+        if (strncmp(path, "/bin/", 5) == 0 || strncmp(path, "/sbin/", 6) == 0 ||
+            strncmp(path, "/lib", 4) == 0) {
+            claim(lookup, arena_printf(lookup->arena, "%s/usr", root), path, package);
+        }
+    }
+}
+
 static void search_dpkg(struct lookup *lookup, const char *root)
 {
     DIR *directory = opendir(arena_printf(lookup->arena, "%s/var/lib/dpkg/info", root));
     if (directory == NULL) {
         return;
     }
-    const char *usr = arena_printf(lookup->arena, "%s/usr", root);
     struct package package;
     struct map versions;
     struct vec texts; /* const char * */
@@ -140,15 +170,7 @@ static void search_dpkg(struct lookup *lookup, const char *root)
         package.name = arena_strndup(lookup->arena, package.name, strcspn(package.name, ":"));
         const uint64_t *index = map_find(&versions, hash_text(package.name));
         package.version = index != NULL ? *(const char **)vec_at(&texts, (uint32_t)*index) : "";
-        while (read_line(lookup, list)) {
-            const char *path = lookup->line;
-            claim(lookup, root, path, &package);
-            /* These directories are links into /usr, and older packages still list them. */
-            if (strncmp(path, "/bin/", 5) == 0 || strncmp(path, "/sbin/", 6) == 0 ||
-                strncmp(path, "/lib", 4) == 0) {
-                claim(lookup, usr, path, &package);
-            }
-        }
+        read_dpkg_list(lookup, list, root, &package);
         close_file(list);
     }
     vec_release(&texts);
@@ -291,6 +313,7 @@ static void search_above(struct lookup *lookup, uint32_t index)
 void packages_find(struct package_file *files, uint32_t count, struct arena *arena)
 {
     struct lookup lookup = {.files = files, .count = count, .arena = arena};
+    lookup.has_ending = arena_alloc_array(arena, UINT16_MAX + 1, sizeof(bool));
     map_init(&lookup.index);
     map_init(&lookup.claimed);
     map_init(&lookup.searched);
@@ -301,6 +324,9 @@ void packages_find(struct package_file *files, uint32_t count, struct arena *are
             (struct package_file){files[i].path, exists ? arena_strdup(arena, path) : "", "", ""};
         if (exists && map_find(&lookup.index, hash_text(path)) == NULL) {
             map_put(&lookup.index, hash_text(path), i);
+        }
+        if (exists && strlen(path) >= 2) {
+            lookup.has_ending[ending_of(path + strlen(path))] = true;
         }
     }
     const struct map_entry *entry = NULL;
