@@ -30,14 +30,16 @@ WRITES = re.compile(
     r'\b(?:fopen|freopen)\((?![^;]*?,\s*"r[be]*"\s*[,)])|\b(?:O_WRONLY|O_RDWR|O_CREAT|O_TRUNC|O_APPEND)\b|'
     r'(?<![\w>.])(?:creat|truncate|rename|renameat2?)\(')
 # The engine and the models use these names for simulated disks.
-WRITES_LAYERS = ('sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/campaign/', 'sim/cli/',
-                 'analysis/', 'reports/')
+WRITES_SIMULATED = ('sim/core/', 'sim/host/', 'sim/client/', 'sim/fault/', 'sim/process/', 'sim/include/', 'models/')
 # Exceptions: the file, the calls that it may use, and why.
 WRITERS = {
     'sim/base/outfile.c': r'.*',  # the implementation
     'sim/campaign/folder.c': r'O_RDWR|O_CREAT',  # the empty lock file
     'sim/cli/doctor/cmd_doctor.c': r'O_WRONLY|O_CREAT|O_TRUNC',  # its own temporary directory
     'sim/debug/disk_history.c': r'rename\(',  # a finished directory, which replaces at most an empty one
+    'sim/debug/copy_files.c': r'O_WRONLY|O_CREAT',  # with O_EXCL, so it replaces nothing
+    'sim/image/run_bundle_read.c': r'O_WRONLY|O_CREAT',  # with O_EXCL, in its own temporary directory
+    'sim/cache/cache.c': r'O_RDWR|O_CREAT',  # the empty lock file
     'analysis/results/freeze.c': r'O_WRONLY|O_CREAT',  # a private copy of a results file
     'sim/cli/doctor/doctor_host.c': r'O_WRONLY|O_RDWR|O_CREAT',  # doctor's temporary directory and id maps
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
@@ -87,7 +89,7 @@ def check_sizes(name, text):
 
 
 def check_writes(name, text):
-    if not name.startswith(WRITES_LAYERS):
+    if name.startswith((*WRITES_SIMULATED, 'scenarios/')):
         return
     code = re.sub(r'/\*.*?\*/', lambda comment: '\n' * comment.group().count('\n'), text, flags=re.S)
     lines = code.split('\n')
@@ -141,11 +143,9 @@ def check_names(texts):
 
 
 def check_headers(names):
-    for name in names:
-        if name.endswith('.h'):
-            command = ['cc', '-std=c17', '-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', name]
-            if subprocess.run(command, capture_output=True).returncode != 0:
-                yield f'{name}: does not compile alone'
+    """Each header compiles alone."""
+    command = ('cc', '-std=c17', '-D_GNU_SOURCE', '-fsyntax-only', '-iquote', '.', '-Isim/include', '-x', 'c', 'FILES')
+    return lint.run([(command, name) for name in names if name.endswith('.h')])
 
 
 def main():
@@ -163,7 +163,7 @@ def main():
         'top': lambda: list(check_top()),
         'names': lambda: list(check_names(texts)),
         'wording': lambda: list(wording.offences()),
-        'headers': lambda: list(check_headers(names)),
+        'headers': lambda: check_headers(names),
         'lints': lambda: lint.offences(build),
     }
     wanted = sys.argv[2:] or list(checks)
