@@ -9,6 +9,8 @@ import sys
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 # A test that this script starts must not report to the same file.
 CASE_FILE = os.environ.pop('SQUALL_TEST_CASES', '')
+# A place for results files, whose fsync calls take no time there. It may forbid execution.
+MEMORY = '/dev/shm' if os.access('/dev/shm', os.W_OK) else None
 counts = collections.Counter()
 
 
@@ -32,6 +34,15 @@ def check(is_ok, text='', place=None):
         place = place or caller()
         record('fail', place, text.split('\n')[0])
         print(f'{place}: FAIL {text}', flush=True)
+
+
+def check_each(subjects, failures):
+    """Reports one case for each subject. The first word of a failure's text is its subject, which may be a new one."""
+    texts = {subject: [] for subject in subjects}
+    for failure in failures:
+        texts.setdefault(failure.split()[0].rstrip(',:'), []).append(failure)
+    for own in texts.values():
+        check(not own, '\n'.join(own), caller())
 
 
 def measured(is_ok, text):

@@ -201,14 +201,11 @@ def test(lab: Lab, patterns: str) -> int:
     failures = false_warnings(lab, cases) + unexplained(keys, cases, not patterns)
     for case in cases if patterns else []:
         print(f'{case.key.path} in {case.kind}: {case.verdict}: {case.detail}')
-    for failure in failures:
-        report.check(False, failure)
+    report.check_each([key.path for key in keys], failures)
     count = len({(case.key.path, case.kind) for case in cases})
     verdicts = ', '.join(f'{n} {verdict}' for verdict, n in sorted(Counter(case.verdict for case in cases).items()))
     print(f'{len(keys)} keys, {count} combinations with a kind of campaign, {len(cases)} cases: {verdicts}')
     print(f'{lab.run_count} campaigns run, {len(CASES["exceptions"])} exceptions')
-    for _ in range(count - len(failures)):
-        report.check(True)
     return report.finish()
 
 
@@ -226,8 +223,7 @@ def prepare(directory: Path, programs: Path) -> None:
 
 
 def main() -> int:
-    memory = '/dev/shm' if os.access('/dev/shm', os.W_OK) else None
-    with tempfile.TemporaryDirectory() as programs, tempfile.TemporaryDirectory(dir=memory) as directory:
+    with tempfile.TemporaryDirectory() as programs, tempfile.TemporaryDirectory(dir=report.MEMORY) as directory:
         prepare(Path(directory), Path(programs))
         return test(Lab(str(Path(sys.argv[1]).resolve()), Path(directory)), ' '.join(sys.argv[2:]))
 

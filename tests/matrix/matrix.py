@@ -162,11 +162,12 @@ def find_failures(rows: list[Row], is_whole: bool) -> list[str]:
         if rule is None:
             failures.append(f'{row.check}, {row.workload}, {row.breakage} on {row.store}: {found[0]}: {row.message}')
     if is_whole:
-        failures += [f'a rule excuses nothing: {rule.reason}' for rule in exceptions.ALL if rule not in used]
+        failures += [f'exceptions.py: a rule excuses nothing: {rule.reason}'
+                     for rule in exceptions.ALL if rule not in used]
         controls = [row for row in rows if row.breakage == 'none' and row.verdict == 'pass']
-        failures += [f'no control passes for the check {name}'
+        failures += [f'{name}: no control passes for this check'
                      for name in sorted(set(CHECKS) - {row.check for row in controls} - exceptions.NEVER_PASS)]
-        failures += [f'no control passes for the workload {name}'
+        failures += [f'{name}: no control passes for this workload'
                      for name in sorted(set(WORKLOADS) - {row.workload for row in controls})]
     return failures
 
@@ -188,13 +189,10 @@ def main() -> int:
     failures = find_failures(rows, not arguments.workloads)
     if not arguments.workloads:
         failures += replicas.find_failures(programs.squall, GENERAL)
-    for failure in failures:
-        report.check(False, failure)
+    report.check_each(sorted({row.check for row in rows}), failures)
     broken = collections.Counter(row.verdict for row in rows if row.breakage != 'none')
     print(f'{len(rows) - broken.total()} controls and {broken.total()} broken combinations: {broken["fail"]} fail, '
           f'{broken["unknown"]} unknown, {broken["pass"]} pass; {len(exceptions.ALL)} rules')
-    for _ in range(len(rows) - len(failures)):
-        report.check(True)
     return report.finish()
 
 

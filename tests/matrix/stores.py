@@ -8,6 +8,8 @@ import subprocess
 import tempfile
 from typing import Any, NamedTuple
 
+import report
+
 LOAD_MS = 2410  # the last request of the load leaves at 2400 ms
 ONSETS_MS = {'start': 0, 'middle': 1200, 'end': 2401}  # only the final reads come after 'end'
 
@@ -131,7 +133,7 @@ def run(programs: Programs, store: str, workload: str, cases: list[Case]) -> lis
     """Returns a result for each case."""
     if not cases:
         return []
-    with tempfile.TemporaryDirectory() as directory:
+    with tempfile.TemporaryDirectory(dir=report.MEMORY) as directory:
         scenario = pathlib.Path(directory, 'matrix.yaml')
         scenario.write_text(json.dumps(scenario_of(programs.build, store, workload, cases), indent=1))
         done = subprocess.run([programs.squall, 'run', scenario, '--out', directory, '--jobs', '1', '--recheck', '0',
