@@ -9,6 +9,7 @@ time: {warmup: 0s, limit: 2s}
 system:
   model: sqlite-single
   nodes: 1
+  options: {autoCheckpoint: 20}  # each check reads the whole WAL
 load:
   steady:
     rate: 200/s

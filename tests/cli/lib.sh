@@ -16,6 +16,8 @@ diagnostics=$work/.diagnostics.json
 topic=$(basename "$0" .sh)
 snapshots=$root/tests/cli/snapshots/$topic.txt
 export LC_ALL=C.UTF-8
+# Go keeps its compiled packages in the user's cache, and squall gets an empty one.
+export GOCACHE=${XDG_CACHE_HOME:-${HOME:-$work}/.cache}/go-build
 export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
 export COLUMNS=1000
