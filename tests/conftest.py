@@ -28,10 +28,12 @@ CPU_COUNT = len(os.sched_getaffinity(0))
 def pytest_addoption(parser):
     add = parser.getgroup('squall').addoption
     add('--select', action='append', default=[], metavar='SELECTION',
-        help='a tier (quick, check, extra, all, soak), a name, a pattern, FILE or FILE:LINE; default: check')
+        help='a tier (smoke, quick, check, extra, all, soak), a name, a pattern, FILE or FILE:LINE; default: check')
+    add('--without', action='append', default=[], metavar='SELECTION', help='leave these items out')
     add('--list', action='store_true', help='print the name, tier and CPU seconds of each selected item')
     add('--failed', action='store_true', help='run only the items that failed when they last ran')
     add('--resume', action='store_true', help='keep the passes of earlier runs, unless a file has changed since')
+    add('--recorded', action='store_true', help='run nothing, and count the latest results of the selected items')
     add('--shard', default='1/1', metavar='I/N', help='run only the Ith of N parts')
     add('--timeout', type=float, metavar='SECONDS',
         help='per item; default: 600 s plus 10 times its CPU time, and 12 hours in the tier soak')
@@ -58,16 +60,19 @@ class Plan:
                 chosen = known + selection.singles(known, self.records.failed_names())
             else:
                 chosen = selection.select(known, option.select or ['check'])
+            omitted = {item.name for item in selection.select(known, option.without)}
         except LookupError as error:
             raise pytest.UsageError(str(error)) from error
+        chosen = [item for item in chosen if item.name not in omitted]
         self.items = selection.in_order(selection.shard(chosen, int(shard[1]), int(shard[2])))
 
     def keep(self, names):
         self.items = [item for item in self.items if item.name in names]
 
     @functools.cached_property
-    def key(self):
-        return records.state_key(self.build, self.option.strict_skips)
+    def keys(self):
+        """Without and with the pages of the manual."""
+        return [records.state_key(self.build, has_pages, self.option.strict_skips) for has_pages in (False, True)]
 
     def make(self):
         """Returns whether the build succeeded."""
@@ -76,10 +81,11 @@ class Plan:
         return self.option.build or not targets or subprocess.run(command, cwd=items.ROOT, check=False).returncode == 0
 
     def run(self, item):
+        key = self.keys[records.reads_pages(item)]
         earlier = self.records.load(item.name) if self.option.resume else None
-        if earlier and earlier.key == self.key and not earlier.failures:
+        if earlier and earlier.key == key and not earlier.failures:
             return dataclasses.replace(earlier, is_resumed=True)
-        self.records.save(items.Result(item.name, self.key, failures=['interrupted']))
+        self.records.save(items.Result(item.name, key, failures=['interrupted']))
         timeout_s = self.option.timeout or (12 * 3600 if item.tier == 'soak' else 600 + 10 * item.seconds)
         with open(self.records.directory / 'lock', 'w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX if item.is_alone else fcntl.LOCK_SH)
@@ -88,7 +94,7 @@ class Plan:
             unexpected = [skip for skip in result.skips if not skips.is_expected(skip, self.build)]
             result.failures += [f'{item.source or item.name}: unexpected skip: {skip}' for skip in unexpected]
             result.skips = [skip for skip in result.skips if skip not in unexpected]
-        result.key = self.key
+        result.key = key
         self.records.save(result)
         return result
 
@@ -249,6 +255,12 @@ def pytest_cmdline_main(config):
         for item in sorted(plan_of(config).items, key=lambda item: item.name):
             print(f'{item.name}\t{item.tier}\t{item.seconds:g}')
         return 0
+    if config.option.recorded:
+        plan, summary = plan_of(config), Summary(config)
+        summary.results = [result for item in plan.items if (result := plan.records.load(item.name))]
+        summary.status = int(len(summary.results) < len(plan.items) or any(one.failures for one in summary.results))
+        summary.pytest_unconfigure()
+        return summary.status
     if config.option.failed and not hasattr(config, 'workerinput') and not plan_of(config).items:
         print('no item failed when it last ran')
         return 0

@@ -1,5 +1,5 @@
 #!/bin/bash
-# `squall calibrate` measures real CPU time.
+# `squall calibrate`. CI passes squall-recorded, whose CPU times are constants, and `make soak` measures real CPU time.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -38,6 +38,7 @@ calibrate()
 # less than 2 us, or 100 times as many in 200 us. The wakeups per request are counts.
 expect 0 '^    cpuPerRequest: (([2-9]|[1-9][0-9]+)(\.[0-9]+)?us|[0-9.]+ms)$' '^    cpuPerSend: [1-9]' '^    # cpuPerProcess ' \
     '^ +1 +1\.00 ' '^ +32 +0\.0[0-9] ' -- calibrate $set.connections=50 "$set.command=[./costs, serve, 20000]"
+[[ $squall_path != *-recorded ]] || shows '^    cpuPerRequest: 6(3|2\.9)us$' '^    cpuPerWakeup: 27\.6us$'
 { sed '/^  options:/,$d' server.yaml && echo '  options:' && grep '^    cpuPer' "$log" &&
     echo '    command: [./costs, serve, 0]' && sed -n '/^load:/,$p' server.yaml; } >pasted.yaml
 expect_outcome 0 'any(.utilization[]; .resource == "CPU" and .mean > 0.001)' -- squall run pasted.yaml --allow-processes -j1

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Selects items by tier, name or place, divides them into shards, and orders them."""
+import collections
 import dataclasses
 import fnmatch
 import os
@@ -36,6 +37,8 @@ def select(items, words):
     for word in words:
         if word in TIERS:
             found = [item for item in items if item.tier in TIERS[word]]
+        elif word in ('smoke', 'soak-too-long'):
+            found = [item for item in items if (item.is_smoke if word == 'smoke' else item.is_too_long)]
         else:
             # A pattern such as `*raft*` must not start campaigns that take hours.
             candidates = [item for item in items if item.tier != 'soak' or word.startswith('soak')]
@@ -65,11 +68,14 @@ def in_order(items):
 
 
 def shard(items, index, count):
-    """Returns shard `index` of 1..count. The shards take about equally long, and are the same on every machine."""
+    """Returns shard `index` of 1..count. The shards take about equally long, and are the same on every machine.
+
+    Each tier is divided by itself, with and without `smoke`. An item then has one shard in all phases of CI."""
     shards = [[] for _ in range(count)]
-    loads = [0] * count
+    loads = collections.defaultdict(lambda: [0] * count)
     for item in in_order(items):
-        lightest = loads.index(min(loads))
+        own = loads[item.tier, item.is_smoke]
+        lightest = own.index(min(own))
         shards[lightest].append(item)
-        loads[lightest] += max(item.seconds, SECONDS_MIN)
+        own[lightest] += max(item.seconds, SECONDS_MIN)
     return shards[index - 1]

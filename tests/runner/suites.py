@@ -13,7 +13,7 @@ from runner.records import source_files
 TIMES = ROOT / 'tests/runner/times.txt'
 # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds.
 SOAK_ONLY = {'downtime-by-replica-count', 'pbs-disk', 'pbs-ymmr', 'pbs-wan', 'election-timeouts'}
-# Heavy servers, and long scenarios whose features shorter ones have too. The item soak/GROUP/NAME runs each.
+# Heavy servers, and long scenarios whose features shorter ones have too. `tests/run soak-too-long` runs them.
 TOO_LONG = {
     'servers/galera', 'servers/galera-crash', 'servers/galera-unsynced-snapshot', 'servers/galera-find-bugs',
     'servers/mongodb', 'servers/mongodb-rollback', 'servers/mongodb-find-bugs',
@@ -25,14 +25,17 @@ TOO_LONG = {
     'servers/zookeeper-4643', 'metastable/election-storm', 'metastable/policies-by-store', 'storage/every-crash-raft',
     'talk/region-partition-eight-stores', 'availability/any-replica-downtime', 'availability/eleven-nines',
     'availability/availability-of-1-3-5-7-replicas', 'availability/pbs-ssd', 'availability/rack-and-power',
-    'availability/weibull-lifetimes', 'servers/web-stack',
+    'availability/weibull-lifetimes',
 }
 # The recipes of `squall new`, and a Compose deployment. CI forks two seeds of some, and `make soak` 20 seeds of all.
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
     'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
     'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
 SLOW_TIDY = {'headers', 'lints'}
-MEASURES_CPU = {'programs_calibrate'}  # topics that run `squall calibrate`
+# The readers of images, Compose files, bundles and HTTP. These items also run as sanitized/NAME.
+SANITIZED = {'compose/read', 'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
+# A finding gets an exit status that no test expects. squall handles the signals of a crashing plugin itself.
+SANITIZER_OPTIONS = ('env', 'ASAN_OPTIONS=exitcode=97:handle_segv=0', 'UBSAN_OPTIONS=exitcode=97')
 
 
 def rows(path):
@@ -57,7 +60,8 @@ def scenario_items(squall):
         group, text = Path(path).parent.name, (ROOT / path).read_text()
         name = f'{group}/{stem}'
         if path.startswith('scenarios/'):
-            yield script(f'soak/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path)
+            yield script(f'soak/{name}', 'tests/scenarios/soak.sh', squall, path, tier='soak', source=path,
+                         is_too_long=name in TOO_LONG)
         if name in TOO_LONG:
             continue
         if group == 'servers':
@@ -75,10 +79,10 @@ def tidy_items(build):
     table = re.search(r'^ *checks = \{$(.*?)^ *\}', (ROOT / 'tests/tidy/tidy.py').read_text(), re.M | re.S)[1]
     for check in re.findall(r"^ +'([\w-]+)':", table, re.M):
         yield script(f'tidy/{check}', 'tests/tidy/tidy.sh', build, check, source='tests/tidy/tidy.py',
-                     tier='extra' if check in SLOW_TIDY else 'quick',
+                     tier='extra' if check in SLOW_TIDY else 'quick', is_smoke=True,
                      targets=('all',) * (check in ('symbols', 'cycles')))
     yield script('tidy/patterns', 'tests/wording/patterns.py', tier='quick', targets=())
-    yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', targets=())
+    yield script('tidy/format', 'tests/tidy/format.sh', tier='extra', is_smoke=True, targets=())
 
 
 def check_items(build, squall):
@@ -91,15 +95,17 @@ def check_items(build, squall):
     yield script('runner', 'tests/runner/test.sh', targets=())
     yield script('excerpt', 'tests/docs/excerpt_test.py', targets=())
     for path, topic in files('tests/cli/*.sh'):
-        if topic != 'lib':
-            yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path,
-                       is_alone=topic in MEASURES_CPU)
+        if topic == 'programs_calibrate':
+            yield Item(f'cli/{topic}', ('bash', path, f'{squall}-recorded', f'{build}/mine.so'), source=path,
+                       targets=('all', f'{squall}-recorded'))
+        elif topic != 'lib':
+            yield Item(f'cli/{topic}', ('bash', path, squall, f'{build}/mine.so'), source=path)
     for page in (path[len(f'{ROOT}/'):] for path in source_files() if path.endswith('.md')):
         yield script(f'docs/{page.removeprefix("docs/").removesuffix(".md")}' if page != 'docs/README.md'
                      else 'docs/index', 'tests/docs/docs.py', squall, page, source=page)
 
 
-def extra_items(build, squall):
+def extra_items(build, squall, extra):
     bugs = {'targets': ('all', 'planted')}
     for path, stem in files('tests/bugs/*.yaml'):
         yield script(f'bugs/{stem}', 'tests/bugs/bugs.sh', squall, path, source=path, **bugs)
@@ -107,9 +113,12 @@ def extra_items(build, squall):
         yield script(f'bugs/verdicts/{stem}', 'tests/bugs/bugs.sh', squall, path, source=path)
     for part in ('plugins', 'checks'):
         yield script(f'bugs/{part}', 'tests/bugs/bugs.sh', squall, part, source='', **bugs)
-    yield from units.sanitized_items()
+    yield from units.sanitized_items(extra)
+    yield from (dataclasses.replace(item, name=f'sanitized/{item.name}', command=(*SANITIZER_OPTIONS, *item.command),
+                                    source='', targets=('build-debug',))
+                for item in check_items('build/debug', 'build/debug/squall') if item.name in SANITIZED)
     yield script('golden/other-builds', 'tests/golden/golden.sh', 'check', 'build/clang/release/squall',
-                 'build/debug/squall', source='', targets=('build-clang', 'build-debug'))
+                 'build/debug/squall', source='', targets=('build-clang', 'build-debug'), is_smoke=True)
     yield script('fuzz', 'build/debug/fuzz', '600', '1', 'scenarios', source='tests/fuzz/fuzz_scenario.c',
                  targets=('build-debug',), reports_cases=False)
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
@@ -131,6 +140,8 @@ def extra_items(build, squall):
 def soak_items(build, squall):
     for name in ('collapse', 'baseline', 'decomposition', 'intervals'):
         yield script(f'soak/theory/{name}', f'tests/theory/{name}.py', squall)
+    yield script('soak/calibration/costs', 'bash', 'tests/cli/programs_calibrate.sh', squall, f'{build}/mine.so',
+                 source='', is_alone=True)
     yield script('soak/calibration/storm', 'tests/calibration/storm.py', 'check', squall)
     yield script('soak/calibration/zookeeper', 'tests/calibration/failover.py', 'check', squall, 'zookeeper')
     # `coverage` counts how often the estimators' intervals hold the exact answer. `judged-linear` compares the
@@ -147,7 +158,8 @@ def soak_items(build, squall):
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',
                  targets=(f'{build}/compose-print',))
     yield script('soak/package', 'tests/platform/package.sh', squall, 'whole')
-    yield script('soak/reworded', 'tests/wording/reworded.sh', build, targets=('all', f'{build}/unit'))
+    yield script('soak/reworded', 'tests/wording/reworded.sh', build,
+                 targets=('all', f'{build}/unit', f'{squall}-recorded'))
 
 
 def items(build):
@@ -157,12 +169,13 @@ def items(build):
     tiers = {
         '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall),
              *check_items(build, squall)],
-        'extra': extra_items(build, squall),
+        'extra': extra_items(build, squall, extra),
         'soak': soak_items(build, squall),
     }
-    return [dataclasses.replace(item, tier=tier or ('extra' if item.name in extra else item.tier),
-                                seconds=seconds.get(item.name, 0))
-            for tier, members in tiers.items() for item in members]
+    placed = [(item, tier or ('extra' if item.name in extra else item.tier))
+              for tier, members in tiers.items() for item in members]
+    return [dataclasses.replace(item, tier=tier, is_smoke=item.is_smoke or tier == 'quick',
+                                seconds=seconds.get(item.name, 0)) for item, tier in placed]
 
 
 def save_times(results):

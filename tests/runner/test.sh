@@ -20,7 +20,8 @@ from runner.item import ROOT, Item
 
 def items(build):
     return [Item(f'fake/{path.stem}', ('bash' if path.suffix == '.sh' else 'python3', f'tests/fake/{path.name}'),
-                 source=f'tests/fake/{path.name}', targets=(), seconds=len(path.stem), is_alone=path.stem == 'alone')
+                 source=f'tests/fake/{path.name}', targets=(), seconds=len(path.stem), is_alone=path.stem == 'alone',
+                 tier='extra' if path.stem == 'reader' else 'check', is_smoke=path.stem == 'passes')
             for path in ROOT.glob('tests/fake/*')]
 END
 
@@ -119,6 +120,38 @@ for changed in build/release/squall tests/fake/empty.sh; do
     run 0 '2 passed, 0 failed' fake/passes --resume
     holds "it runs again after a change of $changed" test -s build/runs
 done
+
+fake reader 'cat README.md >>build/runs' good finish
+echo page >README.md
+tests/run -n0 fake/{passes,reader} >"$log" 2>&1
+echo edited >README.md
+: >build/runs
+run 0 '3 passed, 0 failed' -n0 fake/{passes,reader} --resume
+holds 'after an edit of a page, only its reader runs again' test "$(cat build/runs)" = edited
+
+# ------------------------------------------------------------------------------------------------- CI
+mkdir .ci
+cp "$root/.ci/run" .ci
+printf 'builds:\n\t@test ! -e broken\nsmoke check:\n\t@tests/run -n0 $@ $(RUN)\ncheck-extra:\n\t@tests/run -n0 extra $(RUN)\n' >Makefile
+find tests/fake -type f ! -name passes.sh ! -name reader.sh ! -name python.py -delete
+
+# ci STATUS LAST_LINE RUNS: `passes` and `reader` note each of their runs.
+ci()
+{
+    : >build/runs
+    .ci/run >"$log" 2>&1
+    if [ "$? $(tail -n 1 "$log") $(wc -l <build/runs)" = "$*" ]; then good; else bad "CI: expected $*"; fi
+}
+
+ci 1 '4 passed, 1 failed' 2
+fake passes 'echo >>build/runs' 'bad smoke' finish
+ci 1 '0 passed, 1 failed' 1
+fake passes 'echo >>build/runs' good finish
+rm tests/fake/python.py
+fake other good finish
+ci 0 '3 passed, 0 failed' 2
+touch broken
+ci 1 '0 passed, 1 failed' 0
 
 # ------------------------------------------------------------------------------------------------- the real items
 cd "$root" || exit 2

@@ -75,9 +75,10 @@ def release_items(build, extra):
             yield dataclasses.replace(item, name=name, source=source, tests=own)
 
 
-def sanitized_items():
-    """The build with sanitizers has no LONG_TEST."""
+def sanitized_items(extra):
+    """The build with sanitizers has no LONG_TEST. A module is in `smoke` unless `extra` names one of its tests."""
     for module, tests in modules().items():
         if short := tuple(test for test in tests if not test.is_long):
             yield UnitItem(f'sanitized/{module}', ('build/debug/unit',), 'extra', ('build-debug',), tests=short,
-                           absence='it cannot run with sanitizers')
+                           absence='it cannot run with sanitizers',
+                           is_smoke=not any(f'unit/{test.name}' in extra for test in short))
