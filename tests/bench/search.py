@@ -5,9 +5,9 @@
     search.py seeds SQUALL [OLD_SQUALL] [--old-scenarios] [--pairs N] [--only NAME]...
     search.py bugs SQUALL [--pairs N] [--only NAME]...
 
-`seeds` compares the seeds per CPU minute with those of the baseline, which has no shared boots. Each build runs the
-scenarios of its own source tree, or with --old-scenarios those of the baseline. Without OLD_SQUALL, the baseline's
-commit is built. The two sides take turns several times per second, because the speed of a virtual machine drifts.
+`seeds` compares the seeds per CPU minute with 1 and with 20 seeds per boot. With OLD_SQUALL, it compares the two builds
+on the same seeds instead. Each build runs the scenarios of its own source tree, or with --old-scenarios those of the
+old one. The two sides take turns several times per second, because the speed of a virtual machine drifts.
 `bugs` compares the CPU time until a known bug first occurs, with and without shared boots.
 
 Each pair of `bugs` has other seeds. Short runs first fill the cache of `setup`, which has an entry
@@ -26,14 +26,13 @@ from pathlib import Path
 from statistics import median
 
 ROOT = Path(__file__).resolve().parents[2]
-BASELINE = 'da267035'
 PR_SET_CHILD_SUBREAPER = 36
 PER_BOOT = 20
 ROUND_S = 0.5
 FINISHED = "run WHERE verdict <> 'error' AND reason <> 'cpu-limit'"
 SEEDS_PER_PAIR = 200
 SHORT = ['time.warmup=0s', 'time.limit=100ms', 'faults=[]']
-# Seeds per boot, and the seeds of the baseline. Its cost per seed is constant, so it need not run a boot's 20 seeds.
+# Seeds per boot, and the seeds to run. Without shared boots the cost per seed is constant, so a few seeds suffice.
 SEEDS = {'etcd-find-bugs': (1, 6), 'postgres-find-bugs': (1, 6), 'redis-sentinel': (1, 12),
          'zookeeper': (PER_BOOT, 4), 'galera': (PER_BOOT, 4), 'rabbitmq': (PER_BOOT, 2)}
 # The scenario, its settings, and an SQL condition on the table `violation`.
@@ -133,16 +132,6 @@ def seeds_of(pair, number):
     return range(first, first + number)
 
 
-def build_baseline():
-    tree = ROOT / f'build/baseline-{BASELINE}'
-    tree.mkdir(parents=True, exist_ok=True)
-    archive = subprocess.run(['git', '-C', ROOT, 'archive', BASELINE], check=True, stdout=subprocess.PIPE).stdout
-    subprocess.run(['tar', '-C', tree, '-x'], input=archive, check=True)
-    subprocess.run(['env', '-u', 'MAKEFLAGS', 'make', '-C', tree, f'-j{os.cpu_count()}'], check=True,
-                   stdout=subprocess.DEVNULL)
-    return tree / 'build/release/squall'
-
-
 def show(name, unit, pairs, gains):
     before, after = (median(column) for column in zip(*pairs))
     print(f'{name:24} {before:6.1f} -> {after:6.1f} {unit}, gain {median(gains):.2f} '
@@ -152,9 +141,13 @@ def show(name, unit, pairs, gains):
 def compare_seeds(arguments, name):
     per_boot, number = SEEDS[name]
     old, new = arguments.old_squall, arguments.squall
-    sides = [(old, scenario_of(old, name), seeds_of(0, number), []),
-             (new, scenario_of(old if arguments.old_scenarios else new, name), seeds_of(0, max(number, per_boot)),
-              [f'seedsPerBoot={per_boot}'])]
+    scenario, seeds, shared = scenario_of(new, name), seeds_of(0, number), [f'seedsPerBoot={per_boot}']
+    if old:
+        sides = [(old, scenario_of(old, name), seeds, shared),
+                 (new, scenario_of(old, name) if arguments.old_scenarios else scenario, seeds, shared)]
+    else:
+        sides = [(new, scenario, seeds, ['seedsPerBoot=1']),
+                 (new, scenario, seeds_of(0, PER_BOOT), [f'seedsPerBoot={PER_BOOT}'])]
     cpu_s = run_in_turns([(squall, scenario, seeds if name.endswith('-find-bugs') else seeds[:1], [*settings, *SHORT])
                           for squall, scenario, seeds, settings in sides], [1, 1])
     pairs = []
@@ -188,8 +181,10 @@ def main():
     parser.add_argument('--only', action='append', choices=[*SEEDS, *BUGS])
     arguments = parser.parse_args()
     table, compare = (SEEDS, compare_seeds) if arguments.kind == 'seeds' else (BUGS, compare_bugs)
+    if arguments.old_scenarios and not arguments.old_squall:
+        parser.error('--old-scenarios needs OLD_SQUALL')
     if arguments.kind == 'seeds' and not arguments.old_squall:
-        arguments.old_squall = build_baseline()
+        table = [name for name, (per_boot, _) in SEEDS.items() if per_boot > 1]
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     os.environ['PATH'] += f':{ROOT}/build/servers/bin'
     with tempfile.TemporaryDirectory() as os.environ['XDG_CACHE_HOME']:
