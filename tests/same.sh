@@ -1,12 +1,12 @@
 #!/bin/sh
 # Compares the output of two squall binaries. Runs both on the scenarios of the tier `pr` and all
-# that run real programs, three seeds each. Compares the result rows, terminal output, report data
-# and scripts, every --help and the schema. Identities, digests of results files and costs are
-# excluded, because they depend on the binary's hash or on the clock.
+# that run real programs, with the seeds in SEEDS (default 1..3). Compares the result rows with each run's digest, terminal output, the
+# JSON of `check`, `run` and `replay`, report data and scripts, every --help and the schema. Identities, digests of results files,
+# squall's version and costs are excluded, because they depend on the binary's hash or on the clock.
 #   same.sh OLD NEW [PATTERN]     OLD and NEW: a program, or a folder that `same.sh record` has written
 #   same.sh record SQUALL FOLDER [PATTERN]
-# A scenario that is refused (exit 2) fails the comparison. The digests of runs of real programs are left out, because they cover
-# addresses that change with the size of squall-load.
+# A scenario that is refused (exit 2) fails the comparison. The digests of real programs cover addresses, so they can change with the
+# size of squall-load. Record both sides from one checkout.
 # PATTERN picks scenarios by a part of their path. Prints each difference; exit status 1 when there is one.
 set -eu
 cd "$(dirname "$0")/.."
@@ -16,7 +16,7 @@ root=$PWD
 columns_of()
 {
     sqlite3 "$1" "SELECT group_concat(iif(type = 'REAL', 'printf(''%.12g'', t.\"' || name || '\")', 't.\"' || name || '\"')) \
-        FROM pragma_table_info('$2') WHERE name NOT LIKE '%\_id' ESCAPE '\\' AND name NOT IN ($ignored)"
+        FROM pragma_table_info('$2') WHERE name NOT LIKE '%\_id' ESCAPE '\\'"
 }
 
 # rows FILE FOLDER: each table as text, with cell and seed in the place of identities.
@@ -46,13 +46,15 @@ one()
     work=$(mktemp -d)
     mkdir -p "$kept"
     status=0
-    ignored="'detail'"
-    ! grep -q 'model: process' "$3" || ignored="$ignored, 'trace_hash'"
     (cd "$work" && ln -s "$root/scenarios" "$root/tests" . &&
-        "$1" run "$3" --allow-processes --seed 1..3 --jobs 1 --out results) >"$work/text" 2>"$work/errors" || status=$?
+        "$1" run "$3" --allow-processes --seed "${SEEDS:-1..3}" --jobs 1 --out results --format json=run.json
+    ) >"$work/text" 2>"$work/errors" || status=$?
     grep -v ' seeds/s ' "$work/errors" >>"$work/text" || true
     echo "exit $status" >>"$work/text"
-    sed -E 's/digest [0-9a-f]{16}/digest -/; s/\(build [0-9a-f]+\)/(build -)/' "$work/text" >"$kept/text"
+    (cd "$work" && "$1" check "$3" --format json) >"$work/check.json" 2>>"$work/text" || true
+    (cd "$work" && "$1" replay "$3" --allow-processes --seed 1 --format json=replay.json) >/dev/null 2>&1 || true
+    jq 'del(.outcomes[]? | .digest, .cells[].id)' "$work"/*.json >>"$work/text"
+    sed -E 's/digest [0-9a-f]{16}/digest -/; s/[0-9.]+ \(build [0-9a-f]+\)/(build -)/' "$work/text" >"$kept/text"
     if [ -f "$work/results/results.sqlite" ]; then
         rows "$work/results/results.sqlite" "$kept/rows"
         (cd "$work" && "$1" report results) >"$kept/report.log" 2>&1 || true
