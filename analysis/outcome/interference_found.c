@@ -13,7 +13,8 @@
 /* A host.cpu.perMessage from here on is a chosen capacity. It is 10 times the default. */
 #define COSTLY_MESSAGE_NS (100 * NS_PER_US)
 
-#define IS_CUT "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit')"
+#define IS_CUT                                                                                     \
+    "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit', 'incomplete-bundle')"
 
 /* ---------------------------------------------------------------------------- runs that were cut
  */

@@ -4,6 +4,7 @@
 #include "sim/base/host_view.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/rooted_path.h"
 
 #include <stdio.h>
@@ -15,6 +16,8 @@ static_assert(ROOTED_PATH_SIZE == PATH_MAX, "a result fits a caller's buffer");
 
 static struct host_view current = {.root = ""};
 static int records = -1;
+static char first_lacking[PATH_MAX];
+static bool is_lacking;
 
 void host_view_record(int file)
 {
@@ -35,6 +38,26 @@ const char *host_view_root(void)
 bool host_view_is_rooted(void)
 {
     return current.root[0] != '\0';
+}
+
+bool host_view_is_watched(void)
+{
+    return records >= 0 || host_view_is_rooted();
+}
+
+bool host_view_needs_calls(void)
+{
+    return records >= 0 || current.knows_omissions;
+}
+
+uint64_t host_view_checksum(void)
+{
+    return current.checksum;
+}
+
+const char *host_view_name(const char *file)
+{
+    return host_view_is_rooted() ? current.name : file;
 }
 
 char *host_view_getcwd(char directory[PATH_MAX])
@@ -69,19 +92,54 @@ static void append(enum host_record kind, const char *text)
     }
 }
 
-void host_view_note(enum host_record use, const char *path)
-{
-    char absolute[PATH_MAX];
-    if (records >= 0 && make_absolute(path, absolute)) {
-        append(use, absolute);
-    }
-}
-
 static long read_link(void *context, const char *path, char *target, size_t size)
 {
     (void)context;
     const ssize_t length = readlink(path, target, size);
     return length < 0 ? -errno : length;
+}
+
+/* A failing lookup ends at the entry that is missing. */
+static bool lacks(enum host_record use, const char *path)
+{
+    char real[PATH_MAX + 1];
+    char rest[PATH_MAX];
+    (void)rooted_path_resolve(
+        &(struct rooted_lookup){current.root, use != HOST_LINK, read_link, NULL}, path, real, rest);
+    const char *name = rooted_path_inside(current.root, real);
+    const uint64_t *entry = map_find(&current.lacking, hash_text(name));
+    const size_t length = strlen(real);
+    const bool is_listing = use == HOST_LISTED || use == HOST_MOUNTED;
+    if (length == 0 || real[length - 1] == '/') {
+        return is_listing && entry != NULL;
+    }
+    if (entry != NULL) {
+        return *entry == HOST_EXAMINED || use == HOST_READ;
+    }
+    memcpy(real + length, "/", 2);
+    return is_listing && map_find(&current.lacking, hash_text(name)) != NULL;
+}
+
+void host_view_note(enum host_record use, const char *path)
+{
+    char absolute[PATH_MAX];
+    if (!host_view_is_watched() ||
+        !make_absolute(rooted_path_inside(current.root, path), absolute)) {
+        return;
+    }
+    if (records >= 0) {
+        append(use, absolute);
+    } else if (!is_lacking && lacks(use, absolute)) {
+        is_lacking = true;
+        memcpy(first_lacking, absolute, strlen(absolute) + 1);
+    }
+}
+
+const char *host_view_take_lacking(void)
+{
+    const bool was_lacking = is_lacking;
+    is_lacking = false;
+    return was_lacking ? first_lacking : NULL;
 }
 
 static const char *locate(enum host_record use, const char *path)

@@ -8,7 +8,8 @@
  *           cells of the sweep. Checks, availability windows and the arms of `metastability` are
  *           included, because they work during a run and their results are in its rows. So is the
  *           cell's expected verdict, which is one of those checks.
- *   code    the bytes of the code under test (code_hash.h). A fleet estimate runs none.
+ *   code    the bytes of the code under test (code_hash.h), and of the bundle that holds it. A
+ *           fleet estimate runs none.
  *   engine  the engine number (sim/core/engine.h). An estimate needs none either.
  *   judge   the judge number (analysis/run/judge.h) and the bytes of checker plugins, so that a
  * cell's rows never mix two definitions of success or recovery. Fleet estimates have none. asks
@@ -31,6 +32,7 @@
 #include "analysis/outcome/asked.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/host_view.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
 #include "sim/core/engine.h"
@@ -229,7 +231,7 @@ static uint64_t code_of(struct codes *codes, const struct sq_model *model)
 
 static uint64_t code_of_groups(const struct run_spec *spec, struct codes *codes)
 {
-    uint64_t code = 0;
+    uint64_t code = host_view_checksum();
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at) && !asked_is_estimate(spec);) {
         const struct spec_group *group = at.part;
         const uint64_t more = spec_code(group->model, group->options);

@@ -6,6 +6,7 @@
 
 #include "analysis/outcome/status.h"
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/campaign/stopping.h"
 #include "sim/worker/runner.h"
 
@@ -54,6 +55,12 @@ static bool count_unneeded_seeds(struct plan *plan, const struct question_option
     return is_fine;
 }
 
+static const char *text_to_store(struct plan *plan)
+{
+    return host_view_is_rooted() ? arena_printf(&plan->arena, HOST_VIEW_MARK "%s", plan->canonical)
+                                 : plan->canonical;
+}
+
 bool question_of_plan(struct plan *plan, const struct question_options *options,
                       struct results *results, struct asked *asked, struct err *err)
 {
@@ -61,10 +68,10 @@ bool question_of_plan(struct plan *plan, const struct question_options *options,
     ASSERT(options->cell_ids != NULL);
     *asked = (struct asked){
         .scenario = plan->name,
-        .file = plan->cells[0].spec.file,
+        .file = host_view_name(plan->cells[0].spec.file),
         .summary = scenario_summary(plan->scenario),
         .description = plan->cells[0].spec.description,
-        .yaml = plan->canonical,
+        .yaml = text_to_store(plan),
         .seeds_text = question_seeds(plan),
         .seeds = {plan->seed_count, plan_find_seed, plan, plan->regressions},
         .cells = arena_alloc_array(&plan->arena, plan->cell_count, sizeof(*asked->cells)),
@@ -97,8 +104,8 @@ bool question_keep(struct plan *plan, const int64_t *cell_ids, struct results *r
         statuses[i] = EXIT_UNKNOWN;
     }
     const struct results_outcome nothing = {.scenario = plan->name,
-                                            .file = plan->cells[0].spec.file,
-                                            .yaml = plan->canonical,
+                                            .file = host_view_name(plan->cells[0].spec.file),
+                                            .yaml = text_to_store(plan),
                                             .seeds = question_seeds(plan),
                                             .ended = "interrupted",
                                             .asked = plan->seed_count * plan->cell_count,

@@ -6,6 +6,7 @@
 #include "sim/cli/cli.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/failure.h"
+#include "sim/cli/open_bundle.h"
 #include "sim/debug/trace_text.h"
 
 #include "analysis/results/results.h"
@@ -163,11 +164,14 @@ static int open_side(struct side *side, const struct failure_options *asked, str
                                        .sets = head.sets,
                                        .set_count = head.set_count,
                                        .seed = head.seed,
-                                       .has_seed = true};
-        side->is_open = head.scenario[0] != '\0' && failure_open(&side->failure, &own) == EXIT_HELD;
+                                       .has_seed = true,
+                                       .refuses_bundles = true};
+        side->is_open = head.scenario[0] != '\0' && !needs_bundle(head.scenario) &&
+                        failure_open(&side->failure, &own) == EXIT_HELD;
         return EXIT_HELD; /* continue without descriptions */
     }
     own.scenario = side->name;
+    own.refuses_bundles = true;
     const int status = failure_open(&side->failure, &own);
     side->is_open = status == EXIT_HELD;
     return status;

@@ -7,6 +7,7 @@
 
 #include "analysis/statistics/statistics.h"
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/search/pinpoint.h"
 #include "sim/worker/crash/crash.h"
@@ -112,6 +113,11 @@ static int tell(const struct arguments *arguments, const struct failure *failure
     if (found->violation.check[0] == '\0') {
         return failure_is_none(failure, &arguments->failure, "pinpoint");
     }
+    if (found->lacking[0] != '\0') {
+        diagnostics_error(MISTAKE_INCOMPLETE_BUNDLE, "a continuation has no verdict: %s",
+                          found->lacking);
+        return EXIT_UNKNOWN;
+    }
     printf("%s seed 0x%016llx violates %s at %s\n", failure->cell->spec.name,
            (unsigned long long)failure->seed, found->violation.check,
            units_format_instant(found->violation.time_ns, when, sizeof(when)));
@@ -138,7 +144,8 @@ int cmd_pinpoint(int argc, char **argv)
 {
     static const struct argp_child children[] = {
         {.argp = &failure_check_argp}, {.argp = &workers_argp}, {0}};
-    static const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children,
+                                     NULL,    NULL};
     struct arguments arguments = {.pinpoint = {.continuations = CONTINUATIONS_USUAL}};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct failure failure;

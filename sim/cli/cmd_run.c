@@ -15,6 +15,7 @@
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
+#include "sim/cli/open_bundle.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
@@ -30,7 +31,7 @@ static const char doc[] =
     "Runs that are already in the results file are reused, so an interrupted campaign resumes "
     "where it stopped.\n\n"
     "Seeds of " CORPUS_FILE " next to the scenario (`squall corpus`) run first, unless --seed is "
-    "given.\n\n"
+    "given. So does the seed of a BUNDLE, which is a file from `squall replay --pack`.\n\n"
     "SEEDS: 42, 0x2a, 1..1000, 1000@1 (count@first), and lists of these.\n"
     "Exit status: 0 passed, 1 a check failed, 2 usage or scenario error, 3 unknown, 4 "
     "nondeterminism, 5 internal or host error, 99 only thresholds crossed, 130 interrupted "
@@ -163,6 +164,13 @@ static error_t parse_part(int key, const char *argument, struct argp_state *stat
 /* Options that mean nothing without another, or with it. */
 static void check_arguments(struct argp_state *state, const struct arguments *arguments)
 {
+    for (char **file = arguments->files; *file != NULL; file++) {
+        if (arguments->files[1] != NULL && needs_bundle(*file)) {
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                        "'%s' uses the files of a bundle, so it needs a `squall run` of its own",
+                        *file);
+        }
+    }
     if (arguments->is_until_precise && arguments->shard.of == 0) {
         usage_error(state, MISTAKE_MISSING_PREREQUISITE,
                     "--until-precise needs --shard: a campaign without shards already stops "
@@ -574,12 +582,14 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
 }
 
 /* The seeds that once failed come first. */
-static int add_regressions(struct entry *entry, bool is_part)
+static int add_regressions(struct entry *entry, const char *file, bool is_part)
 {
     struct plan *plan = &entry->opened.plan;
     struct err err = {0};
     entry->usual_seeds = question_seeds(plan);
-    if (corpus_apply(plan, is_part, &entry->regressions, &err)) {
+    const struct run_bundle *bundle = bundle_in_use();
+    if (bundle == NULL ? corpus_apply(plan, is_part, &entry->regressions, &err)
+                       : !is_bundle(file) || corpus_put_first(plan, bundle->seed, &err)) {
         return EXIT_HELD;
     }
     entry->opened.error = err;
@@ -592,9 +602,9 @@ static void open_one(struct entry *entry, const char *file, const struct argumen
                                         .set_count = shared_options.set_count,
                                         .seeds = arguments->seeds,
                                         .is_quick = arguments->is_quick};
-    entry->status = open_plan(&entry->opened, file, &plan_options);
+    entry->status = open_input(&entry->opened, file, NULL, &plan_options);
     if (entry->status == EXIT_HELD && arguments->seeds == NULL && !arguments->has_no_regressions) {
-        entry->status = add_regressions(entry, shared_options.set_count > 0);
+        entry->status = add_regressions(entry, file, shared_options.set_count > 0);
         if (entry->status != EXIT_HELD) {
             close_plan(&entry->opened);
         }
@@ -795,7 +805,8 @@ int cmd_run(int argc, char **argv)
 {
     static const struct argp_child children[] = {
         {.argp = &workers_argp}, {.argp = &set_argp}, {.argp = &trust_argp}, {0}};
-    static const struct argp argp = {options, parse, "SCENARIO...", doc, children, NULL, NULL};
+    static const struct argp argp = {
+        options, parse, "SCENARIO...|BUNDLE", doc, children, NULL, NULL};
     struct text command_line;
     text_init(&command_line);
     add_command_line(&command_line, "run", argv);

@@ -5,6 +5,7 @@
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
+#include "sim/cli/open_bundle.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -69,7 +70,12 @@ static void on_step(uint64_t runs, const struct shrink_size *size)
 static int write_found(const struct arguments *arguments, const struct shrink_found *found)
 {
     const char *file = arguments->failure.output;
-    const int status = failure_write(&arguments->failure, &found->scenario);
+    struct text scenario;
+    text_init(&scenario);
+    bundle_add_line(&scenario);
+    text_add(&scenario, text_of(&found->scenario));
+    const int status = failure_write(&arguments->failure, &scenario);
+    text_release(&scenario);
     if (status == EXIT_HELD && file != NULL && !arguments->is_quiet) {
         fprintf(stderr, "Wrote %s. To reproduce its failure:\nsquall replay %s%s --seed %llu\n",
                 file, file, catalog_allows_programs() ? " --allow-processes" : "",
@@ -127,12 +133,14 @@ int cmd_shrink(int argc, char **argv)
 {
     static const struct argp_child children[] = {
         {.argp = &failure_output_argp}, {.argp = &workers_argp}, {0}};
-    static const struct argp argp = {options, parse, "SCENARIO|RESULTS", doc, children, NULL, NULL};
+    static const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children,
+                                     NULL,    NULL};
     struct arguments arguments = {.runs_max = RUNS_USUAL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     const char *output = arguments.failure.output;
     if (output != NULL &&
-        (file_starts_with(output, SHRINK_HEADER) || file_starts_with(output, SHRINK_OLD_HEADER))) {
+        (file_starts_with(output, SHRINK_HEADER) || file_starts_with(output, SHRINK_OLD_HEADER) ||
+         file_starts_with(output, BUNDLE_LINE))) {
         arguments.failure.output_kind = OUTFILE_SCENARIO; /* an earlier result of this command */
     }
     struct failure failure;

@@ -221,9 +221,8 @@ int cmd_trace(int argc, char **argv)
     static const struct argp_child children[] = {{&failure_output_argp, 0, NULL, 0}, {0}};
     static const struct argp argp = {options, parse, "SCENARIO|RESULTS|BUNDLE", doc, children,
                                      NULL,    NULL};
-    struct arguments arguments = {.failure = {.takes_any = true, .takes_bundles = true},
-                                  .until_ns = INT64_MAX,
-                                  .reruns = FAILURE_TRACE_RERUNS};
+    struct arguments arguments = {
+        .failure = {.takes_any = true}, .until_ns = INT64_MAX, .reruns = FAILURE_TRACE_RERUNS};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct failure failure;
     int status = failure_open(&failure, &arguments.failure);

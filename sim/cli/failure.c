@@ -16,6 +16,7 @@
 #include "sim/cli/open_bundle.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/crash/crash.h"
+#include "sim/worker/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
 
@@ -144,6 +145,7 @@ struct choice {
     bool is_failing;
     bool is_experiment;
     bool is_other_build;
+    bool refuses_bundles;
 };
 
 static uint32_t count_parts(const char *text, const char *part)
@@ -269,6 +271,19 @@ static void prefer_unchanged_file(struct opened *opened)
     arena_release(&arena);
 }
 
+static int open_file(struct opened *opened, const struct choice *choice, const char *file,
+                     const struct plan_options *settings)
+{
+    if (choice->refuses_bundles && needs_bundle(file)) {
+        diagnostics_error(MISTAKE_WRONG_FILE_KIND,
+                          "this command cannot use the bundle of '%s'. Compare recordings of "
+                          "`squall replay --record` instead",
+                          file);
+        return EXIT_USAGE;
+    }
+    return open_input(opened, file, choice->yaml, settings);
+}
+
 /* Opens the stored scenario of the chosen run. The axes of an experiment are not part of that text,
  * so they become overrides. Labels depend on the scenario format, so the stored one is kept. */
 static int open_choice(struct failure *failure, const struct choice *choice, const char *path)
@@ -277,14 +292,14 @@ static int open_choice(struct failure *failure, const struct choice *choice, con
     arena_init(&arena);
     const char *settings = choice->is_experiment ? choice->settings : "";
     const struct plan_options stored = split_settings(settings, &arena);
-    const int status = open_stored_plan(&failure->opened, find_origin(path, choice->file, &arena),
-                                        choice->yaml, &stored);
+    const int status =
+        open_file(&failure->opened, choice, find_origin(path, choice->file, &arena), &stored);
     arena_release(&arena);
     if (status != EXIT_HELD) {
         return status;
     }
     struct plan *plan = &failure->opened.plan;
-    if (choice->is_other_build && plan->cell_count > 1 &&
+    if (choice->is_other_build && plan->cell_count > 1 && !host_view_is_rooted() &&
         file_type_of(scenario_file(plan->scenario)) == FILE_TYPE_SCENARIO) {
         prefer_unchanged_file(&failure->opened);
     }
@@ -411,53 +426,58 @@ static void tell_choice(const struct failure *failure)
 }
 
 /* Users turn a printed replay command into another command, and keep its --expect-hash. */
-static int check_digest(struct failure *failure, const char *expected)
+int failure_check_run(struct plan *plan, const struct cell *cell, uint64_t seed,
+                      const char *expected)
 {
-    struct run_spec spec = failure->cell->spec;
+    struct run_spec spec = cell->spec;
+    if (expected == NULL && !(host_view_is_rooted() && catalog_runs_programs(&spec))) {
+        return EXIT_HELD;
+    }
     struct runner runner;
     struct run_result result;
     if (spec.metastability.is_asked) {
-        metastability_derive(&failure->cell->spec, ARM_TRIGGER, &failure->opened.plan.arena, &spec);
+        metastability_derive(&cell->spec, ARM_TRIGGER, &plan->arena, &spec);
     }
     runner_init(&runner, NULL, 0);
     runner.world->cpu_clock_ns = NULL;
     result_init(&result);
     crash_watch(&runner, spec.cpu_limit_ns);
-    runner_begin_spec(&runner, failure->cell, &spec, failure->seed);
+    runner_begin_spec(&runner, cell, &spec, seed);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     runner_finish(&runner, 0, &result);
     crash_unwatch();
-    const bool is_same = result.digest == strtoull(expected, NULL, 16);
-    if (!is_same) {
+    int status = EXIT_HELD;
+    if (limit_note_lacking(&result) != NULL) {
+        diagnostics_error(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(&result));
+        status = EXIT_UNKNOWN;
+    } else if (expected != NULL && result.digest != strtoull(expected, NULL, 16)) {
+        status = EXIT_NONDETERMINISM;
         diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
                           "the run has the digest %016llx instead of %s, so it is not the original "
                           "run. To use it anyway, %s",
                           (unsigned long long)result.digest, expected,
-                          host_view_is_rooted() ? "pass its seed with --seed"
-                                                : "omit --expect-hash");
+                          host_view_is_rooted() && expected == bundle_in_use()->digest
+                              ? "pass its seed with --seed"
+                              : "omit --expect-hash");
     }
     result_release(&result);
     runner_release(&runner);
-    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
+    return status;
 }
 
 int failure_open(struct failure *failure, const struct failure_options *asked)
 {
     const struct plan_options plan_options = {.sets = asked->sets, .set_count = asked->set_count};
-    struct choice choice = {.seed = asked->seed, .label = asked->label};
+    struct choice choice = {
+        .seed = asked->seed, .label = asked->label, .refuses_bundles = asked->refuses_bundles};
     *failure = (struct failure){0};
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;
-    const struct run_bundle *bundle = NULL;
-    const char *expected = asked->expected;
-    if (asked->takes_bundles && is_bundle(asked->scenario)) {
-        status = open_bundle(&failure->opened, asked->scenario, &plan_options, &bundle);
-        if (status == EXIT_HELD && !asked->has_seed) {
-            choice.seed = bundle->seed;
-            const bool is_own_run = expected == NULL && asked->set_count == 0;
-            expected = is_own_run && bundle->digest[0] != '\0' ? bundle->digest : expected;
-        }
+    const bool has_own_seed = !asked->has_seed && is_bundle(asked->scenario);
+    if (has_own_seed) {
+        status = open_file(&failure->opened, &choice, asked->scenario, &plan_options);
+        choice.seed = status == EXIT_HELD ? bundle_in_use()->seed : 0;
     } else if (are_results(asked->scenario) && asked->set_count > 0) {
         diagnostics_error(
             MISTAKE_CONFLICTING_OPTIONS,
@@ -468,7 +488,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         choice.label = NULL;
         status = open_results(failure, asked, &choice);
     } else {
-        status = open_plan(&failure->opened, asked->scenario, &plan_options);
+        status = open_file(&failure->opened, &choice, asked->scenario, &plan_options);
         has_seed = asked->has_seed;
     }
     if (status == EXIT_HELD) {
@@ -476,12 +496,14 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         failure->seed = choice.seed;
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
-        if (status == EXIT_HELD && expected != NULL) {
-            status = check_digest(failure, expected);
+        if (status == EXIT_HELD && !asked->is_replay) {
+            status = failure_check_run(
+                &failure->opened.plan, failure->cell, failure->seed,
+                bundle_expected_digest(asked->expected, has_own_seed && asked->set_count == 0));
         }
         if (status != EXIT_HELD) {
             close_plan(&failure->opened);
-        } else if (!asked->has_seed && bundle == NULL) {
+        } else if (!asked->has_seed && !has_own_seed) {
             tell_choice(failure);
         }
     }

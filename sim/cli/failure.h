@@ -20,7 +20,8 @@ struct failure_options {
     bool has_seed;
     bool takes_any;       /* accept passing runs of results if none fails */
     bool takes_estimates; /* accept fleet estimates, which run no code */
-    bool takes_bundles;   /* accept a file of `squall replay --pack` */
+    bool refuses_bundles; /* the command opens a second run, and a process has only one view */
+    bool is_replay;       /* the caller checks the run itself */
     bool keeps_settings;  /* keep the scenario's settings, even if its results used --set */
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
     const char *expected; /* the digest of --expect-hash; NULL: any */
@@ -50,6 +51,10 @@ struct failure {
 /* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing. */
 int failure_open(struct failure *failure, const struct failure_options *asked);
 void failure_close(struct failure *failure);
+/* Makes the run if it must have the digest `expected`, which may be NULL, or if its bundle may lack
+ * a file. Returns an exit status, and prints the error. */
+int failure_check_run(struct plan *plan, const struct cell *cell, uint64_t seed,
+                      const char *expected);
 
 /* Suggests the shortest failing run in a scenario's results, unless it is the run that
  * was just replayed: `seed` of `cell`. */

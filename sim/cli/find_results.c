@@ -4,6 +4,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/folder.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/open_bundle.h"
 
 #include <glob.h>
 #include <string.h>
@@ -67,6 +68,11 @@ bool find_results(const char *name, struct text *path, struct err *err)
         if (is_file(text_of(path))) {
             return true;
         }
+    } else if (is_bundle(name)) {
+        return err_input(err, MISTAKE_WRONG_FILE_KIND,
+                         "'%.200s' is a bundle or another compressed file, and has no results. "
+                         "`squall run` creates results from a bundle",
+                         name);
     } else if (!is_scenario && is_file(name)) {
         text_add(path, name);
         return true;
@@ -133,7 +139,9 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
     bool is_found = true;
     text_init(&path);
     text_printf(&path, "%s/results.sqlite", name);
-    if (is_file(text_of(&path)) || !holds_results(name)) {
+    if (is_bundle(name)) {
+        is_found = find_results(name, &path, err);
+    } else if (is_file(text_of(&path)) || !holds_results(name)) {
         is_found =
             find_results(name, &path, NULL) ||
             err_input(

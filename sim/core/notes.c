@@ -5,7 +5,6 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/base/host_view.h"
 #include "sim/spec/interference.h"
 
 #include <stdio.h>
@@ -82,7 +81,6 @@ void notes_add_input(struct notes *notes, enum sq_input kind, const char *path)
     const uint64_t key = key_of(kind, SQ_NODE_NONE, path);
     if (map_find(&notes->known, key) == NULL) {
         map_put(&notes->known, key, 0);
-        host_view_note(kind == SQ_INPUT_FILE ? HOST_READ : HOST_LISTED, path);
         *(char *)vec_push(&notes->inputs) = (char)('0' + kind);
         vec_append_all(&notes->inputs, path, (uint32_t)strlen(path) + 1);
     }

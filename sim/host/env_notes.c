@@ -4,8 +4,12 @@
 #include "sim/host/env_notes.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
+#include "sim/host/program/program_load.h"
+
+#include <stdio.h>
 
 void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const char *text)
 {
@@ -19,9 +23,29 @@ void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const 
               text == NULL ? "" : text);
 }
 
+void env_check_bundle(struct sq_env *env)
+{
+    const char *path = host_view_take_lacking();
+    char text[NOTES_TEXT_SIZE];
+    if (path != NULL) {
+        (void)snprintf(text, sizeof(text),
+                       "the bundle lacks '%.256s', which is needed by the group", path);
+        program_interfere(env, INTERFERENCE_INCOMPLETE_BUNDLE, text);
+    }
+}
+
 void env_input(struct sq_env *env, enum sq_input kind, const char *path)
 {
     notes_add_input(&node_of(env)->world->notes, kind, path);
+    host_view_note(kind == SQ_INPUT_FILE ? HOST_READ : HOST_LISTED, path);
+    env_check_bundle(env);
+}
+
+void env_input_status(struct sq_env *env, const char *path)
+{
+    notes_add_input(&node_of(env)->world->notes, SQ_INPUT_FILE, path);
+    host_view_note(HOST_EXAMINED, path);
+    env_check_bundle(env);
 }
 
 void env_host_error(struct sq_env *env, const char *text)

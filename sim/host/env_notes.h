@@ -8,6 +8,10 @@
 
 void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const char *text);
 void env_input(struct sq_env *env, enum sq_input kind, const char *path);
+/* The same for a file of which a program has used only the status. */
+void env_input_status(struct sq_env *env, const char *path);
+/* Records interference if the node has just needed a file that the bundle lacks. */
+void env_check_bundle(struct sq_env *env);
 void env_host_error(struct sq_env *env, const char *text);
 
 #endif

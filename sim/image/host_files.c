@@ -130,6 +130,7 @@ static bool copy_directory(struct walk *walk, uint32_t depth, uint32_t directory
     const size_t length = walk->path.length;
     const int count = scandir(text_of(&walk->path), &entries, is_child, compare_names);
     bool is_fine = count >= 0 || fail(walk);
+    host_view_note(HOST_MOUNTED, text_of(&walk->path));
     *is_results = count > 0;
     for (int i = 0; i < count; i++) {
         uint32_t inode = PACK_NONE;

@@ -33,10 +33,11 @@ struct run_bundle_sources {
 };
 
 struct run_bundle_contents {
-    struct vec files;      /* const char *: the sorted paths of the files with contents */
-    uint32_t listed_count; /* files without contents */
-    uint32_t other_count;  /* directories and symbolic links */
-    uint64_t bytes;        /* of the files and images */
+    struct vec files;         /* const char *: the sorted paths of the files with contents */
+    struct vec private_files; /* those of them that other users cannot read */
+    uint32_t listed_count;    /* files without contents */
+    uint32_t other_count;     /* directories and symbolic links */
+    uint64_t bytes;           /* of the files and images */
 };
 
 /* Writes a bundle to a descriptor. Of `view`, it takes only `directory`; the records have the rest.
@@ -46,9 +47,9 @@ bool run_bundle_write(int file, const struct run_bundle *bundle,
                       struct run_bundle_contents *contents, struct err *err);
 
 /* Verifies a bundle, unpacks it into a temporary directory that lasts as long as the process, and
- * gives its images to the store. A bundle of another engine is refused. The file is untrusted. */
-bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
-                     struct run_bundle *bundle, struct err *err);
+ * gives its images to the store. The file is untrusted. */
+bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
+                     struct err *err);
 
 /* The first bytes of a bundle, and of one that the user has decompressed. */
 #define RUN_BUNDLE_GZIP_MAGIC "\x1f\x8b"

@@ -2,14 +2,18 @@
  *
  * The members of a bundle, in their order:
  *
- *   squall-bundle.json   struct run_bundle, and the total size
+ *   squall-bundle.json   struct run_bundle, the total size, and in `omitted` the sorted hashes
+ *                        of the host's entries that were left out, with 16 digits each
  *   scenario.yaml
  *   files/PATH           a directory, a link, or a file that the run has used
  *   listed/PATH          a file of which only the status was seen; it contains the size in decimal
  *   images/KEY           the pack of a container image, for the store's request with this key
  *   checksum             SHA-256 of all earlier members
  *
- * The entries of files/ and listed/ are sorted by PATH, so a directory precedes its entries. */
+ * The entries of files/ and listed/ are sorted by PATH, so a directory precedes its entries.
+ *
+ * Every later release must read this format. That fixes hash_text, the keys of the store and the
+ * layout of packs too. A new member of the manifest must be optional. */
 #ifndef SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
 #define SQUALL_IMAGE_RUN_BUNDLE_FORMAT_H
 
@@ -29,6 +33,7 @@
 #define RUN_BUNDLE_BYTES_MAX   ((uint64_t)RUN_BUNDLE_GIB_MAX << 30)
 #define RUN_BUNDLE_MEMBERS_MAX 1000000
 #define RUN_BUNDLE_NAME_MAX    (PATH_MAX - 1 - HOST_VIEW_ROOT_MAX)
+#define RUN_BUNDLE_KEY_DIGITS  16
 #define RUN_BUNDLE_CHUNK_BYTES (1 << 17)
 
 struct run_bundle_member {

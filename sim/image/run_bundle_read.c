@@ -21,7 +21,6 @@
 
 #define TEXT_BYTES_MAX   (16 << 20)
 #define LISTED_BYTES_MAX (INT64_C(1) << 43) /* the file is sparse */
-#define KEY_DIGITS       16
 #define HEXADECIMAL      "0123456789abcdef"
 
 struct reader {
@@ -31,7 +30,8 @@ struct reader {
     struct sha256 checksum; /* of the members before the current one */
     struct import_meter meter;
     int directory;
-    struct vec images; /* const char *: their members */
+    struct vec images;   /* const char *: their members */
+    struct map *lacking; /* of the view */
     char *chunk;
     struct arena *arena;
     struct err *err;
@@ -148,8 +148,7 @@ static bool read_number(const char *json, const char *key, uint64_t *number)
 }
 
 /* Every format has these members, so that any squall can name the one that it needs. */
-static bool check_version(struct reader *reader, const char *json, uint64_t engine,
-                          struct run_bundle *bundle)
+static bool check_version(struct reader *reader, const char *json, struct run_bundle *bundle)
 {
     uint64_t format = 0;
     if (!json_is_valid(json) || !read_number(json, "format", &format) ||
@@ -157,16 +156,31 @@ static bool check_version(struct reader *reader, const char *json, uint64_t engi
         !read_string(reader, json_find(json, "squall"), &bundle->version)) {
         return refuse(reader, "is invalid");
     }
-    return (format == RUN_BUNDLE_FORMAT && bundle->engine == engine) ||
+    return format == RUN_BUNDLE_FORMAT ||
            err_input(reader->err, MISTAKE_BUNDLE_VERSION,
-                     "the bundle needs squall %.60s, which has engine %" PRIu64
-                     " and bundle format %" PRIu64 ". This squall has engine %" PRIu64
-                     " and format %d. Install that version",
-                     bundle->version, bundle->engine, format, engine, RUN_BUNDLE_FORMAT);
+                     "the bundle has format %" PRIu64 ", and this squall reads only format %d. "
+                     "Install squall %.60s or a later version",
+                     format, RUN_BUNDLE_FORMAT, bundle->version);
 }
 
-static bool read_manifest(struct reader *reader, int file, uint64_t engine,
-                          struct run_bundle *bundle)
+static uint64_t key_at(const char *digits)
+{
+    char key[RUN_BUNDLE_KEY_DIGITS + 1] = "";
+    return strtoull(memcpy(key, digits, RUN_BUNDLE_KEY_DIGITS), NULL, 16);
+}
+
+static bool read_omitted(struct reader *reader, const char *json, struct host_view *view)
+{
+    const char *keys = "";
+    view->knows_omissions = read_string(reader, json_find(json, "omitted"), &keys);
+    const size_t length = strspn(keys, HEXADECIMAL);
+    for (size_t at = 0; at + RUN_BUNDLE_KEY_DIGITS <= length; at += RUN_BUNDLE_KEY_DIGITS) {
+        map_put(&view->lacking, key_at(keys + at), HOST_EXAMINED);
+    }
+    return keys[length] == '\0' && length % RUN_BUNDLE_KEY_DIGITS == 0;
+}
+
+static bool read_manifest(struct reader *reader, int file, struct run_bundle *bundle)
 {
     if (libarchive.read_open_fd(reader->archive, file, RUN_BUNDLE_CHUNK_BYTES) != ARCHIVE_OK ||
         !next_member(reader) || strcmp(reader->member.name, RUN_BUNDLE_MANIFEST) != 0) {
@@ -174,7 +188,7 @@ static bool read_manifest(struct reader *reader, int file, uint64_t engine,
                          "the file is damaged, or it is not a bundle of `squall replay --pack`");
     }
     const char *json = read_text(reader, TEXT_BYTES_MAX);
-    if (json == NULL || !check_version(reader, json, engine, bundle)) {
+    if (json == NULL || !check_version(reader, json, bundle)) {
         return false;
     }
     const struct {
@@ -186,6 +200,7 @@ static bool read_manifest(struct reader *reader, int file, uint64_t engine,
         {"reason", &bundle->reason},         {"directory", &bundle->view.directory},
         {"path", &bundle->view.search_path}, {"squall_directory", &bundle->view.own_directory}};
     bool is_valid = read_number(json, "seed", &bundle->seed) &&
+                    read_omitted(reader, json, &bundle->view) &&
                     read_number(json, "cpu_features", &bundle->cpu_features) &&
                     read_number(json, "bytes", &reader->meter.total_bytes);
     for (uint32_t i = 0; i < ARRAY_COUNT(texts) && is_valid; i++) {
@@ -279,6 +294,12 @@ static bool copy_contents(struct reader *reader, int file)
     return true;
 }
 
+/* The key of a member of listed/ in `lacking`. */
+static uint64_t key_of(const char *member)
+{
+    return hash_text(strchr(member, '/'));
+}
+
 /* A program can derive the inode numbers in a listing from the sizes. */
 static bool set_listed_size(struct reader *reader, int file)
 {
@@ -291,9 +312,14 @@ static bool set_listed_size(struct reader *reader, int file)
     if (*end != '\n' || size < 0 || size > LISTED_BYTES_MAX) {
         return refuse(reader, "has an invalid size");
     }
+    if (size > 0 && (reader->member.mode & S_IRUSR) != 0) {
+        map_put(reader->lacking, key_of(reader->member.name), HOST_READ);
+    }
     return ftruncate(file, size) == 0 || fail(reader);
 }
 
+/* No contents get the rights of the unpacking user. A file of listed/ has none, and keeps the mode
+ * that a program has seen. */
 static bool create_file(struct reader *reader, const struct place *place)
 {
     const struct run_bundle_member *member = &reader->member;
@@ -303,10 +329,10 @@ static bool create_file(struct reader *reader, const struct place *place)
     if (file < 0) {
         return fail(reader);
     }
-    const bool is_fine =
-        (begins(member->name, RUN_BUNDLE_LISTED) ? set_listed_size : copy_contents)(reader, file) &&
-        ((fchmod(file, member->mode & ALLPERMS) == 0 && futimens(file, times) == 0) ||
-         fail(reader));
+    const bool is_listed = begins(member->name, RUN_BUNDLE_LISTED);
+    const mode_t mode = member->mode & ALLPERMS & ~(mode_t)(is_listed ? 0 : S_ISUID | S_ISGID);
+    const bool is_fine = (is_listed ? set_listed_size : copy_contents)(reader, file) &&
+                         ((fchmod(file, mode) == 0 && futimens(file, times) == 0) || fail(reader));
     close(file);
     return is_fine;
 }
@@ -325,6 +351,9 @@ static bool create_hard_link(const struct reader *reader, const struct place *pl
                   fail(reader)
             : refuse(reader, "is a hard link to something else than a file of the bundle");
     close(original.directory);
+    if (is_linked && map_find(reader->lacking, key_of(reader->member.original)) != NULL) {
+        map_put(reader->lacking, key_of(reader->member.name), HOST_READ);
+    }
     return is_linked;
 }
 
@@ -359,7 +388,8 @@ static bool unpack_member(struct reader *reader)
     }
     if (begins(name, RUN_BUNDLE_IMAGES)) {
         const char *key = name + strlen(RUN_BUNDLE_IMAGES);
-        if (strspn(key, HEXADECIMAL) != KEY_DIGITS || key[KEY_DIGITS] != '\0') {
+        if (strspn(key, HEXADECIMAL) != RUN_BUNDLE_KEY_DIGITS ||
+            key[RUN_BUNDLE_KEY_DIGITS] != '\0') {
             return refuse(reader, "has an invalid name");
         }
         *(const char **)vec_push(&reader->images) = arena_strdup(reader->arena, name);
@@ -394,7 +424,7 @@ static bool adopt_images(struct reader *reader)
     for (uint32_t i = 0; i < reader->images.count; i++) {
         const char *name = *(const char **)vec_at(&reader->images, i);
         const int file = openat(reader->directory, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-        const uint64_t key = strtoull(name + strlen(RUN_BUNDLE_IMAGES), NULL, 16);
+        const uint64_t key = key_at(name + strlen(RUN_BUNDLE_IMAGES));
         reader->member.name = name;
         if (file < 0 || !store_add_answer(key, file, reader->err)) {
             return refuse(reader, "is not a valid image");
@@ -426,8 +456,8 @@ static bool open_directory(struct reader *reader, struct run_bundle *bundle)
                      reader->meter.total_bytes >> 20, path);
 }
 
-bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
-                     struct run_bundle *bundle, struct err *err)
+bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
+                     struct err *err)
 {
     if (!libarchive_load(err)) {
         return false;
@@ -439,15 +469,18 @@ bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
     struct reader reader = {.archive = libarchive_new_tar(),
                             .meter = {.action = "unpacking", .name = path},
                             .directory = -1,
+                            .lacking = &bundle->view.lacking,
                             .chunk = arena_alloc_raw(arena, RUN_BUNDLE_CHUNK_BYTES),
                             .arena = arena,
                             .err = err};
     image_digest_init(&reader.hash);
+    map_init(reader.lacking);
     vec_init(&reader.images, sizeof(const char *), RUN_BUNDLE_MEMBERS_MAX);
     (void)libarchive.read_support_filter_gzip(reader.archive);
-    const bool is_read = read_manifest(&reader, file, engine, bundle) &&
-                         read_scenario(&reader, bundle) && open_directory(&reader, bundle) &&
-                         unpack_members(&reader) && adopt_images(&reader);
+    const bool is_read = read_manifest(&reader, file, bundle) && read_scenario(&reader, bundle) &&
+                         open_directory(&reader, bundle) && unpack_members(&reader) &&
+                         adopt_images(&reader);
+    bundle->view.checksum = hash_text(reader.checksum.hex);
     (void)libarchive.read_free(reader.archive);
     vec_release(&reader.images);
     close(reader.directory);

@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 struct writer {
@@ -163,6 +164,9 @@ static bool count(struct writer *writer, struct run_bundle_contents *contents)
         if (file->has_contents) {
             vec_append(&contents->files, (const void *)&file->path);
             contents->bytes += (uint64_t)file->status.st_size;
+            if ((file->status.st_mode & S_IROTH) == 0) {
+                vec_append(&contents->private_files, (const void *)&file->path);
+            }
         } else {
             ++*(S_ISREG(file->status.st_mode) ? &contents->listed_count : &contents->other_count);
         }
@@ -181,6 +185,25 @@ static bool count(struct writer *writer, struct run_bundle_contents *contents)
 
 /* ------------------------------------------------------------------------------- other members */
 
+static int compare_keys(const void *left, const void *right)
+{
+    return memcmp(left, right, RUN_BUNDLE_KEY_DIGITS);
+}
+
+/* Sorted, because the order of a directory's entries differs between file systems. */
+static const char *omitted_keys(struct writer *writer)
+{
+    const struct map *omitted = &writer->seen.omitted;
+    const struct map_entry *entry = NULL;
+    char *keys = arena_alloc(writer->arena, ((size_t)omitted->count * RUN_BUNDLE_KEY_DIGITS) + 1);
+    char *end = keys;
+    for (uint32_t at = 0; (entry = map_next(omitted, &at)) != NULL;) {
+        end += snprintf(end, RUN_BUNDLE_KEY_DIGITS + 1, "%016" PRIx64, entry->key);
+    }
+    qsort(keys, omitted->count, RUN_BUNDLE_KEY_DIGITS, compare_keys);
+    return keys;
+}
+
 static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
 {
     const char *const texts[][2] = {{"squall", bundle->version},
@@ -191,7 +214,8 @@ static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
                                     {"reason", bundle->reason},
                                     {"directory", bundle->view.directory},
                                     {"path", bundle->view.search_path},
-                                    {"squall_directory", bundle->view.own_directory}};
+                                    {"squall_directory", bundle->view.own_directory},
+                                    {"omitted", omitted_keys(writer)}};
     struct text out;
     text_init(&out);
     text_printf(&out,
@@ -264,7 +288,8 @@ bool run_bundle_write(int file, const struct run_bundle *bundle,
     map_init(&writer.originals);
     seen_files_init(&writer.seen, arena);
     vec_init(&writer.images, sizeof(struct store_answer), UINT32_MAX);
-    complete.view = (struct host_view){"", bundle->view.directory, "", ""};
+    complete.view = (struct host_view){
+        .directory = bundle->view.directory, .search_path = "", .own_directory = ""};
     read_records(&writer, sources, &complete.view);
     const bool is_written = count(&writer, contents) && put_all(&writer, file, &complete);
     (void)libarchive.write_free(writer.archive);

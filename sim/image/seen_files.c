@@ -17,6 +17,7 @@ void seen_files_init(struct seen_files *seen, struct arena *arena)
     map_init(&seen->indexes);
     map_init(&seen->records);
     map_init(&seen->read);
+    map_init(&seen->omitted);
     seen->arena = arena;
 }
 
@@ -26,6 +27,7 @@ void seen_files_release(struct seen_files *seen)
     map_release(&seen->indexes);
     map_release(&seen->records);
     map_release(&seen->read);
+    map_release(&seen->omitted);
 }
 
 uint64_t seen_file_identity(const struct seen_file *file)
@@ -80,7 +82,27 @@ static long pass_component(void *context, const char *path, char *target, size_t
     return length < 0 ? -errno : length;
 }
 
-static void keep_entries(struct seen_files *seen, const char *path)
+/* A replay takes /dev, /proc and /sys from its own host. */
+static void omit(struct seen_files *seen, const char *path)
+{
+    const char *parent = arena_strndup(seen->arena, path, (size_t)(strrchr(path, '/') - path) + 1);
+    const size_t length = strcspn(path + 1, "/") + 1;
+    const bool is_of_kernel = (length == 4 && strncmp(path, "/dev", length) == 0) ||
+                              (length == 4 && strncmp(path, "/sys", length) == 0) ||
+                              (length == 5 && strncmp(path, "/proc", length) == 0);
+    if (!is_of_kernel && map_find(&seen->indexes, hash_text(path)) == NULL) {
+        map_put(&seen->omitted, hash_text(path), 0);
+        map_put(&seen->omitted, hash_text(parent), 0);
+    }
+}
+
+static void keep_entry(struct seen_files *seen, const char *path)
+{
+    (void)keep(seen, path);
+}
+
+static void visit_entries(struct seen_files *seen, const char *path,
+                          void (*visit)(struct seen_files *, const char *))
 {
     DIR *directory = opendir(path);
     if (directory == NULL) {
@@ -91,7 +113,7 @@ static void keep_entries(struct seen_files *seen, const char *path)
         char child[PATH_MAX];
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
             snprintf(child, sizeof(child), "%s/%s", path, entry->d_name) < PATH_MAX) {
-            (void)keep(seen, child + (child[1] == '/' ? 1 : 0));
+            visit(seen, child + (child[1] == '/' ? 1 : 0));
         }
     }
     closedir(directory);
@@ -120,7 +142,9 @@ void seen_files_add(struct seen_files *seen, enum host_record use, const char *p
         map_put(&seen->read, seen_file_identity(file), 0);
     }
     if (use == HOST_LISTED) {
-        keep_entries(seen, real);
+        visit_entries(seen, real, keep_entry);
+    } else if (use == HOST_MOUNTED && file != NULL) {
+        map_put(&seen->read, seen_file_identity(file), 0);
     }
 }
 
@@ -132,8 +156,13 @@ static int compare_paths(const void *left, const void *right)
 void seen_files_finish(struct seen_files *seen)
 {
     vec_sort(&seen->files, compare_paths);
+    visit_entries(seen, "/", omit);
     for (uint32_t i = 0; i < seen->files.count; i++) {
         struct seen_file *file = vec_at(&seen->files, i);
-        file->has_contents = map_find(&seen->read, seen_file_identity(file)) != NULL;
+        const bool is_whole = map_find(&seen->read, seen_file_identity(file)) != NULL;
+        file->has_contents = is_whole && S_ISREG(file->status.st_mode);
+        if (!is_whole && S_ISDIR(file->status.st_mode)) {
+            visit_entries(seen, file->path, omit);
+        }
     }
 }

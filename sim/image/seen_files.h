@@ -26,7 +26,8 @@ struct seen_files {
     struct vec files;   /* struct seen_file */
     struct map indexes; /* by the hash of the path */
     struct map records; /* those that were added */
-    struct map read;    /* the files with contents, by seen_file_identity */
+    struct map read;    /* files with contents and mounted directories, by identity */
+    struct map omitted; /* as `lacking` of struct host_view: what the host has besides */
     struct arena *arena;
 };
 
@@ -34,7 +35,8 @@ void seen_files_init(struct seen_files *seen, struct arena *arena);
 void seen_files_release(struct seen_files *seen);
 /* `use` is a record of an absolute path. */
 void seen_files_add(struct seen_files *seen, enum host_record use, const char *path);
-/* Sorts the files by path, and sets `has_contents` for all names of each file that was read. */
+/* Sorts the files by path, sets `has_contents` for all names of each file that was read, and fills
+ * `omitted`. */
 void seen_files_finish(struct seen_files *seen);
 /* The same for all hard links of a file. */
 uint64_t seen_file_identity(const struct seen_file *file);

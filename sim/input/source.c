@@ -200,6 +200,13 @@ static bool load(FILE *in, struct spec_place place, size_t limit, struct text *c
                           "this is a database, not a text file; to read results, use `squall "
                           "gate`, `report`, `trace` or `shrink`");
     }
+    if (strncmp(text_of(content), "\x1f\x8b", 2) == 0 ||
+        strcmp(text_of(content), "squall-bundle.json") == 0) {
+        return diag_error(diag, place, 1, MISTAKE_NOT_TEXT,
+                          "this is a bundle or another compressed file, not a text file; only "
+                          "`squall replay`, `trace`, `run`, `shrink`, `pinpoint` and `doctor` take "
+                          "a bundle");
+    }
     return content->length <= limit || diag_error(diag, place, 1, MISTAKE_FILE_TOO_LARGE,
                                                   "the file has more than %zu bytes", limit);
 }

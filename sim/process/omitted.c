@@ -67,10 +67,10 @@ bool run_bundle_write(int file, const struct run_bundle *bundle,
     return refuse_bundle(err);
 }
 
-bool run_bundle_read(const char *path, uint64_t engine, struct arena *arena,
-                     struct run_bundle *bundle, struct err *err)
+bool run_bundle_read(const char *path, struct arena *arena, struct run_bundle *bundle,
+                     struct err *err)
 {
-    (void)path, (void)engine, (void)arena, (void)bundle;
+    (void)path, (void)arena, (void)bundle;
     return refuse_bundle(err);
 }
 

@@ -503,6 +503,16 @@ static void warn_about_orphans(struct corpus *corpus)
     }
 }
 
+bool corpus_put_first(struct plan *plan, uint64_t seed, struct err *err)
+{
+    struct vec ranges;
+    vec_init(&ranges, sizeof(struct seed_range), UINT32_MAX);
+    vec_append(&ranges, &(struct seed_range){seed, 1});
+    const bool is_fine = put_first(&ranges, 1, plan, err);
+    vec_release(&ranges);
+    return is_fine;
+}
+
 bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err)
 {
     struct corpus corpus;

@@ -75,5 +75,7 @@ bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, 
 /* Opens the corpus next to the plan's scenario and calls corpus_begin. Warns about lines whose
  * scenario file does not exist. */
 bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err);
+/* Puts one seed first in the same way. */
+bool corpus_put_first(struct plan *plan, uint64_t seed, struct err *err);
 
 #endif

@@ -228,6 +228,7 @@ bool pinpoint_run(const struct pinpoint_options *options, struct pinpoint_found 
     if (run_once(&pinpoint)) {
         search(&pinpoint);
     }
+    memcpy(found->lacking, pinpoint.trials.lacking, sizeof(found->lacking));
     found->runs = pinpoint.trials.runs;
     found->is_whole = !pinpoint.trials.is_over;
     *err = pinpoint.trials.err;

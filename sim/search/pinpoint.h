@@ -30,6 +30,7 @@ struct pinpoint_found {
      * before which a continuation could pass */
     uint32_t step;
     bool is_doubtful; /* the rise after it may be noise; more continuations would settle it */
+    char lacking[RESULT_MESSAGE_SIZE]; /* as in struct trials */
     uint64_t runs;
     bool is_whole; /* false: it was interrupted, or out of time */
 };

@@ -8,6 +8,7 @@
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
+#include "sim/worker/limit_note.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/pool.h"
 
@@ -105,6 +106,9 @@ static void on_delivery(void *context, const struct delivery *delivery)
         return;
     }
     trials->runs++;
+    if (limit_note_lacking(result) != NULL) {
+        result_copy_text(trials->lacking, sizeof(trials->lacking), limit_note_lacking(result));
+    }
     const struct result_violation *violation = trials_violation(trials->check, result);
     const bool is_dead = violation == NULL && result->verdict == VERDICT_ERROR &&
                          (trials->check[0] == '\0' || strcmp(trials->check, result->reason) == 0);

@@ -18,7 +18,8 @@ struct trials {
     uint64_t runs_max;   /* the run budget */
     int64_t deadline_ns; /* in real_wall_ns */
     bool is_over;        /* out of runs or time, interrupted or failed: nothing more is found */
-    struct err err;      /* a host error, else ERR_NONE */
+    char lacking[RESULT_MESSAGE_SIZE]; /* names a file that a run has missed in its bundle, or "" */
+    struct err err;                    /* a host error, else ERR_NONE */
 };
 
 /* The runs to try: each scenario with each seed, all seeds of the first scenario first. Invalid

@@ -102,11 +102,42 @@ void limit_note_add(const struct world *world, struct run_result *result)
     }
 }
 
+const char *limit_note_lacking(const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        if (note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE)) {
+            return note->text;
+        }
+    }
+    return NULL;
+}
+
+void limit_note_discard(struct run_result *result)
+{
+    if (limit_note_lacking(result) == NULL) {
+        return;
+    }
+    struct run_result whole = *result;
+    result_init(result);
+    result_set_error(result, whole.seed, interference_row_of(INTERFERENCE_INCOMPLETE_BUNDLE)->word);
+    result->verdict = VERDICT_UNKNOWN;
+    result->is_cut = true;
+    result->digest = whole.digest;
+    result->events = whole.events;
+    result->sim_ns = whole.sim_ns;
+    result->cpu_ns = whole.cpu_ns;
+    result->programs_cpu_ns = whole.programs_cpu_ns;
+    limit_note_adopt(&whole, result);
+    result_release(&whole);
+}
+
 void limit_note_adopt(const struct run_result *from, struct run_result *result)
 {
     for (uint32_t i = 0; from != result && i < from->notes.count; i++) {
         const struct result_note *note = vec_at(&from->notes, i);
         if (note->kind == interference_note(INTERFERENCE_CPU_LIMIT) ||
+            note->kind == interference_note(INTERFERENCE_INCOMPLETE_BUNDLE) ||
             note->kind == interference_note(INTERFERENCE_EVENT_LIMIT)) {
             result_add_note(result, note);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Records that time.cpuLimit or time.eventLimit has ended a run. */
+ * Records that time.cpuLimit or time.eventLimit has ended a run, or that it has needed a file
+ * that its bundle lacks. */
 #ifndef SQUALL_WORKER_LIMIT_NOTE_H
 #define SQUALL_WORKER_LIMIT_NOTE_H
 
@@ -13,6 +14,10 @@ void limit_note_collect_stack(struct world *world);
 /* Adds the note to the result of a finished run, if a limit ended it. If the nodes were not ready
  * by then, no check has passed. */
 void limit_note_add(const struct world *world, struct run_result *result);
+/* The text that names a file that the run's bundle lacks, or NULL. */
+const char *limit_note_lacking(const struct run_result *result);
+/* Such a run says nothing about the program. It keeps only its digest, length, costs and notes. */
+void limit_note_discard(struct run_result *result);
 /* Copies such notes from another run of the same seed. */
 void limit_note_adopt(const struct run_result *from, struct run_result *result);
 /* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.

@@ -49,8 +49,8 @@ def build(items):
     return b''.join(blocks) + bytes(1024)
 
 
-def edited(index, old, new):
-    info, data = members[index]
+def edited(index, old, new, first=(b'', b'')):
+    info, data = members[index][0], members[index][1].replace(*first, 1)
     assert old in data, old
     return build([*members[:index], member(info.name, data=data.replace(old, new, 1)), *members[index + 1:]])
 
@@ -88,7 +88,6 @@ for extra in (
         [member('files/' + 'n' * 300)], [member('files/\x1b[2J/new')], [member('other')]):
     save('invalid-bundle', build(members + extra))
 save('bundle-too-large', edited(0, b'"bytes": ', b'"bytes": 9999999999'))
-save('bundle-version', edited(0, b'"engine": ', b'"engine": 99'))
 save('bundle-version', edited(0, b'"format": 1', b'"format": 2'))
 save('invalid-bundle', edited(0, b'"digest": "', b'"digest": "x'))
 for base in f'{victim}/precious', f'{up}/precious', f'/proc/self/root{victim}/precious', '/link/precious':
@@ -98,5 +97,8 @@ with open(f'{out}/../rebuilt.tar', 'wb') as control:
     control.write(build(members))
 with open(f'{out}/../other-digest.tar', 'wb') as control:
     control.write(edited(0, b'"seed": 1', b'"seed": 2'))
+for name, old, new in ('engine', b'"engine": ', b'"engine": 99'), ('release', b'"squall": "', b'"squall": "0.0.'):
+    with open(f'{out}/../other-{name}.tar', 'wb') as control:
+        control.write(edited(0, b'"seed": 1', b'"seed": 2', (old, new)))
 with open(f'{out}/../other-cpu.tar', 'wb') as control:
     control.write(edited(0, b'"cpu_features": ', b'"cpu_features": 1, "unused": '))

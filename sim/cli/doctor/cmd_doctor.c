@@ -13,6 +13,8 @@
 #include "sim/base/units.h"
 #include "sim/cli/doctor/doctor_host.h"
 #include "sim/cli/doctor/doctor_workers.h"
+#include "sim/cli/failure.h"
+#include "sim/cli/open_bundle.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
 
@@ -39,7 +41,7 @@ static const char doc[] =
 #define NOT_VARIED   125 /* the exit status of a child that could not change its host */
 
 static const struct argp_option options[] = {
-    {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
+    {"seed", 's', "SEED", 0, "the seed (default: that of a bundle, else 1)", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"jobs", 'j', "N", 0, "number of worker processes to compare with one (default 4)", 0},
     {0},
@@ -455,10 +457,22 @@ static void find_programs(struct arguments *arguments, const struct plan *plan)
     }
 }
 
+/* False: the run needs a file that its bundle lacks. The replays report an invalid seed. */
+static bool choose_seed(struct arguments *arguments, struct plan *plan)
+{
+    uint64_t seed = is_bundle(arguments->scenario) ? bundle_in_use()->seed : 1;
+    if (arguments->seed == NULL) {
+        arguments->seed = arena_printf(&plan->arena, "%llu", (unsigned long long)seed);
+    }
+    return !units_u64(arguments->seed, &seed, NULL) ||
+           failure_check_run(plan, &plan->cells[0], seed, NULL) == EXIT_HELD;
+}
+
 int cmd_doctor(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "SCENARIO", doc, scenario_options, NULL, NULL};
-    struct arguments arguments = {.seed = "1", .jobs = JOBS_DEFAULT};
+    static const struct argp argp = {
+        options, parse, "SCENARIO|BUNDLE", doc, scenario_options, NULL, NULL};
+    struct arguments arguments = {.jobs = JOBS_DEFAULT};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
         diagnostics_error(MISTAKE_WRONG_FILE_KIND,
@@ -468,8 +482,13 @@ int cmd_doctor(int argc, char **argv)
     struct opened opened;
     const struct plan_options settings = {.sets = shared_options.sets,
                                           .set_count = shared_options.set_count};
-    if (open_plan(&opened, arguments.scenario, &settings) != EXIT_HELD) {
-        return EXIT_USAGE;
+    int status = open_input(&opened, arguments.scenario, NULL, &settings);
+    if (status != EXIT_HELD) {
+        return status == EXIT_UNKNOWN ? status : EXIT_USAGE;
+    }
+    if (!choose_seed(&arguments, &opened.plan)) {
+        close_plan(&opened);
+        return EXIT_UNKNOWN;
     }
     find_programs(&arguments, &opened.plan);
     const char *temporary = getenv("TMPDIR");
@@ -491,7 +510,7 @@ int cmd_doctor(int argc, char **argv)
              realpath(folder, absolute) != NULL ? absolute : folder);
     arguments.host.directory = directory;
     uint32_t not_varied = 0;
-    int status = examine(&arguments, &opened, folder, &not_varied);
+    status = examine(&arguments, &opened, folder, &not_varied);
     close_plan(&opened);
     directory_remove(folder);
     if (status == EXIT_HELD && not_varied > 0) {

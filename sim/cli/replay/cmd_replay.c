@@ -35,6 +35,7 @@
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
+#include "sim/worker/limit_note.h"
 #include "sim/worker/runner.h"
 
 #include <errno.h>
@@ -114,6 +115,9 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
     }
     print_violations(&result->violations);
+    if (limit_note_lacking(result) != NULL) {
+        diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
+    }
     const int status = untested != NULL                               ? EXIT_UNKNOWN
                        : !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
                        : result->verdict == VERDICT_UNKNOWN           ? EXIT_UNKNOWN
@@ -586,7 +590,8 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
                                     .seed = arguments->seed,
                                     .has_seed = arguments->has_seed,
                                     .takes_any = true,
-                                    .takes_estimates = true};
+                                    .takes_estimates = true,
+                                    .is_replay = true};
     const int status = failure_open(&failure, &asked);
     if (status == EXIT_HELD) {
         *opened = failure.opened;
@@ -602,7 +607,7 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
 static int open_scenario(struct replay_arguments *arguments, struct opened *opened)
 {
     struct plan_options plan_options = {.sets = arguments->sets, .set_count = arguments->set_count};
-    int status = open_plan(opened, arguments->scenario, &plan_options);
+    int status = open_input(opened, arguments->scenario, NULL, &plan_options);
     if (status != EXIT_HELD) {
         return status;
     }

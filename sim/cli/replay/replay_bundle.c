@@ -53,23 +53,23 @@ int replay_bundle_open(struct replay_arguments *arguments, struct opened *opened
 {
     const struct plan_options options = {.sets = arguments->sets,
                                          .set_count = arguments->set_count};
-    const struct run_bundle *bundle = NULL;
-    if (arguments->label != NULL || arguments->out != NULL) {
-        diagnostics_error(
-            MISTAKE_CONFLICTING_OPTIONS,
-            "a bundle has one configuration and no results, so omit --cell and --out");
+    if (arguments->label != NULL) {
+        diagnostics_error(MISTAKE_CONFLICTING_OPTIONS,
+                          "a bundle has one configuration, so omit --cell");
         return EXIT_USAGE;
     }
-    const int status = open_bundle(opened, arguments->scenario, &options, &bundle);
+    const int status = open_input(opened, arguments->scenario, NULL, &options);
+    const struct run_bundle *bundle = bundle_in_use();
     if (status != EXIT_HELD) {
         return status;
     }
     arguments->seed = arguments->has_seed ? arguments->seed : bundle->seed;
     arguments->has_seed = true;
     if (arguments->seed == bundle->seed && arguments->set_count == 0 && arguments->order == 0 &&
-        arguments->arm == ARM_TRIGGER && !arguments->has_episode && arguments->expected == NULL) {
+        arguments->arm == ARM_TRIGGER && !arguments->has_episode &&
+        (arguments->expected == NULL || strcmp(arguments->expected, bundle->digest) == 0)) {
         replayed = bundle;
-        arguments->expected = bundle->digest[0] != '\0' ? bundle->digest : NULL;
+        arguments->expected = bundle_expected_digest(arguments->expected, true);
     }
     return EXIT_HELD;
 }
@@ -113,7 +113,7 @@ void replay_bundle_parse(struct argp_state *state, const char *path)
 void replay_bundle_check(struct argp_state *state, const struct replay_arguments *arguments)
 {
     if (destination != NULL &&
-        (is_bundle(arguments->scenario) || arguments->until_ns != INT64_MAX ||
+        (needs_bundle(arguments->scenario) || arguments->until_ns != INT64_MAX ||
          arguments->until_event != UINT64_MAX || arguments->is_stopping || arguments->is_debugged ||
          arguments->has_arm || arguments->has_episode || arguments->order != 0 ||
          arguments->path != NULL)) {
@@ -269,6 +269,19 @@ static void print_own_files(const struct vec *files)
     }
 }
 
+static void print_private_files(const struct vec *files)
+{
+    if (files->count > 0) {
+        puts("  private files, which make the bundle private too:");
+    }
+    for (uint32_t i = 0; i < files->count && i < LINES_MAX; i++) {
+        printf("    %s\n", *(const char **)vec_at(files, i));
+    }
+    if (files->count > LINES_MAX) {
+        printf("    and %u more files\n", files->count - LINES_MAX);
+    }
+}
+
 static void print_summary(const struct packing *packing)
 {
     const struct run_bundle_contents *contents = &packing->contents;
@@ -285,6 +298,7 @@ static void print_summary(const struct packing *packing)
         printf("  image %s\n", ((const struct software_image *)vec_at(&packing->images, i))->name);
     }
     print_own_files(&contents->files);
+    print_private_files(&contents->private_files);
     (void)fputs("  Check it for secrets before you send it: tar -tvf ", stdout);
     print_quoted(stdout, path);
     (void)fputs("\n  To replay it: squall replay ", stdout);
@@ -323,6 +337,9 @@ static bool publish(struct packing *packing)
     char chunk[16384];
     if (!outfile_open(&out, destination, OUTFILE_OUTPUT, &packing->err)) {
         return false;
+    }
+    if (packing->contents.private_files.count > 0 && out.target.length > 0) {
+        (void)fchmod(fileno(out.stream), S_IRUSR | S_IWUSR); /* some file systems have no modes */
     }
     (void)fflush(stdout); /* the destination may be the same pipe */
     ssize_t got = 0;
@@ -381,6 +398,7 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
                    .view.directory = host_view_getcwd(directory) != NULL ? directory : "/"}};
     arena_init(&packing.arena);
     vec_init(&packing.contents.files, sizeof(const char *), UINT32_MAX);
+    vec_init(&packing.contents.private_files, sizeof(const char *), UINT32_MAX);
     vec_init(&packing.images, sizeof(struct software_image), UINT32_MAX);
     int status = await_original(&packing, pid, json);
     if (packing.bundle.verdict[0] != '\0' &&
@@ -391,6 +409,7 @@ static int pack(struct replay_arguments *arguments, struct opened *opened, pid_t
         status = status == EXIT_HELD ? EXIT_INTERNAL : status;
     }
     vec_release(&packing.images);
+    vec_release(&packing.contents.private_files);
     vec_release(&packing.contents.files);
     arena_release(&packing.arena);
     return status;
@@ -401,6 +420,13 @@ bool replay_bundle_pack(struct replay_arguments *arguments, struct opened *opene
     static char json_path[32];
     if (destination == NULL) {
         return false;
+    }
+    if (bundle_in_use() != NULL) {
+        diagnostics_error(MISTAKE_CONFLICTING_OPTIONS,
+                          "these results are of a bundle, which --pack cannot pack again");
+        *status = EXIT_USAGE;
+        close_plan(opened);
+        return true;
     }
     const int json = create_memory_file(MFD_CLOEXEC);
     const pid_t pid = start_child();

@@ -56,7 +56,9 @@ static enum answer has_recurred(const struct comparison *comparison)
         comparison->arguments->has_episode) {
         return ANSWER_NONE;
     }
-    const bool is_same_run = stored->hex[0] != '\0' && strcmp(comparison->hex, stored->hex) == 0;
+    /* Another release may judge the same events differently. */
+    const bool is_same_run = stored->hex[0] != '\0' && strcmp(comparison->hex, stored->hex) == 0 &&
+                             !(replay_bundle_original() != NULL && bundle_is_foreign());
     return is_same_run || strcmp(replayed->reason, stored->reason) == 0 ||
                    (replayed->result != NULL &&
                     result_find_violation(replayed->result, stored->reason) != NULL)
@@ -122,8 +124,14 @@ static void find_stored(struct comparison *comparison, struct plan *plan)
 }
 
 /* A bundle takes the place of the results. */
-static void take_bundle(struct stored_digest *stored, const struct run_bundle *bundle)
+static void take_bundle(struct comparison *comparison, const struct run_bundle *bundle)
 {
+    struct stored_digest *stored = &comparison->original;
+    if (bundle_is_foreign() && strcmp(comparison->hex, bundle->digest) != 0) {
+        vec_append(&comparison->differences,
+                   &(struct difference){DIFFERENCE_SQUALL, "squall", bundle->version,
+                                        build_version(), ""});
+    }
     stored->run_id = -1;
     (void)snprintf(stored->hex, sizeof(stored->hex), "%s", bundle->digest);
     (void)snprintf(stored->verdict, sizeof(stored->verdict), "%s", bundle->verdict);
@@ -232,8 +240,8 @@ static void print_stored(const struct comparison *comparison)
                (arguments->expected == NULL || strcmp(arguments->expected, original->hex) != 0)) {
         printf("  DIFFERENT RUN: the stored run has the digest %s\n", original->hex);
     } else if (is_identical(comparison) == ANSWER_YES && original->hex[0] != '\0' &&
-               replay_bundle_original() == NULL) {
-        print_match("stored");
+               (replay_bundle_original() == NULL || arguments->expected == NULL)) {
+        print_match(replay_bundle_original() != NULL ? "bundle's" : "stored");
     }
     print_differences(comparison);
     /* Earlier versions stored some sweeps with wrong defaults. */
@@ -342,8 +350,9 @@ int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
                                     (!replayed->is_whole && expected == replayed->whole_digest);
     }
     if (replayed->is_whole && replay_bundle_original() != NULL) {
-        take_bundle(&comparison.original, replay_bundle_original());
-    } else if (replayed->is_whole && arguments->order == 0 && !host_view_is_rooted()) {
+        take_bundle(&comparison, replay_bundle_original());
+    } else if (replayed->is_whole && arguments->order == 0 &&
+               (arguments->out != NULL || !host_view_is_rooted())) {
         find_stored(&comparison, plan);
     }
     print_comparison(&comparison);

@@ -156,7 +156,7 @@ static uint64_t hash_contents(const struct object *object, const struct stat *st
 uint64_t elf_deps_hash(const char *path, uint64_t hash)
 {
     static struct libraries libraries;
-    if (host_view_is_rooted()) { /* nothing of a bundle is stored or reused */
+    if (host_view_is_rooted()) { /* the identity of a run has the bundle's checksum */
         return hash;
     }
     libraries.count = 0;

@@ -13,6 +13,7 @@
 #include "sim/process/host/requires.h"
 #include "sim/process/shm/shm_handoff.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/env_notes.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/assertions.h"
@@ -509,7 +510,9 @@ static const char *find_program(const struct process *process, const char *name,
                                 struct executable *program)
 {
     if (!process->shm->has_image) {
-        return executable_find(process->env->options, name, program);
+        const char *failure = executable_find(process->env->options, name, program);
+        env_check_bundle(process->env);
+        return failure;
     }
     stpcpy(program->path, CONTAINER_INIT);
     stpcpy(program->words[0], CONTAINER_INIT);

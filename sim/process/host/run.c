@@ -2,6 +2,8 @@
  *
  * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
  * watches for a dead or stuck process, and processes the outbox. */
+#include "sim/base/host_view.h"
+#include "sim/host/env_notes.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
@@ -232,6 +234,9 @@ static void trace_call(struct process *process, uint32_t number, const void *dat
     struct shm_call traced;
     char text[320];
     char name[SYSCALL_NAME_SIZE];
+    if (!process->env->trace->detail(process->env, NULL)) {
+        return;
+    }
     memcpy(&traced, data, sizeof(traced));
     SHM_ASSERT(traced.size <= sizeof(traced.text));
     for (uint32_t i = 0; i < traced.size; i++) {
@@ -363,19 +368,50 @@ static void digest_calls(struct process *process, uint64_t calls, uint64_t histo
     }
 }
 
+/* A RECORD_INPUT does not say whether the file was opened. The RECORD_CALL after it does. */
+static bool is_status_call(const struct shm *shm, uint32_t at)
+{
+    static const uint32_t numbers[] = {SYS_stat,       SYS_lstat,     SYS_newfstatat, SYS_statx,
+                                       SYS_access,     SYS_faccessat, SYS_faccessat2, SYS_readlink,
+                                       SYS_readlinkat, SYS_statfs,    SYS_getxattr,   SYS_lgetxattr,
+                                       SYS_listxattr,  SYS_llistxattr};
+    struct shm_record record;
+    bool is_status = false;
+    if (at + sizeof(record) <= shm->outbox_size) {
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        for (uint32_t i = 0; record.kind == RECORD_CALL && i < sizeof(numbers) / sizeof(*numbers);
+             i++) {
+            is_status = is_status || record.call.number == numbers[i];
+        }
+    }
+    return is_status;
+}
+
 /* Reads to the end, or stops after a RECORD_STEP and fills `step`, unless that is NULL. */
 static void read_outbox(struct process *process, struct shm_step *step)
 {
     struct shm *shm = process->shm;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(shm->outbox_size <= SHM_OUTBOX);
+    bool has_input = false; /* since the last call; the dynamic linker's calls have no records */
+    uint32_t kept = 0;
     for (uint32_t at = process->outbox_read; at + sizeof(struct shm_record) <= shm->outbox_size;) {
         struct shm_record record;
         const uint8_t *data = shm->outbox + at + sizeof(record);
         memcpy(&record, shm->outbox + at, sizeof(record));
         SHM_ASSERT(record.size <= shm->outbox_size - at - sizeof(record));
-        read_record(process, &record, data);
         at += shm_record_bytes(&record);
+        const bool may_be_status =
+            record.kind == RECORD_INPUT && !has_input && host_view_needs_calls();
+        has_input = record.kind == RECORD_INPUT || (has_input && record.kind != RECORD_CALL);
+        if (may_be_status && at == shm->outbox_size && shm->reporting != 0) {
+            kept = shm_record_bytes(&record); /* the outbox had no room for its call */
+            memmove(shm->outbox, shm->outbox + at - kept, kept);
+        } else if (may_be_status && is_status_call(shm, at)) {
+            env_input_status(process->env, (const char *)data);
+        } else {
+            read_record(process, &record, data);
+        }
         if (record.kind == RECORD_STEP && step != NULL) {
             memcpy(step, data, sizeof(*step));
             process->outbox_read = at;
@@ -383,7 +419,7 @@ static void read_outbox(struct process *process, struct shm_step *step)
         }
     }
     process->outbox_read = 0;
-    shm->outbox_size = 0;
+    shm->outbox_size = kept;
     shm->has_effects = false;
     if (process->end[0] != '\0') {
         digest_calls(process, shm->calls, shm->history);
@@ -495,7 +531,8 @@ static void run(struct process *process, enum run_cause cause)
     const sq_time now = set_clock(process);
     load_stalls(process);
     memory_load(process);
-    shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
+    shm->is_tracing =
+        env->trace->detail(env, NULL) || (host_view_needs_calls() && !shm->has_image) ? 1 : 0;
     if (process->outbox_read != 0) {
         read_outbox(process, cause == RUN_AT_TIMER ? &step : NULL);
     }

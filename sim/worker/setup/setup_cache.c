@@ -25,13 +25,13 @@ static const char *name_of(uint64_t key, char name[NAME_SIZE])
 
 int setup_cache_lock(uint64_t key)
 {
-    return host_view_is_rooted() ? -1 : cache_lock(&results, key);
+    return host_view_is_watched() ? -1 : cache_lock(&results, key);
 }
 
 int setup_cache_open(uint64_t key)
 {
     char name[NAME_SIZE];
-    return host_view_is_rooted() ? -1 : cache_open(&results, name_of(key, name));
+    return host_view_is_watched() ? -1 : cache_open(&results, name_of(key, name));
 }
 
 int setup_cache_scratch(void)
@@ -43,7 +43,7 @@ void setup_cache_begin(struct setup_draft *draft, uint64_t key)
 {
     char name[NAME_SIZE];
     *draft = (struct setup_draft){0};
-    if (!host_view_is_rooted() && cache_path(&results, name_of(key, name), draft->path)) {
+    if (!host_view_is_watched() && cache_path(&results, name_of(key, name), draft->path)) {
         (void)unlink(draft->path);
         (void)outfile_open(&draft->output, draft->path, OUTFILE_OUTPUT, &draft->err);
     }
@@ -71,7 +71,7 @@ int setup_cache_reserve(const struct setup_draft *draft, uint64_t size)
 static void warn(const char *option, const char *reason, const char *advice)
 {
     static bool has_warned;
-    if (!has_warned && !host_view_is_rooted()) {
+    if (!has_warned && !host_view_is_watched()) {
         (void)fprintf(stderr, "squall: warning: the result of '%s' is not cached: %s%s\n", option,
                       reason, advice);
     }

@@ -236,7 +236,7 @@ uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
 bool inputs_seem_same(struct map *hashes, const struct result_input *stored)
 {
     const struct state state = state_of(hashes, stored->kind, stored->path, NULL, NULL);
-    return stored->state == state.whole || stored->state == state.contents;
+    return host_view_is_rooted() || stored->state == state.whole || stored->state == state.contents;
 }
 
 bool inputs_is_missing(uint64_t state)
