@@ -28,9 +28,13 @@ extern const struct models_limit models_limits[];
 
 /* Prints the reference page of the system calls of model `process`, as Markdown. */
 void models_print_system_calls(FILE *out);
+struct spec_program;
 /* Checks the options of model `process` that do not depend on the host, such as patterns. Returns
  * NULL if they are valid, else the reason. The text is valid until the next call. */
-const char *models_check_program_options(const struct sq_value *values);
+const char *models_check_program(const struct spec_program *options);
+/* These stand for sq_model.refuse and sq_model.code. The first one also examines the host. */
+const char *models_refuse_program(const struct spec_program *options);
+uint64_t models_hash_program(const struct spec_program *options);
 
 /* The directories in which model `process` looks for a program after those of `programPath`. */
 #define MODELS_SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -42,7 +46,7 @@ struct models_program {
     const char *to_install; /* its value in `requires`; NULL: another option names it */
     bool is_selected;       /* the options give its path or its directory */
 };
-void models_list_programs(const struct sq_value *values,
+void models_list_programs(const struct spec_program *options,
                           void (*on_program)(void *context, const struct models_program *program),
                           void *context);
 
@@ -54,9 +58,9 @@ struct models_image {
 };
 struct err;
 /* Imports them. This may run `docker` and `podman`. */
-bool models_load_images(const struct sq_value *values, struct err *err);
+bool models_load_images(const struct spec_program *options, struct err *err);
 /* Lists only what has been imported. */
-void models_list_images(const struct sq_value *values,
+void models_list_images(const struct spec_program *options,
                         void (*on_image)(void *context, const struct models_image *image),
                         void *context);
 

@@ -12,15 +12,12 @@
 #include "sim/base/base.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
-#include "sim/spec/program_cost.h"
 
 bool interference_has_cpu_costs(const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        for (int cost = 0; cost < COST_COUNT; cost++) {
-            if (spec_program_option(at.part, program_cost_name(cost)).number > 0) {
-                return true;
-            }
+        if (spec_has_cpu_costs(spec_program_of(at.part))) {
+            return true;
         }
     }
     return false;

@@ -9,6 +9,7 @@
 #include "sim/campaign/identity.h"
 #include "sim/campaign/software.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/software/inputs.h"
@@ -132,10 +133,9 @@ static const char *find_directory(struct search *search, const struct spec_group
                                   const char *path)
 {
     for (uint32_t i = 0; i < group->model->option_count; i++) {
-        const int64_t count =
-            group->model->options[i].type == SQ_OPTION_LIST ? group->options[i].number : 0;
-        const char *word = group->options[i].text;
-        for (int64_t k = 0; k < count; k++, word += strlen(word) + 1) {
+        const bool is_list = group->model->options[i].type == SQ_OPTION_LIST;
+        const char *word = NULL;
+        for (uint32_t k = 0; is_list && (word = spec_option_text(group, i, k)) != NULL; k++) {
             /* The path of a missing file stays relative. */
             const char *rest = below(word[0] == '.' ? "." : search->directory, word);
             if (rest != NULL && rest[0] == '/' && strlen(path) > strlen(rest) &&

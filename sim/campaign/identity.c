@@ -30,6 +30,7 @@
 #include "analysis/run/judge.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/outcome/asked.h"
+#include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/host_view.h"
@@ -234,7 +235,8 @@ static uint64_t code_of_groups(const struct run_spec *spec, struct codes *codes)
     uint64_t code = host_view_checksum();
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at) && !asked_is_estimate(spec);) {
         const struct spec_group *group = at.part;
-        const uint64_t more = spec_code(group->model, group->options);
+        const uint64_t more = group->program != NULL ? models_hash_program(group->program)
+                                                     : spec_code(group->model, group->options);
         code = hash_mix(code, code_of(codes, group->model));
         code = more == 0 ? code : hash_mix(code, more);
     }

@@ -16,6 +16,7 @@
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 
@@ -169,12 +170,11 @@ static void protect_named_files(const struct spec_group *group)
     for (uint32_t i = 0; i < group->model->option_count; i++) {
         const enum sq_option_type type = group->model->options[i].type;
         const bool has_texts = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
-        const char *text = group->options[i].text;
-        for (int64_t k = 0; has_texts && k < group->options[i].number; k++) {
+        const char *text = NULL;
+        for (uint32_t k = 0; has_texts && (text = spec_option_text(group, i, k)) != NULL; k++) {
             if (text[0] == '/') {
                 outfile_protect(text);
             }
-            text += strlen(text) + 1;
         }
     }
 }

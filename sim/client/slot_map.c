@@ -27,12 +27,12 @@ enum slot_redirection slot_map_learn(struct slot_map *map, const struct packet *
 {
     struct redis_redirection redirection;
     if (reply == NULL || reply->status != SQ_E_NOT_LEADER || reply->size < sizeof(redirection) ||
-        (!slot_map_is_cluster(map) && !spec_has_protocol(map->group, "redis"))) {
+        (!slot_map_is_cluster(map) && !spec_has_protocol(map->group, SPEC_PROTOCOL_REDIS))) {
         return SLOT_NOT_REDIRECTED;
     }
     if (!slot_map_is_cluster(map)) {
-        map->prefix = spec_program_option(map->group, "keyPrefix").text;
-        map->reads_any = strcmp(spec_program_option(map->group, "reads").text, "any") == 0;
+        map->prefix = spec_program_of(map->group)->key_prefix;
+        map->reads_any = spec_program_of(map->group)->reads == SPEC_READS_ANY;
     }
     memcpy(&redirection, reply->data, sizeof(redirection));
     if (redirection.is_ask) {

@@ -11,6 +11,7 @@
 #include "sim/base/time.h"
 #include "sim/host/node.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/program.h"
 
 struct node_set fault_spared(const struct world *world)
 {
@@ -123,10 +124,19 @@ const struct spec_group *fault_draw_group(struct world *world, uint32_t index)
     struct spec_group *drawn = arena_memdup(&world->arena, group, sizeof(*group));
     struct sq_value *options =
         arena_memdup(&world->arena, group->options, group->model->option_count * sizeof(*options));
+    struct spec_program *program =
+        group->program != NULL ? arena_memdup(&world->arena, group->program, sizeof(*program))
+                               : NULL;
     for (uint32_t i = 0; i < mix->varied_count; i++) {
         const struct spec_varied *varied = &mix->varied[i];
         if (index - varied->first_group < varied->group_count) {
             const struct sq_value *value = spec_mix_value(world->spec, varied, world->seed);
+            if (program != NULL) {
+                struct spec_entry entry = {varied->entry, value->text, varied->kind, value->number};
+                spec_program_add(program, varied->option, (struct spec_entries){1, &entry},
+                                 &world->arena);
+                continue;
+            }
             struct sq_value *option = &options[varied->option];
             *option = varied->entry == NULL
                           ? *value
@@ -134,6 +144,7 @@ const struct spec_group *fault_draw_group(struct world *world, uint32_t index)
         }
     }
     drawn->options = options;
+    drawn->program = program;
     return drawn;
 }
 

@@ -7,7 +7,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
-#include "sim/spec/program.h"
+#include "sim/spec/readiness.h"
 
 /* Has the scenario itself injected faults on nodes, and were they all meant to end? */
 static bool are_node_faults_temporary(const struct world *world)
@@ -33,10 +33,11 @@ static bool is_awaited(const struct node *node)
     for (uint32_t i = 0; i < spec->check_count; i++) {
         has_command = has_command || spec->checks[i].command != NULL;
     }
-    return has_command || spec_program_option(node->group, "healthcheck").number > 0 ||
-           spec_one_shot_of(node->group) == SPEC_ONE_SHOT_TRUE ||
-           spec_program_option(node->group, "ready").number > 0 ||
-           spec_program_option(node->group, "readyAfterRestart").number > 0;
+    const struct spec_program *program = spec_program_of(node->group);
+    /* The image is known to have a health check only if the scenario relies on it. */
+    return has_command || program->one_shot == SPEC_ONE_SHOT_TRUE ||
+           spec_readiness_of(program, SPEC_START_RESTART, program->healthcheck.is_declared, false)
+               .is_awaited;
 }
 
 void unfinished_note_restarts(struct world *world)

@@ -121,6 +121,7 @@ struct node {
     struct sq_env env; /* first: an env is its node */
     struct world *world;
     const struct spec_group *group;
+    const struct spec_program *program; /* of the group, or its own (program_options.h) */
     struct host *host;
     sq_node index;
     uint32_t life; /* changes at every crash and boot; events of another life are stale */

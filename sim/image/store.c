@@ -172,7 +172,7 @@ static bool find_in_engines(struct lookup *lookup, const struct store_request *r
     return err_input(lookup->err, MISTAKE_MISSING_IMAGE,
                      "it is not in %sa local store (%s). squall never pulls or builds images. Run "
                      "`%s`, or %s",
-                     request->paths.count > 0 ? "'imagePath' or " : "",
+                     request->path_count > 0 ? "'imagePath' or " : "",
                      answers[0] != '\0' ? answers : "neither docker nor podman is installed",
                      request->hint[0] != '\0' ? request->hint : pull,
                      text_glob("*.tar*", request->image) || text_glob("*.tgz*", request->image)
@@ -182,13 +182,13 @@ static bool find_in_engines(struct lookup *lookup, const struct store_request *r
 
 static bool find_by_name(struct lookup *lookup, const struct store_request *request)
 {
-    const char *path = request->paths.text;
     if (!image_name_is_valid(request->image)) {
         return err_input(lookup->err, MISTAKE_INVALID_OPTION,
                          "it is not a valid image name. A path begins with '/' or './'");
     }
     lookup->name = request->image;
-    for (uint32_t i = 0; i < request->paths.count && !lookup->is_found; i++) {
+    for (uint32_t i = 0; i < request->path_count && !lookup->is_found; i++) {
+        const char *path = request->paths[i];
         if (!store_is_path(path)) {
             return err_input(lookup->err, MISTAKE_INVALID_OPTION,
                              "imagePath: '%.300s' must begin with '/', or with './' if it is "
@@ -198,7 +198,6 @@ static bool find_by_name(struct lookup *lookup, const struct store_request *requ
         if (!look_in_path(lookup, path)) {
             return err_wrap(lookup->err, "'%.300s' in imagePath", path);
         }
-        path += strlen(path) + 1;
     }
     return lookup->is_found || find_in_engines(lookup, request);
 }
@@ -247,10 +246,9 @@ bool store_is_path(const char *text)
 
 static uint64_t key_of_image(const struct store_request *request)
 {
-    const char *path = request->paths.text;
     uint64_t key = hash_mix(1, hash_text(request->image));
-    for (uint32_t i = 0; i < request->paths.count; i++, path += strlen(path) + 1) {
-        key = hash_mix(key, hash_text(path));
+    for (uint32_t i = 0; i < request->path_count; i++) {
+        key = hash_mix(key, hash_text(request->paths[i]));
     }
     return key;
 }

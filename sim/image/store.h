@@ -9,9 +9,10 @@
 #include "sim/image/pack.h"
 
 struct store_request {
-    const char *image;      /* PATH, PATH:NAME or a name. A path begins with "/", "./" or "../" */
-    struct pack_list paths; /* layouts and archives that are searched for a name first */
-    const char *hint;       /* the command that provides a missing image; "": a pull */
+    const char *image;        /* PATH, PATH:NAME or a name. A path begins with "/", "./" or "../" */
+    const char *const *paths; /* layouts and archives that are searched for a name first */
+    uint32_t path_count;
+    const char *hint; /* the command that provides a missing image; "": a pull */
 };
 
 bool store_is_path(const char *text);

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/host_view.h"
+#include "sim/spec/program.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -56,9 +57,10 @@ static const struct yaml_node *move_path(const struct yaml_node *node, const str
 
 static const struct yaml_node *move_paths(const struct yaml_node *options, const struct moving *how)
 {
-    static const char *const names[] = {"image", "upgradeImage", "imagePath", "mounts"};
-    for (uint32_t i = 0; i < ARRAY_COUNT(names) && options->kind == YAML_MAPPING; i++) {
-        const struct yaml_node *old = yaml_find(options, names[i]);
+    for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS && options->kind == YAML_MAPPING; i++) {
+        const char *name = spec_program_options[i].name;
+        const bool has_paths = (spec_program_fields[i].traits & SPEC_HOST_PATHS) != 0;
+        const struct yaml_node *old = has_paths ? yaml_find(options, name) : NULL;
         const struct yaml_node *moved = old != NULL ? move_path(old, how) : NULL;
         for (uint32_t k = 0; moved != NULL && moved->kind != YAML_SCALAR && k < moved->count; k++) {
             const struct yaml_node *item = move_path(moved->items[k], how);
@@ -69,7 +71,7 @@ static const struct yaml_node *move_paths(const struct yaml_node *options, const
             }
         }
         if (moved != old) {
-            options = yaml_with(how->arena, options, yaml_find_key(options, names[i]), moved);
+            options = yaml_with(how->arena, options, yaml_find_key(options, name), moved);
         }
     }
     return options;

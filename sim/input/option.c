@@ -13,7 +13,9 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/build/build_lifecycle.h"
+#include "sim/input/build/build_program.h"
 #include "sim/spec/node_names.h"
+#include "sim/spec/program.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -42,6 +44,12 @@ struct schema_key option_key(const struct sq_option *option)
                                .description = option->description};
 }
 
+struct schema_key option_documented_key(const struct sq_model *model, uint32_t index)
+{
+    return model->options == spec_program_options ? build_program_key(index)
+                                                  : option_key(&model->options[index]);
+}
+
 struct schema_object option_object(const struct sq_model *model, struct arena *arena)
 {
     struct schema_key *keys = arena_alloc_array(arena, model->option_count, sizeof(*keys));
@@ -56,18 +64,19 @@ struct schema_object option_object(const struct sq_model *model, struct arena *a
 struct joining {
     struct text *joined;
     const char *folder; /* the scenario's directory, or NULL */
+    struct arena *arena;
     int64_t count;
 };
 
-/* Resolves "./file" in the scenario's directory, if the file exists there. */
-static const char *resolve_file(const char *folder, const char *text, char path[PATH_MAX])
+const char *option_resolve_file(const char *folder, const char *text, struct arena *arena)
 {
     char joined[PATH_MAX];
+    char path[PATH_MAX];
     const bool is_beside = strncmp(text, "./", 2) == 0 || strncmp(text, "../", 3) == 0;
     return is_beside && folder != NULL &&
                    snprintf(joined, PATH_MAX, "%s/%s", folder, text) < PATH_MAX &&
                    host_view_realpath(joined, path) != NULL
-               ? path
+               ? arena_strdup(arena, path)
                : text;
 }
 
@@ -77,10 +86,10 @@ static void join(struct joining *joining, const struct yaml_node *name,
 {
     const uint32_t items = node->kind == YAML_SCALAR ? 1 : node->count;
     struct text *joined = joining->joined;
-    char path[PATH_MAX];
     for (uint32_t i = 0; i < items; i++) {
-        const char *text = resolve_file(
-            joining->folder, node->kind == YAML_SCALAR ? node->text : node->items[i]->text, path);
+        const char *text = option_resolve_file(
+            joining->folder, node->kind == YAML_SCALAR ? node->text : node->items[i]->text,
+            joining->arena);
         if (name != NULL) {
             text_add_bytes(joined, name->text, strlen(name->text) + 1);
         }
@@ -98,11 +107,9 @@ bool option_has_image(const struct yaml_node *options)
 
 bool option_is_in_container(const struct yaml_node *options, const char *name)
 {
-    static const char *const names[] = {
-        "command", "arguments", "entrypoint", "environment",       "files",      "setup",
-        "upgrade", "commands",  "ready",      "readyAfterRestart", "healthcheck"};
-    for (size_t i = 0; i < ARRAY_COUNT(names) && option_has_image(options); i++) {
-        if (strcmp(name, names[i]) == 0) {
+    for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS && option_has_image(options); i++) {
+        if ((spec_program_fields[i].traits & SPEC_IN_CONTAINER) != 0 &&
+            strcmp(name, spec_program_options[i].name) == 0) {
             return true;
         }
     }
@@ -119,14 +126,9 @@ bool option_read(const struct sq_option *option, const struct yaml_node *node, c
         return schema_read(&key, node->text, &value->number, NULL);
     }
     text_init(&joined);
-    struct joining joining = {.joined = &joined, .folder = folder};
+    struct joining joining = {.joined = &joined, .folder = folder, .arena = arena};
     for (uint32_t i = 0; node->kind == YAML_MAPPING && i < node->count; i++) {
-        const struct yaml_node *item = node->items[i];
-        if (item->kind != YAML_SCALAR && item->count == 0 &&
-            strcmp(option->name, "networks") == 0) { /* a network without aliases still counts */
-            item = yaml_scalar_new(arena, item->place, "");
-        }
-        join(&joining, node->keys[i], item);
+        join(&joining, node->keys[i], node->items[i]);
     }
     if (node->kind != YAML_MAPPING) {
         join(&joining, NULL, node);
@@ -429,10 +431,11 @@ static void check_ready(const struct subject *subject)
 {
     struct build *build = subject->build;
     const struct spec_group *group = subject->group;
-    const char *name = group->model->options[subject->option].name;
-    if ((strcmp(name, "ready") == 0 || strcmp(name, "initialCopies") == 0) &&
-        group->options[subject->option].number > 0 && group->client_count > 0 &&
-        build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
+    const uint32_t option = subject->option;
+    const char *name = group->model->options[option].name;
+    if (group->program != NULL && group->client_count > 0 &&
+        (option == SPEC_ROW_ready || option == SPEC_ROW_initial_copies) &&
+        spec_program_has(group->program, option)) {
         build_complain(build, subject->view, name, MISTAKE_CONFLICTING_KEYS,
                        "a group with a 'client' policy boots at time 0 and cannot have '%s'; "
                        "remove '%s', and delay the load with 'start'",

@@ -8,10 +8,15 @@
 
 /* Returns the schema key of an option. */
 struct schema_key option_key(const struct sq_option *option);
+/* Returns the key that the help shows. For a program, it has the keys inside the option. */
+struct schema_key option_documented_key(const struct sq_model *model, uint32_t index);
 /* Reads an option's value from a complete node of a scenario in `folder`. False if it is
  * invalid. */
 bool option_read(const struct sq_option *option, const struct yaml_node *node, const char *folder,
                  struct arena *arena, struct sq_value *value);
+/* Returns the absolute path for "./file" if it exists in `folder`, which may be NULL. Any other
+ * text stays as it is. */
+const char *option_resolve_file(const char *folder, const char *text, struct arena *arena);
 /* Returns all options of a model as a schema object. */
 struct schema_object option_object(const struct sq_model *model, struct arena *arena);
 /* Demands that a group's options are within its model's ranges (sq_option.choices). `view` is

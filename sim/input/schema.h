@@ -69,6 +69,7 @@ struct schema_key {
     bool is_inherited;       /* what is not written comes from elsewhere, not from defaults */
     bool is_overlay;         /* laid over something else when it is built: never filled */
     bool has_pairs;          /* of a list of texts: the item {a: b} is the text "a: b" */
+    bool has_placeholders;   /* a text with a placeholder may stand for the value */
     bool merges_by_name;     /* of a list of objects: base_groups.h describes its other forms */
     bool is_usual;           /* of the whole file: most scenarios have it */
     const char *description; /* one sentence and no full stop */
@@ -81,6 +82,7 @@ struct schema_object {
     uint32_t key_count;
     const char *short_key;   /* for SCHEMA_EITHER; NULL elsewhere */
     const char *restart_key; /* setting this key forgets the others (a preset); NULL: none */
+    bool has_options; /* of a program: null removes a key, and a list of one value is that value */
 };
 
 /* The whole file. */
@@ -112,6 +114,10 @@ const struct yaml_node *schema_complete(const struct schema_object *object,
                                         const struct yaml_node *node, const char *path,
                                         enum schema_fill fill, struct arena *arena,
                                         struct diag *diag);
+
+/* Reports the keys of a mapping that the object lacks, as schema_complete does. */
+void schema_report_unknown(const struct schema_object *object, const struct yaml_node *node,
+                           const char *path, struct arena *arena, struct diag *diag);
 
 /* Copy of `tree` with `value` at `path`: keys separated by dots, items of lists by name or as
  * "[0]". Names in maps and lists of objects must exist. NULL: err says why, with a suggestion. */

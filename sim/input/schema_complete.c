@@ -552,3 +552,9 @@ const struct yaml_node *schema_complete(const struct schema_object *object,
                                     NULL};
     return complete_object(&completion, object, node, path);
 }
+
+void schema_report_unknown(const struct schema_object *object, const struct yaml_node *node,
+                           const char *path, struct arena *arena, struct diag *diag)
+{
+    report_unknown_keys(&(struct completion){.arena = arena, .diag = diag}, object, node, path);
+}

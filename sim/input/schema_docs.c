@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The schema table as documentation: `squall explain` for people, the JSON Schema for editors.
- *
- * The JSON Schema is looser than the checker where JSON Schema has no words (names that must exist,
- * keys that need each other). Of values it knows the plain spellings, so that an editor leads to
- * them. */
+ * The schema table as documentation: `squall explain` for people. */
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
-#include "sim/input/json.h"
+#include "sim/input/build/build_program.h"
 #include "sim/input/option.h"
 #include "sim/input/filesystem.h"
 #include "sim/input/preset.h"
+#include "sim/input/schema_scalar.h"
 #include "sim/input/version.h"
 #include "sim/spec/model.h"
 
@@ -108,8 +105,12 @@ const char *schema_spellings(enum schema_type type)
     return text == NULL ? "" : text;
 }
 
-/* "a|b|c" with other separators, each word in `quote`s. */
-static void add_choices(struct text *out, const char *choices, const char *quote,
+const char *schema_json_type(enum schema_type type)
+{
+    return type_rows[type].json;
+}
+
+void schema_add_choices(struct text *out, const char *choices, const char *quote,
                         const char *separator)
 {
     for (const char *at = choices; *at != '\0';) {
@@ -153,7 +154,7 @@ void schema_add_linked_type(struct text *out, const struct schema_key *key, cons
     text_add(out, type_rows[key->type].name);
     if (key->type == SCHEMA_CHOICE) {
         text_add(out, " ");
-        add_choices(out, key->choices, "", ", ");
+        schema_add_choices(out, key->choices, "", ", ");
     }
     if (key->word != NULL) {
         text_printf(out, ", or %s", key->word);
@@ -221,7 +222,7 @@ static void explain_spellings(struct text *out, const struct schema_key *key)
     const char *spellings = key->object == NULL ? schema_spellings(key->type) : "";
     if (*spellings != '\0') {
         text_add(out, "    also accepted: ");
-        add_choices(out, spellings, "", "; ");
+        schema_add_choices(out, spellings, "", "; ");
         text_add(out, "\n");
     }
 }
@@ -276,6 +277,18 @@ static void explain_workloads(const struct sq_model *model, struct text *out)
     text_add(out, known != 0 ? "\n" : "");
 }
 
+static void explain_option(struct text *out, const struct sq_option *option,
+                           const struct schema_key *key, const char *path)
+{
+    explain_key(out, key, path);
+    if (option->choices != NULL && option->type != SQ_OPTION_CHOICE) {
+        text_printf(out, "    range: %s\n", option->choices);
+    }
+    if (key->object != NULL) {
+        explain_object(out, key->object, path, &(struct printed){.count = 0});
+    }
+}
+
 static bool explain_model(const char *name, const struct catalog *catalog, struct text *out,
                           struct err *err)
 {
@@ -286,14 +299,10 @@ static bool explain_model(const char *name, const struct catalog *catalog, struc
     text_printf(out, "model %s (%s)\n    %s\n", model->name, model->version, model->description);
     explain_workloads(model, out);
     for (uint32_t index = 0; index < model->option_count; index++) {
-        const struct sq_option *option = &model->options[index];
-        const struct schema_key key = option_key(option);
+        const struct schema_key key = option_documented_key(model, index);
         char path[PATH_BYTES];
-        snprintf(path, sizeof(path), "options.%s", option->name);
-        explain_key(out, &key, path);
-        if (option->choices != NULL && option->type != SQ_OPTION_CHOICE) {
-            text_printf(out, "    range: %s\n", option->choices);
-        }
+        snprintf(path, sizeof(path), "options.%s", key.name);
+        explain_option(out, &model->options[index], &key, path);
     }
     for (uint32_t index = 0; index < spec_signal_count(model); index++) {
         const struct sq_signal *signal = &model->signals[index];
@@ -462,6 +471,37 @@ static bool explain_path(struct text *out, const char *path, const struct schema
     return true;
 }
 
+/* Explains an option of a program, or a key inside one: "ready.port", "process.ready" or
+ * "system.options.ready". A single word is left to the search. `err` changes only if the path names
+ * such an option. */
+static bool explain_program(struct text *out, const char *path, struct err *err)
+{
+    const char *options = strstr(path, "options.");
+    const char *rest = options != NULL                      ? options + strlen("options.")
+                       : text_glob("model.process.*", path) ? path + strlen("model.process.")
+                       : text_glob("process.*", path)       ? path + strlen("process.")
+                                                            : path;
+    const char *dot = strchr(rest, '.');
+    char name[PATH_BYTES];
+    snprintf(name, sizeof(name), "%.*s", (int)strcspn(rest, "."), rest);
+    const struct schema_object *program = build_program_object();
+    const struct schema_key *key = find_key(program, name);
+    if (key == NULL || strchr(path, '.') == NULL || (dot != NULL && key->form == SCHEMA_ONE)) {
+        return false;
+    }
+    *err = (struct err){0};
+    if (dot == NULL || key->object == NULL) {
+        explain_option(out, &spec_program_options[key - program->keys], key, path);
+    } else if (find_key(key->object, dot + 1) != NULL) {
+        explain_key(out, find_key(key->object, dot + 1), path);
+        explain_spellings(out, find_key(key->object, dot + 1));
+    } else {
+        return unknown_key(key->object, dot + 1, err);
+    }
+    text_add(out, "    only with: model: process\n");
+    return true;
+}
+
 bool schema_explain(const char *path, const struct catalog *catalog, FILE *out, struct err *err)
 {
     ASSERT(path != NULL);
@@ -486,8 +526,9 @@ bool schema_explain(const char *path, const struct catalog *catalog, FILE *out, 
     text_init(&text);
     const bool is_model = strncmp(path, model, sizeof(model) - 1) == 0;
     ASSERT(!is_model || catalog != NULL);
-    const bool is_fine = is_model ? explain_model(path + sizeof(model) - 1, catalog, &text, err)
-                                  : explain_path(&text, path, &key, err);
+    const bool is_fine = (is_model ? explain_model(path + sizeof(model) - 1, catalog, &text, err)
+                                   : explain_path(&text, path, &key, err)) ||
+                         explain_program(&text, path, err);
     fputs(text_of(&text), out);
     text_release(&text);
     return is_fine;
@@ -603,236 +644,4 @@ void schema_continue(const char *typed,
             on_path(context, path, &object->keys[index]);
         }
     }
-}
-
-/* ------------------------------------------------------------------------------- JSON Schema */
-
-/* Objects in order of first use. */
-struct objects {
-    const struct schema_object *list[OBJECTS_MAX];
-    uint32_t count;
-};
-
-static void collect(struct objects *objects, const struct schema_object *object)
-{
-    for (uint32_t index = 0; index < objects->count; index++) {
-        if (objects->list[index] == object) {
-            return;
-        }
-    }
-    ASSERT(objects->count < OBJECTS_MAX);
-    objects->list[objects->count++] = object;
-    for (uint32_t index = 0; index < object->key_count; index++) {
-        if (object->keys[index].object != NULL) {
-            collect(objects, object->keys[index].object);
-        }
-    }
-}
-
-static void add_scalar_schema(struct text *out, const struct schema_key *key)
-{
-    if (key->word != NULL) {
-        text_add(out, "{\"anyOf\": [{\"const\": ");
-        text_add_json(out, key->word);
-        text_add(out, "}, ");
-    }
-    if (key->type == SCHEMA_CHOICE) {
-        text_add(out, "{\"enum\": [");
-        add_choices(out, key->choices, "\"", ", ");
-        text_add(out, "]}");
-    } else if (key->type == SCHEMA_COUNT) {
-        text_printf(out, "{\"type\": \"integer\", \"minimum\": %" PRId64, key->min);
-        if (key->max != 0) {
-            text_printf(out, ", \"maximum\": %" PRId64, key->max);
-        }
-        text_add(out, "}");
-    } else {
-        text_add(out, type_rows[key->type].json);
-    }
-    text_add(out, key->word != NULL ? "]}" : "");
-}
-
-/* What one item of the key is. */
-static void add_item_schema(struct text *out, const struct schema_key *key)
-{
-    if (key->object != NULL) {
-        text_printf(out, "{\"$ref\": \"#/$defs/%s\"}", key->object->name);
-    } else if (key->has_pairs) {
-        text_add(out, "{\"type\": [\"string\", \"object\"], \"maxProperties\": 1}");
-    } else {
-        add_scalar_schema(out, key);
-    }
-}
-
-static void add_list_schema(struct text *out, const struct schema_key *key)
-{
-    text_add(out, "{\"type\": \"array\", \"items\": ");
-    add_item_schema(out, key);
-    text_add(out, "}");
-}
-
-/* A complete list, or changes to the list of the base scenario, as a mapping or a list. */
-static void add_merged_list_schema(struct text *out, const struct schema_key *key)
-{
-    static const char *const openings[] = {
-        "{\"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]",
-        "{\"type\": \"array\", \"contains\": {\"not\": {\"required\": [\"model\"]}}, "
-        "\"items\": {\"type\": \"object\", \"required\": [\"name\"]"};
-    text_add(out, "{\"anyOf\": [");
-    add_list_schema(out, key);
-    for (uint32_t form = 0; form < ARRAY_COUNT(openings); form++) {
-        text_printf(out, ", %s, \"propertyNames\": {\"enum\": [", openings[form]);
-        for (uint32_t index = 0; index < key->object->key_count; index++) {
-            text_add(out, index == 0 ? "" : ", ");
-            text_add_json(out, key->object->keys[index].name);
-        }
-        text_add(out, "]}}}");
-    }
-    text_add(out, "]}");
-}
-
-static void add_value_schema(struct text *out, const struct schema_key *key)
-{
-    switch (key->form) {
-    case SCHEMA_ONE:
-    case SCHEMA_OBJECT:
-        add_item_schema(out, key);
-        return;
-    case SCHEMA_EITHER:
-        text_add(out, "{\"anyOf\": [");
-        add_scalar_schema(out, key);
-        text_add(out, ", ");
-        add_item_schema(out, key);
-        text_add(out, "]}");
-        return;
-    case SCHEMA_LIST:
-        (key->merges_by_name ? add_merged_list_schema : add_list_schema)(out, key);
-        return;
-    case SCHEMA_ONE_OR_MANY:
-        text_add(out, "{\"anyOf\": [");
-        add_item_schema(out, key);
-        text_add(out, ", ");
-        add_list_schema(out, key);
-        text_add(out, "]}");
-        return;
-    case SCHEMA_MAP:
-        text_add(out, "{\"type\": \"object\", \"additionalProperties\": ");
-        add_item_schema(out, key);
-        text_add(out, "}");
-        return;
-    case SCHEMA_MAP_OF_LISTS:
-        text_add(out, "{\"type\": \"object\", \"additionalProperties\": {\"anyOf\": [");
-        add_item_schema(out, key);
-        text_add(out, ", ");
-        add_list_schema(out, key);
-        text_add(out, "]}}");
-        return;
-    case SCHEMA_OPTIONS:
-        text_add(out, "{\"type\": \"object\"}");
-        return;
-    case SCHEMA_SWEEP:
-        text_add(out, "{\"type\": \"object\", \"additionalProperties\": {\"type\": \"array\", "
-                      "\"minItems\": 1}}");
-        return;
-    }
-    UNREACHABLE();
-}
-
-static bool is_among(const char *name, const char *const *names)
-{
-    while (names != NULL && *names != NULL && strcmp(*names, name) != 0) {
-        names++;
-    }
-    return names != NULL && *names != NULL;
-}
-
-const char *const *schema_names(const struct schema_key *key, const struct catalog *catalog)
-{
-    const char *const *const lists[] = {catalog->model_names, catalog->check_names};
-    for (uint32_t index = 0; index < ARRAY_COUNT(lists); index++) {
-        if (key->type == SCHEMA_TEXT && key->example != NULL &&
-            is_among(key->example, lists[index])) {
-            return lists[index];
-        }
-    }
-    return NULL;
-}
-
-/* Editors offer names beside any text. */
-static void add_named_schema(struct text *out, const struct schema_key *key,
-                             const struct catalog *catalog)
-{
-    const char *const *names = schema_names(key, catalog);
-    text_add(out, names != NULL ? "{\"anyOf\": [{\"enum\": [" : "");
-    for (uint32_t index = 0; names != NULL && names[index] != NULL; index++) {
-        text_add(out, index == 0 ? "" : ", ");
-        text_add_json(out, names[index]);
-    }
-    text_add(out, names != NULL ? "]}, " : "");
-    add_value_schema(out, key);
-    text_add(out, names != NULL ? "]}" : "");
-}
-
-static void add_object_schema(struct text *out, const struct schema_object *object,
-                              const struct catalog *catalog, const char *indent)
-{
-    text_printf(out, "%s\"type\": \"object\",\n%s\"additionalProperties\": false,\n", indent,
-                indent);
-    text_printf(out, "%s\"required\": [", indent);
-    bool is_first = true;
-    for (uint32_t index = 0; index < object->key_count; index++) {
-        /* What may come from the file that is extended cannot be required of this one. */
-        if (object->keys[index].is_required && object != schema_root()) {
-            text_add(out, is_first ? "" : ", ");
-            text_add_json(out, object->keys[index].name);
-            is_first = false;
-        }
-    }
-    text_printf(out, "],\n%s\"properties\": {\n", indent);
-    for (uint32_t index = 0; index < object->key_count; index++) {
-        const struct schema_key *key = &object->keys[index];
-        text_printf(out, "%s  ", indent);
-        text_add_json(out, key->name);
-        text_add(out, ": {\"allOf\": [");
-        add_named_schema(out, key, catalog);
-        text_add(out, "]");
-        if (key->description != NULL) {
-            text_add(out, ", \"description\": ");
-            text_add_json(out, key->description);
-        }
-        bool is_scalar = key->initial != NULL && strchr("{[", key->initial[0]) == NULL;
-        if (is_scalar || (key->initial != NULL && key->initial[0] == '\0')) {
-            text_add(out, ", \"default\": ");
-            json_add_scalar(out, key->initial);
-        }
-        if (key->example != NULL && key->form == SCHEMA_ONE) {
-            text_add(out, ", \"examples\": [");
-            json_add_scalar(out, key->example);
-            text_add(out, "]");
-        }
-        text_add(out, index + 1 < object->key_count ? "},\n" : "}\n");
-    }
-    text_printf(out, "%s}\n", indent);
-}
-
-void schema_json(const struct catalog *catalog, FILE *file)
-{
-    ASSERT(catalog != NULL);
-    ASSERT(file != NULL);
-    struct objects objects = {.count = 0};
-    collect(&objects, schema_root());
-    struct text text;
-    text_init(&text);
-    text_add(&text, "{\n  \"$schema\": \"https://json-schema.org/draft/2020-12/schema\",\n"
-                    "  \"title\": \"squall scenario\",\n  \"$defs\": {\n");
-    for (uint32_t index = 1; index < objects.count; index++) {
-        text_printf(&text, "    \"%s\": {\n", objects.list[index]->name);
-        add_object_schema(&text, objects.list[index], catalog, "      ");
-        text_add(&text, index + 1 < objects.count ? "    },\n" : "    }\n");
-    }
-    text_add(&text, "  },\n");
-    add_object_schema(&text, schema_root(), catalog, "  ");
-    text_add(&text, "}\n");
-    fputs(text_of(&text), file);
-    text_release(&text);
 }

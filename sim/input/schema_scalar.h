@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parts of schema.c that schema_complete.c uses. */
+ * The functions on scalars that the schema's files share. */
 #ifndef SQUALL_INPUT_SCHEMA_SCALAR_H
 #define SQUALL_INPUT_SCHEMA_SCALAR_H
 
@@ -14,5 +14,11 @@ enum units_family schema_family_of(enum schema_type type);
  * spelling, or "" if the text already has that spelling. */
 bool schema_read_scalar(const struct schema_key *key, const char *text, int64_t *number,
                         char *plain, struct err *err);
+
+/* The JSON Schema of a type that has no parameters. */
+const char *schema_json_type(enum schema_type type);
+/* "a|b|c" with other separators, each word in `quote`s. */
+void schema_add_choices(struct text *out, const char *choices, const char *quote,
+                        const char *separator);
 
 #endif

@@ -281,13 +281,9 @@ uint32_t shell_scripts_count(const struct run_spec *spec)
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         const struct spec_group *group = at.part;
         for (uint32_t k = 0; spec_runs_programs(group) && k < group->model->option_count; k++) {
-            const enum sq_option_type type = group->model->options[k].type;
-            const bool is_joined = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
-            const char *text = group->options[k].text;
-            for (int64_t left = is_joined ? group->options[k].number : 1; text != NULL && left > 0;
-                 left--) {
+            const char *text = NULL;
+            for (uint32_t i = 0; (text = spec_option_text(group, k, i)) != NULL; i++) {
                 count += count_in(text);
-                text += strlen(text) + 1;
             }
         }
     }

@@ -44,55 +44,9 @@
 #include <stdio.h>
 #include <string.h>
 
-/* "|first|second|...": the choices begin after the first bar. */
-static const char protocol_names[] =
-#define PROTOCOL(name) "|" #name
-#include "sim/process/protocol/protocols.def"
-    ;
-#define PROTOCOL_CHOICES (&protocol_names[1])
-
-static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_COMMAND] =
-        {"command", SQ_OPTION_LIST, "[]", NULL,
-         "the program and its arguments. A program name without a path is looked up "
-         "in 'programPath', in the system directories, and then in PATH. A command "
-         "or argument that begins with './' is relative to the scenario file. With an 'image', the "
-         "option is not required, and all paths are those of the container"},
-    [OPTION_ARGUMENTS] = {"arguments", SQ_OPTION_MAP, "{}", NULL,
-                          "additional arguments for individual nodes, by node name"},
-    [OPTION_ENVIRONMENT] =
-        {"environment", SQ_OPTION_MAP, "{}", NULL,
-         "environment variables. By default, only PATH, HOME, LANG and TZ are "
-         "set. With an 'image', the defaults are its ENV, PATH, HOME and HOSTNAME"},
-    [OPTION_CPUS] =
-        {"cpus", SQ_OPTION_COUNT, "1", "1..64",
-         "the number of CPUs that the program sees. Runtimes such as Go and the JVM size their "
-         "thread pools by the number of CPUs. If a CPU cost such as 'cpuPerRequest' is set, this "
-         "number also limits how many threads can compute at once. The simulated host then gets at "
-         "least this many cores"},
-    [OPTION_FILES] = {"files", SQ_OPTION_MAP, "{}", NULL,
-                      "names and contents of the initial files on each node's disk. With an "
-                      "'image', the names are absolute paths, and the files have the mode 0444"},
-    [OPTION_REQUIRES] = {"requires", SQ_OPTION_MAP, "{}", NULL,
-                         "programs and absolute paths that must be installed, each with the "
-                         "package that provides it, such as {postgres: postgresql}. The "
-                         "directory of each required program is added to the node's PATH"},
-    [OPTION_PROGRAM_PATH] = {"programPath", SQ_OPTION_LIST, "[]", NULL,
-                             "directories that are searched for programs first, by squall and in "
-                             "the node's PATH. The default is 'system.programPath'"},
-#define CONTAINER_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
-#include "sim/process/host/container.def"
-#define PROTOCOL_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
-#include "sim/process/protocol/protocols.def"
-#define OPERATE_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
-#include "sim/process/deploy/operate.def"
-#define COST(id, name, text) [OPTION_COST_##id] = {name, SQ_OPTION_DURATION, "0s", "0s..1s", text},
-#include "sim/spec/program_cost.def"
-};
-
 static const struct sq_signal signals[] = {
 #define PROTOCOL_SIGNAL(...) {__VA_ARGS__},
-#include "sim/process/protocol/protocols.def"
+#include "sim/spec/protocols.def"
 };
 
 static const struct sq_name names[] = {
@@ -109,7 +63,7 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "process.joined", "a spare node joined its cluster and became ready"},
     {SQ_NAME_PROBE, "process.left", "a node left its cluster and stopped"},
 #define PROTOCOL_NAME(...) {__VA_ARGS__},
-#include "sim/process/protocol/protocols.def"
+#include "sim/spec/protocols.def"
     {SQ_NAME_COUNTER, "process.calls", "system calls that squall simulated"},
     {SQ_NAME_COUNTER, "process.refused",
      "system calls that were refused because they would reach outside the simulation"},
@@ -249,36 +203,35 @@ static void on_signal(struct sq_env *env, const char *name, int64_t value)
     run_until_idle(process_of(env));
 }
 
-const char *models_check_program_options(const struct sq_value *values)
+const char *models_check_program(const struct spec_program *options)
 {
-    const char *wrong = container_check_options(values);
-    wrong = wrong != NULL ? wrong : root_check_options(values);
-    wrong = wrong != NULL ? wrong : operate_check_options(values);
-    return wrong != NULL ? wrong : protocol_refuse(values);
+    const char *wrong = container_check_options(options);
+    wrong = wrong != NULL ? wrong : root_check_options(options);
+    wrong = wrong != NULL ? wrong : operate_check_options(options);
+    return wrong != NULL ? wrong : protocol_refuse(options);
 }
 
-static const char *refuse(const struct sq_value *values)
+const char *models_refuse_program(const struct spec_program *options)
 {
-    const char *missing = root_refuse(values);
-    missing = missing != NULL ? missing : operate_refuse(values);
-    missing = missing != NULL ? missing : health_refuse_image(values);
-    missing = missing != NULL ? missing : setup_refuse(values);
-    missing = missing != NULL ? missing : protocol_refuse(values);
-    missing = missing != NULL ? missing : container_refuse(values);
-    if (missing == NULL && values[OPTION_IMAGE].text[0] != '\0') {
+    const char *missing = root_refuse(options);
+    missing = missing != NULL ? missing : operate_refuse(options);
+    missing = missing != NULL ? missing : health_refuse_image(options);
+    missing = missing != NULL ? missing : setup_refuse(options);
+    missing = missing != NULL ? missing : protocol_refuse(options);
+    missing = missing != NULL ? missing : container_refuse(options);
+    if (missing == NULL && spec_has_image(options)) {
         (void)sdk_library_pack();
     }
-    return missing != NULL ? missing
-                           : executable_refuse(values, "command", &values[OPTION_COMMAND]);
+    return missing != NULL ? missing : executable_refuse(options, "command", options->command);
 }
 
-static uint64_t code(const struct sq_value *values)
+uint64_t models_hash_program(const struct spec_program *options)
 {
     /* The factor keeps two equal commands from cancelling each other. */
-    const uint64_t programs = executable_hash(values, &values[OPTION_COMMAND]) ^
-                              3 * executable_hash(values, &values[OPTION_UPGRADE]);
-    const uint64_t hash = images_hash(values, setup_hash(values, programs));
-    return values[OPTION_IMAGE].text[0] != '\0' ? sdk_library_hash(hash) : hash;
+    const uint64_t programs =
+        executable_hash(options, options->command) ^ 3 * executable_hash(options, options->upgrade);
+    const uint64_t hash = images_hash(options, setup_hash(options, programs));
+    return spec_has_image(options) ? sdk_library_hash(hash) : hash;
 }
 
 const struct sq_model model_process = {
@@ -287,8 +240,8 @@ const struct sq_model model_process = {
     .name = "process",
     .version = "any program",
     .description = "an unmodified Linux program, run in virtual time",
-    .options = options,
-    .option_count = OPTION_COUNT,
+    .options = spec_program_options,
+    .option_count = SPEC_PROGRAM_OPTIONS,
     .boot = boot,
     .deliver = deliver,
     .request = request,
@@ -306,6 +259,4 @@ const struct sq_model model_process = {
     .describe = tcp_describe,
     .end = end,
     .broken = broken,
-    .refuse = refuse,
-    .code = code,
 };

@@ -26,30 +26,42 @@ const struct sq_model model_process = {
     .signal = take_signal,
 };
 
-const char *models_check_program_options(const struct sq_value *values)
+const char *models_check_program(const struct spec_program *options)
 {
-    (void)values;
-    return NULL;
+    (void)options;
+    abort();
 }
 
-void models_list_programs(const struct sq_value *values,
+const char *models_refuse_program(const struct spec_program *options)
+{
+    (void)options;
+    abort();
+}
+
+uint64_t models_hash_program(const struct spec_program *options)
+{
+    (void)options;
+    abort();
+}
+
+void models_list_programs(const struct spec_program *options,
                           void (*on_program)(void *context, const struct models_program *program),
                           void *context)
 {
-    (void)values, (void)on_program, (void)context;
+    (void)options, (void)on_program, (void)context;
 }
 
-bool models_load_images(const struct sq_value *values, struct err *err)
+bool models_load_images(const struct spec_program *options, struct err *err)
 {
-    (void)values, (void)err;
+    (void)options, (void)err;
     return true;
 }
 
-void models_list_images(const struct sq_value *values,
+void models_list_images(const struct spec_program *options,
                         void (*on_image)(void *context, const struct models_image *image),
                         void *context)
 {
-    (void)values, (void)on_image, (void)context;
+    (void)options, (void)on_image, (void)context;
 }
 
 /* Bundles need libarchive, which comes with sim/image. */

@@ -13,11 +13,12 @@ static inline uint64_t spec_boot_size(const struct run_spec *spec)
     return spec_shares_boots(spec) ? spec->seeds_per_boot : 1;
 }
 
-/* True if real programs run before time 0 (sim/host/program/startup.h). */
+/* True if servers run before time 0 (sim/host/program/startup.h). A startup phase that awaits only
+ * `initialCopies` is not shared. */
 static inline bool spec_has_startup(const struct run_spec *spec)
 {
     struct spec_parts at = {.spec = spec};
-    while (spec_next_part(&at) && spec_program_option(at.part, "ready").number == 0) {
+    while (spec_next_part(&at) && spec_program_of(at.part)->ready.count == 0) {
     }
     return at.part != NULL || spec_has_services(spec);
 }

@@ -8,21 +8,19 @@
 #include "sim/spec/program.h"
 #include "sim/spec/run.h"
 
-#include <string.h>
-
-static inline bool spec_has_protocol(const struct spec_group *group, const char *protocol)
+static inline bool spec_has_protocol(const struct spec_group *group, enum spec_protocol protocol)
 {
-    return strcmp(spec_program_option(group, "protocol").text, protocol) == 0;
+    return spec_program_of(group)->protocol == protocol;
 }
 
 static inline bool spec_is_client_group(const struct spec_group *group)
 {
-    return spec_has_protocol(group, "client");
+    return spec_has_protocol(group, SPEC_PROTOCOL_CLIENT);
 }
 
 /* `seen` has the first node of each group that was visited. */
 static inline bool spec_search_protocol(const struct run_spec *spec, const struct spec_group *group,
-                                        const char *protocol, struct node_set *seen)
+                                        enum spec_protocol protocol, struct node_set *seen)
 {
     bool is_found = spec_has_protocol(group, protocol);
     node_set_add(seen, group->first);
@@ -36,7 +34,8 @@ static inline bool spec_search_protocol(const struct run_spec *spec, const struc
 
 /* Can a request to the group reach a program with this protocol, directly or through proxies? */
 static inline bool spec_reaches_protocol(const struct run_spec *spec,
-                                         const struct spec_group *group, const char *protocol)
+                                         const struct spec_group *group,
+                                         enum spec_protocol protocol)
 {
     return group->client_count == 0
                ? spec_has_protocol(group, protocol)

@@ -23,19 +23,18 @@ static inline bool spec_fault_has_port(const struct spec_fault *fault, uint16_t 
 /* True if the nodes of the group communicate over sockets. Maelstrom nodes use pipes. */
 static inline bool spec_has_sockets(const struct spec_group *group)
 {
-    return spec_runs_programs(group) &&
-           strcmp(spec_program_option(group, "protocol").text, "maelstrom") != 0;
+    return spec_runs_programs(group) && spec_program_of(group)->protocol != SPEC_PROTOCOL_MAELSTROM;
 }
 
 /* The port that simulated clients connect to; 0: their requests use no port. */
 static inline uint16_t spec_client_port(const struct spec_group *group)
 {
-    const char *protocol = spec_program_option(group, "protocol").text;
-    const uint16_t port = (uint16_t)spec_program_option(group, "port").number;
-    const uint16_t usual = strcmp(protocol, "redis") == 0  ? SPEC_REDIS_PORT
-                           : strcmp(protocol, "etcd") == 0 ? SPEC_ETCD_PORT
-                           : strcmp(protocol, "http") == 0 ? SPEC_HTTP_PORT
-                                                           : 0;
+    const enum spec_protocol protocol = spec_program_of(group)->protocol;
+    const uint16_t port = (uint16_t)spec_program_of(group)->port;
+    const uint16_t usual = protocol == SPEC_PROTOCOL_REDIS  ? SPEC_REDIS_PORT
+                           : protocol == SPEC_PROTOCOL_ETCD ? SPEC_ETCD_PORT
+                           : protocol == SPEC_PROTOCOL_HTTP ? SPEC_HTTP_PORT
+                                                            : 0;
     return port != 0 && usual != 0 ? port : usual;
 }
 

@@ -8,60 +8,25 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
-/* In the order of the option's choices. */
-enum spec_one_shot {
-    SPEC_ONE_SHOT_FALSE,
-    SPEC_ONE_SHOT_TRUE,
-    SPEC_ONE_SHOT_AUTO,
-};
-
-enum spec_after {
-    SPEC_AFTER_STARTED,
-    SPEC_AFTER_READY,
-    SPEC_AFTER_COMPLETED,
-    SPEC_AFTER_INVALID,
-};
-
 /* One entry of `after`. */
 struct spec_dependency {
     const char *name;
-    const char *word;
     const struct spec_group *target; /* a group or a cluster; NULL: none has this name */
     enum spec_after condition;
 };
 
-static inline enum spec_one_shot spec_one_shot_of(const struct spec_group *group)
-{
-    return (enum spec_one_shot)spec_program_option(group, "oneShot").number;
-}
-
-static inline bool spec_has_image(const struct spec_group *group)
-{
-    return spec_program_option(group, "image").text[0] != '\0';
-}
-
 static inline uint32_t spec_dependency_count(const struct spec_group *group)
 {
-    return (uint32_t)(spec_program_option(group, "after").number / 2);
+    return spec_program_of(group)->after.count;
 }
 
 static inline struct spec_dependency
 spec_dependency_at(const struct run_spec *spec, const struct spec_group *group, uint32_t index)
 {
-    static const char *const words[] = {"started", "ready", "completed"};
-    const struct sq_value after = spec_program_option(group, "after");
-    const char *name = after.text;
-    ASSERT(2 * (int64_t)index < after.number);
-    for (uint32_t i = 0; i < 2 * index; i++) {
-        name += strlen(name) + 1;
-    }
-    struct spec_dependency found = {name, name + strlen(name) + 1, spec_find_part(spec, name),
-                                    SPEC_AFTER_STARTED};
-    while (found.condition < SPEC_AFTER_INVALID &&
-           strcmp(words[found.condition], found.word) != 0) {
-        found.condition++;
-    }
-    return found;
+    ASSERT(index < spec_dependency_count(group));
+    const struct spec_entry *entry = &spec_program_of(group)->after.items[index];
+    return (struct spec_dependency){entry->name, spec_find_part(spec, entry->name),
+                                    (enum spec_after)entry->number};
 }
 
 static inline bool spec_depends_on(struct spec_dependency dependency, sq_node node)
@@ -72,10 +37,11 @@ static inline bool spec_depends_on(struct spec_dependency dependency, sq_node no
 /* True if the group's own options make it a service (sim/host/program/lifecycle.h). */
 static inline bool spec_declares_service(const struct spec_group *group)
 {
+    const struct spec_program *program = spec_program_of(group);
     return spec_runs_programs(group) &&
-           (spec_has_image(group) || spec_dependency_count(group) > 0 ||
-            spec_one_shot_of(group) != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
-            spec_program_option(group, "healthcheck").number > 0);
+           (spec_has_image(program) || program->after.count > 0 ||
+            program->one_shot != SPEC_ONE_SHOT_FALSE || group->host.restart.is_always ||
+            program->healthcheck.is_declared);
 }
 
 static inline bool spec_has_services(const struct run_spec *spec)
@@ -89,7 +55,7 @@ static inline bool spec_has_services(const struct run_spec *spec)
 /* True for a group with `oneShot: true` whose completion no other group awaits. */
 static inline bool spec_is_workload(const struct run_spec *spec, const struct spec_group *group)
 {
-    bool is_workload = spec_one_shot_of(group) == SPEC_ONE_SHOT_TRUE;
+    bool is_workload = spec_program_of(group)->one_shot == SPEC_ONE_SHOT_TRUE;
     for (struct spec_parts at = {.spec = spec}; is_workload && spec_next_part(&at);) {
         for (uint32_t i = 0; i < spec_dependency_count(at.part); i++) {
             const struct spec_dependency dependency = spec_dependency_at(spec, at.part, i);
@@ -98,6 +64,29 @@ static inline bool spec_is_workload(const struct run_spec *spec, const struct sp
         }
     }
     return is_workload;
+}
+
+/* The place of one node in the start order. */
+struct spec_order {
+    bool is_service;
+    bool is_workload;
+    uint32_t awaited; /* bits 1 << enum spec_after: the conditions that other groups wait for */
+};
+
+/* Adds what a node's options say about itself and about other nodes to `orders`, which is indexed
+ * by node. `part` is the node's group in the scenario. */
+static inline void spec_add_order(const struct run_spec *spec, const struct spec_group *part,
+                                  sq_node node, struct spec_order *orders)
+{
+    orders[node].is_service |= spec_declares_service(part);
+    orders[node].is_workload = spec_is_workload(spec, part);
+    for (uint32_t i = 0; i < spec_dependency_count(part); i++) {
+        const struct spec_dependency dependency = spec_dependency_at(spec, part, i);
+        for (uint32_t k = 0; dependency.target != NULL && k < dependency.target->count; k++) {
+            orders[dependency.target->first + k].is_service = true;
+            orders[dependency.target->first + k].awaited |= 1U << dependency.condition;
+        }
+    }
 }
 
 #endif

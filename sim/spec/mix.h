@@ -25,6 +25,7 @@ struct spec_varied {
     uint32_t first_group;
     uint32_t group_count;
     uint32_t option;
+    uint32_t kind; /* of the entry, for a program (struct spec_entry) */
     const struct sq_value *values;
     uint32_t value_count;
 };

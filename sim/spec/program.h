@@ -1,12 +1,142 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The options of the model `process` that faults and the end of a run depend on. */
+ * The options of a group of the model `process`, as sim/input/build/build_program.c has parsed
+ * them. Their texts still have placeholders, until spec_program_expand makes a node's own copy. */
 #ifndef SQUALL_SPEC_PROGRAM_H
 #define SQUALL_SPEC_PROGRAM_H
 
+#include "sim/base/arena.h"
+#include "sim/base/placeholder.h"
+#include "sim/spec/program_cost.h"
 #include "sim/spec/run.h"
 
 #include <string.h>
+
+/* ---------------------------------------------------------------------------- values of options */
+
+/* These four enums have the order of their option's choices. */
+enum spec_protocol {
+#define PROTOCOL(id, name) SPEC_PROTOCOL_##id,
+#include "sim/spec/protocols.def"
+};
+enum spec_reads { SPEC_READS_PRIMARY, SPEC_READS_ANY };
+enum spec_one_shot { SPEC_ONE_SHOT_FALSE, SPEC_ONE_SHOT_TRUE, SPEC_ONE_SHOT_AUTO };
+enum spec_first_boot { SPEC_FIRST_BOOT_FALSE, SPEC_FIRST_BOOT_TRUE, SPEC_FIRST_BOOT_AUTO };
+
+struct spec_texts {
+    uint32_t count;
+    const char **items; /* a NULL follows them, unless the count is 0 */
+};
+
+/* One value of a map. A name with a list of values has an entry for each. */
+struct spec_entry {
+    const char *name;
+    const char *text;
+    uint32_t kind;  /* if the map has fixed keys: the key, as one of the enums below */
+    int64_t number; /* the meaning of the text, if it has one */
+};
+
+/* The entries are in the order of the scenario. */
+struct spec_entries {
+    uint32_t count;
+    struct spec_entry *items;
+};
+
+/* The keys of `ready` and `readyAfterRestart`. A port with a placeholder has the number 0. */
+enum spec_condition { SPEC_CONDITION_PORT, SPEC_CONDITION_LOG, SPEC_CONDITION_COMMAND };
+#define SPEC_CONDITIONS_MAX 64
+
+/* The keys of `expectedExit`. The number is a status as from wait(2), or an enum spec_cause. */
+enum spec_exit { SPEC_EXIT_STATUS, SPEC_EXIT_LOG, SPEC_EXIT_AFTER };
+enum spec_cause { SPEC_CAUSE_DISK_ERROR, SPEC_CAUSE_OUT_OF_MEMORY };
+
+/* The numbers of the entries of `after`. The kinds of those of `roles` are an enum sq_role. */
+enum spec_after { SPEC_AFTER_STARTED, SPEC_AFTER_READY, SPEC_AFTER_COMPLETED };
+
+enum spec_health_key {
+    SPEC_HEALTH_INTERVAL,
+    SPEC_HEALTH_TIMEOUT,
+    SPEC_HEALTH_START_PERIOD,
+    SPEC_HEALTH_START_INTERVAL,
+    SPEC_HEALTH_RETRIES,
+    SPEC_HEALTH_TEST, /* the keys before it have a number */
+};
+
+#define SPEC_HEALTH_NS_MAX      INT64_C(86400000000000)
+#define SPEC_HEALTH_RETRIES_MAX 10000
+
+/* The image's HEALTHCHECK supplies what is 0 or empty. */
+struct spec_health {
+    bool is_declared; /* the scenario sets a key, or another group waits for the image's check */
+    struct spec_texts test;
+    int64_t numbers[SPEC_HEALTH_TEST];
+};
+
+/* -------------------------------------------------------------------------- the table of options
+ */
+
+/* The types of program.def: the suffix of enum spec_option_type, the member's type, and the nearest
+ * type of the plugin interface. MAP and all types after it have entries. build_program.c has the
+ * keys and the checks of each kind of map. */
+#define SPEC_OPTION_TYPES(ROW)                                                                     \
+    ROW(DURATION, int64_t, SQ_OPTION_DURATION)                                                     \
+    ROW(COUNT, uint32_t, SQ_OPTION_COUNT)                                                          \
+    ROW(BOOLEAN, bool, SQ_OPTION_BOOLEAN)                                                          \
+    ROW(CHOICE, uint32_t, SQ_OPTION_CHOICE)                                                        \
+    ROW(WORD, const char *, SQ_OPTION_CHOICE)                                                      \
+    ROW(TEXT, const char *, SQ_OPTION_TEXT)                                                        \
+    ROW(GROUP, const char *, SQ_OPTION_GROUP)                                                      \
+    ROW(LIST, struct spec_texts, SQ_OPTION_LIST)                                                   \
+    ROW(HEALTH, struct spec_health, SQ_OPTION_MAP)                                                 \
+    ROW(MAP, struct spec_entries, SQ_OPTION_MAP)                                                   \
+    ROW(SETTINGS, struct spec_entries, SQ_OPTION_MAP) /* one value per name */                     \
+    ROW(COMMANDS, struct spec_entries, SQ_OPTION_MAP)                                              \
+    ROW(NETWORKS, struct spec_entries, SQ_OPTION_MAP)                                              \
+    ROW(PATTERNS, struct spec_entries, SQ_OPTION_MAP)                                              \
+    ROW(DEPENDENCIES, struct spec_entries, SQ_OPTION_MAP)                                          \
+    ROW(CONDITIONS, struct spec_entries, SQ_OPTION_MAP)                                            \
+    ROW(ROLES, struct spec_entries, SQ_OPTION_MAP)                                                 \
+    ROW(EXITS, struct spec_entries, SQ_OPTION_MAP)
+
+#define SPEC_TYPE_NAME(name, member, plugin)   SPEC_OPTION_##name,
+#define SPEC_TYPE_MEMBER(name, member, plugin) typedef member spec_member_##name;
+enum spec_option_type { SPEC_OPTION_TYPES(SPEC_TYPE_NAME) SPEC_OPTION_TYPE_COUNT };
+SPEC_OPTION_TYPES(SPEC_TYPE_MEMBER)
+
+enum spec_option_trait {
+    SPEC_IN_CONTAINER = 1 << 0, /* with an image, "./file" is a file of the container */
+    SPEC_NEEDS_IMAGE = 1 << 1,
+    SPEC_HOST_PATHS = 1 << 2,   /* a relative path is relative to the scenario, even if missing */
+    SPEC_PER_CLUSTER = 1 << 3,  /* the groups of a cluster must have the same value */
+    SPEC_RUN_ONLY = 1 << 4,     /* neither `setup` nor a cached first boot depends on it */
+    SPEC_NOT_IN_SETUP = 1 << 5, /* a cached first boot depends on it, but `setup` does not */
+};
+
+/* An unset text is "". */
+struct spec_program {
+#define OPTION(type, member, ...) spec_member_##type member;
+#include "sim/spec/program.def"
+    int64_t cost_ns[COST_COUNT];
+};
+
+enum {
+#define OPTION(type, member, ...) SPEC_ROW_##member,
+#include "sim/spec/program.def"
+    SPEC_ROW_COSTS,
+    SPEC_PROGRAM_OPTIONS = SPEC_ROW_COSTS + COST_COUNT,
+};
+
+struct spec_program_field {
+    enum spec_option_type type;
+    uint32_t traits;
+    size_t offset;
+};
+
+/* Both have the rows of program.def and then those of program_cost.def. */
+extern const struct sq_option spec_program_options[SPEC_PROGRAM_OPTIONS];
+extern const struct spec_program_field spec_program_fields[SPEC_PROGRAM_OPTIONS];
+
+/* ------------------------------------------------------------------------------------ functions */
 
 /* Returns true for the name of the model whose nodes are real programs. `name` may be NULL. */
 static inline bool spec_is_process_model(const char *name)
@@ -29,29 +159,42 @@ static inline bool spec_runs_only_programs(const struct run_spec *spec)
     return i == spec->group_count;
 }
 
-/* The value of an option. It is empty for a group of another model. */
-static inline struct sq_value spec_program_option(const struct spec_group *group, const char *name)
+/* For a group of another model, all options are empty and the protocol is `none`. */
+const struct spec_program *spec_program_of(const struct spec_group *group);
+
+static inline bool spec_has_image(const struct spec_program *program)
 {
-    const bool has_options = spec_runs_programs(group) && group->options != NULL;
-    for (uint32_t i = 0; has_options && i < group->model->option_count; i++) {
-        if (strcmp(group->model->options[i].name, name) == 0 && group->options[i].text != NULL) {
-            return group->options[i];
-        }
-    }
-    return (struct sq_value){0, ""};
+    return program->image[0] != '\0';
 }
+
+bool spec_has_cpu_costs(const struct spec_program *program);
+/* The text of the first entry with this name, or NULL. */
+const char *spec_find_entry(struct spec_entries entries, const char *name);
 
 /* True if the option `commands` has this name. */
 static inline bool spec_has_command(const struct spec_group *group, const char *name)
 {
-    const struct sq_value commands = spec_program_option(group, "commands");
-    const char *text = commands.text;
-    for (int64_t i = 0; i < commands.number; i++, text += strlen(text) + 1) {
-        if (i % 2 == 0 && strcmp(text, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return spec_find_entry(spec_program_of(group)->commands, name) != NULL;
 }
+
+/* The next functions take the index of an option in the tables. */
+
+/* Sets a single value, or appends to a list or map. Copies of the program stay unchanged. */
+void spec_program_add(struct spec_program *program, uint32_t option, struct spec_entries values,
+                      struct arena *arena);
+/* False if the value is 0 or empty. */
+bool spec_program_has(const struct spec_program *program, uint32_t option);
+/* The index-th text of a list or map option of any model, or of a program's text option. A map's
+ * names count too. NULL: there are no more. */
+const char *spec_option_text(const struct spec_group *group, uint32_t option, uint32_t index);
+
+/* Returns a copy whose texts have their placeholders expanded. */
+struct spec_program *spec_program_expand(const struct spec_program *program,
+                                         const struct placeholder_scope *scope,
+                                         struct arena *arena);
+/* Returns a copy without the options that its `setup`, or else its first boot, cannot depend on. */
+struct spec_program *spec_program_for_setup(const struct spec_program *program,
+                                            struct arena *arena);
+uint64_t spec_program_hash(const struct spec_program *program);
 
 #endif

@@ -25,8 +25,9 @@ struct spec_check;
 struct spec_checker;
 struct spec_known;
 struct spec_threshold;
-struct spec_mix; /* mix.h */
-struct spec_dns; /* dns.h */
+struct spec_program; /* program.h */
+struct spec_mix;     /* mix.h */
+struct spec_dns;     /* dns.h */
 
 /* ----------------------------------------------------------------------------- groups and hosts */
 
@@ -70,6 +71,9 @@ struct spec_group {
     const struct sq_model *model;
     const char *model_name;         /* as written: "raft", "./mine.so" */
     const struct sq_value *options; /* model->option_count of them */
+    /* NULL: it runs no program. Only the parser reads a program's `options`, which lack its lists
+     * and maps. */
+    const struct spec_program *program;
     sq_node first;
     uint32_t count;       /* including the spares */
     uint32_t spare_count; /* its last nodes, which are not started and not members at first */

@@ -17,7 +17,7 @@
 #include "sim/input/cpu_costs.h"
 #include "sim/run.h"
 #include "sim/spec/cluster.h"
-#include "sim/spec/program_cost.h"
+#include "sim/spec/program.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_run.h"
 #include "sim/worker/machine.h"
@@ -142,22 +142,12 @@ static uint64_t three_digits(uint64_t value)
     return (value + (unit / 2)) / unit * unit;
 }
 
-static bool has_costs(const struct spec_group *group)
-{
-    for (uint32_t i = 0; i < group->model->option_count; i++) {
-        if (program_is_cost(group->model->options[i].name) && group->options[i].number > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* True if several groups of real programs have CPU costs. */
 static bool is_stack(const struct run_spec *spec)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        count += has_costs(&spec->groups[i]) ? 1 : 0;
+        count += spec_has_cpu_costs(spec_program_of(&spec->groups[i])) ? 1 : 0;
     }
     return count > 1;
 }
@@ -208,7 +198,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
 static bool has_program_costs(const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (has_costs(at.part)) {
+        if (spec_has_cpu_costs(spec_program_of(at.part))) {
             return true;
         }
     }

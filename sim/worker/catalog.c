@@ -164,7 +164,7 @@ static bool load_images(const struct run_spec *spec, struct diag *diag)
 {
     struct err err = {0};
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (is_program(at.part->model) && !models_load_images(at.part->options, &err)) {
+        if (at.part->program != NULL && !models_load_images(at.part->program, &err)) {
             has_host_failed = err.code == ERR_SYSTEM;
             return diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1,
                               err_kind_or(&err, MISTAKE_INVALID_IMAGE), "%s", err.text);
@@ -197,10 +197,12 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
     }
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         const struct spec_group *group = at.part;
-        const char *refusal = !runs_nothing ? spec_refusal(group->model, group->options)
-                              : is_program(group->model)
-                                  ? models_check_program_options(group->options)
-                                  : NULL;
+        const char *refusal = NULL;
+        if (group->program != NULL) {
+            refusal = (runs_nothing ? models_check_program : models_refuse_program)(group->program);
+        } else if (!runs_nothing) {
+            refusal = spec_refusal(group->model, group->options);
+        }
         if (refusal != NULL) {
             diag_error(diag, place, 1, MISTAKE_INVALID_OPTION, "%s", refusal);
             return false;

@@ -74,9 +74,8 @@ while IFS='|' read -r roles pattern; do
     given 1 "command: [./service], roles: {$roles}"
     expect 2 @invalid-option "roles: .*$pattern" -- squall check ops.yaml
 done <<'END'
-leader: "a(b"|'a\(b'.*Unmatched
+leader: "a(b"|'leader: a\(b'.*Unmatched
 leader: "\\d+"|\[0-9\]
-boss: x|'boss'
 END
 probe='command: [./service, "out:up|"], roleCommand: "case ${{index}} in 1) echo no route >&2; exit 2;; 2) echo STANDBY;; 3) echo primary;; esac"'
 given 3 "$probe" "$kill_leader"

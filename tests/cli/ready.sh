@@ -62,7 +62,7 @@ expect 1 "n1 .* 3s .*'accept'" -- with '{log: accept}' $late
 expect 1 'n1 .* 3s .* 4: not yet' -- with '{command: echo not yet; exit 4}' $late
 expect_outcome 1 'any(signatures[]; test("^process.runs exited with status 1.*ValueError"))' -- \
     run slow.yaml --set system.options.environment='{DELAY: x}'
-expect 2 @invalid-option "ready: 'prot: 1'" -- with '{prot: 1}'
+expect 2 @unknown-key=port -- with '{prot: 1}'
 snapshot unknown-condition
 expect 2 @invalid-option "'port: http'.* 65535" -- with '{port: http}'
 expect 2 @invalid-option "ready: 'log: \('" -- with '{log: "("}'

@@ -110,7 +110,7 @@ expect 1 "n2 .*'caught up'" -- run --set 'system.options.readyAfterRestart={log:
 given : 'ready: {log: first start}
     readyAfterRestart: {port: 7000, command: test -e used}' "$crash"
 expect 0 -- run
-expect 2 @invalid-option "readyAfterRestart: 'prot: 1'" -- run --set 'system.options.readyAfterRestart={prot: 1}'
+expect 2 @unknown-key=port readyAfterRestart -- run --set 'system.options.readyAfterRestart={prot: 1}'
 
 # Ports and log lines are observed without changing the run.
 digest()

@@ -803,6 +803,15 @@ contexts:
   - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}
   - {keys: model.process.cacheFirstBoot, values: [true]}
   - {keys: model.process.healthcheck, values: [{test: "true", interval: 100ms}]}
+  - {keys: "model.process.healthcheck.*", with: {system.options.healthcheck: {test: "test -e up || ! : >up", interval: 100ms}}}
+  - {keys: model.process.healthcheck.test, values: [[CMD, "true"]]}
+  - {keys: model.process.healthcheck.timeout, with: {system.options.healthcheck.test: sleep 0.01, system.options.readyTimeout: 1s}, values: [1ms]}
+  - {keys: model.process.healthcheck.startPeriod, values: [1s]}
+  - {keys: model.process.healthcheck.startInterval, with: {system.options.healthcheck.startPeriod: 1m}}
+  - {keys: model.process.healthcheck.retries, values: [1]}
+  - {keys: "model.process.ready*.*", with: {system.options.readyTimeout: 200ms, system.options.ready: {command: "true"}}}
+  - {keys: "model.process.ready*.port", values: [80]}
+  - {keys: "model.process.ready*.{log,command}", values: [sync]}
   - {keys: model.process.oneShot, with: {system.options.command: [sleep, "0.1"]}, values: [true]}
   - {keys: model.process.ready, values: [{command: sleep 1}]}
   - {keys: model.process.readyAfterRestart, values: [{command: echo ready}]}
@@ -816,6 +825,10 @@ contexts:
   - keys: model.process.roles
     with: {system.options.roleCommand: echo chief, system.options.roleInterval: 50ms, "faults[].selector": {role: leader}}
     values: [{leader: chief}]
+  - keys: "model.process.roles.*"
+    with: {system.options.roleCommand: echo leader, system.options.roleInterval: 50ms, "faults[].selector": {role: leader}}
+    values: [lead]
+  - {keys: model.process.roles.leader, with: {system.options.roleCommand: echo leading}}
   - {keys: model.process.roleCommand, values: [echo leader]}
   - {keys: model.process.roleInterval, with: {system.options.roleCommand: echo leader}, values: [50ms]}
   - keys: model.process.commands
@@ -827,6 +840,11 @@ contexts:
   - {keys: model.process.compare, values: [echo same]}
   - {keys: model.process.commandTimeout, with: {system.options.compare: "false"}, values: [1s]}
   - {keys: model.process.expectedExit, with: {load.*.workload.type: compare-and-set}, values: [{status: 1}]}
+  - keys: "model.process.expectedExit.*"
+    with: {load.*.workload.type: compare-and-set, system.options.expectedExit: {status: 1}}
+  - {keys: model.process.expectedExit.status, values: [2]}
+  - {keys: model.process.expectedExit.log, values: [PANIC]}
+  - {keys: model.process.expectedExit.after, values: [disk-error]}
   - keys: model.process.stopSignal
     with:
       system.options.command: [sh, -c, "trap '' TERM; while read -r line; do :; done"]

@@ -107,7 +107,7 @@ def cases_of(key: Key, kind: str) -> list[Case]:
         scenario = build(*first, *layers, *more, own.get('finally', {}))
         path = key.path
         if path.startswith('model.'):
-            _, model, option = path.split('.')
+            _, model, option = path.split('.', 2)
             owner = 'system.groups[]' if 'groups' in scenario['system'] else 'system'
             put(scenario, f'{owner}.model', model)
             path = 'disk.default' if option == DISK else f'{owner}.options.{option}'

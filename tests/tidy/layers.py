@@ -15,11 +15,11 @@ LAYERS = {
     'sim/spec/coordination.h': ['sim/spec/', 'sim/include/squall_check.h'],  # for struct sq_operation
     'sim/spec/status.h': ['sim/base/', 'sim/spec/', 'sim/include/squall_check.h'],  # likewise
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
-    'sim/input/lint/effect.c': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/process/protocol/protocols.def'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/http.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
+             'sim/spec/readiness.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/dns.h',
              'sim/spec/mix.h', 'sim/spec/templates.h', 'sim/spec/interference.', 'sim/image/pack.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/include/'],
@@ -29,7 +29,7 @@ LAYERS = {
     'sim/image/': ['sim/base/', 'sim/cache/', 'sim/image/'],
     'sim/process/': [],  # see PARTS
     'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'models/models.h',
-                                  'sim/include/squall.h'],
+                                  'sim/spec/program.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
@@ -92,16 +92,15 @@ PARTS = {
     'preload/fs/': ['shm/', 'arch/', 'loader/', 'preload/core/'],
     'preload/net/': ['shm/', 'arch/', 'loader/', 'preload/core/', 'preload/fs/'],
 }
-ENGINE = ['sim/base/', 'sim/spec/program_cost.', 'sim/spec/interference.', 'sim/spec/templates.h',
+ENGINE = ['sim/base/', 'sim/spec/program', 'sim/spec/protocols.def', 'sim/spec/readiness.h',
+          'sim/spec/interference.', 'sim/spec/templates.h',
           'sim/host/', 'models/models.h', 'sim/spec/http.h', 'sim/image/pack.h', 'sim/include/squall.h']
 SHARED = ['sim/spec/program_cost.', 'sim/host/fs/fs_call.h', 'sim/host/fs/credentials.h',  # with programs
           'sim/host/program/assertions_names.h', 'sim/host/fs/host_status.h', 'sim/base/node_address.h',
           'sim/base/rooted_path.h', 'sim/host/fs/fs_guard.h']
-# Every part may include the tables of options, which are plain data.
-OPTIONS = [PROCESS + 'protocol/protocols.def', PROCESS + 'deploy/operate.def']
 for part, used in PARTS.items():
     is_in_program = part.startswith(('shm/', 'arch/', 'loader/', 'preload/', 'voidstar/'))
-    outside = SHARED if is_in_program else ENGINE + OPTIONS
+    outside = SHARED if is_in_program else ENGINE
     LAYERS[PROCESS + part] = [PROCESS + name for name in (part, *used)] + outside
 LAYERS[PROCESS + 'omitted.c'].append('sim/image/run_bundle.h')  # it stands in for sim/image too
 # A part may reach a higher one only through these: a table of handlers or operations, or a function that each

@@ -45,7 +45,7 @@ WRITERS = {
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
     'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote
 }
-PROTOCOLS = 'sim/process/protocol/protocols.def'
+PROTOCOLS = 'sim/spec/protocols.def'
 WORDS = re.compile(r'\b(TODO|FIXME|XXX)\b')
 
 
@@ -57,17 +57,28 @@ def files():
 
 def check_protocols(texts):
     """Outside sim/process/protocol/, the model names no client protocol and includes only the interface."""
-    protocols = re.findall(r'^PROTOCOL\((\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
+    protocols = re.findall(r'^PROTOCOL\(\w+, (\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
     if not protocols:
         yield f'{PROTOCOLS}: no protocol found'
     # "none" and "client" are also ordinary words, and redis-server is a program.
     words = '|'.join(f'protocol_{word}' if word in ('none', 'client') else word for word in protocols)
-    named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h|protocols\.def)\w+\.h', re.I)
+    named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h)\w+\.h', re.I)
     for name, text in texts.items():
-        if name.startswith('sim/process/') and not name.startswith(os.path.dirname(PROTOCOLS)):
+        if name.startswith('sim/process/') and not name.startswith('sim/process/protocol/'):
             for number, line in enumerate(text.split('\n'), 1):
                 for found in named.findall(line):
                     yield f'{name}:{number}: names {found}: use struct protocol_ops'
+
+
+def check_program_options(name: str, text: str) -> list[str]:
+    """Only the parser finds a program's options by name or in the plugin interface. Others read struct spec_program."""
+    if name.startswith(('sim/input/', 'sim/spec/program.')):
+        return []
+    pattern = r'spec_program_options\[|spec_program_fields|SPEC_ROW_'
+    if name.startswith(('sim/process/', 'sim/host/program/', 'sim/worker/setup/', 'sim/worker/software/')):
+        pattern += r'|struct sq_value|\b(?:env|group|part|model)(?:->|\.)options\b'
+    return [f'{name}:{number}: {found[0]}: read the option from struct spec_program'
+            for number, line in enumerate(text.split('\n'), 1) if (found := re.search(pattern, line))]
 
 
 def check_sizes(name, text):
@@ -154,7 +165,8 @@ def main():
     texts = {name: open(name, encoding='utf-8').read() for name in names}
     checks = {
         'layers': lambda: [found for name in names for found in layers.check_includes(name, texts[name])] +
-        [found for name in names for found in layers.check_cpu(name, texts[name])] + list(check_protocols(texts)),
+        [found for name in names for found in layers.check_cpu(name, texts[name])] + list(check_protocols(texts)) +
+        [found for name in names for found in check_program_options(name, texts[name])],
         'layer-checker': lambda: list(layers.check_checker()),
         'cycles': lambda: list(layers.check_cycles(build, names)),
         'sizes': lambda: [found for name in names for found in check_sizes(name, texts[name])],

@@ -9,6 +9,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
+#include "sim/spec/program.h"
 #include "sim/spec/run.h"
 
 #include <string.h>
@@ -68,17 +69,14 @@ static const struct sq_model catalog_echo = {
     .steps = UINT32_MAX,
 };
 
-static const struct sq_option catalog_process_options[] = {
-    {"upgrade", SQ_OPTION_LIST, "[]", NULL, "the second command"}};
-
 static const struct sq_model catalog_process = {
     .abi_version = SQ_ABI_VERSION,
     .size = sizeof(struct sq_model),
     .name = "process",
     .version = "1",
     .description = "for the faults that need real programs",
-    .options = catalog_process_options,
-    .option_count = ARRAY_COUNT(catalog_process_options),
+    .options = spec_program_options,
+    .option_count = SPEC_PROGRAM_OPTIONS,
 };
 
 static inline const struct sq_model *catalog_find(void *context, const char *name, const char *base,

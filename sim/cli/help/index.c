@@ -12,6 +12,7 @@
 #include "sim/base/map.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/help/examples.h"
+#include "sim/input/option.h"
 #include "sim/input/preset.h"
 #include "sim/input/schema.h"
 #include "sim/spec/model.h"
@@ -187,6 +188,13 @@ static void add_model(struct index *index, const struct sq_model *model)
         const char *name = arena_printf(&index->arena, "%s.%s", model->name, option->name);
         add(index, INDEX_OPTION, name, option->description)->keywords =
             option->type == SQ_OPTION_CHOICE ? option->choices : "";
+        const struct schema_object *inner = option_documented_key(model, i).object;
+        for (uint32_t k = 0; inner != NULL && k < inner->key_count; k++) {
+            const struct schema_key *key = &inner->keys[k];
+            add(index, INDEX_OPTION, arena_printf(&index->arena, "%s.%s", name, key->name),
+                key->description)
+                ->keywords = or_empty(key->choices);
+        }
     }
     for (uint32_t i = 0; i < spec_signal_count(model); i++) {
         const struct sq_signal *signal = &model->signals[i];

@@ -109,29 +109,40 @@ static void add_range(struct text *type, const char *range)
     }
 }
 
-static void print_options(const struct sq_model *model)
+/* `range` is that of a struct sq_option, or NULL. */
+static void print_option(const char *name, const struct schema_key *key, const char *range)
 {
     struct text type;
     text_init(&type);
+    schema_add_type(&type, key);
+    schema_add_range(&type, key, ", ");
+    if (range != NULL) {
+        add_range(&type, range);
+    }
+    printf("|");
+    reference_code_cell(name);
+    reference_cell(text_of(&type));
+    reference_code_cell(key->initial);
+    print_description_cell(key->description);
+    printf("\n");
+    text_release(&type);
+}
+
+static void print_options(const struct sq_model *model)
+{
     if (model->option_count > 0) {
         print_table_head("Option | Type | Default | Description");
     }
     for (uint32_t i = 0; i < model->option_count; i++) {
         const struct sq_option *option = &model->options[i];
-        const struct schema_key key = option_key(option);
-        text_clear(&type);
-        schema_add_type(&type, &key);
-        if (option->choices != NULL && option->type != SQ_OPTION_CHOICE) {
-            add_range(&type, option->choices);
+        const struct schema_key key = option_documented_key(model, i);
+        print_option(key.name, &key, option->type != SQ_OPTION_CHOICE ? option->choices : NULL);
+        for (uint32_t k = 0; key.object != NULL && k < key.object->key_count; k++) {
+            char name[128];
+            snprintf(name, sizeof(name), "%s.%s", key.name, key.object->keys[k].name);
+            print_option(name, &key.object->keys[k], NULL);
         }
-        printf("|");
-        reference_code_cell(option->name);
-        reference_cell(text_of(&type));
-        reference_code_cell(option->initial);
-        print_description_cell(option->description);
-        printf("\n");
     }
-    text_release(&type);
 }
 
 static void print_signals(const struct sq_model *model)

@@ -21,7 +21,7 @@
 
 static bool has_image(const struct sq_env *env)
 {
-    return spec_program_option(((const struct node *)env)->group, "image").text[0] != '\0';
+    return spec_program_of(((const struct node *)env)->group)->image[0] != '\0';
 }
 
 static bool is_asked(const struct sq_env *env)

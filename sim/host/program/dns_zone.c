@@ -74,8 +74,7 @@ struct dns_zone *dns_zone_new(struct world *world)
         }
         for (sq_node node = group->first; node < group->first + group->count; node++) {
             const bool is_member = node - group->first < group->count - group->spare_count;
-            const bool is_delayed =
-                spec_program_option(spec_part_of(group, node), "after").number > 0;
+            const bool is_delayed = spec_program_of(spec_part_of(group, node))->after.count > 0;
             const struct state first = {.since_ns = INT64_MIN,
                                         .address = node_address(node, 0),
                                         .is_down = !is_member || is_delayed,

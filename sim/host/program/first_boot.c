@@ -5,12 +5,7 @@
 #include "sim/host/node.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/startup.h"
-#include "sim/spec/lifecycle.h"
-
-static const char *choice_of(const struct node *node)
-{
-    return spec_program_option(node->group, "cacheFirstBoot").text;
-}
+#include "sim/spec/program.h"
 
 bool first_boot_is_trial(struct sq_env *env)
 {
@@ -19,7 +14,7 @@ bool first_boot_is_trial(struct sq_env *env)
 
 bool first_boot_is_demanded(struct sq_env *env)
 {
-    return strcmp(choice_of(node_of(env)), "true") == 0;
+    return node_of(env)->group->program->cache_first_boot == SPEC_FIRST_BOOT_TRUE;
 }
 
 void first_boot_decline(struct sq_env *env, const char *reason)
@@ -31,11 +26,11 @@ void first_boot_decline(struct sq_env *env, const char *reason)
 
 bool first_boot_is_wanted(const struct node *node)
 {
-    const struct spec_group *group = node->group;
-    const char *choice = choice_of(node);
-    return node_is_member(node) && spec_program_option(group, "setup").number == 0 &&
-           (strcmp(choice, "true") == 0 || (strcmp(choice, "auto") == 0 && spec_has_image(group) &&
-                                            spec_one_shot_of(group) != SPEC_ONE_SHOT_TRUE));
+    const struct spec_program *program = spec_program_of(node->group);
+    const bool is_server_image = spec_has_image(program) && program->one_shot != SPEC_ONE_SHOT_TRUE;
+    return node_is_member(node) && program->setup.count == 0 &&
+           (program->cache_first_boot == SPEC_FIRST_BOOT_TRUE ||
+            (program->cache_first_boot == SPEC_FIRST_BOOT_AUTO && is_server_image));
 }
 
 /* A wiped disk gets a real first boot, which gives the node a new identity. */

@@ -10,16 +10,15 @@
 #include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/readiness.h"
 
 #define READY_TIMEOUT_NS_DEFAULT (60 * NS_PER_S)
 #define SETTLE_NS                NS_PER_S
 
 /* The state of one node. */
 struct lifecycle {
-    bool is_service;
-    bool is_workload;
+    struct spec_order order;
     enum spec_one_shot one_shot;
-    uint32_t awaited; /* bits 1 << enum spec_after: the conditions that other groups wait for */
     int64_t allowed_ns;
     bool has_listened;
     bool has_contacted; /* another node */
@@ -44,7 +43,7 @@ static struct lifecycle service_of(const struct node *node)
 
 static bool is_workload(const struct node *node)
 {
-    return service_of(node).is_workload && node_is_member(node);
+    return service_of(node).order.is_workload && node_is_member(node);
 }
 
 /* ---------------------------------------------------------------------------------- start order */
@@ -58,19 +57,9 @@ static bool asks_for_check(const struct run_spec *spec)
         asks = asks || (strcmp(name, "process.runs") != 0 && strcmp(name, "model.always") != 0);
     }
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        asks = asks || spec_program_option(at.part, "forbiddenLog").number > 0;
+        asks = asks || spec_program_of(at.part)->forbidden_log.count > 0;
     }
     return asks;
-}
-
-static void mark_awaited(struct world *world, struct spec_dependency dependency)
-{
-    ASSERT(dependency.target != NULL);
-    for (uint32_t i = 0; i < dependency.target->count; i++) {
-        struct lifecycle *other = &world->lifecycle[dependency.target->first + i];
-        other->is_service = true;
-        other->awaited |= 1U << dependency.condition;
-    }
 }
 
 void lifecycle_begin(struct world *world)
@@ -83,28 +72,31 @@ void lifecycle_begin(struct world *world)
     }
     world->lifecycle = arena_alloc_array(&world->arena, spec->node_count, sizeof(struct lifecycle));
     world->is_unchecked = !asks_for_check(spec);
+    struct spec_order *orders = arena_alloc_array(&world->arena, spec->node_count, sizeof(*orders));
     for (uint32_t i = 0; i < world->node_count; i++) {
-        const struct spec_group *group = world->nodes[i].group;
-        world->lifecycle[i].is_service |= spec_declares_service(group);
-        world->lifecycle[i].is_workload =
-            spec_is_workload(spec, spec_part_of(&spec->groups[world->nodes[i].group_index], i));
-        world->lifecycle[i].one_shot = spec_one_shot_of(group);
-        for (uint32_t k = 0; k < spec_dependency_count(group); k++) {
-            mark_awaited(world, spec_dependency_at(spec, group, k));
-        }
+        struct spec_group part = *spec_part_of(&spec->groups[world->nodes[i].group_index], i);
+        part.program = world->nodes[i].group->program; /* the fault mix may have drawn options */
+        spec_add_order(spec, &part, i, orders);
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        world->lifecycle[i].order = orders[i];
+        world->lifecycle[i].one_shot = spec_program_of(world->nodes[i].group)->one_shot;
     }
 }
 
 bool lifecycle_is_service(const struct node *node)
 {
-    return service_of(node).is_service;
+    return service_of(node).order.is_service;
 }
 
 bool lifecycle_starts_late(const struct node *node)
 {
-    return is_workload(node) && service_of(node).awaited == 0 &&
-           spec_program_option(node->group, "ready").number == 0 &&
-           spec_program_option(node->group, "initialCopies").number == 0;
+    return node_is_member(node) && spec_starts_late(node->group, service_of(node).order);
+}
+
+bool lifecycle_is_awaited(const struct node *node)
+{
+    return node_is_member(node) && spec_is_awaited_at_start(node->group, service_of(node).order);
 }
 
 static bool meets(const struct node *node, enum spec_after condition,
@@ -117,8 +109,6 @@ static bool meets(const struct node *node, enum spec_after condition,
         return !node_set_has(unready, node->index);
     case SPEC_AFTER_COMPLETED:
         return state_of(node)->has_succeeded;
-    case SPEC_AFTER_INVALID:
-        break;
     }
     UNREACHABLE();
 }
@@ -145,7 +135,7 @@ const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition)
     const struct node *node = node_of(env);
     const struct world *world = node->world;
     const bool is_awaited =
-        world->startup != NULL && (service_of(node).awaited & 1U << condition) != 0;
+        world->startup != NULL && (service_of(node).order.awaited & 1U << condition) != 0;
     for (struct spec_parts at = {.spec = world->spec}; is_awaited && spec_next_part(&at);) {
         const struct spec_group *group = at.part;
         const bool has_started = world->nodes[group->first].env.incarnation > 0;
@@ -164,7 +154,7 @@ const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition)
 int64_t lifecycle_ready_timeout_ns(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    const int64_t timeout_ns = spec_program_option(node->group, "readyTimeout").number;
+    const int64_t timeout_ns = spec_program_of(node->group)->ready_timeout_ns;
     return node->world->lifecycle != NULL && timeout_ns == READY_TIMEOUT_NS_DEFAULT
                ? max_i64(timeout_ns, state_of(node)->allowed_ns)
                : timeout_ns;
@@ -207,10 +197,9 @@ void lifecycle_on_contact(struct sq_env *env)
 
 bool lifecycle_has_shared_volume(struct sq_env *env)
 {
-    const struct sq_value mounts = spec_program_option(node_of(env)->group, "mounts");
-    const char *text = mounts.text;
-    for (int64_t i = 0; i < mounts.number; i++, text += strlen(text) + 1) {
-        if (i % 2 == 1 && strncmp(text, "shared:", strlen("shared:")) == 0) {
+    const struct spec_entries mounts = spec_program_of(node_of(env)->group)->mounts;
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        if (strncmp(mounts.items[i].text, "shared:", strlen("shared:")) == 0) {
             return true;
         }
     }
@@ -230,7 +219,7 @@ static bool has_observed_system(struct node *node)
 
 bool lifecycle_must_complete(struct sq_env *env)
 {
-    return (service_of(node_of(env)).awaited & 1U << SPEC_AFTER_COMPLETED) != 0;
+    return (service_of(node_of(env)).order.awaited & 1U << SPEC_AFTER_COMPLETED) != 0;
 }
 
 /* A completion would let the startup phase, and the groups that wait for the node, continue. */
@@ -238,7 +227,7 @@ static bool owes_readiness(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const bool is_server = service_of(node).one_shot == SPEC_ONE_SHOT_AUTO &&
-                           spec_program_option(node->group, "ready").number > 0;
+                           spec_program_of(node->group)->ready.count > 0;
     return startup_awaits(env) && !lifecycle_must_complete(env) &&
            (is_server || lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
 }
@@ -283,7 +272,7 @@ bool lifecycle_can_retry(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct lifecycle service = service_of(node);
-    return service.is_service && supervisor_will_restart(node) &&
+    return service.order.is_service && supervisor_will_restart(node) &&
            (service.one_shot == SPEC_ONE_SHOT_TRUE || startup_is_tracking(node));
 }
 
@@ -380,7 +369,7 @@ void lifecycle_finish(struct world *world)
         if (is_workload(node)) {
             hint =
                 arena_printf(&world->arena, " (the workload '%s' contacted no other node)", group);
-        } else if (state_of(node)->has_succeeded && state_of(node)->awaited == 0) {
+        } else if (state_of(node)->has_succeeded && state_of(node)->order.awaited == 0) {
             hint = arena_printf(&world->arena, " ('%s' completed, but is no workload)", group);
         }
         if (is_unfinished(node)) {

@@ -62,6 +62,8 @@ void lifecycle_begin(struct world *world);
 bool lifecycle_is_service(const struct node *node);
 /* True for a workload that boots at time 0, because nothing in the startup phase needs it. */
 bool lifecycle_starts_late(const struct node *node);
+/* True if the startup phase lasts until the node is ready. */
+bool lifecycle_is_awaited(const struct node *node);
 /* True if the node is permanently down, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
 /* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */

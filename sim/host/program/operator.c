@@ -22,10 +22,9 @@ struct operator_node {
     uint32_t stopping_life;         /* the life that got the stop signal; 0: none */
     const struct spec_fault *stopping_fault;
     bool is_upgraded;
-    bool is_swapped; /* its options are those of an upgraded node */
-    const struct operator_swap *swaps;
-    const struct sq_value *boot_options;     /* env->options at its latest boot */
-    const struct sq_value *previous_options; /* the same, one boot earlier */
+    bool is_swapped;                             /* its options are those of an upgraded node */
+    const struct spec_program *boot_options;     /* node->program at its latest boot */
+    const struct spec_program *previous_options; /* the same, one boot earlier */
     struct operator_stalls stalls;
     struct program_memory memory;
     struct ready_watch watch;
@@ -54,18 +53,17 @@ static struct operator_node *state_of(struct node *node)
 
 static void swap_options(struct node *node)
 {
-    const struct operator_swap *swaps = state_of(node)->swaps;
-    const struct sq_value *before = node->env.options;
-    struct sq_value *values =
-        arena_memdup(&node->world->arena, before, node->model->option_count * sizeof(*values));
-    for (const struct operator_swap *swap = swaps; swap < swaps + OPERATOR_SWAPS; swap++) {
-        const struct sq_value *written = &node->group->options[swap->upgrade];
-        if (written->number != 0 || written->text[0] != '\0') {
-            values[swap->option] = before[swap->upgrade];
-            values[swap->upgrade] = before[swap->option];
-        }
+    const struct spec_program *before = node->program;
+    struct spec_program *after = arena_memdup(&node->world->arena, before, sizeof(*after));
+    if (node->group->program->upgrade.count > 0) {
+        after->command = before->upgrade;
+        after->upgrade = before->command;
     }
-    node->env.options = values;
+    if (node->group->program->upgrade_image[0] != '\0') {
+        after->image = before->upgrade_image;
+        after->upgrade_image = before->image;
+    }
+    node->program = after;
 }
 
 bool operator_is_upgraded(struct sq_env *env)
@@ -73,17 +71,15 @@ bool operator_is_upgraded(struct sq_env *env)
     return state_of(node_of(env))->is_swapped;
 }
 
-struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
-                                        const struct operator_swap swaps[OPERATOR_SWAPS])
+struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops)
 {
     struct node *node = node_of(env);
     struct operator_node *own = state_of(node);
     own->ops = ops;
-    own->swaps = swaps;
     own->previous_options = own->boot_options;
-    own->boot_options = env->options;
+    own->boot_options = node->program;
     /* A wiped disk may get the cached files of the first image. */
-    if (spec_program_option(node->group, "upgradeImage").text[0] != '\0' &&
+    if (spec_program_of(node->group)->upgrade_image[0] != '\0' &&
         (own->is_swapped != own->is_upgraded || (own->is_upgraded && disk_image_is_blank(env)))) {
         disk_discard_layer(node->disk);
     }
@@ -106,7 +102,7 @@ void operator_refresh(struct world *world)
         if (own->ops == NULL) {
             continue;
         }
-        node->env.options = program_options_current(&node->env);
+        node->program = program_options_current(&node->env);
         if (own->is_swapped) {
             swap_options(node);
         }
@@ -116,7 +112,7 @@ void operator_refresh(struct world *world)
     }
 }
 
-const struct sq_value *operator_previous_options(struct sq_env *env)
+const struct spec_program *operator_previous_options(struct sq_env *env)
 {
     return state_of(node_of(env))->previous_options;
 }
@@ -420,10 +416,10 @@ bool operator_begin_closing(struct world *world)
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {
-            longest_ns = max_i64(
-                longest_ns, spec_program_option(spec_part(group, part), "commandTimeout").number);
+            longest_ns =
+                max_i64(longest_ns, spec_program_of(spec_part(group, part))->command_timeout_ns);
         }
-        if (spec_program_option(group, "compare").text[0] != '\0') {
+        if (spec_program_of(group)->compare[0] != '\0') {
             state->comparisons[i] = comparison_new(world, group, start_ns);
         }
     }

@@ -12,7 +12,7 @@
 #include "sim/host/program/stacks.h"
 #include "sim/host/program/program_memory.h"
 #include "sim/host/program/session.h"
-#include "squall.h"
+#include "sim/spec/program.h"
 
 struct command_check;
 struct node;
@@ -54,7 +54,7 @@ struct operator_ops {
     void (*run)(struct sq_env *env, void *job);
     /* The run has ended while the node is up. The program must not run again. */
     void (*finish)(struct sq_env *env);
-    /* An address or the membership has changed, and env->options has been expanded again. The
+    /* An address or the membership has changed, and the options have been expanded again. The
      * program must not run in this call. */
     void (*refresh)(struct sq_env *env);
     /* Changes the future choices of threads and random bytes. The program must not run. */
@@ -86,20 +86,13 @@ struct operator_stalls {
 
 /* ------------------------------------------------------------------------------- for the model */
 
-/* An option, and the one that replaces it after an upgrade unless that is empty. */
-struct operator_swap {
-    uint32_t option;
-    uint32_t upgrade;
-};
-#define OPERATOR_SWAPS 2
-
-/* Call at each boot. Swaps the values of the options while the node is upgraded. It keeps both
- * pointers. Returns the node's stall settings, which faults change between events. */
-struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
-                                        const struct operator_swap swaps[OPERATOR_SWAPS]);
+/* Call at each boot. While the node is upgraded, it swaps `command` with `upgrade` and `image` with
+ * `upgradeImage`. It keeps `ops`. Returns the stall settings, which faults change between events.
+ */
+struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops);
 bool operator_is_upgraded(struct sq_env *env);
 /* The options with which the node booted before this boot; NULL: this is its first. */
-const struct sq_value *operator_previous_options(struct sq_env *env);
+const struct spec_program *operator_previous_options(struct sq_env *env);
 struct program_memory *operator_memory_of(struct sq_env *env);
 /* True from an upgrade or a downgrade until the node has been ready. */
 bool operator_has_new_version(struct sq_env *env);

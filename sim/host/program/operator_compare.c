@@ -190,7 +190,7 @@ struct comparison *comparison_new(struct world *world, const struct spec_group *
         .world = world,
         .group = group,
         .jobs = arena_alloc_array(&world->arena, group->count, sizeof(struct operator_job *)),
-        .deadline_ns = time_add(start_ns, spec_program_option(group, "commandTimeout").number),
+        .deadline_ns = time_add(start_ns, spec_program_of(group)->command_timeout_ns),
         .backoff_ns = FIRST_BACKOFF_NS};
     schedule(comparison, start_ns, start_round);
     return comparison;

@@ -74,9 +74,9 @@ bool program_is_member(const struct sq_env *env, sq_node node)
     return node_is_member(node_at(env, node));
 }
 
-struct sq_value program_node_option(const struct sq_env *env, sq_node node, uint32_t option)
+const struct spec_program *program_node_options(const struct sq_env *env, sq_node node)
 {
-    return node_at(env, node)->group->options[option];
+    return node_at(env, node)->group->program;
 }
 
 const char *program_other_model(const struct sq_env *env, sq_node node)

@@ -7,6 +7,8 @@
 #include "sim/base/signature.h"
 #include "squall.h"
 
+struct spec_program;
+
 /* Starts the line of the trace for a call that squall refused. */
 #define PROGRAM_REFUSED "refused "
 
@@ -31,8 +33,8 @@ uint32_t program_node_address(const struct sq_env *env, sq_node node);
 uint32_t program_address_generation(const struct sq_env *env, sq_node node);
 /* False if the node is a spare, or has left its cluster. */
 bool program_is_member(const struct sq_env *env, sq_node node);
-/* An option of a node that runs a program. Its placeholders are not expanded. */
-struct sq_value program_node_option(const struct sq_env *env, sq_node node, uint32_t option);
+/* The options of any node, with their placeholders. NULL: it runs no program. */
+const struct spec_program *program_node_options(const struct sq_env *env, sq_node node);
 /* The model of a node that runs no program; NULL: it runs one. */
 const char *program_other_model(const struct sq_env *env, sq_node node);
 

@@ -48,69 +48,33 @@ static struct placeholder_scope current_scope(const struct node *node)
     return scope;
 }
 
-static int64_t string_count(const struct sq_option *option, const struct sq_value *value)
+static const struct spec_program *expand_options(const struct node *node,
+                                                 struct placeholder_scope scope)
 {
-    if (option->type == SQ_OPTION_LIST || option->type == SQ_OPTION_MAP) {
-        return value->number;
-    }
-    return option->type == SQ_OPTION_TEXT ? 1 : 0;
+    return spec_program_expand(node->group->program, &scope, &node->world->arena);
 }
 
-static const struct sq_value *expand_options(const struct node *node,
-                                             struct placeholder_scope scope)
+const struct spec_program *program_options(const struct sq_env *env)
 {
-    const struct sq_model *model = node->model;
-    struct arena *arena = &node->world->arena;
-    struct sq_value *values =
-        arena_memdup(arena, node->group->options, model->option_count * sizeof(*values));
-    struct placeholder_report report = {0};
-    struct text expanded;
-    text_init(&expanded);
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        const int64_t count = string_count(&model->options[i], &values[i]);
-        const char *text = values[i].text;
-        text_clear(&expanded);
-        for (int64_t k = 0; k < count; k++, text += strlen(text) + 1) {
-            placeholder_expand(text, &scope, &expanded, &report);
-            text_add_bytes(&expanded, "", 1);
-        }
-        if (count > 0) {
-            values[i].text = arena_memdup(arena, text_of(&expanded), expanded.length + 1);
-        }
-    }
-    text_release(&expanded);
-    return values;
+    return ((const struct node *)env)->program;
 }
 
-const struct sq_value *program_options_current(struct sq_env *env)
+const struct spec_program *program_options_current(struct sq_env *env)
 {
     return expand_options(node_of(env), current_scope(node_of(env)));
 }
 
-const struct sq_value *program_options_initial(struct sq_env *env)
+const struct spec_program *program_options_initial(struct sq_env *env)
 {
     return expand_options(node_of(env), initial_scope(node_of(env)));
 }
 
 void program_options_expand(struct sq_env *env)
 {
-    if (env->options == node_of(env)->group->options) {
-        env->options = program_options_current(env);
+    struct node *node = node_of(env);
+    if (node->program == node->group->program) {
+        node->program = program_options_current(env);
     }
-}
-
-bool program_options_differ(const struct sq_value *one, const struct sq_value *other)
-{
-    const char *texts[] = {one->text, other->text};
-    ASSERT(one->number == other->number);
-    for (int64_t i = 0; i < one->number; i++) {
-        if (strcmp(texts[0], texts[1]) != 0) {
-            return true;
-        }
-        texts[0] += strlen(texts[0]) + 1;
-        texts[1] += strlen(texts[1]) + 1;
-    }
-    return false;
 }
 
 const char *program_expand(struct sq_env *env, const char *text)
@@ -126,16 +90,12 @@ const char *program_expand(struct sq_env *env, const char *text)
     return copy;
 }
 
-bool program_options_vary(struct sq_env *env, uint32_t option, int64_t index)
+bool program_options_vary(struct sq_env *env, const char *text)
 {
     const struct node *node = node_of(env);
     const struct placeholder_scope scope = initial_scope(node);
-    const char *text = node->group->options[option].text;
     struct placeholder_report report = {0};
     struct text expanded;
-    for (int64_t i = 0; i < index; i++) {
-        text += strlen(text) + 1;
-    }
     text_init(&expanded);
     placeholder_expand(text, &scope, &expanded, &report);
     text_release(&expanded);

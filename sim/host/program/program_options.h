@@ -4,19 +4,19 @@
 #ifndef SQUALL_SIM_PROGRAM_OPTIONS_H
 #define SQUALL_SIM_PROGRAM_OPTIONS_H
 
-#include "squall.h"
+#include "sim/spec/program.h"
 
-/* Expands the placeholders in env->options, unless that has been done in this run. */
+/* The options with which the node runs. */
+const struct spec_program *program_options(const struct sq_env *env);
+/* Expands their placeholders, unless that has been done in this run. */
 void program_options_expand(struct sq_env *env);
 /* The node's options for the current addresses and members, or for those at the start of the run.
  * The result lives as long as the run. */
-const struct sq_value *program_options_current(struct sq_env *env);
-const struct sq_value *program_options_initial(struct sq_env *env);
-/* Compares two expansions of one list or map option. */
-bool program_options_differ(const struct sq_value *one, const struct sq_value *other);
+const struct spec_program *program_options_current(struct sq_env *env);
+const struct spec_program *program_options_initial(struct sq_env *env);
 /* Expands the placeholders in any text. The result lives as long as the run. */
 const char *program_expand(struct sq_env *env, const char *text);
-/* True if the index-th string of a list or map option differs between the nodes of the group. */
-bool program_options_vary(struct sq_env *env, uint32_t option, int64_t index);
+/* True if the expansion of a text differs between the nodes of the group. */
+bool program_options_vary(struct sq_env *env, const char *text);
 
 #endif

@@ -40,15 +40,10 @@ struct startup {
     bool is_hopeless;
 };
 
-static bool has_option(const struct spec_group *group, const char *name)
-{
-    return spec_program_option(group, name).number != 0;
-}
-
 /* True for a client node that becomes ready only after the servers. */
 static bool follows_servers(const struct node *node)
 {
-    return has_option(node->group, "initialCopies");
+    return spec_program_of(node->group)->initial_copies > 0;
 }
 
 /* --------------------------------------------------------------------------------- start order */
@@ -224,13 +219,13 @@ void startup_fail(struct sq_env *env, const char *text, struct signature signatu
 bool startup_is_setup(struct sq_env *env)
 {
     const struct spec_group *group = node_of(env)->world->setup_group;
-    return group != NULL && has_option(group, "setup");
+    return group != NULL && spec_program_of(group)->setup.count > 0;
 }
 
 const struct startup_image *startup_image_of(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    return has_option(node->group, "setup")
+    return spec_program_of(node->group)->setup.count > 0
                ? node->world->images[spec_part_of(node->group, node->index)->first]
                : NULL;
 }
@@ -393,7 +388,8 @@ void startup_find_images(struct world *world)
     world->images = arena_alloc_array(&world->arena, count, sizeof(void *));
     for (uint32_t i = 0; world->setup_group == NULL && i < count; i++) {
         const struct node *node = &world->nodes[i];
-        if ((i == spec_part_of(node->group, i)->first && has_option(node->group, "setup")) ||
+        if ((i == spec_part_of(node->group, i)->first &&
+             spec_program_of(node->group)->setup.count > 0) ||
             first_boot_is_wanted(node)) {
             ASSERT(world->find_image != NULL);
             world->images[i] = world->find_image(world, i);
@@ -408,12 +404,7 @@ void startup_find_images(struct world *world)
 static bool is_awaited(const struct node *node)
 {
     const struct spec_group *setup = node->world->setup_group;
-    if (setup != NULL) {
-        return node->index == setup->first;
-    }
-    return node_is_member(node) && (has_option(node->group, "ready") || follows_servers(node) ||
-                                    (lifecycle_is_service(node) && node->group->client_count == 0 &&
-                                     !lifecycle_starts_late(node)));
+    return setup != NULL ? node->index == setup->first : lifecycle_is_awaited(node);
 }
 
 static bool boots_early(const struct node *node)

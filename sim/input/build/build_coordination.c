@@ -6,6 +6,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/input/language.h"
+#include "sim/spec/client_group.h"
 #include "sim/spec/program.h"
 
 #include <inttypes.h>
@@ -230,12 +231,13 @@ static void check_target(struct build *build, struct view view, const struct spe
 static void check_protocol(struct build *build, struct view view, const struct spec_load *load)
 {
     const struct spec_group *group = &build->spec->groups[load->client.target_group];
-    const char *protocol = spec_program_option(group, "protocol").text;
-    if (protocol[0] != '\0' && strcmp(protocol, "client") != 0 && strcmp(protocol, "etcd") != 0) {
+    if (group->program != NULL && !spec_is_client_group(group) &&
+        !spec_has_protocol(group, SPEC_PROTOCOL_ETCD)) {
         build_complain(build, view, "type", MISTAKE_UNSUPPORTED_WORKLOAD,
                        "the protocol '%s' does not support the type %s: use the protocol 'client' "
                        "or 'etcd'",
-                       protocol, spec_workload_row(load->workload)->word);
+                       group->options[SPEC_ROW_protocol].text,
+                       spec_workload_row(load->workload)->word);
     }
 }
 

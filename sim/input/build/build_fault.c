@@ -526,10 +526,9 @@ static void check_listener(struct build *build, struct view view, const struct s
         known = arena_printf(build->arena, "%s%s'%s'", known, i == 0 ? "" : ", ",
                              model->signals[i].name);
     }
-    const struct sq_value commands = spec_program_option(group, "commands");
-    const char *text = commands.text;
-    for (int64_t i = 0; i < commands.number; i++, text += strlen(text) + 1) {
-        known = i % 2 == 0 ? arena_printf(build->arena, "%s, '%s'", known, text) : known;
+    const struct spec_entries commands = spec_program_of(group)->commands;
+    for (uint32_t i = 0; i < commands.count; i++) {
+        known = arena_printf(build->arena, "%s, '%s'", known, commands.items[i].name);
     }
     build_report(build, view, "signal", diag_demand, MISTAKE_UNSUPPORTED_BY_MODEL,
                  "the model '%s' has no signal '%s': it has %s", group->model_name, signal, known);
@@ -584,16 +583,14 @@ static void read_program_fault(struct build *build, struct view view, struct spe
                            "'%s: %s' needs real programs, but the model is '%s': write "
                            "'model: process'%s",
                            key, view_text(view, key), group->model_name, advice);
-        } else if (is_upgrade && spec_program_option(group, "upgrade").number == 0 &&
-                   spec_program_option(group, "upgradeImage").text[0] == '\0') {
-            build_complain(build, view, key, MISTAKE_MISSING_PREREQUISITE,
-                           "the group '%s' has no second command: write the option 'upgrade: "
-                           "[PROGRAM, ARGUMENT]'%s%s",
-                           group->name,
-                           spec_program_option(group, "image").text[0] != '\0'
-                               ? " or 'upgradeImage: IMAGE'"
-                               : "",
-                           advice);
+        } else if (is_upgrade && spec_program_of(group)->upgrade.count == 0 &&
+                   spec_program_of(group)->upgrade_image[0] == '\0') {
+            build_complain(
+                build, view, key, MISTAKE_MISSING_PREREQUISITE,
+                "the group '%s' has no second command: write the option 'upgrade: "
+                "[PROGRAM, ARGUMENT]'%s%s",
+                group->name,
+                spec_has_image(spec_program_of(group)) ? " or 'upgradeImage: IMAGE'" : "", advice);
         }
     }
 }

@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/input/build/build_program.h"
 #include "sim/input/build/cluster.h"
 #include "sim/input/mix.h"
 #include "sim/input/image_paths.h"
@@ -19,7 +20,6 @@
 #include "sim/input/shell_scripts.h"
 #include "sim/spec/model.h"
 #include "sim/spec/node_names.h"
-#include "sim/spec/program_cost.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -163,11 +163,10 @@ static bool is_program(const struct build *build, const struct sq_model *model)
 static void read_options(struct build *build, struct view view, struct spec_group *group)
 {
     const struct sq_model *model = group->model;
-    const struct yaml_node *program_path =
-        is_program(build, model) ? view_node(view_at(build->root, "system"), "programPath") : NULL;
+    const bool has_program = model->options == spec_program_options;
     struct sq_value *values = arena_alloc_array(build->arena, model->option_count, sizeof(*values));
     const struct yaml_node *options = view_node(view, "options");
-    if (options != NULL && is_program(build, model)) {
+    if (has_program) {
         options = shell_scripts_resolve_options(options, build->folder, build->arena);
         options = image_paths_resolve(options, build->folder, build->arena);
     }
@@ -176,9 +175,9 @@ static void read_options(struct build *build, struct view view, struct spec_grou
         if (node == NULL) {
             continue; /* missing: reported when the options were completed */
         }
-        if (program_path != NULL && strcmp(model->options[index].name, "programPath") == 0 &&
-            node->kind != YAML_SCALAR && node->count == 0) {
-            node = program_path;
+        if (has_program && node->kind != YAML_SCALAR) {
+            values[index].text = ""; /* build_program reads it */
+            continue;
         }
         struct schema_key key = option_key(&model->options[index]);
         const char *folder = option_is_in_container(options, key.name) ? NULL : build->folder;
@@ -193,6 +192,9 @@ static void read_options(struct build *build, struct view view, struct spec_grou
         }
     }
     group->options = values;
+    if (has_program) {
+        build_program(build, options, group);
+    }
 }
 
 static bool is_allowed(struct view view, const char *call)
@@ -252,15 +254,8 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
     static const char *const replaced[] = {"perMessage", "perByte", "perTimer"};
     const struct view cpu = view_at(view_at(view, "host"), "cpu");
     struct spec_host *host = &group->host;
-    bool has_costs = false;
-    uint32_t cpus = 1;
-    for (uint32_t i = 0; i < group->model->option_count; i++) {
-        const char *name = group->model->options[i].name;
-        const int64_t value = group->options[i].number;
-        has_costs = has_costs || (program_is_cost(name) && value > 0);
-        cpus = strcmp(name, "cpus") == 0 ? (uint32_t)value : cpus;
-    }
-    if (!has_costs) {
+    const uint32_t cpus = spec_program_of(group)->cpus;
+    if (!spec_has_cpu_costs(spec_program_of(group))) {
         return;
     }
     for (uint32_t i = 0; i < ARRAY_COUNT(replaced); i++) {
@@ -314,9 +309,7 @@ static void build_group(struct build *build, struct view view, const char *name,
         check_size(build, view, group);
         check_calls(build, view, group->model);
         read_options(build, view, group);
-        if (is_program(build, group->model)) {
-            apply_program_costs(build, view, group);
-        }
+        apply_program_costs(build, view, group);
     }
 }
 

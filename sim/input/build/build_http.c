@@ -411,7 +411,7 @@ static bool has_http_group(const struct run_spec *spec)
     for (uint32_t i = 0; i < spec->group_count && !is_found; i++) {
         const struct spec_group *group = &spec->groups[i];
         is_found = group->model == NULL || group->model->abi_version == 0 ||
-                   spec_reaches_protocol(spec, group, "http");
+                   spec_reaches_protocol(spec, group, SPEC_PROTOCOL_HTTP);
     }
     return is_found;
 }
@@ -427,7 +427,7 @@ void build_http_requests(struct build *build, struct view view, struct spec_load
     if (target >= spec->group_count || spec->groups[target].model == NULL) {
         return;
     }
-    if (!spec_reaches_protocol(spec, &spec->groups[target], "http")) {
+    if (!spec_reaches_protocol(spec, &spec->groups[target], SPEC_PROTOCOL_HTTP)) {
         if (view_has(view, "requests") && spec->groups[target].model->abi_version != 0) {
             build_complain(build, view, "requests", MISTAKE_MISSING_PREREQUISITE,
                            "'requests' requires a target with the option 'protocol: http'");

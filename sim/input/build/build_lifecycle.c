@@ -3,24 +3,7 @@
  * Checks the options `after`, `healthcheck` and `oneShot` against the other groups. */
 #include "sim/input/build/build_lifecycle.h"
 
-#include "sim/spec/lifecycle.h"
-
-/* An image's HEALTHCHECK is unknown here, because `squall check` loads no images. */
-static bool can_become_ready(const struct spec_group *group)
-{
-    const struct sq_value check = spec_program_option(group, "healthcheck");
-    bool has_check = check.number > 0 || spec_has_image(group);
-    const char *key = check.text;
-    for (int64_t i = 0; i < check.number; i += 2) {
-        const char *value = key + strlen(key) + 1;
-        if (strcmp(key, "test") == 0) {
-            has_check = strcmp(value, "NONE") != 0;
-            break;
-        }
-        key = value + strlen(value) + 1;
-    }
-    return has_check || spec_program_option(group, "ready").number > 0;
-}
+#include "sim/spec/readiness.h"
 
 /* Returns a chain of dependencies from `group` back to itself, such as "a -> b -> a", or NULL. */
 static const char *find_cycle(struct build *build, const struct spec_group *group)
@@ -51,32 +34,28 @@ static const char *refuse_target(const struct spec_group *target, enum spec_afte
     if (!spec_runs_programs(target) || target->client_count > 0) {
         return "that group boots at time 0; remove the entry";
     }
-    if (condition == SPEC_AFTER_READY && !can_become_ready(target)) {
+    if (condition == SPEC_AFTER_READY && !spec_can_become_ready(spec_program_of(target))) {
         return "that group has no readiness condition; give it 'healthcheck' or 'ready', or write "
                "'started'";
     }
-    if (condition == SPEC_AFTER_COMPLETED && spec_one_shot_of(target) == SPEC_ONE_SHOT_FALSE) {
+    if (condition == SPEC_AFTER_COMPLETED &&
+        spec_program_of(target)->one_shot == SPEC_ONE_SHOT_FALSE) {
         return "that group is no one-shot program; give it 'oneShot: true'";
     }
-    return condition == SPEC_AFTER_INVALID ? "write 'started', 'ready' or 'completed'" : NULL;
+    return NULL;
 }
 
 /* An option `healthcheck` without `test` makes the model refuse an image that has no check. */
 static void demand_image_check(const struct spec_group *group)
 {
-    struct sq_value *options = (struct sq_value *)(uintptr_t)group->options;
-    for (uint32_t i = 0; i < group->model->option_count; i++) {
-        if (strcmp(group->model->options[i].name, "healthcheck") == 0 && options[i].number == 0 &&
-            spec_program_option(group, "ready").number == 0) {
-            options[i] = (struct sq_value){2, "interval\0"
-                                              "0s"};
-        }
-    }
+    struct spec_program *program = (struct spec_program *)(uintptr_t)group->program;
+    program->healthcheck.is_declared |= program->ready.count == 0;
 }
 
 static void check_dependency(struct build *build, struct view options,
-                             struct spec_dependency dependency)
+                             const struct spec_group *group, uint32_t index)
 {
+    const struct spec_dependency dependency = spec_dependency_at(build->spec, group, index);
     if (dependency.target == NULL) {
         const bool has_copies = build_named_groups(build, dependency.name).count > 0;
         build_complain(build, options, "after", build_unknown_group_kind(build, dependency.name),
@@ -91,8 +70,8 @@ static void check_dependency(struct build *build, struct view options,
         const char *wrong = refuse_target(at.part, dependency.condition);
         if (wrong != NULL) {
             build_complain(build, options, "after", MISTAKE_INVALID_OPTION,
-                           "after: '%s: %s' is invalid: %s", dependency.name, dependency.word,
-                           wrong);
+                           "after: '%s: %s' is invalid: %s", dependency.name,
+                           group->program->after.items[index].text, wrong);
             return;
         }
         if (dependency.condition == SPEC_AFTER_READY) {
@@ -117,6 +96,6 @@ void build_check_lifecycle(struct build *build, struct view options, const struc
                        "started; remove 'after'");
     }
     for (uint32_t i = 0; i < spec_dependency_count(group); i++) {
-        check_dependency(build, options, spec_dependency_at(build->spec, group, i));
+        check_dependency(build, options, group, i);
     }
 }

@@ -35,7 +35,7 @@ static bool check_group(struct build *build, struct view view, const char *key,
                        key, view_text(view, key), group->model_name, advice);
         return false;
     }
-    if (spec_has_protocol(group, "maelstrom")) {
+    if (spec_has_protocol(group, SPEC_PROTOCOL_MAELSTROM)) {
         build_complain(build, view, key, MISTAKE_UNSUPPORTED_BY_MODEL,
                        "'%s: %s' does not apply to 'protocol: maelstrom', whose nodes are fixed "
                        "and have no addresses: remove it%s",
@@ -89,7 +89,7 @@ static void check_recreate(struct build *build, struct view view, const struct s
     for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
         const struct spec_group *group = at.part;
         if (group->model != NULL && build_is_selected(&fault->selector, group) &&
-            spec_program_option(group, "image").text[0] == '\0') {
+            !spec_has_image(spec_program_of(group))) {
             build_complain(build, view, "recreate", MISTAKE_MISSING_PREREQUISITE,
                            "'recreate' needs containers, but the group '%s' has no option 'image': "
                            "remove it, or select only containers with 'selector'",

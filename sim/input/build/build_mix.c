@@ -258,7 +258,7 @@ static bool is_one_shot(const struct spec_group *group)
 {
     bool is_all = true;
     for (uint32_t i = 0; i < spec_part_count(group); i++) {
-        is_all &= spec_program_option(spec_part(group, i), "oneShot").number == 1;
+        is_all &= spec_program_of(spec_part(group, i))->one_shot == SPEC_ONE_SHOT_TRUE;
     }
     return is_all;
 }
@@ -277,10 +277,11 @@ static bool tolerates(const struct mixer *mixer, uint32_t entry, const struct ro
 static bool has_leader(const struct spec_group *group)
 {
     if (spec_runs_programs(group)) {
-        bool has_roles = spec_has_protocol(group, "etcd") || spec_has_protocol(group, "redis");
+        bool has_roles = spec_has_protocol(group, SPEC_PROTOCOL_ETCD) ||
+                         spec_has_protocol(group, SPEC_PROTOCOL_REDIS);
         for (uint32_t i = 0; i < spec_part_count(group); i++) {
-            has_roles |= spec_program_option(spec_part(group, i), "roles").number > 0 ||
-                         spec_program_option(spec_part(group, i), "roleCommand").text[0] != '\0';
+            has_roles |= spec_program_of(spec_part(group, i))->roles.count > 0 ||
+                         spec_program_of(spec_part(group, i))->role_command[0] != '\0';
         }
         return has_roles;
     }

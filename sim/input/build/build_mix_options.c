@@ -4,6 +4,7 @@
 #include "sim/input/mix.h"
 
 #include "sim/base/units.h"
+#include "sim/input/build/build_program.h"
 #include "sim/input/build/cluster.h"
 #include "sim/input/option.h"
 #include "sim/spec/mix.h"
@@ -120,6 +121,7 @@ struct reader {
     uint32_t entry;
     const struct spec_group *group;
     struct spec_varied *varied;
+    struct spec_place place; /* of its name */
     struct sq_value values[VALUES_MAX];
 };
 
@@ -153,6 +155,16 @@ static void add_value(struct reader *reader, const char *text)
         build_complain(reader->build, reader->model, "options",
                        err_kind_or(&err, MISTAKE_INVALID_OPTION), "%s: %s", varied->name, err.text);
         return;
+    }
+    if (varied->entry != NULL && reader->group->program != NULL) {
+        struct spec_entry entry = {.name = varied->entry, .text = text};
+        const struct yaml_node *node =
+            yaml_scalar_new(reader->build->arena, reader->place, varied->entry);
+        if (!build_program_entry(reader->build, varied->option, node, node, &entry)) {
+            return;
+        }
+        varied->kind = entry.kind;
+        value.number = entry.number;
     }
     if (key.type == SCHEMA_RATE && value.number < 0) {
         value.number = -1 - value.number; /* a bare number is per second */
@@ -283,6 +295,7 @@ void build_mix_options(struct build *build, const struct view *models)
                                 .group = &build->spec->groups[build->entries[i].first]};
         for (uint32_t k = 0; options != NULL && k < options->count; k++) {
             reader.varied = &mix->varied[mix->varied_count];
+            reader.place = options->keys[k]->place;
             mix->varied_count += read_varied(&reader, options->keys[k]->text, options->items[k]);
         }
     }

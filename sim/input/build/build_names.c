@@ -32,20 +32,12 @@ static void add(struct names *names, enum sq_name_kind kind, const struct sq_nam
 static void add_log_names(struct names *names, enum sq_name_kind kind,
                           const struct spec_group *group)
 {
-    const char *option = kind == SQ_NAME_PROBE       ? "probes"
-                         : kind == SQ_NAME_INVARIANT ? "forbiddenLog"
-                                                     : "";
-    for (uint32_t i = 0; group->options != NULL && i < group->model->option_count; i++) {
-        const struct sq_option *declared = &group->model->options[i];
-        if (declared->type != SQ_OPTION_MAP || strcmp(declared->name, option) != 0) {
-            continue;
-        }
-        const char *text = group->options[i].text;
-        for (int64_t k = 0; k < group->options[i].number; k++, text += strlen(text) + 1) {
-            if (k % 2 == 0) {
-                add(names, kind, &(struct sq_name){kind, text, ""});
-            }
-        }
+    const struct spec_program *program = spec_program_of(group);
+    const struct spec_entries patterns =
+        kind == SQ_NAME_PROBE ? program->probes : program->forbidden_log;
+    for (uint32_t i = 0; (kind == SQ_NAME_PROBE || kind == SQ_NAME_INVARIANT) && i < patterns.count;
+         i++) {
+        add(names, kind, &(struct sq_name){kind, patterns.items[i].name, ""});
     }
 }
 

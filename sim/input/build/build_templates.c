@@ -43,7 +43,7 @@ const struct schema_object templates_object = {.name = "testTemplates",
 static bool has_image(const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (at.part->model == NULL || spec_program_option(at.part, "image").text[0] != '\0') {
+        if (at.part->model == NULL || spec_has_image(spec_program_of(at.part))) {
             return true;
         }
     }

@@ -73,19 +73,18 @@ static void check_keys(struct build *build, struct view view, const struct spec_
 static void check_options(struct build *build, struct view view, const struct spec_group *first,
                           const struct spec_group *part)
 {
-    static const char *const shared[] = {"protocol", "workload", "reads", "keyPrefix"};
-    for (uint32_t i = 0; i < ARRAY_COUNT(shared); i++) {
-        const char *own = spec_program_option(part, shared[i]).text;
-        const char *other = spec_program_option(first, shared[i]).text;
-        if (strcmp(own, other) != 0) {
+    for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS; i++) {
+        const char *own = part->options[i].text;
+        const char *other = first->options[i].text;
+        if ((spec_program_fields[i].traits & SPEC_PER_CLUSTER) != 0 && strcmp(own, other) != 0) {
             build_complain(build, view, "cluster", MISTAKE_INCONSISTENT_VALUES,
                            "the groups of a cluster need the same option '%s', but '%s' has '%s' "
                            "and '%s' has '%s'",
-                           shared[i], first->name, other, part->name, own);
+                           spec_program_options[i].name, first->name, other, part->name, own);
         }
     }
-    const bool compares = spec_program_option(part, "compare").text[0] != '\0';
-    if (compares != (spec_program_option(first, "compare").text[0] != '\0')) {
+    const bool compares = spec_program_of(part)->compare[0] != '\0';
+    if (compares != (spec_program_of(first)->compare[0] != '\0')) {
         build_complain(build, view, "cluster", MISTAKE_INCONSISTENT_VALUES,
                        "'compare' runs on all nodes of a cluster: add it to the group '%s'",
                        compares ? first->name : part->name);
@@ -161,7 +160,7 @@ void cluster_join(struct build *build, uint32_t entry, const struct spec_group *
         }
         check_keys(build, view, &parts[i], i + 1 == count);
         check_fault_model(build, entry, view);
-        if (spec_runs_programs(&parts[0]) && spec_runs_programs(&parts[i])) {
+        if (parts[0].program != NULL && parts[i].program != NULL) {
             check_options(build, view, &parts[0], &parts[i]);
         }
     }

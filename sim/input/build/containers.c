@@ -45,16 +45,15 @@ static const char *text_of_address(struct reader *reader, uint32_t address)
                         address >> 24, address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff);
 }
 
-/* Returns the next string of an option with its placeholders expanded, and skips it. */
-static char *next_string(struct reader *reader, const char **at)
+/* Returns a text of an option with its placeholders expanded. */
+static char *expand(struct reader *reader, const char *text)
 {
     struct placeholder_report report = {0};
     struct text expanded;
     text_init(&expanded);
-    placeholder_expand(*at, &reader->scope, &expanded, &report);
+    placeholder_expand(text, &reader->scope, &expanded, &report);
     char *copy = arena_strdup(reader->build->arena, text_of(&expanded));
     text_release(&expanded);
-    *at += strlen(*at) + 1;
     return copy;
 }
 
@@ -154,15 +153,14 @@ static void add_name(struct spec_host_names *host, const char *name, uint64_t ne
 }
 
 static void read_networks(struct reader *reader, struct spec_host_names *host,
-                          struct sq_value networks)
+                          struct spec_entries networks)
 {
-    const char *at = networks.text;
-    host->attachments = arena_alloc_array(reader->build->arena, (size_t)networks.number / 2 + 1,
-                                          sizeof(*host->attachments));
-    for (int64_t i = 0; i < networks.number; i += 2) {
-        struct spec_attachment *attachment =
-            attach(reader, host, read_name(reader, "networks", next_string(reader, &at)));
-        const char *item = next_string(reader, &at);
+    host->attachments =
+        arena_alloc_array(reader->build->arena, networks.count + 1, sizeof(*host->attachments));
+    for (uint32_t i = 0; i < networks.count; i++) {
+        struct spec_attachment *attachment = attach(
+            reader, host, read_name(reader, "networks", expand(reader, networks.items[i].name)));
+        const char *item = expand(reader, networks.items[i].text);
         if (attachment == NULL || item[0] == '\0') {
             continue;
         }
@@ -172,24 +170,23 @@ static void read_networks(struct reader *reader, struct spec_host_names *host,
             add_name(host, read_name(reader, "networks", item), UINT64_C(1) << attachment->network);
         }
     }
-    if (networks.number == 0) {
+    if (networks.count == 0) {
         attach(reader, host, "default");
     }
 }
 
 /* --------------------------------------------------------------------------------------- nodes */
 
-static void check_extra_hosts(struct reader *reader, struct sq_value hosts)
+static void check_extra_hosts(struct reader *reader, struct spec_entries hosts)
 {
-    const char *at = hosts.text;
-    if (hosts.number / 2 > EXTRA_HOSTS_MAX) {
+    if (hosts.count > EXTRA_HOSTS_MAX) {
         build_complain(reader->build, reader->view, "extraHosts", MISTAKE_TOO_MANY,
                        "extraHosts: a node can have at most %d entries", EXTRA_HOSTS_MAX);
     }
-    for (int64_t i = 0; i < hosts.number; i += 2) {
+    for (uint32_t i = 0; i < hosts.count; i++) {
         struct in6_addr parsed;
-        read_name(reader, "extraHosts", next_string(reader, &at));
-        const char *address = next_string(reader, &at);
+        read_name(reader, "extraHosts", expand(reader, hosts.items[i].name));
+        const char *address = expand(reader, hosts.items[i].text);
         if (inet_pton(AF_INET, address, &parsed) != 1 &&
             inet_pton(AF_INET6, address, &parsed) != 1) {
             build_complain(reader->build, reader->view, "extraHosts", MISTAKE_INVALID_OPTION,
@@ -200,25 +197,21 @@ static void check_extra_hosts(struct reader *reader, struct sq_value hosts)
 
 static bool is_container(const struct spec_group *part)
 {
-    return spec_program_option(part, "image").text[0] != '\0' ||
-           spec_program_option(part, "hostname").text[0] != '\0' ||
-           spec_program_option(part, "aliases").number > 0 ||
-           spec_program_option(part, "networks").number > 0 ||
-           spec_program_option(part, "extraHosts").number > 0;
+    const struct spec_program *program = spec_program_of(part);
+    return spec_has_image(program) || program->hostname[0] != '\0' || program->aliases.count > 0 ||
+           program->networks.count > 0 || program->extra_hosts.count > 0;
 }
 
 static void read_node(struct reader *reader, const struct spec_group *part, sq_node node)
 {
     struct spec_host_names *host = &reader->hosts[node];
-    const struct sq_value aliases = spec_program_option(part, "aliases");
-    const struct sq_value networks = spec_program_option(part, "networks");
-    const char *at = spec_program_option(part, "hostname").text;
-    const char *hostname = next_string(reader, &at);
+    const struct spec_program *program = spec_program_of(part);
+    const char *hostname = expand(reader, program->hostname);
     char *own = arena_strdup(reader->build->arena, reader->build->node_names[node]);
     host->is_container = is_container(part);
-    host->names =
-        arena_alloc_array(reader->build->arena, (size_t)(2 + aliases.number + networks.number / 2),
-                          sizeof(*host->names));
+    host->names = arena_alloc_array(reader->build->arena,
+                                    2 + program->aliases.count + program->networks.count,
+                                    sizeof(*host->names));
     dns_name_normalize(own);
     add_name(host, own, UINT64_MAX);
     if (hostname[0] != '\0') {
@@ -228,12 +221,12 @@ static void read_node(struct reader *reader, const struct spec_group *part, sq_n
         build_complain(reader->build, reader->view, "hostname", MISTAKE_TOO_LARGE,
                        "hostname: Linux allows at most %d characters", HOSTNAME_MAX);
     }
-    at = aliases.text;
-    for (int64_t i = 0; i < aliases.number; i++) {
-        add_name(host, read_name(reader, "aliases", next_string(reader, &at)), UINT64_MAX);
+    for (uint32_t i = 0; i < program->aliases.count; i++) {
+        add_name(host, read_name(reader, "aliases", expand(reader, program->aliases.items[i])),
+                 UINT64_MAX);
     }
-    read_networks(reader, host, networks);
-    check_extra_hosts(reader, spec_program_option(part, "extraHosts"));
+    read_networks(reader, host, program->networks);
+    check_extra_hosts(reader, program->extra_hosts);
 }
 
 static void read_entry(struct reader *reader, uint32_t index)

@@ -6,7 +6,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
-#include "sim/spec/program.h"
+#include "sim/spec/readiness.h"
 
 #include <string.h>
 
@@ -42,12 +42,14 @@ static void add_commands(const struct run_spec *spec, struct vec *subjects)
         }
     }
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        const struct spec_group *group = at.part;
-        if (spec_program_option(group, "compare").text[0] != '\0') {
+        const struct spec_program *program = spec_program_of(at.part);
+        if (program->compare[0] != '\0') {
             add(subjects, "compare");
         }
-        if (spec_program_option(group, "ready").number > 0 ||
-            spec_program_option(group, "readyAfterRestart").number > 0) {
+        if (program->cache_first_boot == SPEC_FIRST_BOOT_TRUE) {
+            add(subjects, "cacheFirstBoot");
+        }
+        if (spec_may_be_awaited_later(program)) {
             add(subjects, "ready");
         }
     }

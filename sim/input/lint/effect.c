@@ -15,7 +15,7 @@
 #include "sim/spec/boot.h"
 #include "sim/spec/fault_ports.h"
 #include "sim/spec/judging.h"
-#include "sim/spec/program.h"
+#include "sim/spec/readiness.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -47,8 +47,15 @@ static const struct {
 } needs[] = {
 #define NEEDS(owner, keys, condition) {(owner), (keys), (condition)},
 #include "sim/input/lint/effect.def"
-#define PROTOCOL_NEEDS(keys, condition) {"model process", (keys), (condition)},
-#include "sim/process/protocol/protocols.def"
+};
+
+static const struct {
+    const char *keys;
+    bool (*holds)(const struct run_spec *spec, const struct spec_program *program);
+    const char *condition;
+} program_needs[] = {
+#define PROGRAM_NEEDS(keys, function, condition) {(keys), (function), (condition)},
+#include "sim/input/lint/effect.def"
 };
 
 static const struct {
@@ -75,13 +82,13 @@ struct position {
     const struct schema_object *object; /* describes the node or, with has_items, its children */
     const char *owner;                  /* the object's name in NEEDS rows */
     bool has_items;
-    bool is_program;                /* the node holds the options of the model `process` */
-    const char *path;               /* without list indices and user-chosen names */
-    const struct yaml_node *preset; /* what the client's preset has here; NULL: nothing */
-    bool is_read;                   /* a READS row covers everything below */
-    bool is_unconditional;          /* NEEDS rows do not apply below */
-    const char *why;                /* nothing below has an effect, for this reason; or NULL */
-    const char *name;               /* the key that `why` is about; NULL: each value itself */
+    const struct spec_program *program; /* whose options the node holds, or NULL */
+    const char *path;                   /* without list indices and user-chosen names */
+    const struct yaml_node *preset;     /* what the client's preset has here; NULL: nothing */
+    bool is_read;                       /* a READS row covers everything below */
+    bool is_unconditional;              /* NEEDS rows do not apply below */
+    const char *why;                    /* nothing below has an effect, for this reason; or NULL */
+    const char *name;                   /* the key that `why` is about; NULL: each value itself */
 };
 
 /* ------------------------------------------------------------------------------- written values */
@@ -287,15 +294,6 @@ static bool has_coin(const struct run_spec *spec)
     return has_any;
 }
 
-static bool has_only_programs(const struct run_spec *spec)
-{
-    bool has_only = true;
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_only &= spec_runs_programs(&spec->groups[i]);
-    }
-    return has_only;
-}
-
 /* Real programs can send UDP datagrams over links between nodes, whatever their transport. */
 static bool is_udp_key(const struct run_spec *spec, const char *path)
 {
@@ -350,7 +348,7 @@ static void apply_context(struct lint *lint, struct position *at)
     } else if (strcmp(at->path, "disk") == 0 && !lint->has_disk) {
         at->why = ": no model of this scenario uses a disk";
         at->name = at->path;
-    } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
+    } else if (text_glob("*.cpu.perOperation", at->path) && spec_runs_only_programs(spec)) {
         at->why = ": only built-in models and plugins are charged for operations";
     } else if (strcmp(at->path, "seedsPerBoot") == 0 && !spec_can_share_boots(spec)) {
         at->why = arena_printf(&lint->arena, ": %s", spec_boot_obstacle(spec));
@@ -393,6 +391,17 @@ static void visit_value(struct lint *lint, const char *key, const struct yaml_no
                     : arena_printf(&lint->arena, "'%s' has no effect%s", name, at->why));
 }
 
+/* `name` is that of an item of `groups`, whose copies share one program. NULL: the system. */
+static const struct spec_program *find_program(struct lint *lint, const struct yaml_node *name)
+{
+    const struct run_spec *spec = lint->cell->spec;
+    const struct spec_group *group = name != NULL ? spec_find_part(spec, name->text) : spec->groups;
+    if (group == NULL) {
+        group = spec_find_part(spec, arena_printf(&lint->arena, "%s-1", name->text));
+    }
+    return group != NULL ? group->program : NULL;
+}
+
 /* `group`: the system, or an item of its groups. Returns false if it has no model. */
 static bool enter_options(struct lint *lint, const struct yaml_node *group, struct position *at)
 {
@@ -415,7 +424,7 @@ static bool enter_options(struct lint *lint, const struct yaml_node *group, stru
     const struct schema_object object = option_object(model, &lint->arena);
     at->object = arena_memdup(&lint->arena, &object, sizeof(object));
     at->owner = arena_printf(&lint->arena, "model %s", name->text);
-    at->is_program = spec_is_process_model(name->text);
+    at->program = find_program(lint, yaml_find(group, "name"));
     return true;
 }
 
@@ -446,7 +455,13 @@ static void enter_key(struct lint *lint, const struct walk_step *step, struct po
     if (at->why == NULL && !at->is_unconditional && !is_used_by_checks(lint->cell->spec, key)) {
         at->why = why_unneeded(lint, at->owner, step->parent, key);
     }
-    if (at->why == NULL && at->is_program) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(program_needs) && at->program != NULL; i++) {
+        if (at->why == NULL && lists(lint, program_needs[i].keys, key) &&
+            !program_needs[i].holds(lint->cell->spec, at->program)) {
+            at->why = arena_printf(&lint->arena, " unless %s", program_needs[i].condition);
+        }
+    }
+    if (at->why == NULL && at->program != NULL) {
         at->why = why_unused_by_faults(lint->cell->spec, key);
     }
 }

@@ -146,7 +146,7 @@ static bool open_proc(const struct files *files, struct file *file, const char *
 
 static bool open_file(const struct files *files, struct file *file, const char *path)
 {
-    const struct pack *image = images_root(files->process->env->options);
+    const struct pack *image = images_root(program_options(files->process->env));
     const uint64_t address = objects_find(files->tracee, path);
     if (strcmp(path, OBJECTS_KERNEL) == 0) {
         return open_kernel(file);

@@ -10,28 +10,13 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/images.h"
 #include "sim/process/shm/shm_container.h"
+#include "sim/spec/readiness.h"
 
 #include <stdio.h>
 
-#define DURATION_NS_MAX (86400 * NS_PER_S)
-#define RETRIES_MAX     10000
-
-enum setting { INTERVAL, TIMEOUT, START_PERIOD, START_INTERVAL, RETRIES, SETTING_COUNT };
-
-static const struct {
-    const char *name;
-    int64_t initial;
-} settings[SETTING_COUNT] = {
-    [INTERVAL] = {"interval", 30 * NS_PER_S},
-    [TIMEOUT] = {"timeout", 30 * NS_PER_S},
-    [START_PERIOD] = {"startPeriod", 0},
-    [START_INTERVAL] = {"startInterval", 5 * NS_PER_S},
-    [RETRIES] = {"retries", 3},
-};
-
 struct health {
     const char **words; /* the argv, up to a NULL */
-    int64_t values[SETTING_COUNT];
+    int64_t values[SPEC_HEALTH_TEST];
     enum health_status status;
     int64_t failures; /* in a row */
     sq_time booted_ns;
@@ -39,92 +24,20 @@ struct health {
     char failure[200];
 };
 
-/* The option, before the image and the defaults complete it. */
-struct option {
-    const char *test; /* the first value of `test`; later ones follow in every second string */
-    uint32_t test_count;
-    int64_t values[SETTING_COUNT]; /* 0: unset, as in Docker */
-};
-
 /* -------------------------------------------------------------------------------------- options */
-
-static const char *read_setting(struct option *option, const char *key, const char *value)
-{
-    struct err err = {0};
-    enum setting which = 0;
-    while (which < SETTING_COUNT && strcmp(settings[which].name, key) != 0) {
-        which++;
-    }
-    if (which == SETTING_COUNT) {
-        return "the keys are test, interval, timeout, retries, startPeriod and startInterval";
-    }
-    int64_t *number = &option->values[which];
-    if (which == RETRIES) {
-        return units_read(UNITS_COUNT, value, NULL, number, NULL, &err) && *number >= 0 &&
-                       *number <= RETRIES_MAX
-                   ? NULL
-                   : "write a number up to 10000";
-    }
-    return units_duration(value, number, &err) &&
-                   (*number == 0 || (*number >= NS_PER_MS && *number <= DURATION_NS_MAX))
-               ? NULL
-               : "write a duration from 1ms to 24h";
-}
-
-static const char *read_option(const struct sq_value *map, struct option *option)
-{
-    static char reason[400];
-    const char *key = map->text;
-    *option = (struct option){0};
-    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
-        const char *value = next_text(key);
-        const char *wrong = NULL;
-        if (strcmp(key, "test") == 0) {
-            option->test = option->test_count++ == 0 ? value : option->test;
-        } else if ((wrong = read_setting(option, key, value)) != NULL) {
-            (void)snprintf(reason, sizeof(reason), "healthcheck: '%.64s: %.64s' is invalid: %s",
-                           key, value, wrong);
-            return reason;
-        }
-    }
-    return NULL;
-}
-
-static bool is_form(const char *word)
-{
-    return strcmp(word, "CMD") == 0 || strcmp(word, "CMD-SHELL") == 0;
-}
 
 static bool has_test(const struct pack_config *image)
 {
-    return image->health_test.count > 1 && is_form(image->health_test.text);
+    const char *form = image->health_test.text;
+    return image->health_test.count > 1 &&
+           (strcmp(form, "CMD") == 0 || strcmp(form, "CMD-SHELL") == 0);
 }
 
-const char *health_refuse(const struct sq_value *values)
+const char *health_refuse_image(const struct spec_program *options)
 {
-    struct option option;
-    const char *wrong = read_option(&values[OPTION_HEALTHCHECK], &option);
-    if (wrong != NULL || values[OPTION_HEALTHCHECK].number == 0) {
-        return wrong;
-    }
-    if (option.test_count == 0) {
-        return values[OPTION_IMAGE].text[0] != '\0'
-                   ? NULL
-                   : "healthcheck: 'test' is missing; for example, write 'test: [CMD, pg_isready]'";
-    }
-    /* A single string is a shell command, as in Compose. */
-    return strcmp(option.test, "NONE") == 0 || is_form(option.test) == (option.test_count > 1)
-               ? NULL
-               : "healthcheck: 'test' is invalid; write [CMD, PROGRAM, ARGUMENT...], [CMD-SHELL, "
-                 "TEXT] or [NONE]";
-}
-
-const char *health_refuse_image(const struct sq_value *values)
-{
-    const struct pack *image = images_root(values);
-    struct option option;
-    if (image == NULL || values[OPTION_HEALTHCHECK].number == 0 ||
-        read_option(&values[OPTION_HEALTHCHECK], &option) != NULL || option.test_count > 0 ||
+    const struct pack *image = images_root(options);
+    const struct spec_health *option = &options->healthcheck;
+    if (image == NULL || !option->is_declared || option->test.count > 0 ||
         has_test(&image->config)) {
         return NULL;
     }
@@ -132,16 +45,12 @@ const char *health_refuse_image(const struct sq_value *values)
            "'healthcheck: {test: ...}', or let other groups wait for 'started'";
 }
 
-/* Returns the argv, or NULL if the node has no check. */
-static const char **make_words(struct sq_env *env, const struct option *option,
+/* Returns the argv. */
+static const char **make_words(struct sq_env *env, struct spec_texts own,
                                const struct pack_config *image)
 {
-    const bool is_own = option->test_count > 0;
-    const uint32_t count = is_own ? option->test_count : image->health_test.count;
-    const char *word = is_own ? option->test : image->health_test.text;
-    if (is_own ? strcmp(word, "NONE") == 0 : !has_test(image)) {
-        return NULL;
-    }
+    const uint32_t count = own.count > 0 ? own.count : image->health_test.count;
+    const char *word = own.count > 0 ? own.items[0] : image->health_test.text;
     const char **words = env->mem->alloc(env, ((size_t)count + 3) * sizeof(*words));
     uint32_t used = 0;
     if (strcmp(word, "CMD") != 0) {
@@ -152,26 +61,32 @@ static const char **make_words(struct sq_env *env, const struct option *option,
         words[used++] = word;
     }
     for (uint32_t i = 1; i < count; i++) {
-        word = is_own ? next_text(next_text(word)) : next_text(word);
+        word = own.count > 0 ? own.items[i] : next_text(word);
         words[used++] = word;
     }
     words[used] = NULL;
     return words;
 }
 
-static void complete_values(struct health *health, const struct option *option,
+static void complete_values(struct health *health, const struct spec_health *option,
                             const struct pack_config *image)
 {
-    const int64_t inherited[SETTING_COUNT] = {[INTERVAL] = image->health_interval_ns,
-                                              [TIMEOUT] = image->health_timeout_ns,
-                                              [START_PERIOD] = image->health_start_period_ns,
-                                              [START_INTERVAL] = image->health_start_interval_ns,
-                                              [RETRIES] = image->health_retries};
-    for (enum setting i = 0; i < SETTING_COUNT; i++) {
-        const int64_t least = i == RETRIES ? 1 : NS_PER_MS;
-        const int64_t most = i == RETRIES ? RETRIES_MAX : DURATION_NS_MAX;
-        const int64_t value = option->values[i] != 0 ? option->values[i] : inherited[i];
-        health->values[i] = value < least ? settings[i].initial : value < most ? value : most;
+    static const int64_t defaults[SPEC_HEALTH_TEST] = {[SPEC_HEALTH_INTERVAL] = 30 * NS_PER_S,
+                                                       [SPEC_HEALTH_TIMEOUT] = 30 * NS_PER_S,
+                                                       [SPEC_HEALTH_START_INTERVAL] = 5 * NS_PER_S,
+                                                       [SPEC_HEALTH_RETRIES] = 3};
+    const int64_t inherited[SPEC_HEALTH_TEST] = {
+        [SPEC_HEALTH_INTERVAL] = image->health_interval_ns,
+        [SPEC_HEALTH_TIMEOUT] = image->health_timeout_ns,
+        [SPEC_HEALTH_START_PERIOD] = image->health_start_period_ns,
+        [SPEC_HEALTH_START_INTERVAL] = image->health_start_interval_ns,
+        [SPEC_HEALTH_RETRIES] = image->health_retries};
+    for (uint32_t i = 0; i < SPEC_HEALTH_TEST; i++) {
+        const int64_t least = i == SPEC_HEALTH_RETRIES ? 1 : NS_PER_MS;
+        const int64_t most =
+            i == SPEC_HEALTH_RETRIES ? SPEC_HEALTH_RETRIES_MAX : SPEC_HEALTH_NS_MAX;
+        const int64_t value = option->numbers[i] != 0 ? option->numbers[i] : inherited[i];
+        health->values[i] = value < least ? defaults[i] : value < most ? value : most;
     }
 }
 
@@ -180,7 +95,7 @@ static void complete_values(struct health *health, const struct option *option,
 static bool is_in_start_period(const struct health *health, sq_time now_ns)
 {
     return health->status == HEALTH_STARTING &&
-           now_ns - health->booted_ns < health->values[START_PERIOD];
+           now_ns - health->booted_ns < health->values[SPEC_HEALTH_START_PERIOD];
 }
 
 static void schedule(struct process *process)
@@ -188,7 +103,9 @@ static void schedule(struct process *process)
     struct sq_env *env = process->env;
     const struct health *health = process->health;
     const bool is_early = is_in_start_period(health, env->clock->monotonic(env));
-    env->clock->start(env, health->values[is_early ? START_INTERVAL : INTERVAL], TIMER_HEALTH);
+    env->clock->start(env,
+                      health->values[is_early ? SPEC_HEALTH_START_INTERVAL : SPEC_HEALTH_INTERVAL],
+                      TIMER_HEALTH);
 }
 
 static void set_status(struct process *process, enum health_status status)
@@ -217,7 +134,7 @@ static void on_done(struct process *process, void *context, const struct shell_r
         (void)snprintf(health->failure, sizeof(health->failure), "%s",
                        result->has_timed_out ? PHRASE_HEALTH_TIMEOUT : result->failure);
         health->failures += is_in_start_period(health, health->probed_ns) ? 0 : 1;
-        if (health->failures >= health->values[RETRIES]) {
+        if (health->failures >= health->values[SPEC_HEALTH_RETRIES]) {
             set_status(process, HEALTH_UNHEALTHY);
         }
     }
@@ -230,7 +147,7 @@ void health_probe(struct process *process)
     SHM_ASSERT(health != NULL);
     health->probed_ns = process->env->clock->monotonic(process->env);
     shell_start(process, &(struct shell_options){.words = health->words,
-                                                 .timeout_ns = health->values[TIMEOUT],
+                                                 .timeout_ns = health->values[SPEC_HEALTH_TIMEOUT],
                                                  .on_done = on_done,
                                                  .context = health});
 }
@@ -239,23 +156,24 @@ void health_begin(struct process *process)
 {
     static const struct pack_config no_image = {.health_test = {0, ""}};
     struct sq_env *env = process->env;
-    const struct pack *pack = images_root(env->options);
+    const struct spec_program *options = program_options(env);
+    const struct pack *pack = images_root(options);
     const struct pack_config *image = pack != NULL ? &pack->config : &no_image;
-    struct option option;
-    const bool is_valid = read_option(&env->options[OPTION_HEALTHCHECK], &option) == NULL;
-    SHM_ASSERT(is_valid && process->health == NULL);
-    /* A client node has no server, so the check of its image does not apply. */
-    const char **words = make_words(env, &option, process->is_client ? &no_image : image);
-    if (words == NULL) {
+    SHM_ASSERT(process->health == NULL);
+    /* A client node has no server, so the test of its image does not apply. */
+    if (!spec_has_health_check(options, !process->is_client && has_test(image))) {
         return;
     }
     struct health *health = env->mem->alloc(env, sizeof(*health));
-    *health = (struct health){
-        .words = words, .status = HEALTH_STARTING, .booted_ns = env->clock->monotonic(env)};
-    complete_values(health, &option, image);
+    *health = (struct health){.words = make_words(env, options->healthcheck.test, image),
+                              .status = HEALTH_STARTING,
+                              .booted_ns = env->clock->monotonic(env)};
+    complete_values(health, &options->healthcheck, image);
     const int64_t *values = health->values;
-    lifecycle_allow(env, values[START_PERIOD] + values[START_INTERVAL] + values[TIMEOUT] +
-                             (values[RETRIES] * (values[INTERVAL] + values[TIMEOUT])));
+    lifecycle_allow(env, values[SPEC_HEALTH_START_PERIOD] + values[SPEC_HEALTH_START_INTERVAL] +
+                             values[SPEC_HEALTH_TIMEOUT] +
+                             (values[SPEC_HEALTH_RETRIES] *
+                              (values[SPEC_HEALTH_INTERVAL] + values[SPEC_HEALTH_TIMEOUT])));
     process->health = health;
     schedule(process);
 }

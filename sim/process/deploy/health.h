@@ -14,10 +14,8 @@ enum health_status {
     HEALTH_UNHEALTHY,
 };
 
-/* Returns NULL if the option is valid, else a message that is valid until the next call. */
-const char *health_refuse(const struct sq_value *values);
-/* The same for what depends on the image, which must have been imported. */
-const char *health_refuse_image(const struct sq_value *values);
+/* Returns a message if the options rely on a check that the imported image lacks, else NULL. */
+const char *health_refuse_image(const struct spec_program *options);
 /* Call at each boot, after the main program has been started. */
 void health_begin(struct process *process);
 /* Handles TIMER_HEALTH. The caller runs the program afterwards. */

@@ -6,41 +6,11 @@
 
 #include <stdio.h>
 
-#define NAME_LENGTH_MAX 63
-
-static const char *refuse_option(const char *option, const struct sq_value *map)
-{
-    static char reason[512];
-    const char *name = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, name = next_text(next_text(name))) {
-        const char *error = pattern_error(next_text(name));
-        if (name[0] == '\0' || strlen(name) > NAME_LENGTH_MAX || strchr(name, ':') != NULL) {
-            (void)snprintf(reason, sizeof(reason),
-                           "%s: the name '%.100s' must have 1 to %d bytes and no colon", option,
-                           name, NAME_LENGTH_MAX);
-            return reason;
-        }
-        if (error != NULL) {
-            (void)snprintf(reason, sizeof(reason), "%s: the pattern '%.200s' is invalid: %s",
-                           option, next_text(name), error);
-            return reason;
-        }
-    }
-    return NULL;
-}
-
-const char *log_checks_refuse(const struct sq_value *values)
-{
-    const char *reason = refuse_option("probes", &values[OPTION_PROBES]);
-    return reason != NULL ? reason : refuse_option("forbiddenLog", &values[OPTION_FORBIDDEN_LOG]);
-}
-
 void log_checks_begin(struct process *process)
 {
-    const struct sq_value *probes = &process->env->options[OPTION_PROBES];
-    const char *name = probes->text;
-    for (int64_t i = 0; i < probes->number; i += 2, name = next_text(next_text(name))) {
-        assertions_declare_probe(process->env, name);
+    const struct spec_entries probes = program_options(process->env)->probes;
+    for (uint32_t i = 0; i < probes.count; i++) {
+        assertions_declare_probe(process->env, probes.items[i].name);
     }
 }
 
@@ -60,23 +30,21 @@ static bool matches(const char *pattern, const char *line, size_t split)
 static void read_text(struct process *process, const char *line, size_t split)
 {
     struct sq_env *env = process->env;
-    const struct sq_value *probes = &env->options[OPTION_PROBES];
-    const struct sq_value *forbidden = &env->options[OPTION_FORBIDDEN_LOG];
-    SHM_ASSERT(probes->number % 2 == 0 && forbidden->number % 2 == 0);
-    const char *name = probes->text;
-    for (int64_t i = 0; i < probes->number; i += 2, name = next_text(next_text(name))) {
-        if (matches(next_text(name), line, split)) {
-            (process->has_ended_log ? program_count_probe : env->trace->sometimes)(env, name);
+    const struct spec_entries probes = program_options(env)->probes;
+    const struct spec_entries forbidden = program_options(env)->forbidden_log;
+    for (uint32_t i = 0; i < probes.count; i++) {
+        if (matches(probes.items[i].text, line, split)) {
+            (process->has_ended_log ? program_count_probe
+                                    : env->trace->sometimes)(env, probes.items[i].name);
         }
     }
-    name = forbidden->text;
-    for (int64_t i = 0; i < forbidden->number; i += 2, name = next_text(next_text(name))) {
+    for (uint32_t i = 0; i < forbidden.count; i++) {
         char text[1024] = "";
-        const bool is_match = matches(next_text(name), line, split);
+        const bool is_match = matches(forbidden.items[i].text, line, split);
         if (is_match) {
             (void)snprintf(text, sizeof(text), "%s logged: %.900s", env->name, line);
         }
-        env->trace->always(env, !is_match, name, text);
+        env->trace->always(env, !is_match, forbidden.items[i].name, text);
     }
 }
 

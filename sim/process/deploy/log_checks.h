@@ -10,8 +10,6 @@
 /* A pattern sees this much on both sides of the split of a long line. */
 #define LOG_SEAM_BYTES 4096
 
-/* Returns NULL if both options are valid, else the reason. It is valid until the next call. */
-const char *log_checks_refuse(const struct sq_value *values);
 void log_checks_begin(struct process *process);
 void log_checks_read_line(struct process *process, const char *line);
 /* Counts only the matches that span the offset `split`, where a long line was split. */

@@ -4,7 +4,6 @@
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/ready.h"
-#include "sim/process/deploy/roles.h"
 #include "sim/process/deploy/session.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
@@ -19,124 +18,29 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
 #define OPEN_FILES_MIN 32
-#define STATUS_MAX     255
-
-/* The first value with this name in a map, after the value `last` unless that is NULL. */
-static const char *next_value(const struct sq_value *map, const char *name, const char *last)
-{
-    SHM_ASSERT(map->number % 2 == 0);
-    const char *key = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
-        if ((last == NULL || key > last) && strcmp(key, name) == 0) {
-            return next_text(key);
-        }
-    }
-    return NULL;
-}
-
-/* Converts "3" or "SIGABRT" to a status as from wait(2); -1: the text is neither. */
-static int parse_status(const char *text)
-{
-    char *end = NULL;
-    const long number = strtol(text, &end, 10);
-    if (end != text) {
-        return *end == '\0' && number >= 0 && number <= STATUS_MAX ? W_EXITCODE((int)number, 0)
-                                                                   : -1;
-    }
-    text += strncasecmp(text, "SIG", 3) == 0 ? 3 : 0;
-    for (int signal = 1; signal <= SIGSYS; signal++) {
-        if (strcasecmp(text, sigabbrev_np(signal)) == 0) {
-            return W_EXITCODE(0, signal);
-        }
-    }
-    return -1;
-}
 
 /* ---------------------------------------------------------------------------------- validation */
 
-#define REASON_SIZE 512
-
-static bool refuse_expected_exit(const struct sq_value *map, char *reason)
-{
-    const char *key = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
-        const char *value = next_text(key);
-        const bool is_log = strcmp(key, "log") == 0;
-        const bool is_status = strcmp(key, "status") == 0;
-        const bool is_after = strcmp(key, "after") == 0;
-        if (!is_log && !is_status && !is_after) {
-            (void)snprintf(reason, REASON_SIZE,
-                           "expectedExit: unknown key '%.64s'; write 'status', 'log' or 'after'",
-                           key);
-        } else if (is_after && strcasecmp(value, "disk-error") != 0 &&
-                   strcasecmp(value, "out-of-memory") != 0) {
-            (void)snprintf(reason, REASON_SIZE,
-                           "expectedExit: '%.64s' is not an event; write 'after: disk-error' or "
-                           "'after: out-of-memory'",
-                           value);
-        } else if (is_log && pattern_error(value) != NULL) {
-            (void)snprintf(reason, REASON_SIZE, "expectedExit: the pattern '%.200s' is invalid: %s",
-                           value, pattern_error(value));
-        } else if (is_status && parse_status(value) < 0) {
-            (void)snprintf(reason, REASON_SIZE,
-                           "expectedExit: '%.64s' is not a status; write a number from 0 to 255, "
-                           "or a signal such as SIGABRT",
-                           value);
-        } else {
-            continue;
-        }
-        return true;
-    }
-    return false;
-}
-
-static bool refuse_commands(const struct sq_value *map, char *reason)
-{
-    const char *name = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, name = next_text(next_text(name))) {
-        const char *wrong = strcmp(name, "tell") == 0    ? "is a built-in signal; use another name"
-                            : next_text(name)[0] == '\0' ? "is empty; write a shell command"
-                            : next_value(map, name, next_text(name)) != NULL
-                                ? "is a list; write the shell command as one string"
-                                : NULL;
-        if (wrong != NULL) {
-            (void)snprintf(reason, REASON_SIZE, "commands: '%.64s' %s", name, wrong);
-            return true;
-        }
-    }
-    return false;
-}
-
-const char *operate_refuse(const struct sq_value *values)
+const char *operate_refuse(const struct spec_program *options)
 {
     struct rlimit limit = {0, 0};
-    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
-        limit.rlim_max < (rlim_t)values[OPTION_OPEN_FILES].number) {
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_max < (rlim_t)options->open_files) {
         return "'openFiles' exceeds the limit of this machine: raise 'ulimit -Hn'";
     }
-    const char *wrong = executable_refuse(values, "upgrade", &values[OPTION_UPGRADE]);
-    return wrong != NULL ? wrong : operate_check_options(values);
+    const char *wrong = executable_refuse(options, "upgrade", options->upgrade);
+    return wrong != NULL ? wrong : operate_check_options(options);
 }
 
-const char *operate_check_options(const struct sq_value *values)
+const char *operate_check_options(const struct spec_program *options)
 {
-    static char reason[REASON_SIZE];
-    if (values[OPTION_OPEN_FILES].number > 0 && values[OPTION_OPEN_FILES].number < OPEN_FILES_MIN) {
+    if (options->open_files > 0 && options->open_files < OPEN_FILES_MIN) {
         return "'openFiles' must be at least 32, or 0 for the default";
     }
-    if (refuse_expected_exit(&values[OPTION_EXPECTED_EXIT], reason) ||
-        refuse_commands(&values[OPTION_COMMANDS], reason)) {
-        return reason;
-    }
-    const char *wrong = roles_refuse(values);
-    wrong = wrong != NULL ? wrong : log_checks_refuse(values);
-    wrong = wrong != NULL ? wrong : trial_refuse(values);
-    return wrong != NULL ? wrong : ready_refuse(values);
+    return trial_refuse(options);
 }
 
 /* ------------------------------------------------------------------------------------ commands */
@@ -172,8 +76,8 @@ static void run_job(struct sq_env *env, void *argument)
     struct operator_job *job = argument;
     const char *command = job->check != NULL ? job->text
                           : job->command != NULL
-                              ? next_value(&env->options[OPTION_COMMANDS], job->command, NULL)
-                              : env->options[OPTION_COMPARE].text;
+                              ? spec_find_entry(program_options(env)->commands, job->command)
+                              : program_options(env)->compare;
     SHM_ASSERT(command != NULL);
     print_event(process, label_of(job), "started");
     shell_start(process, &(struct shell_options){.command = command,
@@ -192,7 +96,7 @@ void operate_stop(struct sq_env *env, void *unused)
     struct process *process = process_of(env);
     char event[32];
     (void)unused;
-    process->stop_signal = container_stop_signal(env->options);
+    process->stop_signal = container_stop_signal(program_options(env));
     const char *name = sigabbrev_np(process->stop_signal);
     (void)snprintf(event, sizeof(event), "sending SIG%s", name != NULL ? name : "RT");
     print_event(process, "squall", event);
@@ -204,36 +108,39 @@ void operate_stop(struct sq_env *env, void *unused)
 
 void operate_read_line(struct process *process, const char *line)
 {
-    const struct sq_value *map = &process->env->options[OPTION_EXPECTED_EXIT];
-    for (const char *pattern = next_value(map, "log", NULL);
-         pattern != NULL && !process->has_announced_exit;
-         pattern = next_value(map, "log", pattern)) {
-        process->has_announced_exit = pattern_matches(pattern, line);
+    const struct spec_entries exits = program_options(process->env)->expected_exit;
+    for (uint32_t i = 0; i < exits.count && !process->has_announced_exit; i++) {
+        process->has_announced_exit =
+            exits.items[i].kind == SPEC_EXIT_LOG && pattern_matches(exits.items[i].text, line);
     }
 }
 
-/* True if one of the events in `after` has occurred, or the map lists none. */
-static bool has_cause(const struct process *process, const struct sq_value *map)
+static bool matches_exit(const struct process *process, const struct spec_entry *entry, int status)
 {
-    const char *event = next_value(map, "after", NULL);
-    bool has_occurred = event == NULL;
-    for (; event != NULL; event = next_value(map, "after", event)) {
-        has_occurred |= strcasecmp(event, "disk-error") == 0 ? operator_has_disk_error(process->env)
-                                                             : memory_was_exhausted(process);
+    switch ((enum spec_exit)entry->kind) {
+    case SPEC_EXIT_STATUS:
+        return entry->number == status;
+    case SPEC_EXIT_LOG:
+        return process->has_announced_exit;
+    case SPEC_EXIT_AFTER:
+        return entry->number == SPEC_CAUSE_DISK_ERROR ? operator_has_disk_error(process->env)
+                                                      : memory_was_exhausted(process);
     }
-    return has_occurred;
+    abort();
 }
 
+/* Each key of `expectedExit` must have a value that matches. */
 static bool is_expected(const struct process *process, int status)
 {
-    const struct sq_value *map = &process->env->options[OPTION_EXPECTED_EXIT];
-    const char *listed = next_value(map, "status", NULL);
-    bool has_status = listed == NULL;
-    for (; listed != NULL; listed = next_value(map, "status", listed)) {
-        has_status = has_status || parse_status(listed) == status;
+    const struct spec_entries exits = program_options(process->env)->expected_exit;
+    uint32_t listed = 0;
+    uint32_t matched = 0;
+    for (uint32_t i = 0; i < exits.count; i++) {
+        const struct spec_entry *entry = &exits.items[i];
+        listed |= 1U << entry->kind;
+        matched |= matches_exit(process, entry, status) ? 1U << entry->kind : 0;
     }
-    return map->number > 0 && has_status && has_cause(process, map) &&
-           (process->has_announced_exit || next_value(map, "log", NULL) == NULL);
+    return listed != 0 && matched == listed;
 }
 
 static struct signature sign_exit(const struct process *process)
@@ -329,8 +236,6 @@ static void refresh(struct sq_env *env)
 void operate_begin(struct process *process)
 {
     SHM_ASSERT(process->stalls == NULL);
-    static const struct operator_swap swaps[OPERATOR_SWAPS] = {
-        {OPTION_COMMAND, OPTION_UPGRADE}, {OPTION_IMAGE, OPTION_UPGRADE_IMAGE}};
     static const struct operator_ops ops = {.stop = operate_stop,
                                             .run = run_job,
                                             .finish = operate_end,
@@ -346,5 +251,5 @@ void operate_begin(struct process *process)
                                             .inspect = inspect_node};
     process->memory = operator_memory_of(process->env);
     log_checks_begin(process);
-    process->stalls = operator_attach(process->env, &ops, swaps);
+    process->stalls = operator_attach(process->env, &ops);
 }

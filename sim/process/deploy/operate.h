@@ -8,9 +8,9 @@
 #include "sim/process/host/process.h"
 
 /* Returns NULL if the options are valid, else the reason. The text is valid until the next call. */
-const char *operate_refuse(const struct sq_value *values);
+const char *operate_refuse(const struct spec_program *options);
 /* The part of operate_refuse that needs no installed program. */
-const char *operate_check_options(const struct sq_value *values);
+const char *operate_check_options(const struct spec_program *options);
 /* Call at boot, before anything reads the option `command`. */
 void operate_begin(struct process *process);
 void operate_read_line(struct process *process, const char *line);

@@ -17,6 +17,7 @@
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
 #include "sim/process/host/stack/inspect.h"
+#include "sim/spec/readiness.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,14 +26,13 @@
 #define POLL_NS         (10 * NS_PER_MS)
 #define PAUSE_NS_MIN    (50 * NS_PER_MS) /* between two runs of a command; it grows with each */
 #define PAUSE_NS_MAX    (1000 * NS_PER_MS)
-#define CONDITIONS_MAX  64
 #define PORT_MAX        65535
 #define VIOLATION_BYTES 500      /* that a result keeps */
 #define INDENT          "\n    " /* as log_last_lines writes it */
 #define MARKS_BYTES     40       /* that ready_fail adds to 10 lines */
 
 struct ready {
-    const struct sq_value *conditions;
+    struct spec_entries conditions;
     bool is_restart;    /* or a join: the engine awaits it, not the startup phase */
     bool is_lenient;    /* the conditions were written for the first start of this version */
     bool needs_health;  /* the node's health check is a further condition */
@@ -46,82 +46,21 @@ struct ready {
     char failure[200]; /* of the last command; "": none has failed */
 };
 
-struct condition {
-    const char *kind;
-    const char *value;
-};
-
 static struct ready *ready_of(struct process *process)
 {
     SHM_ASSERT(process->ready != NULL);
     return process->ready;
 }
 
-static uint32_t count_of(const struct sq_value *conditions)
+/* A port with a placeholder is read from its expansion. 0: that is no port. */
+static uint32_t port_of(const struct spec_entry *condition)
 {
-    return (uint32_t)(conditions->number / 2);
-}
-
-static struct condition condition_at(const struct sq_value *conditions, uint32_t index)
-{
-    SHM_ASSERT(index < count_of(conditions));
-    const char *text = conditions->text;
-    for (uint32_t i = 0; i < 2 * index; i++) {
-        text += strlen(text) + 1;
+    if (condition->number != 0) {
+        return (uint32_t)condition->number;
     }
-    return (struct condition){text, text + strlen(text) + 1};
-}
-
-static bool is_kind(struct condition condition, const char *kind)
-{
-    return strcmp(condition.kind, kind) == 0;
-}
-
-/* 0: the text is no port. */
-static uint32_t port_of(const char *text)
-{
     char *end = NULL;
-    const long port = strtol(text, &end, 10);
+    const long port = strtol(condition->text, &end, 10);
     return *end == '\0' && port > 0 && port <= PORT_MAX ? (uint32_t)port : 0;
-}
-
-static const char *refuse_option(const char *option, const struct sq_value *conditions)
-{
-    static char reason[512];
-    if (count_of(conditions) > CONDITIONS_MAX) {
-        (void)snprintf(reason, sizeof(reason),
-                       "%s: there are more than 64 conditions; combine some in one command",
-                       option);
-        return reason;
-    }
-    for (uint32_t i = 0; i < count_of(conditions); i++) {
-        const struct condition condition = condition_at(conditions, i);
-        const bool has_placeholder = strstr(condition.value, "${{") != NULL;
-        const char *wrong = NULL;
-        if (is_kind(condition, "port")) {
-            wrong = has_placeholder || port_of(condition.value) != 0
-                        ? NULL
-                        : "write a port from 1 to 65535";
-        } else if (is_kind(condition, "log")) {
-            wrong = has_placeholder ? NULL : pattern_error(condition.value);
-        } else if (!is_kind(condition, "command")) {
-            wrong = "the keys are port, log and command";
-        }
-        if (wrong != NULL) {
-            (void)snprintf(reason, sizeof(reason), "%s: '%.64s: %.200s' is invalid: %s", option,
-                           condition.kind, condition.value, wrong);
-            return reason;
-        }
-    }
-    return NULL;
-}
-
-const char *ready_refuse(const struct sq_value *values)
-{
-    const char *reason = refuse_option("ready", &values[OPTION_READY]);
-    reason = reason != NULL ? reason : health_refuse(values);
-    return reason != NULL ? reason
-                          : refuse_option("readyAfterRestart", &values[OPTION_READY_AFTER_RESTART]);
 }
 
 void ready_name_waiter(struct sq_env *env, char *text, size_t size)
@@ -174,14 +113,12 @@ static void report(struct process *process, const char *phrase)
 static void report_late(struct process *process, const char *reason)
 {
     struct sq_env *env = process->env;
-    const struct sq_value *timeout = &env->options[OPTION_READY_TIMEOUT];
-    const int64_t allowed_ns = lifecycle_ready_timeout_ns(env);
     char allowed[32];
     char phrase[420];
-    units_format_duration(allowed_ns, allowed, sizeof(allowed));
+    units_format_duration(lifecycle_ready_timeout_ns(env), allowed, sizeof(allowed));
     (void)snprintf(phrase, sizeof(phrase), "%s" PHRASE_NOT_READY,
                    ready_of(process)->is_restart && env->incarnation > 1 ? PHRASE_RESTARTED : "",
-                   allowed_ns == timeout->number ? timeout->text : allowed, reason);
+                   allowed, reason);
     report(process, phrase);
 }
 
@@ -189,21 +126,20 @@ static void report_late(struct process *process, const char *reason)
 static void report_timeout(struct process *process, uint32_t index)
 {
     const struct ready *ready = ready_of(process);
-    const struct condition condition = index < count_of(ready->conditions)
-                                           ? condition_at(ready->conditions, index)
-                                           : (struct condition){"health", ""};
+    const struct spec_entry *condition =
+        index < ready->conditions.count ? &ready->conditions.items[index] : NULL;
     const char *failure = health_failure(process);
     char reason[320];
-    if (is_kind(condition, "port")) {
-        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LISTENER, condition.value);
-    } else if (is_kind(condition, "log")) {
-        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LOG_LINE, condition.value);
-    } else if (is_kind(condition, "command")) {
-        (void)snprintf(reason, sizeof(reason), PHRASE_COMMAND,
-                       ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
-    } else {
+    if (condition == NULL) {
         (void)snprintf(reason, sizeof(reason), PHRASE_HEALTH_CHECK,
                        failure != NULL ? failure : PHRASE_UNFINISHED);
+    } else if (condition->kind == SPEC_CONDITION_PORT) {
+        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LISTENER, condition->text);
+    } else if (condition->kind == SPEC_CONDITION_LOG) {
+        (void)snprintf(reason, sizeof(reason), PHRASE_NO_LOG_LINE, condition->text);
+    } else {
+        (void)snprintf(reason, sizeof(reason), PHRASE_COMMAND,
+                       ready->failure[0] != '\0' ? ready->failure : PHRASE_UNFINISHED);
     }
     report_late(process, reason);
 }
@@ -238,7 +174,7 @@ static bool is_command_due(struct process *process)
 static void start_command(struct process *process, uint32_t index, const char *command)
 {
     struct ready *ready = ready_of(process);
-    SHM_ASSERT(index < CONDITIONS_MAX && (ready->held >> index & 1) == 0);
+    SHM_ASSERT(index < SPEC_CONDITIONS_MAX && (ready->held >> index & 1) == 0);
     if (is_command_due(process)) {
         ready->is_running = true;
         ready->command = index;
@@ -264,14 +200,14 @@ static bool is_listening(const struct process *process, uint32_t port)
  * number of conditions if all have held. */
 static uint32_t find_unmet(struct process *process)
 {
-    const struct sq_value *conditions = ready_of(process)->conditions;
-    uint32_t command = count_of(conditions);
-    for (uint32_t i = 0; i < count_of(conditions); i++) {
-        const struct condition condition = condition_at(conditions, i);
+    const struct spec_entries conditions = ready_of(process)->conditions;
+    uint32_t command = conditions.count;
+    for (uint32_t i = 0; i < conditions.count; i++) {
+        const struct spec_entry *condition = &conditions.items[i];
         if ((ready_of(process)->held >> i & 1) != 0 ||
-            (is_kind(condition, "port") && is_listening(process, port_of(condition.value)))) {
+            (condition->kind == SPEC_CONDITION_PORT && is_listening(process, port_of(condition)))) {
             ready_of(process)->held |= UINT64_C(1) << i;
-        } else if (!is_kind(condition, "command")) {
+        } else if (condition->kind != SPEC_CONDITION_COMMAND) {
             return i;
         } else if (i < command) {
             command = i;
@@ -291,22 +227,22 @@ static void test_health(struct process *process)
         report(process, phrase);
     } else if (startup_is_late(env) && (health_failure(process) != NULL || env->incarnation == 1)) {
         /* Otherwise the engine reports the node's last exit, which says more. */
-        report_timeout(process, count_of(ready_of(process)->conditions));
+        report_timeout(process, ready_of(process)->conditions.count);
     }
 }
 
 /* `index` is that of find_unmet. */
 static void note_wait(struct process *process, uint32_t index)
 {
-    const struct sq_value *conditions = ready_of(process)->conditions;
+    const struct spec_entries conditions = ready_of(process)->conditions;
     char text[96];
-    if (index < count_of(conditions)) {
-        const struct condition condition = condition_at(conditions, index);
+    if (index < conditions.count) {
+        const struct spec_entry *condition = &conditions.items[index];
         (void)snprintf(text, sizeof(text),
-                       is_kind(condition, "port")  ? "a listener on port %.60s"
-                       : is_kind(condition, "log") ? "the log line '%.60s'"
-                                                   : "the command '%.60s' to succeed",
-                       condition.value);
+                       condition->kind == SPEC_CONDITION_PORT  ? "a listener on port %.60s"
+                       : condition->kind == SPEC_CONDITION_LOG ? "the log line '%.60s'"
+                                                               : "the command '%.60s' to succeed",
+                       condition->text);
         startup_note_wait(process->env, text);
     } else if (lacks_health(process)) {
         startup_note_wait(process->env, "its health check");
@@ -318,7 +254,7 @@ static void note_wait(struct process *process, uint32_t index)
 static void test_conditions(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
-    const struct sq_value *conditions = ready_of(process)->conditions;
+    const struct spec_entries conditions = ready_of(process)->conditions;
     (void)unused;
     if (!startup_awaits(env)) {
         return;
@@ -328,11 +264,11 @@ static void test_conditions(struct sq_env *env, void *unused)
     if (process->dns != NULL) { /* the answer may depend on other nodes */
         first_boot_decline(env, "the node queried the name server");
     }
-    if (index < count_of(conditions)) {
+    if (index < conditions.count) {
         if (startup_is_late(env)) {
             report_timeout(process, index);
-        } else if (is_kind(condition_at(conditions, index), "command")) {
-            start_command(process, index, condition_at(conditions, index).value);
+        } else if (conditions.items[index].kind == SPEC_CONDITION_COMMAND) {
+            start_command(process, index, conditions.items[index].text);
         }
     } else if (lifecycle_must_complete(env) && lifecycle_waiter(env, SPEC_AFTER_READY) == NULL) {
         if (startup_is_late(env)) {
@@ -365,10 +301,10 @@ static void poll_conditions(struct sq_env *env, void *unused)
 static bool has_closed_port(struct process *process)
 {
     const struct ready *ready = ready_of(process);
-    for (uint32_t i = 0; i < count_of(ready->conditions); i++) {
-        const struct condition condition = condition_at(ready->conditions, i);
-        if (is_kind(condition, "port") && (ready->held >> i & 1) == 0 &&
-            !is_listening(process, port_of(condition.value))) {
+    for (uint32_t i = 0; i < ready->conditions.count; i++) {
+        const struct spec_entry *condition = &ready->conditions.items[i];
+        if (condition->kind == SPEC_CONDITION_PORT && (ready->held >> i & 1) == 0 &&
+            !is_listening(process, port_of(condition))) {
             return true;
         }
     }
@@ -380,13 +316,13 @@ struct operator_readiness ready_observe(struct sq_env *env)
     struct process *process = process_of(env);
     const struct ready *ready = ready_of(process);
     const uint32_t index = find_unmet(process);
-    const bool have_held = index == count_of(ready->conditions);
+    const bool have_held = index == ready->conditions.count;
     return (struct operator_readiness){
         .is_ready = have_held && !lacks_health(process),
         .is_lenient = ready->is_lenient && !has_closed_port(process) && !lacks_health(process),
         .has_sent = process->has_sent,
         .awaits_command = !have_held &&
-                          is_kind(condition_at(ready->conditions, index), "command") &&
+                          ready->conditions.items[index].kind == SPEC_CONDITION_COMMAND &&
                           is_command_due(process)};
 }
 
@@ -402,44 +338,32 @@ void ready_run_command(struct sq_env *env, void *unused)
     (void)unused;
     if (ready_observe(env).awaits_command) {
         const uint32_t index = find_unmet(process);
-        start_command(process, index, condition_at(ready_of(process)->conditions, index).value);
+        start_command(process, index, ready_of(process)->conditions.items[index].text);
     }
 }
 
 /* --------------------------------------------------------------------------------- every start */
 
-/* A job often shares the image of a server, and never passes that image's health check. */
-static bool needs_health(struct process *process)
-{
-    struct sq_env *env = process->env;
-    return health_status(process) != HEALTH_NONE &&
-           (env->options[OPTION_ONE_SHOT].number != SPEC_ONE_SHOT_TRUE ||
-            lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
-}
-
 void ready_begin(struct process *process)
 {
     struct sq_env *env = process->env;
-    struct ready ready = {.conditions = &env->options[OPTION_READY],
-                          .is_restart = !startup_awaits(env),
-                          .needs_health = needs_health(process),
-                          .pause_ns = PAUSE_NS_MIN};
+    const bool is_restart = !startup_awaits(env);
     const bool is_join = env->incarnation == 1 && operator_is_joining(env);
-    if (is_join) {
-        ready.is_lenient = false;
-    } else if (ready.is_restart && env->options[OPTION_READY_AFTER_RESTART].number > 0) {
-        ready.conditions = &env->options[OPTION_READY_AFTER_RESTART];
-        ready.needs_health = false;
-    } else {
-        ready.is_lenient = ready.is_restart && !operator_has_new_version(env);
-    }
-    const bool has_conditions = ready.conditions->number > 0 || ready.needs_health;
-    if (!has_conditions && !process->is_client) {
+    const enum spec_start start = !is_restart || is_join          ? SPEC_START_FIRST
+                                  : operator_has_new_version(env) ? SPEC_START_NEW_VERSION
+                                                                  : SPEC_START_RESTART;
+    const struct spec_readiness rule =
+        spec_readiness_of(program_options(env), start, health_status(process) != HEALTH_NONE,
+                          lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
+    struct ready ready = {.conditions = rule.conditions,
+                          .is_restart = is_restart,
+                          .is_lenient = rule.is_lenient,
+                          .needs_health = rule.needs_health,
+                          .pause_ns = PAUSE_NS_MIN};
+    if (!rule.is_awaited && !process->is_client) {
         ready.settled_ns = env->clock->monotonic(env) + lifecycle_settle_ns(env);
     }
-    /* A client has no program that could hang at its start. */
-    if (ready.is_restart && ((env->incarnation == 1 && !is_join) || !has_conditions ||
-                             (ready.is_lenient && process->is_client))) {
+    if (is_restart && ((env->incarnation == 1 && !is_join) || !rule.is_awaited)) {
         return;
     }
     process->ready = env->mem->alloc(env, sizeof(ready));
@@ -457,11 +381,11 @@ void ready_see_line(struct process *process, const char *line)
     if (process->ready == NULL) {
         return;
     }
-    const struct sq_value *conditions = process->ready->conditions;
-    for (uint32_t i = 0; i < count_of(conditions); i++) {
-        const struct condition condition = condition_at(conditions, i);
-        if ((process->ready->held >> i & 1) == 0 && is_kind(condition, "log") &&
-            pattern_matches(condition.value, line)) {
+    const struct spec_entries conditions = process->ready->conditions;
+    for (uint32_t i = 0; i < conditions.count; i++) {
+        const struct spec_entry *condition = &conditions.items[i];
+        if ((process->ready->held >> i & 1) == 0 && condition->kind == SPEC_CONDITION_LOG &&
+            pattern_matches(condition->text, line)) {
             ready_of(process)->held |= UINT64_C(1) << i;
         }
     }

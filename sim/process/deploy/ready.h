@@ -10,8 +10,6 @@
 #include "sim/host/program/operator.h"
 #include "sim/process/host/process.h"
 
-/* Returns NULL if the options are valid, else a message that is valid until the next call. */
-const char *ready_refuse(const struct sq_value *values);
 /* Starts the tests, if this start of the node must become ready. */
 void ready_begin(struct process *process);
 /* The program has logged a line. */

@@ -8,8 +8,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-/* The first four are the keys of the option `roles`. `roleCommand` may print any of them. */
-#define KEY_COUNT 4
+/* What `roleCommand` may print. The log shows the first word of each role. */
 static const struct {
     const char *word;
     enum sq_role role;
@@ -19,11 +18,9 @@ static const struct {
              {"standby", SQ_ROLE_FOLLOWER},    {"replica", SQ_ROLE_FOLLOWER},
              {"slave", SQ_ROLE_FOLLOWER},      {"secondary", SQ_ROLE_FOLLOWER}};
 
-/* Looks among the first `count` words. */
-static bool find_word(const char *word, size_t count, enum sq_role *role)
+static bool find_word(const char *word, enum sq_role *role)
 {
-    SHM_ASSERT(count <= sizeof(words) / sizeof(words[0]));
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         if (strcasecmp(word, words[i].word) == 0) {
             *role = words[i].role;
             return true;
@@ -33,48 +30,25 @@ static bool find_word(const char *word, size_t count, enum sq_role *role)
 }
 
 /* The first pattern that matches sets `role`. */
-static bool match_patterns(const struct sq_value *roles, const char *line, enum sq_role *role)
+static bool match_patterns(struct spec_entries roles, const char *line, enum sq_role *role)
 {
-    const char *name = roles->text;
-    for (int64_t i = 0; i < roles->number; i += 2, name = next_text(next_text(name))) {
-        if (pattern_matches(next_text(name), line)) {
-            return find_word(name, KEY_COUNT, role);
+    for (uint32_t i = 0; i < roles.count; i++) {
+        if (pattern_matches(roles.items[i].text, line)) {
+            *role = (enum sq_role)roles.items[i].kind;
+            return true;
         }
     }
     return false;
 }
 
-const char *roles_refuse(const struct sq_value *values)
-{
-    static char reason[512];
-    const char *name = values[OPTION_ROLES].text;
-    for (int64_t i = 0; i < values[OPTION_ROLES].number;
-         i += 2, name = next_text(next_text(name))) {
-        enum sq_role role = SQ_ROLE_NONE;
-        const char *error = pattern_error(next_text(name));
-        if (!find_word(name, KEY_COUNT, &role)) {
-            (void)snprintf(
-                reason, sizeof(reason),
-                "roles: '%.64s' is not a role; write leader, follower, candidate or none", name);
-            return reason;
-        }
-        if (error != NULL) {
-            (void)snprintf(reason, sizeof(reason), "roles: the pattern '%.200s' is invalid: %s",
-                           next_text(name), error);
-            return reason;
-        }
-    }
-    return NULL;
-}
-
 static bool has_probe(const struct process *process)
 {
-    return process->env->options[OPTION_ROLE_COMMAND].text[0] != '\0';
+    return program_options(process->env)->role_command[0] != '\0';
 }
 
 void roles_suggest(struct process *process, enum sq_role role)
 {
-    if (!has_probe(process) && process->env->options[OPTION_ROLES].number == 0) {
+    if (!has_probe(process) && program_options(process->env)->roles.count == 0) {
         process->env->trace->role(process->env, role);
     }
 }
@@ -82,7 +56,7 @@ void roles_suggest(struct process *process, enum sq_role role)
 void roles_read_line(struct process *process, const char *line)
 {
     enum sq_role role = SQ_ROLE_NONE;
-    if (!has_probe(process) && match_patterns(&process->env->options[OPTION_ROLES], line, &role)) {
+    if (!has_probe(process) && match_patterns(program_options(process->env)->roles, line, &role)) {
         process->env->trace->role(process->env, role);
     } else if (process->read_roles != NULL) {
         process->read_roles(process, line);
@@ -98,16 +72,16 @@ struct probe_answer {
 
 static void read_probe_line(struct process *process, void *context, const char *line)
 {
-    const struct sq_value *roles = &process->env->options[OPTION_ROLES];
+    const struct spec_entries roles = program_options(process->env)->roles;
     struct probe_answer *answer = context;
     char word[16];
     if (answer->is_found) {
         return;
     }
-    if (roles->number > 0) {
+    if (roles.count > 0) {
         answer->is_found = match_patterns(roles, line, &answer->role);
     } else if (sscanf(line, "%15s", word) == 1) {
-        answer->is_found = find_word(word, sizeof(words) / sizeof(words[0]), &answer->role);
+        answer->is_found = find_word(word, &answer->role);
     }
 }
 
@@ -128,7 +102,6 @@ static void on_probe_done(struct process *process, void *context, const struct s
     while (words[index].role != answer.role) {
         index++;
     }
-    SHM_ASSERT(index < KEY_COUNT);
     (void)snprintf(text, sizeof(text), "[roleCommand] %s",
                    result->failure != NULL ? result->failure
                    : answer.is_found       ? words[index].word
@@ -145,7 +118,7 @@ void roles_probe(struct process *process)
 {
     SHM_ASSERT(has_probe(process));
     shell_start(process,
-                &(struct shell_options){.command = process->env->options[OPTION_ROLE_COMMAND].text,
+                &(struct shell_options){.command = program_options(process->env)->role_command,
                                         .collects = true,
                                         .on_done = on_probe_done});
 }
@@ -154,6 +127,6 @@ void roles_begin(struct process *process)
 {
     struct sq_env *env = process->env;
     if (has_probe(process)) {
-        env->clock->start(env, env->options[OPTION_ROLE_INTERVAL].number, TIMER_ROLE);
+        env->clock->start(env, program_options(env)->role_interval_ns, TIMER_ROLE);
     }
 }

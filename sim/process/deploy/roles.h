@@ -7,8 +7,6 @@
 
 #include "sim/process/host/process.h"
 
-/* Returns NULL if the options are valid, else the reason. The text is valid until the next call. */
-const char *roles_refuse(const struct sq_value *values);
 /* Call at boot. */
 void roles_begin(struct process *process);
 void roles_read_line(struct process *process, const char *line);

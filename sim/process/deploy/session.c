@@ -143,7 +143,7 @@ static void spawn(struct process *process, struct session *session, const char *
 static void start(struct process *process, struct session *session)
 {
     struct sq_env *env = process->env;
-    const struct pack *image = images_root(env->options);
+    const struct pack *image = images_root(program_options(env));
     const char *command = session->command != NULL ? session->command : start_shell;
     const char *words[WORDS_MAX + 1] = {CONTAINER_SHELL, "-c", command,
                                         session->command != NULL ? "sh" : env->name};

@@ -23,15 +23,14 @@
 
 #define NS_PER_MINUTE INT64_C(60000000000)
 
-const char *setup_refuse(const struct sq_value *options)
+const char *setup_refuse(const struct spec_program *options)
 {
-    return executable_refuse(options, "setup", &options[OPTION_SETUP]);
+    return executable_refuse(options, "setup", options->setup);
 }
 
-uint64_t setup_hash(const struct sq_value *options, uint64_t hash)
+uint64_t setup_hash(const struct spec_program *options, uint64_t hash)
 {
-    const struct sq_value *command = &options[OPTION_SETUP];
-    hash = command->number > 0 ? (hash * 3) + executable_hash(options, command) : hash;
+    hash = options->setup.count > 0 ? (hash * 3) + executable_hash(options, options->setup) : hash;
     return requires_hash(options, hash);
 }
 
@@ -65,17 +64,11 @@ static void await_limit(struct sq_env *env, void *unused)
 void setup_start(struct process *process)
 {
     struct sq_env *env = process->env;
-    const struct sq_value *command = &env->options[OPTION_SETUP];
-    SHM_ASSERT(startup_is_setup(env) && command->number > 0);
-    const char **words = env->mem->alloc(env, ((size_t)command->number + 1) * sizeof(*words));
-    const char *word = command->text;
-    for (int64_t i = 0; i < command->number; i++, word = next_text(word)) {
-        words[i] = word;
-    }
-    words[command->number] = NULL;
+    const char *const *words = program_options(env)->setup.items;
+    SHM_ASSERT(startup_is_setup(env) && words != NULL);
     if (launch_spawn(process,
                      &(struct spawn_options){.words = words, .on_exit = on_exit_of_command}) < 0) {
-        note_host_error(process, "cannot start the program", command->text);
+        note_host_error(process, "cannot start the program", words[0]);
     }
     env->fiber->spawn(env, await_limit, NULL);
 }
@@ -105,25 +98,26 @@ static bool install_image(struct process *process)
     }
 }
 
-/* Decides whether a new disk gets the file whose name is the index-th string of `files`. */
-static bool is_initial(struct sq_env *env, int64_t index)
+/* Decides whether a new disk gets the index-th entry of `files`. */
+static bool is_initial(struct sq_env *env, uint32_t index)
 {
-    if (env->options[OPTION_SETUP].number == 0) {
+    if (program_options(env)->setup.count == 0) {
         return true;
     }
-    const bool varies = program_options_vary(env, OPTION_FILES, index) ||
-                        program_options_vary(env, OPTION_FILES, index + 1);
+    const struct spec_entry *file = &program_node_options(env, env->self)->files.items[index];
+    const bool varies =
+        program_options_vary(env, file->name) || program_options_vary(env, file->text);
     return startup_is_setup(env) ? !varies : varies;
 }
 
 /* A file that is due replaces an existing one. Returns 0 or -errno. */
-static int install_file(struct sq_env *env, const char *name, bool is_due, bool is_container)
+static int install_file(struct sq_env *env, const struct spec_entry *entry, bool is_due,
+                        bool is_container)
 {
-    const char *content = next_text(name);
-    const struct fs_content file = {.path = name,
+    const struct fs_content file = {.path = entry->name,
                                     .mode = S_IFREG | (is_container ? 0444 : 0600),
-                                    .data = content,
-                                    .size = strlen(content),
+                                    .data = entry->text,
+                                    .size = strlen(entry->text),
                                     .replaces = is_container && is_due};
     if (is_due) {
         return fs_install(env, &file);
@@ -136,24 +130,23 @@ static int install_file(struct sq_env *env, const char *name, bool is_due, bool 
 bool setup_disk(struct process *process)
 {
     struct sq_env *env = process->env;
-    const struct sq_value *files = &env->options[OPTION_FILES];
-    const char *name = files->text;
+    const struct spec_entries files = program_options(env)->files;
     const bool is_new = install_image(process);
-    const struct sq_value *written =
+    const struct spec_program *written =
         is_new ? program_options_initial(env) : operator_previous_options(env);
-    const char *old_name = written != NULL ? written[OPTION_FILES].text : name;
-    const bool is_container = env->options[OPTION_IMAGE].text[0] != '\0';
+    const struct spec_entry *old = written != NULL ? written->files.items : files.items;
+    const bool is_container = spec_has_image(program_options(env));
     disk_mount(process);
     const bool has_new_layer = is_container && root_mount(process) && !startup_is_setup(env);
-    for (int64_t i = 0; i < files->number; i += 2, old_name = next_text(next_text(old_name))) {
-        const char *content = next_text(name);
+    for (uint32_t i = 0; i < files.count; i++) {
+        const char *name = files.items[i].name;
         const bool is_outdated =
-            strcmp(name, old_name) != 0 || strcmp(content, next_text(old_name)) != 0;
+            strcmp(name, old[i].name) != 0 || strcmp(files.items[i].text, old[i].text) != 0;
         const bool is_due = is_outdated || has_new_layer || (is_new && is_initial(env, i));
         if (!is_container && (is_outdated || (is_due && startup_image_of(env) != NULL))) {
             disk_image_remove(env, name);
         }
-        const int error = install_file(env, name, is_due, is_container);
+        const int error = install_file(env, &files.items[i], is_due, is_container);
         if (error != 0) {
             char phrase[2 * SHM_NAME];
             char text[sizeof(phrase) + 16];
@@ -163,7 +156,6 @@ bool setup_disk(struct process *process)
                             signature_of_program(&(struct signature_program){.phrase = phrase}));
             return false;
         }
-        name = content + strlen(content) + 1;
     }
     return true;
 }

@@ -8,9 +8,9 @@
 #include "sim/process/host/process.h"
 
 /* Returns NULL if the command can run, else a message that is valid until the next call. */
-const char *setup_refuse(const struct sq_value *options);
+const char *setup_refuse(const struct spec_program *options);
 /* Adds the command's programs and the required programs to a code hash. */
-uint64_t setup_hash(const struct sq_value *options, uint64_t hash);
+uint64_t setup_hash(const struct spec_program *options, uint64_t hash);
 /* Starts the command in place of the node's program. Its exit ends the run. */
 void setup_start(struct process *process);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/shell.h"
+#include "sim/base/units.h"
 #include "sim/process/deploy/fatal_line.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
@@ -119,8 +120,10 @@ static void on_exit_status(struct process *process, void *context, int status)
     log_split_end(process, &shell->out);
     log_split_end(process, &shell->errors);
     if (shell->has_timed_out) {
-        (void)snprintf(how, sizeof(how), PHRASE_TIMED_OUT,
-                       env->options[OPTION_COMMAND_TIMEOUT].text);
+        char limit[32];
+        (void)snprintf(
+            how, sizeof(how), PHRASE_TIMED_OUT,
+            units_format_duration(program_options(env)->command_timeout_ns, limit, sizeof(limit)));
     } else if (shell->has_overflowed) {
         (void)snprintf(how, sizeof(how), PHRASE_TOO_MUCH, SHELL_OUTPUT_MAX >> 20);
     } else {
@@ -184,9 +187,8 @@ int32_t shell_start(struct process *process, const struct shell_options *options
         return pid;
     }
     if (options->timeout_ns != SHELL_NO_TIMEOUT) {
-        const sq_time timeout = options->timeout_ns != 0
-                                    ? options->timeout_ns
-                                    : env->options[OPTION_COMMAND_TIMEOUT].number;
+        const sq_time timeout = options->timeout_ns != 0 ? options->timeout_ns
+                                                         : program_options(env)->command_timeout_ns;
         shell->deadline = env->clock->monotonic(env) + timeout;
         shell->timer = env->clock->start(env, timeout, TIMER_SHELL);
     }

@@ -126,7 +126,7 @@ static void visit_template(struct sq_env *env, const char *directory, const char
 void test_commands_find(struct process *process)
 {
     struct sq_env *env = process->env;
-    if (env->options[OPTION_IMAGE].text[0] != '\0' && templates_are_wanted(env)) {
+    if (spec_has_image(program_options(env)) && templates_are_wanted(env)) {
         visit_entries(env, SPEC_TEMPLATES_DIRECTORY, visit_template);
     }
 }

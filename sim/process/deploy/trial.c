@@ -20,19 +20,18 @@ static _Noreturn void park(struct sq_env *env)
     }
 }
 
-const char *trial_refuse(const struct sq_value *values)
+const char *trial_refuse(const struct spec_program *options)
 {
-    return strcmp(values[OPTION_CACHE_FIRST_BOOT].text, "true") == 0 &&
-                   values[OPTION_SETUP].number > 0
+    return options->cache_first_boot == SPEC_FIRST_BOOT_TRUE && options->setup.count > 0
                ? "cacheFirstBoot: the option 'setup' already prepares the disk; remove one of them"
                : NULL;
 }
 
 /* A program without any sign of a server may be a workload, whose trial would be slow. */
-static bool may_serve(const struct sq_value *options)
+static bool may_serve(const struct spec_program *options)
 {
     const struct pack *image = images_root(options);
-    return options[OPTION_READY].number > 0 || options[OPTION_HEALTHCHECK].number > 0 ||
+    return options->ready.count > 0 || options->healthcheck.is_declared ||
            (image != NULL &&
             (image->config.ports.count > 0 || image->config.health_test.count > 0));
 }
@@ -45,7 +44,7 @@ void trial_begin(struct process *process)
         reason = "squall drives the node's program";
     } else if (lifecycle_has_shared_volume(env)) {
         reason = "the node has a shared volume";
-    } else if (!first_boot_is_demanded(env) && !may_serve(env->options)) {
+    } else if (!first_boot_is_demanded(env) && !may_serve(program_options(env))) {
         reason = "the node has no exposed port and no readiness condition";
     }
     if (reason != NULL) {

@@ -8,7 +8,7 @@
 #include "sim/process/host/process.h"
 
 /* Returns NULL if the option is valid, else a message. */
-const char *trial_refuse(const struct sq_value *values);
+const char *trial_refuse(const struct spec_program *options);
 /* Call before a trial's disk is mounted. It does not return if the options rule out caching. */
 void trial_begin(struct process *process);
 /* Call periodically while the node meets its readiness conditions. `serving_ns` is the caller's

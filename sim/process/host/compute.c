@@ -8,7 +8,7 @@ void compute_begin(struct process *process)
     struct shm_compute *compute = &process->shm->compute;
     SHM_ASSERT(!compute->has_costs && compute->threads == 0);
     for (int cost = 0; cost < COST_COUNT; cost++) {
-        compute->cost_ns[cost] = process->env->options[OPTION_COST_REQUEST + cost].number;
+        compute->cost_ns[cost] = program_options(process->env)->cost_ns[cost];
         compute->has_costs = compute->has_costs || compute->cost_ns[cost] > 0;
     }
 }

@@ -13,42 +13,38 @@
 #define WRAPPING_PID  (1 << 21) /* half of kernel.pid_max */
 #define RUNTIME_PIDS  6         /* Docker's runtime uses the pids up to this one */
 
-static struct pack_list list_of(const struct sq_value *value)
-{
-    return (struct pack_list){(uint32_t)value->number, value->text};
-}
-
 /* The option, or the image's setting if the option is empty. */
-static const char *or_image(const struct sq_value *option, const char *setting)
+static const char *or_image(const char *option, const char *setting)
 {
-    return option->text[0] != '\0' ? option->text : setting;
+    return option[0] != '\0' ? option : setting;
 }
 
-static size_t size_of_list(const struct sq_value *list)
+/* Appends the option's words to `count` others, or else the image's. Returns the new count. */
+static uint32_t add_words(const char **words, uint32_t count, struct spec_texts own,
+                          struct pack_list image)
 {
-    const char *end = list->text;
-    for (int64_t i = 0; i < list->number; i++) {
-        end = next_text(end);
+    const uint32_t added = own.count > 0 ? own.count : image.count;
+    for (uint32_t i = 0; words != NULL && i < added; i++) {
+        words[count + i] = own.count > 0 ? own.items[i] : image.text;
+        image.text = own.count > 0 ? image.text : next_text(image.text);
     }
-    return (size_t)(end - list->text);
+    return count + added;
 }
 
-struct container_command container_command(const struct sq_value *options)
+uint32_t container_command(const struct spec_program *options, const char **words)
 {
-    const struct pack *image = images_root(options);
-    struct container_command line = {list_of(&options[OPTION_ENTRYPOINT]),
-                                     list_of(&options[OPTION_COMMAND])};
-    if (image != NULL && line.entrypoint.count == 0) {
-        line.entrypoint = image->config.entrypoint;
-        line.command = line.command.count > 0 ? line.command : image->config.command;
-    }
-    if (line.entrypoint.count == 1 && line.entrypoint.text[0] == '\0') {
-        line.entrypoint.count = 0;
-    }
-    return line;
+    static const struct pack_config nothing = {.entrypoint = {0, ""}, .command = {0, ""}};
+    const struct pack *pack = images_root(options);
+    const struct spec_texts own = options->entrypoint;
+    const struct pack_config *image = pack != NULL && own.count == 0 ? &pack->config : &nothing;
+    const bool is_removed = own.count > 0
+                                ? own.count == 1 && own.items[0][0] == '\0'
+                                : image->entrypoint.count == 1 && image->entrypoint.text[0] == '\0';
+    const uint32_t count = is_removed ? 0 : add_words(words, 0, own, image->entrypoint);
+    return add_words(words, count, options->command, image->command);
 }
 
-struct pack_list container_environment(const struct sq_value *options)
+struct pack_list container_environment(const struct spec_program *options)
 {
     const struct pack *image = images_root(options);
     return image != NULL ? image->config.environment : (struct pack_list){0, ""};
@@ -72,10 +68,10 @@ static int parse_signal(const char *text)
                                                                              : 0;
 }
 
-int container_stop_signal(const struct sq_value *options)
+int container_stop_signal(const struct spec_program *options)
 {
     const struct pack *image = images_root(options);
-    const int chosen = parse_signal(options[OPTION_STOP_SIGNAL].text); /* 0 for `auto` */
+    const int chosen = parse_signal(options->stop_signal); /* 0 for `auto` */
     if (chosen != 0 || image == NULL || image->config.stop_signal[0] == '\0') {
         return chosen != 0 ? chosen : SIGTERM;
     }
@@ -84,63 +80,34 @@ int container_stop_signal(const struct sq_value *options)
 
 /* ---------------------------------------------------------------------------------- validation */
 
-static const char *check_without_image(const struct sq_value *options)
+const char *container_check_options(const struct spec_program *options)
 {
-    static char reason[128];
-    static const struct {
-        enum process_option option;
-        const char *name;
-    } only_for_images[] = {{OPTION_UPGRADE_IMAGE, "upgradeImage"},
-                           {OPTION_IMAGE_PATH, "imagePath"},
-                           {OPTION_IMAGE_HINT, "imageHint"},
-                           {OPTION_ENTRYPOINT, "entrypoint"},
-                           {OPTION_USER, "user"},
-                           {OPTION_EXTRA_GROUPS, "extraGroups"},
-                           {OPTION_WORKING_DIRECTORY, "workingDirectory"},
-                           {OPTION_INIT, "init"}};
-    for (size_t i = 0; i < ARRAY_COUNT(only_for_images); i++) {
-        const enum process_option option = only_for_images[i].option;
-        if (options[option].number != 0 ||
-            (option != OPTION_INIT && options[option].text[0] != '\0')) {
-            (void)snprintf(reason, sizeof(reason),
-                           "%s: this option applies only to a container. Set 'image', or remove it",
-                           only_for_images[i].name);
-            return reason;
-        }
+    const char *directory = options->working_directory;
+    if (!spec_has_image(options)) {
+        return options->command.count == 0
+                   ? "command: no program is given; for example, write 'command: [redis-server]'"
+                   : NULL;
     }
-    return options[OPTION_COMMAND].number == 0
-               ? "command: no program is given; for example, write 'command: [redis-server]'"
-               : NULL;
-}
-
-const char *container_check_options(const struct sq_value *options)
-{
-    const char *directory = options[OPTION_WORKING_DIRECTORY].text;
-    const char *group = options[OPTION_EXTRA_GROUPS].text;
-    if (!container_has_image(options)) {
-        return check_without_image(options);
-    }
-    if (options[OPTION_REQUIRES].number > 0) {
+    if (options->required.count > 0) {
         return "requires: a container cannot run programs of the host. Add them to the image, and "
                "remove this option";
     }
     if (directory[0] != '\0' && directory[0] != '/') {
         return "workingDirectory: the path is relative. Write an absolute path, such as /app";
     }
-    for (int64_t i = 0; i < options[OPTION_EXTRA_GROUPS].number; i++, group = next_text(group)) {
-        if (group[0] == '\0' || i + 1 == GROUPS_MAX) {
+    for (uint32_t i = 0; i < options->extra_groups.count; i++) {
+        if (options->extra_groups.items[i][0] == '\0' || i + 1 == GROUPS_MAX) {
             return "extraGroups: write at most 63 names or numbers, none of them empty";
         }
     }
     return NULL;
 }
 
-static const char *refuse_image(const struct sq_value *options, const char *option)
+static const char *refuse_image(const struct spec_program *options, const char *option)
 {
     static char reason[128];
-    const struct container_command line = container_command(options);
-    const bool is_empty = line.entrypoint.count + line.command.count == 0;
-    if (is_empty && options[OPTION_ENTRYPOINT].number > 0) {
+    const bool is_empty = container_command(options, NULL) == 0;
+    if (is_empty && options->entrypoint.count > 0) {
         return "entrypoint: it discards the image's CMD, so no program is left. Set 'command'";
     }
     (void)snprintf(reason, sizeof(reason), "%s: %s", option,
@@ -149,23 +116,20 @@ static const char *refuse_image(const struct sq_value *options, const char *opti
     return is_empty || container_stop_signal(options) == 0 ? reason : NULL;
 }
 
-const char *container_refuse(const struct sq_value *options)
+const char *container_refuse(const struct spec_program *options)
 {
-    struct sq_value upgraded[OPTION_COUNT];
+    struct spec_program upgraded = *options;
     const char *wrong = container_check_options(options);
-    if (wrong != NULL || !container_has_image(options)) {
+    if (wrong != NULL || !spec_has_image(options)) {
         return wrong;
     }
     wrong = refuse_image(options, "image");
     if (wrong != NULL || images_upgrade(options) == NULL) {
         return wrong;
     }
-    memcpy(upgraded, options, sizeof(upgraded));
-    upgraded[OPTION_IMAGE] = options[OPTION_UPGRADE_IMAGE];
-    if (options[OPTION_UPGRADE].number > 0) {
-        upgraded[OPTION_COMMAND] = options[OPTION_UPGRADE];
-    }
-    return refuse_image(upgraded, "upgradeImage");
+    upgraded.image = options->upgrade_image;
+    upgraded.command = options->upgrade.count > 0 ? options->upgrade : options->command;
+    return refuse_image(&upgraded, "upgradeImage");
 }
 
 /* ---------------------------------------------------------------------------------------- boot */
@@ -180,21 +144,23 @@ static int32_t next_host_pid(const struct process *process)
 
 void container_begin(struct process *process)
 {
-    const struct sq_value *options = process->env->options;
+    const struct spec_program *options = program_options(process->env);
     const struct pack *image = images_root(options);
     struct shm *shm = process->shm;
     struct shm_container *settings = &shm->container;
     shm->has_image = image != NULL;
-    shm->has_init = options[OPTION_INIT].number != 0;
+    shm->has_init = options->has_init;
     shm->main_pid = image != NULL ? CONTAINER_PID : next_host_pid(process);
     shm->last_id = image != NULL ? RUNTIME_PIDS : shm->main_pid;
     if (image == NULL) {
         return;
     }
-    const char *user = or_image(&options[OPTION_USER], image->config.user);
-    const char *directory =
-        or_image(&options[OPTION_WORKING_DIRECTORY], image->config.working_directory);
-    const size_t groups_size = size_of_list(&options[OPTION_EXTRA_GROUPS]);
+    const char *user = or_image(options->user, image->config.user);
+    const char *directory = or_image(options->working_directory, image->config.working_directory);
+    size_t groups_size = 0;
+    for (uint32_t i = 0; i < options->extra_groups.count; i++) {
+        groups_size += strlen(options->extra_groups.items[i]) + 1;
+    }
     if (strlen(user) >= sizeof(settings->user) || groups_size >= sizeof(settings->groups) ||
         strlen(directory) + 1 >= sizeof(settings->directory)) {
         note_host_error(process, "cannot start the program",
@@ -203,5 +169,8 @@ void container_begin(struct process *process)
     (void)snprintf(settings->user, sizeof(settings->user), "%s", user);
     (void)snprintf(settings->directory, sizeof(settings->directory), "%s%s",
                    directory[0] == '/' ? "" : "/", directory);
-    memcpy(settings->groups, options[OPTION_EXTRA_GROUPS].text, groups_size);
+    char *end = settings->groups;
+    for (uint32_t i = 0; i < options->extra_groups.count; i++) {
+        end = stpcpy(end, options->extra_groups.items[i]) + 1;
+    }
 }

@@ -11,27 +11,17 @@
 
 #define CONTAINER_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/* The node's program and its arguments are `entrypoint`, followed by `command`. */
-struct container_command {
-    struct pack_list entrypoint;
-    struct pack_list command;
-};
-
-static inline bool container_has_image(const struct sq_value *options)
-{
-    return options[OPTION_IMAGE].text[0] != '\0';
-}
-
 /* These return NULL, or why the options are invalid. Only the second one reads the image. */
-const char *container_check_options(const struct sq_value *options);
-const char *container_refuse(const struct sq_value *options);
+const char *container_check_options(const struct spec_program *options);
+const char *container_refuse(const struct spec_program *options);
 
-/* Without an image, it is the option `command`. */
-struct container_command container_command(const struct sq_value *options);
+/* Counts the words of the node's entrypoint and command. Stores them in `words`, unless that is
+ * NULL. Without an image, they are the option `command`. */
+uint32_t container_command(const struct spec_program *options, const char **words);
 /* The image's "NAME=VALUE" entries. Without an image, there are none. */
-struct pack_list container_environment(const struct sq_value *options);
+struct pack_list container_environment(const struct spec_program *options);
 /* The number of the signal that stops the program. */
-int container_stop_signal(const struct sq_value *options);
+int container_stop_signal(const struct spec_program *options);
 /* Writes the settings of the container to the new shared memory. */
 void container_begin(struct process *process);
 

@@ -73,7 +73,7 @@ void disk_mount(struct process *process)
 {
     struct fs_options options = {
         .observer = observe, .on_outside = note_outside, .root_mode = 0700};
-    if (process->env->options[OPTION_IMAGE].text[0] == '\0') {
+    if (!spec_has_image(program_options(process->env))) {
         options.owner = SHM_NOBODY;
         options.is_below_root = true;
     }

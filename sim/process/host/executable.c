@@ -4,7 +4,6 @@
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
 #include "sim/base/host_view.h"
 #include "sim/process/arch/arch.h"
-#include "sim/process/host/container.h"
 #include "sim/process/host/requires.h"
 
 #include <elf.h>
@@ -77,7 +76,7 @@ static void add_front(struct executable *program, const char *word)
     program->word_count++;
 }
 
-const char *executable_find(const struct sq_value *options, const char *name,
+const char *executable_find(const struct spec_program *options, const char *name,
                             struct executable *program)
 {
     static char reason[PATH_SIZE + 256];
@@ -114,13 +113,13 @@ const char *executable_find(const struct sq_value *options, const char *name,
     return "command: too many levels of script interpreters";
 }
 
-const char *executable_refuse(const struct sq_value *options, const char *option,
-                              const struct sq_value *command)
+const char *executable_refuse(const struct spec_program *options, const char *option,
+                              struct spec_texts command)
 {
     static struct executable program;
     static char reason[PATH_SIZE + 320];
-    const char *wrong = command->number > 0 && !container_has_image(options)
-                            ? executable_find(options, command->text, &program)
+    const char *wrong = command.count > 0 && !spec_has_image(options)
+                            ? executable_find(options, command.items[0], &program)
                             : NULL;
     if (wrong == NULL) {
         return NULL;
@@ -131,15 +130,14 @@ const char *executable_refuse(const struct sq_value *options, const char *option
 
 /* -------------------------------------------------------------------------------------- hashes */
 
-uint64_t executable_hash(const struct sq_value *options, const struct sq_value *command)
+uint64_t executable_hash(const struct spec_program *options, struct spec_texts command)
 {
     static struct executable program;
-    const char *word = command->text;
     uint64_t hash = 0;
-    if (container_has_image(options)) { /* the words name files of the image */
+    if (spec_has_image(options)) { /* the words name files of the image */
         return launch_loader() != NULL ? elf_deps_hash(launch_loader(), hash) : hash;
     }
-    if (command->number == 0 || executable_find(options, word, &program) != NULL) {
+    if (command.count == 0 || executable_find(options, command.items[0], &program) != NULL) {
         return hash;
     }
     hash = elf_deps_hash(program.path, hash);
@@ -150,8 +148,8 @@ uint64_t executable_hash(const struct sq_value *options, const struct sq_value *
         const char *script = program.words[i + 1];
         hash = script[0] == '/' ? elf_deps_hash(script, hash) : hash;
     }
-    for (int64_t i = 1; i < command->number; i++) {
-        word += strlen(word) + 1;
+    for (uint32_t i = 1; i < command.count; i++) {
+        const char *word = command.items[i];
         hash = word[0] == '/' ? elf_deps_hash(word, hash) : hash;
     }
     return hash;

@@ -13,39 +13,27 @@
 
 #define SHARED "shared:"
 
-static const char *next_string(const char *text)
+static struct store_request request_of(const struct spec_program *options, const char *image)
 {
-    return text + strlen(text) + 1;
+    return (struct store_request){image, options->image_path.items, options->image_path.count,
+                                  options->image_hint};
 }
 
-static bool has_image(const struct sq_value *options)
-{
-    return options[OPTION_IMAGE].text[0] != '\0';
-}
-
-static struct store_request request_of(const struct sq_value *options, enum process_option option)
-{
-    const struct sq_value *paths = &options[OPTION_IMAGE_PATH];
-    return (struct store_request){options[option].text,
-                                  {(uint32_t)paths->number, paths->text},
-                                  options[OPTION_IMAGE_HINT].text};
-}
-
-/* Leaves `pack` NULL if the option is empty. False: the image is not available. */
-static bool find_image(const struct sq_value *options, enum process_option option,
+/* Leaves `pack` NULL if the name is empty. False: the image is not available. */
+static bool find_image(const struct spec_program *options, const char *image,
                        const struct pack **pack, struct err *err)
 {
-    const struct store_request request = request_of(options, option);
-    const bool is_set = has_image(options) && request.image[0] != '\0';
+    const struct store_request request = request_of(options, image);
+    const bool is_set = spec_has_image(options) && request.image[0] != '\0';
     *pack = is_set ? store_image(&request, err) : NULL;
     return !is_set || *pack != NULL;
 }
 
-static const struct pack *require_image(const struct sq_value *options, enum process_option option)
+static const struct pack *require_image(const struct spec_program *options, const char *image)
 {
     struct err err;
     const struct pack *pack = NULL;
-    if (!find_image(options, option, &pack, &err)) {
+    if (!find_image(options, image, &pack, &err)) {
         machine_refused("%s", err.text);
     }
     return pack;
@@ -63,32 +51,31 @@ bool images_is_host_path(const char *source)
     return host_path(source) != NULL;
 }
 
-bool models_load_images(const struct sq_value *values, struct err *err)
+bool models_load_images(const struct spec_program *options, struct err *err)
 {
-    const char *target = values[OPTION_MOUNTS].text;
     const struct pack *pack = NULL;
-    if (!find_image(values, OPTION_IMAGE, &pack, err) ||
-        !find_image(values, OPTION_UPGRADE_IMAGE, &pack, err)) {
+    if (!find_image(options, options->image, &pack, err) ||
+        !find_image(options, options->upgrade_image, &pack, err)) {
         return false;
     }
-    for (int64_t i = 0; i < values[OPTION_MOUNTS].number && has_image(values); i += 2) {
-        const char *path = host_path(next_string(target));
+    for (uint32_t i = 0; i < options->mounts.count && spec_has_image(options); i++) {
+        const char *target = options->mounts.items[i].name;
+        const char *path = host_path(options->mounts.items[i].text);
         if (path != NULL && store_host_files(path, err) == NULL) {
             return err_wrap(err, "mounts: '%.200s'", target);
         }
-        target = next_string(next_string(target));
     }
     return true;
 }
 
-const struct pack *images_root(const struct sq_value *options)
+const struct pack *images_root(const struct spec_program *options)
 {
-    return require_image(options, OPTION_IMAGE);
+    return require_image(options, options->image);
 }
 
-const struct pack *images_upgrade(const struct sq_value *options)
+const struct pack *images_upgrade(const struct spec_program *options)
 {
-    return require_image(options, OPTION_UPGRADE_IMAGE);
+    return require_image(options, options->upgrade_image);
 }
 
 const struct pack *images_mount(const char *source)
@@ -102,13 +89,12 @@ const struct pack *images_mount(const char *source)
     return pack;
 }
 
-void models_list_images(const struct sq_value *values,
+void models_list_images(const struct spec_program *options,
                         void (*on_image)(void *context, const struct models_image *image),
                         void *context)
 {
-    const char *target = values[OPTION_MOUNTS].text;
-    const struct store_request request = request_of(values, OPTION_IMAGE);
-    const struct store_request upgrade = request_of(values, OPTION_UPGRADE_IMAGE);
+    const struct store_request request = request_of(options, options->image);
+    const struct store_request upgrade = request_of(options, options->upgrade_image);
     const struct pack *root = store_opened_image(&request);
     if (root == NULL) {
         return;
@@ -118,13 +104,13 @@ void models_list_images(const struct sq_value *values,
     if (next != NULL) {
         on_image(context, &(struct models_image){upgrade.image, next->digest, false});
     }
-    for (int64_t i = 0; i < values[OPTION_MOUNTS].number; i += 2) {
-        const char *path = host_path(next_string(target));
+    for (uint32_t i = 0; i < options->mounts.count; i++) {
+        const char *target = options->mounts.items[i].name;
+        const char *path = host_path(options->mounts.items[i].text);
         const struct pack *pack = path != NULL ? store_opened_host_files(path) : NULL;
         if (pack != NULL) {
             on_image(context, &(struct models_image){target, pack->digest, true});
         }
-        target = next_string(next_string(target));
     }
 }
 
@@ -134,7 +120,7 @@ static void add_to_hash(void *context, const struct models_image *image)
     *hash = hash_mix(*hash, hash_text(image->digest));
 }
 
-uint64_t images_hash(const struct sq_value *options, uint64_t hash)
+uint64_t images_hash(const struct spec_program *options, uint64_t hash)
 {
     models_list_images(options, add_to_hash, &hash);
     return hash;

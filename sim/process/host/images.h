@@ -7,12 +7,12 @@
 #define SQUALL_PROCESS_IMAGES_H
 
 #include "sim/image/pack.h"
-#include "squall.h"
+#include "sim/spec/program.h"
 
 /* The pack of the option `image`. NULL: the group has no image. */
-const struct pack *images_root(const struct sq_value *options);
+const struct pack *images_root(const struct spec_program *options);
 /* The same for `upgradeImage`. While a node is upgraded, the two options are swapped. */
-const struct pack *images_upgrade(const struct sq_value *options);
+const struct pack *images_upgrade(const struct spec_program *options);
 /* True if a value in `mounts` names a path of the host. */
 bool images_is_host_path(const char *source);
 /* The pack for a value in `mounts`, such as "/host/path" or "shared:/host/path". NULL: the value
@@ -20,6 +20,6 @@ bool images_is_host_path(const char *source);
  * executable files have the mode 0755, and other files 0644. */
 const struct pack *images_mount(const char *source);
 /* Mixes the digests of the image and the bind mounts into `hash`. Without any, returns `hash`. */
-uint64_t images_hash(const struct sq_value *options, uint64_t hash);
+uint64_t images_hash(const struct spec_program *options, uint64_t hash);
 
 #endif

@@ -129,19 +129,11 @@ static int64_t count_of(const char *const *list)
     return count;
 }
 
-static void add_list(struct start *start, struct pack_list list)
-{
-    for (uint32_t i = 0; i < list.count; i++, list.text = next_text(list.text)) {
-        add_word(start, list.text);
-    }
-}
-
 /* On the host, `program` has the words that replace the first one. */
 static void add_words(struct process *process, struct start *start,
                       const struct executable *program, const char *const *words)
 {
-    const struct sq_value *values = process->env->options;
-    struct container_command line = container_command(values);
+    const struct spec_program *options = program_options(process->env);
     for (uint32_t i = 0; i < program->word_count; i++) {
         add_word(start, program->words[i]);
     }
@@ -151,17 +143,17 @@ static void add_words(struct process *process, struct start *start,
         }
         return;
     }
-    if (!process->shm->has_image) {
-        line.command = (struct pack_list){line.command.count - 1, next_text(line.command.text)};
+    if (process->shm->has_image) {
+        start->word_count += container_command(
+            options, (const char **)(uintptr_t)(start->words + start->word_count));
     }
-    add_list(start, line.entrypoint);
-    add_list(start, line.command);
-    const char *name = values[OPTION_ARGUMENTS].text;
-    for (int64_t i = 0; i < values[OPTION_ARGUMENTS].number; i += 2) {
-        if (strcmp(name, process->env->name) == 0) {
-            add_word(start, next_text(name));
+    for (uint32_t i = 1; !process->shm->has_image && i < options->command.count; i++) {
+        add_word(start, options->command.items[i]);
+    }
+    for (uint32_t i = 0; i < options->arguments.count; i++) {
+        if (strcmp(options->arguments.items[i].name, process->env->name) == 0) {
+            add_word(start, options->arguments.items[i].text);
         }
-        name = next_text(next_text(name));
     }
 }
 
@@ -169,7 +161,7 @@ static void add_words(struct process *process, struct start *start,
 static void add_image_variables(struct process *process, struct start *start)
 {
     const struct shm_hosts *hosts = &process->shm->hosts;
-    struct pack_list list = container_environment(process->env->options);
+    struct pack_list list = container_environment(program_options(process->env));
     add_variable(process, start, "PATH", CONTAINER_PATH);
     add_variable(process, start, "HOSTNAME", shm_hosts_name(hosts, shm_hosts_own(hosts)));
     add_variable(process, start, "HOME", "");
@@ -181,7 +173,7 @@ static void add_image_variables(struct process *process, struct start *start)
 static void add_host_variables(struct process *process, struct start *start)
 {
     char search_path[PATH_SIZE];
-    requires_search_path(process->env->options, search_path);
+    requires_search_path(program_options(process->env), search_path);
     add_variable(process, start, "PATH", search_path);
     add_variable(process, start, "HOME", "/squall-node");
     add_variable(process, start, "LANG", "C.UTF-8");
@@ -190,15 +182,13 @@ static void add_host_variables(struct process *process, struct start *start)
 
 static void add_variables(struct process *process, struct start *start, const char *const *further)
 {
-    const struct sq_value *values = process->env->options;
-    const char *name = values[OPTION_ENVIRONMENT].text;
+    const struct spec_entries variables = program_options(process->env)->environment;
     (process->shm->has_image ? add_image_variables : add_host_variables)(process, start);
     for (const char *const *at = assertions_variables(process->env); *at != NULL; at += 2) {
         add_variable(process, start, at[0], at[1]);
     }
-    for (int64_t i = 0; i < values[OPTION_ENVIRONMENT].number; i += 2) {
-        add_variable(process, start, name, next_text(name));
-        name = next_text(next_text(name));
+    for (uint32_t i = 0; i < variables.count; i++) {
+        add_variable(process, start, variables.items[i].name, variables.items[i].text);
     }
     for (; further != NULL && *further != NULL; further++) {
         add_variable(process, start, *further, "");
@@ -369,8 +359,8 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
     shm->files.boot_id = fs_boot_id(process->env, shm->entropy ^ shm->sched_rng);
-    shm->files.cpus = (uint32_t)env->options[OPTION_CPUS].number;
-    const uint32_t open_files = (uint32_t)env->options[OPTION_OPEN_FILES].number;
+    shm->files.cpus = program_options(env)->cpus;
+    const uint32_t open_files = program_options(env)->open_files;
     shm->file_limit = open_files != 0 ? open_files : SHM_FILE_LIMIT;
     shm->is_file_limit_own = open_files == 0 || open_files == SHM_FILES;
     shm->holder = SHM_THREADS;
@@ -410,13 +400,12 @@ static void start_real(struct process *process, const struct executable *program
 {
     SHM_ASSERT(slot < process->shm->threads);
     struct sq_env *env = process->env;
-    const struct sq_value *values = env->options;
-    const struct container_command line = container_command(values);
-    struct start start = {
-        .words = new_list(env, (int64_t)line.entrypoint.count + line.command.count +
-                                   values[OPTION_ARGUMENTS].number + count_of(lists[0])),
-        .variables = new_list(env, container_environment(values).count +
-                                       values[OPTION_ENVIRONMENT].number + count_of(lists[1]))};
+    const struct spec_program *options = program_options(env);
+    struct start start = {.words = new_list(env, (int64_t)container_command(options, NULL) +
+                                                     options->arguments.count + count_of(lists[0])),
+                          .variables =
+                              new_list(env, container_environment(options).count +
+                                                options->environment.count + count_of(lists[1]))};
     add_words(process, &start, program, lists[0]);
     add_variables(process, &start, lists[1]);
     add_handoff(process, &start, program, slot);
@@ -505,12 +494,15 @@ static uint32_t add_process(struct process *process, int32_t pid, const struct s
     return slot;
 }
 
-/* In an image, the process looks up its program itself (preload/core/enter.c). */
-static const char *find_program(const struct process *process, const char *name, bool is_main,
-                                struct executable *program)
+/* In an image, the process looks up its program itself (preload/core/enter.c). `words` is NULL for
+ * the option `command`. */
+static const char *find_program(const struct process *process, const char *const *words,
+                                bool is_main, struct executable *program)
 {
     if (!process->shm->has_image) {
-        const char *failure = executable_find(process->env->options, name, program);
+        const struct spec_program *options = program_options(process->env);
+        const char *name = words != NULL ? words[0] : options->command.items[0];
+        const char *failure = executable_find(options, name, program);
         env_check_bundle(process->env);
         return failure;
     }
@@ -524,8 +516,7 @@ static const char *find_program(const struct process *process, const char *name,
 void launch_main(struct process *process)
 {
     static struct executable program; /* used only during this call */
-    const struct sq_value *values = process->env->options;
-    const char *wrong = find_program(process, values[OPTION_COMMAND].text, true, &program);
+    const char *wrong = find_program(process, NULL, true, &program);
     if (wrong != NULL) {
         note_host_error(process, "cannot start the program", wrong);
     }
@@ -539,8 +530,7 @@ int32_t launch_process(struct process *process, const char *const *words,
 {
     static struct executable program;
     struct shm *shm = process->shm;
-    const char *name = words != NULL ? words[0] : process->env->options[OPTION_COMMAND].text;
-    if (find_program(process, name, false, &program) != NULL) {
+    if (find_program(process, words, false, &program) != NULL) {
         return -ENOENT;
     }
     const uint32_t slot = add_process(process, shm->last_id + 1, streams);

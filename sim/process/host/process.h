@@ -7,6 +7,7 @@
 #define SQUALL_PROCESS_PROCESS_H
 
 #include "sim/base/signature.h"
+#include "sim/host/program/program_options.h"
 #include "sim/process/shm/shm_socket.h"
 #include "squall.h"
 
@@ -21,25 +22,6 @@
 #define TIMER_HEALTH  (UINT64_MAX - 3) /* the health check is due */
 #define TIMER_SHARED  (UINT64_MAX - 4) /* another node has changed a shared volume */
 #define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
-
-enum process_option {
-    OPTION_COMMAND,
-    OPTION_ARGUMENTS,
-    OPTION_ENVIRONMENT,
-    OPTION_CPUS,
-    OPTION_FILES,
-    OPTION_REQUIRES,
-    OPTION_PROGRAM_PATH,
-#define CONTAINER_OPTION(id, ...) OPTION_##id,
-#include "sim/process/host/container.def"
-#define PROTOCOL_OPTION(id, ...) OPTION_##id,
-#include "sim/process/protocol/protocols.def"
-#define OPERATE_OPTION(id, ...) OPTION_##id,
-#include "sim/process/deploy/operate.def"
-#define COST(id, ...) OPTION_COST_##id,
-#include "sim/spec/program_cost.def"
-    OPTION_COUNT,
-};
 
 struct process;
 struct connection;
@@ -117,7 +99,7 @@ static inline struct process *process_of(const struct sq_env *env)
     return env->state;
 }
 
-/* The next string in the value of a list or map option. */
+/* The next string of a struct pack_list. */
 static inline const char *next_text(const char *text)
 {
     return text + strlen(text) + 1;
@@ -182,13 +164,13 @@ struct executable {
 };
 
 /* Returns NULL if the program can run, else the reason. The text is valid until the next call. */
-const char *executable_find(const struct sq_value *options, const char *name,
+const char *executable_find(const struct spec_program *options, const char *name,
                             struct executable *program);
 /* The same for the command in another option than `command`, which may be empty. */
-const char *executable_refuse(const struct sq_value *options, const char *option,
-                              const struct sq_value *command);
+const char *executable_refuse(const struct spec_program *options, const char *option,
+                              struct spec_texts command);
 /* Hashes the program, its interpreter, their libraries, and the files that the command names. */
-uint64_t executable_hash(const struct sq_value *options, const struct sq_value *command);
+uint64_t executable_hash(const struct spec_program *options, struct spec_texts command);
 
 /* ---------------------------------------------------------------------------------- elf_deps.c */
 

@@ -5,7 +5,6 @@
 
 #include "models/models.h"
 #include "sim/base/host_view.h"
-#include "sim/process/host/container.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -57,22 +56,21 @@ static bool find_in_build(const char *name, char path[PATH_SIZE])
     return host_view_realpath(relative, directory) != NULL && find_in_path(directory, name, path);
 }
 
-static bool find_in_program_path(const struct sq_value *options, const char *name,
+static bool find_in_program_path(const struct spec_program *options, const char *name,
                                  char path[PATH_SIZE])
 {
-    const char *directory = options[OPTION_PROGRAM_PATH].text;
-    for (int64_t i = 0; i < options[OPTION_PROGRAM_PATH].number; i++) {
-        if (find_in_path(directory, name, path)) {
+    for (uint32_t i = 0; i < options->program_path.count; i++) {
+        if (find_in_path(options->program_path.items[i], name, path)) {
             return true;
         }
-        directory = next_text(directory);
     }
     return false;
 }
 
 /* The user's PATH comes after the system directories, because it often begins with the wrapper
  * scripts of version managers. */
-bool requires_find_program(const struct sq_value *options, const char *name, char path[PATH_SIZE])
+bool requires_find_program(const struct spec_program *options, const char *name,
+                           char path[PATH_SIZE])
 {
     if (strchr(name, '/') != NULL) {
         return snprintf(path, PATH_SIZE, "%s", name) < PATH_SIZE && is_program(path);
@@ -83,13 +81,12 @@ bool requires_find_program(const struct sq_value *options, const char *name, cha
            find_in_postgresql(name, path) || find_in_build(name, path);
 }
 
-uint64_t requires_hash(const struct sq_value *options, uint64_t hash)
+uint64_t requires_hash(const struct spec_program *options, uint64_t hash)
 {
     char path[PATH_SIZE];
-    const char *name = options[OPTION_REQUIRES].text;
-    for (int64_t i = 0; i < options[OPTION_REQUIRES].number; i += 2) {
+    for (uint32_t i = 0; i < options->required.count; i++) {
+        const char *name = options->required.items[i].name;
         hash = requires_find_program(options, name, path) ? elf_deps_hash(path, hash) : hash;
-        name = next_text(next_text(name));
     }
     return hash;
 }
@@ -111,18 +108,18 @@ static void add_directory(char list[PATH_SIZE], const char *file)
     }
 }
 
-void requires_search_path(const struct sq_value *options, char list[PATH_SIZE])
+void requires_search_path(const struct spec_program *options, char list[PATH_SIZE])
 {
     char path[PATH_SIZE];
     char target[PATH_SIZE];
-    const char *name = options[OPTION_PROGRAM_PATH].text;
     list[0] = '\0';
-    for (int64_t i = 0; i < options[OPTION_PROGRAM_PATH].number; i++, name = next_text(name)) {
-        snprintf(list + strlen(list), PATH_SIZE - strlen(list), "%s:", name);
+    for (uint32_t i = 0; i < options->program_path.count; i++) {
+        snprintf(list + strlen(list), PATH_SIZE - strlen(list),
+                 "%s:", options->program_path.items[i]);
     }
     snprintf(list + strlen(list), PATH_SIZE - strlen(list), "%s", MODELS_SYSTEM_PATH);
-    name = options[OPTION_REQUIRES].text;
-    for (int64_t i = 0; i < options[OPTION_REQUIRES].number; i += 2) {
+    for (uint32_t i = 0; i < options->required.count; i++) {
+        const char *name = options->required.items[i].name;
         if (strchr(name, '/') == NULL && requires_find_program(options, name, path)) {
             add_directory(list, path);
             /* A link to a server: its tools are in the same directory. */
@@ -130,29 +127,15 @@ void requires_search_path(const struct sq_value *options, char list[PATH_SIZE])
                 add_directory(list, target);
             }
         }
-        name = next_text(next_text(name));
     }
 }
 
-/* The variable PATH of the option `environment`, or NULL. */
-static const char *own_search_path(const struct sq_value *options)
+static bool is_started_directly(const struct spec_program *options, const char *name)
 {
-    const char *name = options[OPTION_ENVIRONMENT].text;
-    for (int64_t i = 0; i < options[OPTION_ENVIRONMENT].number; i += 2) {
-        if (strcmp(name, "PATH") == 0) {
-            return next_text(name);
-        }
-        name = next_text(next_text(name));
-    }
-    return NULL;
+    return options->command.count > 0 && strcmp(options->command.items[0], name) == 0;
 }
 
-static bool is_started_directly(const struct sq_value *options, const char *name)
-{
-    return options[OPTION_COMMAND].number > 0 && strcmp(options[OPTION_COMMAND].text, name) == 0;
-}
-
-static void resolve(const struct sq_value *options, struct models_program *program,
+static void resolve(const struct spec_program *options, struct models_program *program,
                     char path[PATH_SIZE])
 {
     const char *name = program->name;
@@ -167,31 +150,31 @@ static void resolve(const struct sq_value *options, struct models_program *progr
     const bool is_for_script = is_required && !is_started_directly(options, name);
     const bool is_selected =
         is_name && (find_in_program_path(options, name, path) ||
-                    (is_for_script && find_in_path(own_search_path(options), name, path)));
+                    (is_for_script &&
+                     find_in_path(spec_find_entry(options->environment, "PATH"), name, path)));
     program->is_selected = is_selected || !is_name;
     program->path = is_selected || requires_find_program(options, name, path) ? path : "";
 }
 
-void models_list_programs(const struct sq_value *values,
+void models_list_programs(const struct spec_program *options,
                           void (*on_program)(void *context, const struct models_program *program),
                           void *context)
 {
-    static const enum process_option commands[] = {OPTION_COMMAND, OPTION_UPGRADE, OPTION_SETUP};
+    const struct spec_texts commands[] = {options->command, options->upgrade, options->setup};
     char path[PATH_SIZE];
-    const char *name = values[OPTION_REQUIRES].text;
-    if (container_has_image(values)) {
+    if (spec_has_image(options)) {
         return;
     }
-    for (int64_t i = 0; i < values[OPTION_REQUIRES].number; i += 2) {
-        struct models_program program = {.name = name, .to_install = next_text(name)};
-        resolve(values, &program, path);
+    for (uint32_t i = 0; i < options->required.count; i++) {
+        const struct spec_entry *entry = &options->required.items[i];
+        struct models_program program = {.name = entry->name, .to_install = entry->text};
+        resolve(options, &program, path);
         on_program(context, &program);
-        name = next_text(next_text(name));
     }
     for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-        if (values[commands[i]].number > 0) {
-            struct models_program program = {.name = values[commands[i]].text};
-            resolve(values, &program, path);
+        if (commands[i].count > 0) {
+            struct models_program program = {.name = commands[i].items[0]};
+            resolve(options, &program, path);
             on_program(context, &program);
         }
     }

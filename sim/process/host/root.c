@@ -50,15 +50,23 @@ static bool is_same_path(const char *one, const char *other)
     }
 }
 
-/* Counts a path in a list (`step` is 1), or in the keys of a map (2). */
-static uint32_t count_path(const struct sq_value *option, int64_t step, const char *path)
+/* Counts a path among the names of a map. */
+static uint32_t count_path(struct spec_entries map, const char *path)
 {
-    const char *text = option->text;
     uint32_t count = 0;
-    for (int64_t i = 0; i < option->number; i++, text = next_text(text)) {
-        count += i % step == 0 && is_same_path(text, path);
+    for (uint32_t i = 0; i < map.count; i++) {
+        count += is_same_path(map.items[i].name, path);
     }
     return count;
+}
+
+static bool is_read_only(const struct spec_program *options, const char *path)
+{
+    bool is_listed = false;
+    for (uint32_t i = 0; i < options->read_only.count; i++) {
+        is_listed = is_listed || is_same_path(options->read_only.items[i], path);
+    }
+    return is_listed;
 }
 
 /* -------------------------------------------------------------------------------------- options */
@@ -86,9 +94,9 @@ static bool is_of_kernel(const char *path)
 }
 
 /* The simulated /proc and /sys take the place of the host's. */
-static bool is_dropped(const char *target)
+static bool is_dropped(const char *target, const char *source)
 {
-    return target[0] == '/' && is_of_kernel(target) && strcmp(next_text(target), "outside") == 0;
+    return target[0] == '/' && is_of_kernel(target) && strcmp(source, "outside") == 0;
 }
 
 static const char *check_path(const char *option, const char *path)
@@ -129,28 +137,29 @@ static const char *check_source(const char *target, const char *source)
                    target, source);
 }
 
-static const char *check_mounts(const struct sq_value *mounts, bool has_setup)
+static const char *check_mounts(struct spec_entries mounts, bool has_setup)
 {
-    const char *target = mounts->text;
     uint32_t in_memory = 0;
-    if (mounts->number / 2 > MOUNTS_MAX) {
+    if (mounts.count > MOUNTS_MAX) {
         return message("mounts: a container can have at most %d mounts", MOUNTS_MAX);
     }
-    for (int64_t i = 0; i < mounts->number; i += 2, target = next_text(next_text(target))) {
-        const char *wrong = is_dropped(target) ? NULL : check_path("mounts", target);
-        wrong = wrong != NULL ? wrong : check_source(target, next_text(target));
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        const char *target = mounts.items[i].name;
+        const char *source = mounts.items[i].text;
+        const char *wrong = is_dropped(target, source) ? NULL : check_path("mounts", target);
+        wrong = wrong != NULL ? wrong : check_source(target, source);
         if (wrong != NULL) {
             return wrong;
         }
-        if (count_path(mounts, 2, target) > 1) {
+        if (count_path(mounts, target) > 1) {
             return message("mounts: '%.200s' has more than one source; keep one", target);
         }
-        if (has_setup && is_shared(next_text(target))) {
+        if (has_setup && is_shared(source)) {
             return message("mounts: 'setup' cannot prepare the shared volume '%.200s'; prepare it "
                            "in a group with 'oneShot: true'",
                            target);
         }
-        in_memory += strcmp(next_text(target), "tmpfs") == 0 || is_shared(next_text(target));
+        in_memory += strcmp(source, "tmpfs") == 0 || is_shared(source);
     }
     return in_memory > TMPFS_MAX
                ? message("mounts: a container can have at most %d tmpfs mounts and shared volumes",
@@ -158,36 +167,34 @@ static const char *check_mounts(const struct sq_value *mounts, bool has_setup)
                : NULL;
 }
 
-const char *root_check_options(const struct sq_value *options)
+const char *root_check_options(const struct spec_program *options)
 {
-    const struct sq_value *mounts = &options[OPTION_MOUNTS];
-    const struct sq_value *read_only = &options[OPTION_READ_ONLY];
-    if (options[OPTION_IMAGE].text[0] == '\0') {
-        return mounts->number == 0 && read_only->number == 0
+    const struct spec_entries mounts = options->mounts;
+    const struct spec_texts read_only = options->read_only;
+    if (!spec_has_image(options)) {
+        return mounts.count == 0 && read_only.count == 0
                    ? NULL
                    : message("%s: only a container has mounts; add 'image', or remove the option",
-                             mounts->number > 0 ? "mounts" : "readOnly");
+                             mounts.count > 0 ? "mounts" : "readOnly");
     }
-    const char *wrong = check_mounts(mounts, options[OPTION_SETUP].number > 0);
-    const char *path = read_only->text;
-    for (int64_t i = 0; wrong == NULL && i < read_only->number; i++, path = next_text(path)) {
-        if (path[0] != '/' || (!is_same_path(path, "/") && count_path(mounts, 2, path) == 0)) {
+    const char *wrong = check_mounts(mounts, options->setup.count > 0);
+    for (uint32_t i = 0; wrong == NULL && i < read_only.count; i++) {
+        const char *path = read_only.items[i];
+        if (path[0] != '/' || (!is_same_path(path, "/") && count_path(mounts, path) == 0)) {
             wrong = message("readOnly: '%.200s' is neither '/' nor a path in 'mounts'", path);
         }
     }
-    path = options[OPTION_FILES].text;
-    for (int64_t i = 0; wrong == NULL && i < options[OPTION_FILES].number; i += 2) {
-        wrong = check_path("files", path);
-        path = next_text(next_text(path));
+    for (uint32_t i = 0; wrong == NULL && i < options->files.count; i++) {
+        wrong = check_path("files", options->files.items[i].name);
     }
     return wrong;
 }
 
 /* True if another mount may hide the image's file at this path. */
-static bool is_nested(const struct sq_value *mounts, const char *path)
+static bool is_nested(struct spec_entries mounts, const char *path)
 {
-    const char *other = mounts->text;
-    for (int64_t i = 0; i < mounts->number; i += 2, other = next_text(next_text(other))) {
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        const char *other = mounts.items[i].name;
         if (other != path && strncmp(path, other, strlen(other)) == 0) {
             return true;
         }
@@ -195,26 +202,26 @@ static bool is_nested(const struct sq_value *mounts, const char *path)
     return false;
 }
 
-const char *root_refuse(const struct sq_value *options)
+const char *root_refuse(const struct spec_program *options)
 {
-    const struct sq_value *mounts = &options[OPTION_MOUNTS];
+    const struct spec_entries mounts = options->mounts;
     const char *wrong = root_check_options(options);
-    const char *path = mounts->text;
-    for (int64_t i = 0; wrong == NULL && i < mounts->number; i += 2) {
+    for (uint32_t i = 0; wrong == NULL && i < mounts.count; i++) {
+        const char *path = mounts.items[i].name;
         const struct pack *image = images_root(options);
-        const struct pack *source = images_mount(next_text(path));
-        const uint32_t covered = is_nested(mounts, path) || strcmp(next_text(path), "outside") == 0
-                                     ? PACK_NONE
-                                     : pack_resolve(image, path);
+        const struct pack *source = images_mount(mounts.items[i].text);
+        const uint32_t covered =
+            is_nested(mounts, path) || strcmp(mounts.items[i].text, "outside") == 0
+                ? PACK_NONE
+                : pack_resolve(image, path);
         const bool is_directory = source == NULL || S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
         if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
             wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
                                            "is a directory or does not exist; mount a file"
                                          : "mounts: '%.200s' is a directory in the image, but "
                                            "'%.200s' is a file; add its name to the mount point",
-                            path, next_text(path));
+                            path, mounts.items[i].text);
         }
-        path = next_text(next_text(path));
     }
     return wrong;
 }
@@ -233,9 +240,9 @@ static void add(struct table *table, struct fs_point point)
 /* Adds a mount unless the scenario has its own mount or file at that path. */
 static void add_default(struct table *table, struct fs_point point)
 {
-    const struct sq_value *options = table->process->env->options;
-    if (count_path(&options[OPTION_MOUNTS], 2, point.path) == 0 &&
-        count_path(&options[OPTION_FILES], 2, point.path) == 0) {
+    const struct spec_program *options = program_options(table->process->env);
+    if (count_path(options->mounts, point.path) == 0 &&
+        count_path(options->files, point.path) == 0) {
         add(table, point);
     }
 }
@@ -272,19 +279,12 @@ static void offer_seed(struct fs_point *point, const struct pack *image, const c
 static void find_seed(const struct sq_env *env, struct fs_point *point)
 {
     for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
-        struct sq_value options[OPTION_COUNT];
-        if (program_other_model(env, node) != NULL) {
-            continue;
-        }
-        for (uint32_t i = 0; i < OPTION_COUNT; i++) {
-            options[i] = node == env->self ? env->options[i] : program_node_option(env, node, i);
-        }
-        const char *path = options[OPTION_MOUNTS].text;
-        for (int64_t i = 0; i < options[OPTION_MOUNTS].number; i += 2) {
-            if (strcmp(next_text(path), point->shared_name) == 0) {
-                offer_seed(point, images_root(options), path);
+        const struct spec_program *options =
+            node == env->self ? program_options(env) : program_node_options(env, node);
+        for (uint32_t i = 0; options != NULL && i < options->mounts.count; i++) {
+            if (strcmp(options->mounts.items[i].text, point->shared_name) == 0) {
+                offer_seed(point, images_root(options), options->mounts.items[i].name);
             }
-            path = next_text(next_text(path));
         }
     }
 }
@@ -309,17 +309,16 @@ static void describe_shared(struct sq_env *env, const char *source, struct fs_po
 
 static void add_mounts(struct table *table, const struct pack *image)
 {
-    const struct sq_value *options = table->process->env->options;
+    const struct spec_program *options = program_options(table->process->env);
     const char *path = image->config.volumes.text;
     for (uint32_t i = 0; i < image->config.volumes.count; i++, path = next_text(path)) {
         add_default(table,
                     (struct fs_point){.path = path, .source = FS_SOURCE_VOLUME, .pack = image});
     }
-    path = options[OPTION_MOUNTS].text;
-    for (int64_t i = 0; i < options[OPTION_MOUNTS].number; i += 2) {
-        const char *source = next_text(path);
-        struct fs_point point = {
-            .path = path, .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, path) > 0};
+    for (uint32_t i = 0; i < options->mounts.count; i++) {
+        path = options->mounts.items[i].name;
+        const char *source = options->mounts.items[i].text;
+        struct fs_point point = {.path = path, .is_read_only = is_read_only(options, path)};
         if (strcmp(source, "tmpfs") == 0) {
             point.source = FS_SOURCE_MEMORY;
             point.mode = 01777;
@@ -334,10 +333,9 @@ static void add_mounts(struct table *table, const struct pack *image)
             point.source = FS_SOURCE_BIND;
             point.pack = images_mount(source);
         }
-        if (!is_dropped(path)) {
+        if (!is_dropped(path, source)) {
             add(table, point);
         }
-        path = next_text(source);
     }
 }
 
@@ -383,16 +381,15 @@ static void fill_devices(struct process *process)
 
 bool root_mount(struct process *process)
 {
-    const struct sq_value *options = process->env->options;
+    const struct spec_program *options = program_options(process->env);
     const struct pack *image = images_root(options);
     struct table table = {.process = process};
     struct fs_container_result result;
     SHM_ASSERT(image != NULL);
-    add(&table,
-        (struct fs_point){.path = "/",
-                          .source = FS_SOURCE_IMAGE,
-                          .pack = image,
-                          .is_read_only = count_path(&options[OPTION_READ_ONLY], 1, "/") > 0});
+    add(&table, (struct fs_point){.path = "/",
+                                  .source = FS_SOURCE_IMAGE,
+                                  .pack = image,
+                                  .is_read_only = is_read_only(options, "/")});
     add_system(&table);
     /* Unchanged files of a volume stay in the pack of the first image. */
     const bool is_upgraded = images_upgrade(options) != NULL && operator_is_upgraded(process->env);
@@ -411,9 +408,8 @@ bool root_mount(struct process *process)
         install(process, (struct fs_content){.path = "/.dockerenv", .mode = S_IFREG | 0755});
     }
     /* Docker creates the working directory even on a read-only root. enter.c reports a failure. */
-    const char *directory = options[OPTION_WORKING_DIRECTORY].text[0] != '\0'
-                                ? options[OPTION_WORKING_DIRECTORY].text
-                                : image->config.working_directory;
+    const char *directory = options->working_directory[0] != '\0' ? options->working_directory
+                                                                  : image->config.working_directory;
     if (table.points[0].is_read_only) {
         (void)fs_install(process->env,
                          &(struct fs_content){.path = directory, .mode = S_IFDIR | 0755});

@@ -9,9 +9,9 @@
 
 /* Returns NULL if `mounts`, `readOnly` and `files` are valid, else a message that is valid until
  * the next call. It reads no image. */
-const char *root_check_options(const struct sq_value *options);
+const char *root_check_options(const struct spec_program *options);
 /* The same, and it checks that each mount fits the image. */
-const char *root_refuse(const struct sq_value *options);
+const char *root_refuse(const struct spec_program *options);
 /* Turns the mounted disk into the container's root directory. Returns true if the container is new
  * or was recreated. A failure is a host error, which does not return. */
 bool root_mount(struct process *process);

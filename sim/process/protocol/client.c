@@ -71,11 +71,11 @@ struct copy {
     int32_t pid;
     uint32_t exits; /* since its last response */
     sq_time due;
-    const struct sq_value *options; /* with which it started */
-    bool is_pinned;                 /* it has served a watch, a lease or a checked session */
-    bool has_input;                 /* stdin is open */
-    struct job *job;                /* COPY_BUSY */
-    char *line;                     /* the incomplete line on stdout */
+    const struct spec_program *options; /* with which it started */
+    bool is_pinned;                     /* it has served a watch, a lease or a checked session */
+    bool has_input;                     /* stdin is open */
+    struct job *job;                    /* COPY_BUSY */
+    char *line;                         /* the incomplete line on stdout */
     size_t line_size;
     size_t line_capacity;
     char errors[STDERR_HEAD + STDERR_TAIL + 1]; /* the start and the end of stderr */
@@ -314,13 +314,28 @@ static uint64_t pin_of(const struct client *client, const struct client_request 
     return request->pin != 0 ? request->pin : client->needs_sessions ? request->session : 0;
 }
 
-static bool is_outdated(const struct copy *copy, const struct sq_value *options)
+static bool entries_differ(struct spec_entries one, struct spec_entries other)
 {
-    static const enum process_option read[] = {OPTION_COMMAND, OPTION_ARGUMENTS,
-                                               OPTION_ENVIRONMENT};
     bool differs = false;
-    for (size_t i = 0; copy->options != options && i < sizeof(read) / sizeof(read[0]); i++) {
-        differs = differs || program_options_differ(&copy->options[read[i]], &options[read[i]]);
+    for (uint32_t i = 0; i < one.count; i++) {
+        differs = differs || strcmp(one.items[i].name, other.items[i].name) != 0 ||
+                  strcmp(one.items[i].text, other.items[i].text) != 0;
+    }
+    return differs;
+}
+
+/* Both are expansions of the same options, so their lists have the same lengths. */
+static bool is_outdated(const struct copy *copy, const struct spec_program *options)
+{
+    const struct spec_program *old = copy->options;
+    if (old == options) {
+        return false;
+    }
+    SHM_ASSERT(old->command.count == options->command.count);
+    bool differs = entries_differ(old->arguments, options->arguments) ||
+                   entries_differ(old->environment, options->environment);
+    for (uint32_t i = 0; i < old->command.count; i++) {
+        differs = differs || strcmp(old->command.items[i], options->command.items[i]) != 0;
     }
     return differs;
 }
@@ -331,7 +346,7 @@ static void kill_outdated_copies(struct process *process)
     for (uint32_t i = 0; i < client->copy_count; i++) {
         struct copy *copy = &client->copies[i];
         if (copy->state == COPY_FREE && !copy->is_pinned &&
-            is_outdated(copy, process->env->options)) {
+            is_outdated(copy, program_options(process->env))) {
             process->env->trace->log(process->env, "copy %u restarts with the new servers",
                                      copy->number);
             kill_copy(process, copy);
@@ -422,7 +437,7 @@ static void start_job(struct process *process, struct copy *copy, struct job *jo
     copy->state = COPY_BUSY;
     copy->is_pinned |= pin_of(client, &job->request) != 0;
     copy->job = job;
-    copy->due = now + process->env->options[OPTION_STUCK_TIMEOUT].number;
+    copy->due = now + program_options(process->env)->stuck_timeout_ns;
     if (client->flush_test_at == 0 && copy->number == 1) {
         client->flush_test_at =
             job->deadline < now + FLUSH_TEST_NS ? job->deadline : now + FLUSH_TEST_NS;
@@ -616,7 +631,7 @@ static void start_copy(struct process *process, struct copy *copy)
         fail_client(process, "copy", text);
     }
     copy->state = COPY_FREE;
-    copy->options = process->env->options;
+    copy->options = program_options(process->env);
     copy->is_pinned = false;
     copy->has_input = true;
     copy->line_size = 0;
@@ -686,8 +701,8 @@ static void client_timer(struct process *process, uint64_t tag)
 static void start_copies(struct process *process)
 {
     struct sq_env *env = process->env;
-    const uint32_t fixed = (uint32_t)env->options[OPTION_COPIES].number;
-    const uint32_t initial = (uint32_t)env->options[OPTION_INITIAL_COPIES].number;
+    const uint32_t fixed = program_options(env)->copies;
+    const uint32_t initial = program_options(env)->initial_copies;
     const uint32_t count = fixed > 0 ? fixed : initial > 0 ? initial : COPIES_FIRST;
     const uint32_t count_max = fixed > 0 ? fixed : COPIES_MAX;
     SHM_ASSERT(client_of(process) == NULL && count_max <= COPIES_MAX);
@@ -712,7 +727,7 @@ static void start_copies(struct process *process)
  * epoll never seems to await input, so the wait for the copies has a limit. */
 static bool client_prepare(struct process *process)
 {
-    if (process->env->options[OPTION_INITIAL_COPIES].number == 0) {
+    if (program_options(process->env)->initial_copies == 0) {
         return true;
     }
     if (client_of(process) == NULL) {

@@ -12,13 +12,13 @@
 
 static uint32_t session_connections(const struct process *process)
 {
-    SHM_ASSERT(process->env->options[OPTION_CONNECTIONS].number > 0);
-    return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
+    SHM_ASSERT(program_options(process->env)->connections > 0);
+    return program_options(process->env)->connections;
 }
 
 uint32_t connection_port_of(const struct process *process, sq_node node)
 {
-    const uint32_t port = (uint32_t)program_node_option(process->env, node, OPTION_PORT).number;
+    const uint32_t port = program_node_options(process->env, node)->port;
     return port != 0 ? port : REDIS_PORT;
 }
 

@@ -317,7 +317,7 @@ static void etcd_start(struct process *process)
     struct sq_env *env = process->env;
     struct etcd *etcd = env->mem->alloc(env, sizeof(*etcd));
     *etcd = (struct etcd){.status_call = {.on_event = on_status}, .process = process, .env = env};
-    const int64_t port = env->options[OPTION_PORT].number;
+    const int64_t port = program_options(env)->port;
     etcd->client.port = port != 0 ? (uint32_t)port : DEFAULT_PORT;
     process->protocol_state = etcd;
     env->clock->start(env, STATUS_NS, TIMER_STATUS);

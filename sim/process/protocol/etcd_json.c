@@ -87,7 +87,7 @@ void etcd_write_value(struct etcd *etcd, const uint64_t *numbers, size_t count, 
 
 void etcd_write_consistency(struct etcd *etcd)
 {
-    if (etcd->env->options[OPTION_READS].number != 0) {
+    if (program_options(etcd->env)->reads == SPEC_READS_ANY) {
         etcd_write(etcd, "\"serializable\":true");
     }
 }

@@ -110,7 +110,7 @@ static bool has_room(struct process *process, const struct http_client *client)
                 oldest == NULL || link->call->deadline < oldest->call->deadline ? link : oldest;
         }
     }
-    if (oldest == NULL || count < env->options[OPTION_CONNECTIONS].number) {
+    if (oldest == NULL || count < program_options(env)->connections) {
         return true;
     }
     if (oldest->call->deadline > env->clock->monotonic(env)) {

@@ -100,7 +100,7 @@ static struct slot *take_slot(struct process *process)
         *list = slot->next;
         return slot;
     }
-    const int64_t port = env->options[OPTION_PORT].number;
+    const int64_t port = program_options(env)->port;
     slot = env->mem->alloc(env, sizeof(*slot));
     *slot = (struct slot){
         .client = {.port = port != 0 ? (uint32_t)port : SPEC_HTTP_PORT, .is_generic = true},

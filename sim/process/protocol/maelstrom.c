@@ -42,7 +42,7 @@ struct asked {
 
 static enum workload workload_of(const struct process *process)
 {
-    return (enum workload)process->env->options[OPTION_WORKLOAD].number;
+    return (enum workload)program_options(process->env)->workload;
 }
 
 static uint32_t step_count(const struct asked *asked)
@@ -112,7 +112,7 @@ static bool are_neighbors(const struct process *process, uint32_t one, uint32_t 
     const uint32_t low = one < other ? one : other;
     const uint32_t high = one < other ? other : one;
     uint32_t side = 1;
-    if (process->env->options[OPTION_TOPOLOGY].number == TOPOLOGY_TOTAL) {
+    if (program_options(process->env)->topology == TOPOLOGY_TOTAL) {
         return one != other;
     }
     while (side * side < process->env->group_size) {
@@ -143,7 +143,7 @@ static void maelstrom_start(struct process *process)
     struct maelstrom *maelstrom = env->mem->alloc(env, sizeof(*maelstrom));
     *maelstrom = (struct maelstrom){.ids = TOPOLOGY_ID};
     process->protocol_state = maelstrom;
-    if (env->options[OPTION_SERVICES].text[0] != '\0') {
+    if (program_options(env)->services[0] != '\0') {
         maelstrom_services_await(env);
     } else {
         maelstrom_greet(process);

@@ -174,7 +174,7 @@ static void ask_store(struct sq_env *env, struct sq_step step,
                                         const void *data, size_t size),
                       struct service_call *call)
 {
-    SHM_ASSERT(env->options[OPTION_SERVICES].text[0] != '\0');
+    SHM_ASSERT(program_options(env)->services[0] != '\0');
     const struct {
         struct sq_kv_request request;
         struct sq_step step;
@@ -188,8 +188,7 @@ static void ask_store(struct sq_env *env, struct sq_step step,
                     .sequence = 1},
         .step = step,
     };
-    env->call->call(env, env->options[OPTION_SERVICES].text, &asked, sizeof(asked), on_answer,
-                    call);
+    env->call->call(env, program_options(env)->services, &asked, sizeof(asked), on_answer, call);
 }
 
 static void send_step(struct sq_env *env, struct service_call *call, enum sq_step_kind kind,
@@ -226,7 +225,7 @@ bool maelstrom_services_request(struct process *process, const char *line)
     while (i < 4 && !json_is(json_find(line, "dest"), names[i])) {
         i++;
     }
-    if (i == 4 || env->options[OPTION_SERVICES].text[0] == '\0') {
+    if (i == 4 || program_options(env)->services[0] == '\0') {
         return false;
     }
     struct service_call *call = env->mem->alloc(env, sizeof(*call));

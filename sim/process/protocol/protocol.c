@@ -4,29 +4,22 @@
 #include "sim/process/protocol/protocol.h"
 
 static const struct protocol_ops *const protocols[] = {
-#define PROTOCOL(name) &protocol_##name,
-#include "sim/process/protocol/protocols.def"
+#define PROTOCOL(id, name) &protocol_##name,
+#include "sim/spec/protocols.def"
 };
-
-static const struct protocol_ops *selected_by(const struct sq_value *values)
-{
-    const uint64_t index = (uint64_t)values[OPTION_PROTOCOL].number;
-    SHM_ASSERT(index < sizeof(protocols) / sizeof(protocols[0]));
-    return protocols[index];
-}
 
 const struct protocol_ops *protocol_of(const struct sq_env *env)
 {
-    return selected_by(env->options);
+    return protocols[program_options(env)->protocol];
 }
 
-const char *protocol_refuse(const struct sq_value *values)
+const char *protocol_refuse(const struct spec_program *options)
 {
-    const struct protocol_ops *protocol = selected_by(values);
-    if (values[OPTION_INITIAL_COPIES].number > 0 && protocol->prepare == NULL) {
+    const struct protocol_ops *protocol = protocols[options->protocol];
+    if (options->initial_copies > 0 && protocol->prepare == NULL) {
         return "'initialCopies' needs `protocol: client`";
     }
-    return protocol->refuse != NULL ? protocol->refuse(values) : NULL;
+    return protocol->refuse != NULL ? protocol->refuse(options) : NULL;
 }
 
 void protocol_signal(struct process *process, int64_t value)

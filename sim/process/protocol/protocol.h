@@ -23,7 +23,7 @@ struct protocol_ops {
     enum protocol_transport transport;
     bool spawns_command; /* the node has no main program; the protocol starts `command` itself */
     /* The reason why the options are invalid, or NULL. */
-    const char *(*refuse)(const struct sq_value *values);
+    const char *(*refuse)(const struct spec_program *options);
     /* The program is launched and has not run yet. May set process->protocol_state. */
     void (*start)(struct process *process);
     /* Called repeatedly before time 0, until it returns true. Then the node is ready. */
@@ -47,15 +47,15 @@ struct protocol_ops {
     void (*read_log)(struct process *process, const char *line);
 };
 
-#define PROTOCOL(name) extern const struct protocol_ops protocol_##name;
-#include "sim/process/protocol/protocols.def"
+#define PROTOCOL(id, name) extern const struct protocol_ops protocol_##name;
+#include "sim/spec/protocols.def"
 
 /* ---------------------------------------------------------------------------------- protocol.c */
 
 /* The protocol that the option `protocol` selects. */
 const struct protocol_ops *protocol_of(const struct sq_env *env);
 /* The reason why a protocol cannot use these options, or NULL. */
-const char *protocol_refuse(const struct sq_value *values);
+const char *protocol_refuse(const struct spec_program *options);
 void protocol_signal(struct process *process, int64_t value);
 /* The program wrote to standard output. The transport must be TRANSPORT_STDIO. */
 void protocol_console_received(struct process *process, const void *data, size_t size);

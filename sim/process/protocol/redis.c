@@ -302,8 +302,7 @@ static void on_answer(struct process *process, struct connection_state *last,
     status = last->role != SQ_OK && !resp_is_error(answered, "CLUSTERDOWN") ? last->role : status;
     last->role = SQ_OK;
     if (awaited->expected == EXPECT_COPIES) { /* for the preceding write */
-        const bool is_copied =
-            status == SQ_OK && answered->number >= env->options[OPTION_WAIT].number;
+        const bool is_copied = status == SQ_OK && answered->number >= program_options(env)->wait;
         status = last->status == SQ_OK && !is_copied ? SQ_E_TIMEOUT : last->status;
         result = (struct sq_buffer){last->result, last->result_size};
     } else if (status != SQ_OK) {

@@ -84,11 +84,11 @@ static inline struct role_cache *redis_role_cache_of(const struct process *proce
 
 static inline bool redis_reads_any(const struct process *process)
 {
-    return process->env->options[OPTION_READS].number == 1;
+    return program_options(process->env)->reads == SPEC_READS_ANY;
 }
 
 /* For struct protocol_ops. */
-const char *redis_refuse(const struct sq_value *values);
+const char *redis_refuse(const struct spec_program *options);
 void redis_start(struct process *process);
 void redis_request(struct process *process, const struct sq_request *request);
 void redis_tell(struct process *process, int64_t which);

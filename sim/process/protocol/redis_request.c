@@ -44,9 +44,9 @@ static const char script[] =
     "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
 
 /* Inline commands carry keys without quotes. */
-const char *redis_refuse(const struct sq_value *values)
+const char *redis_refuse(const struct spec_program *options)
 {
-    const char *prefix = values[OPTION_KEY_PREFIX].text;
+    const char *prefix = options->key_prefix;
     bool is_valid = strlen(prefix) <= REDIS_PREFIX_MAX;
     for (const char *at = prefix; *at != '\0'; at++) {
         is_valid = is_valid && *at > ' ' && *at <= '~' && strchr("\"'$", *at) == NULL;
@@ -135,7 +135,7 @@ static bool put_command(const struct writing *writing, const char *data, size_t 
 static size_t name_key(const struct writing *writing, const struct sq_step *step,
                        char name[REDIS_KEY_SIZE])
 {
-    return redis_key_name(writing->process->env->options[OPTION_KEY_PREFIX].text, step, name);
+    return redis_key_name(program_options(writing->process->env)->key_prefix, step, name);
 }
 
 /* Writes the digits without a NUL, and returns their end. snprintf is too slow for SET and GET. */
@@ -322,11 +322,10 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
 
 static void send_wait(const struct writing *writing)
 {
-    const struct sq_value *values = writing->process->env->options;
+    const struct spec_program *options = program_options(writing->process->env);
     char text[WAIT_SIZE];
-    const int length =
-        snprintf(text, sizeof(text), "WAIT %" PRId64 " %" PRId64 "\r\n", values[OPTION_WAIT].number,
-                 values[OPTION_WAIT_TIMEOUT].number / NS_PER_MS);
+    const int length = snprintf(text, sizeof(text), "WAIT %" PRIu32 " %" PRId64 "\r\n",
+                                options->wait, options->wait_timeout_ns / NS_PER_MS);
     SHM_ASSERT((size_t)length < sizeof(text));
     put(writing, text, (size_t)length);
     expect(writing, EXPECT_COPIES, false);
@@ -348,7 +347,7 @@ static void send_request(struct process *process, const struct sq_request *reque
     }
     if (writing.connection != NULL) {
         const bool waits =
-            env->options[OPTION_WAIT].number > 0 && changes(request->data, asked.kind, steps);
+            program_options(env)->wait > 0 && changes(request->data, asked.kind, steps);
         const bool is_sent = steps > 0 ? send_steps(&writing, request, steps, waits)
                                        : send_plain(&writing, &asked, waits);
         if (is_sent && waits) {
@@ -398,16 +397,13 @@ bool redis_send_slots_query(struct process *process, struct sq_reply_to reply_to
 void redis_tell(struct process *process, int64_t which)
 {
     struct sq_env *env = process->env;
-    const struct sq_value *commands = &env->options[OPTION_TELL];
-    const char *command = commands->text;
+    const struct spec_texts commands = program_options(env)->tell;
     struct writing writing = {.process = process};
-    if (which < 1 || which > commands->number) {
+    if (which < 1 || which > commands.count) {
         env->trace->refuse(env);
         return;
     }
-    for (int64_t i = 1; i < which; i++) {
-        command += strlen(command) + 1;
-    }
+    const char *command = commands.items[which - 1];
     writing.connection = connection_for_signals(process, &protocol_redis);
     if (writing.connection == NULL || !put(&writing, command, strlen(command))) {
         env->trace->refuse(env);

@@ -9,6 +9,7 @@
  * the data is in memory only once. All workers and nodes then map that file. */
 #include "sim/worker/setup/setup_run.h"
 
+#include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
@@ -19,9 +20,7 @@
 #include "sim/run.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/dns.h"
-#include "sim/spec/model.h"
 #include "sim/spec/program.h"
-#include "sim/spec/program_cost.h"
 #include "sim/worker/software/code_hash.h"
 #include "sim/worker/software/cpu_features.h"
 #include "sim/worker/software/inputs.h"
@@ -69,37 +68,9 @@ static uint64_t checksum_of(uint8_t *mapping, size_t size)
 
 /* ---------------------------------------------------------------------------------------- keys */
 
-static bool has_setup(const struct spec_group *group)
-{
-    return spec_program_option(group, "setup").number > 0;
-}
-
 bool setup_run_is_trial(const struct node *node)
 {
-    return !has_setup(node->group);
-}
-
-/* The group's options without those that do not concern its `setup` or its first boot. */
-static struct sq_value *options_for_setup(const struct spec_group *group, struct arena *arena)
-{
-    static const char *const unused[] = {"readyTimeout", "roles", "roleCommand", "commands",
-                                         "compare", "upgrade", "expectedExit", "readyAfterRestart",
-                                         "after", "oneShot",
-                                         /* A first boot needs the last four. */
-                                         "command", "arguments", "ready", "healthcheck"};
-    const uint32_t unused_count = ARRAY_COUNT(unused) - (has_setup(group) ? 0 : 4);
-    const struct sq_model *model = group->model;
-    struct sq_value *values =
-        arena_memdup(arena, group->options, model->option_count * sizeof(*values));
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        const bool is_cost = program_is_cost(model->options[i].name);
-        for (uint32_t k = 0; k < unused_count; k++) {
-            if (is_cost || strcmp(model->options[i].name, unused[k]) == 0) {
-                values[i] = (struct sq_value){0, ""};
-            }
-        }
-    }
-    return values;
+    return node->group->program->setup.count == 0;
 }
 
 static uint64_t topology_key(const struct spec_topology *topology, uint32_t node_count)
@@ -138,10 +109,9 @@ static uint64_t dns_key(const struct spec_dns *dns, uint32_t node_count)
 uint64_t setup_run_key(const struct node *node)
 {
     const struct run_spec *spec = node->world->spec;
-    const struct sq_model *model = node->model;
     struct arena arena;
     arena_init(&arena);
-    const struct sq_value *values = options_for_setup(node->group, &arena);
+    const struct spec_program *program = spec_program_for_setup(node->group->program, &arena);
     uint64_t key = hash_mix(node->index, spec->group_count);
     key = hash_mix(key, setup_run_is_trial(node) && assertions_variables(&node->env)[0] != NULL);
     for (uint32_t i = 0; i < spec->node_count; i++) {
@@ -153,16 +123,7 @@ uint64_t setup_run_key(const struct node *node)
         key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);
         key = hash_mix(hash_mix(key, other->spare_count), hash_text(other->model->name));
     }
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        const enum sq_option_type type = model->options[i].type;
-        const bool has_texts = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
-        const char *text = values[i].text;
-        key = hash_mix(key, (uint64_t)values[i].number);
-        for (int64_t k = 0; text != NULL && k < (has_texts ? values[i].number : 1); k++) {
-            key = hash_mix(key, hash_text(text));
-            text += strlen(text) + 1;
-        }
-    }
+    key = hash_mix(key, spec_program_hash(program));
     arena_release(&arena);
     return key;
 }
@@ -174,7 +135,8 @@ uint64_t setup_run_code(const struct node *node)
     const char *path = getenv("PATH");
     struct arena arena;
     arena_init(&arena);
-    const uint64_t programs = spec_code(node->model, options_for_setup(node->group, &arena));
+    const uint64_t programs =
+        models_hash_program(spec_program_for_setup(node->group->program, &arena));
     arena_release(&arena);
     return hash_mix(hash_mix(programs, code_hash_file("/proc/self/exe")),
                     hash_mix(hash_text(path != NULL ? path : ""), cpu_features_of_host()));
@@ -188,7 +150,7 @@ static void simplify(struct spec_group *group, sq_node node, struct arena *arena
     group->host = (struct spec_host){.cores = 1, .queue_limit = UINT32_MAX};
     group->client_count = 0;
     if (node - group->first < group->count) {
-        group->options = options_for_setup(group, arena);
+        group->program = spec_program_for_setup(group->program, arena);
     }
 }
 
@@ -452,7 +414,7 @@ static _Noreturn void run_child(struct node *node, const struct setup_draft *dra
     clock_gettime(CLOCK_REALTIME, &began);
     const struct run_spec *spec = derive(node, &arena);
     own.first = node->index;
-    own.options = options_for_setup(&own, &arena);
+    own.program = spec_program_for_setup(own.program, &arena);
     world->trace.sinks = NULL;
     world->trace.is_detailed = false;
     world->setup_group = &own;

@@ -9,6 +9,7 @@
 #include "sim/base/host_view.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/spec/versions.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/software/packages.h"
@@ -42,19 +43,13 @@ static void add_program(void *context, const struct models_program *found)
     }
 }
 
-/* In a build without the model, its placeholder has no options. */
-static bool runs_programs(const struct spec_group *group)
-{
-    return catalog_get()->is_program(group->model) && group->model->option_count > 0;
-}
-
 void programs_list(const struct run_spec *spec, struct vec *programs, struct arena *arena)
 {
     for (uint32_t pass = 0; pass < 2; pass++) {
         struct listing listing = {programs, arena, pass == 0};
         for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-            if (runs_programs(at.part)) {
-                models_list_programs(at.part->options, add_program, &listing);
+            if (at.part->program != NULL) {
+                models_list_programs(at.part->program, add_program, &listing);
             }
         }
     }
@@ -76,36 +71,14 @@ static void add_image(void *context, const struct models_image *image)
 void programs_list_images(const struct run_spec *spec, struct vec *images)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (runs_programs(at.part)) {
-            models_list_images(at.part->options, add_image,
+        if (at.part->program != NULL) {
+            models_list_images(at.part->program, add_image,
                                &(struct image_listing){images, at.part->name});
         }
     }
 }
 
 /* -------------------------------------------------------------------------------------- checks */
-
-static const struct sq_value *find_option(const struct spec_group *group, const char *name)
-{
-    uint32_t i = 0;
-    while (strcmp(group->model->options[i].name, name) != 0) {
-        i++;
-        ASSERT(i < group->model->option_count);
-    }
-    return &group->options[i];
-}
-
-static bool sets_own_path(const struct spec_group *group)
-{
-    const struct sq_value *environment = find_option(group, "environment");
-    const char *text = environment->text;
-    for (int64_t i = 0; i < environment->number; i++, text += strlen(text) + 1) {
-        if (i % 2 == 0 && strcmp(text, "PATH") == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static bool provides_program(const char *directory, const struct vec *programs, struct arena *arena)
 {
@@ -143,19 +116,20 @@ static bool check_program_path(const struct run_spec *spec, const struct spec_gr
                                const struct listing *listing, struct diag *diag)
 {
     const struct spec_place place = {spec->file, 0, 0};
-    const struct sq_value *directories = find_option(group, "programPath");
-    const char *directory = directories->text;
-    for (int64_t i = 0; i < directories->number; i++, directory += strlen(directory) + 1) {
-        const char *reason =
-            directory + strlen(directory) - directories->text > PROGRAM_PATH_BYTES_MAX
-                ? "makes the list longer than 2048 bytes"
-                : refuse_directory(directory, listing->programs, listing->arena);
+    const struct spec_texts directories = group->program->program_path;
+    size_t size = 0;
+    for (uint32_t i = 0; i < directories.count; i++) {
+        const char *directory = directories.items[i];
+        size += strlen(directory) + 1;
+        const char *reason = size - 1 > PROGRAM_PATH_BYTES_MAX
+                                 ? "makes the list longer than 2048 bytes"
+                                 : refuse_directory(directory, listing->programs, listing->arena);
         if (reason != NULL) {
             return diag_error(diag, place, 1, MISTAKE_MISSING_PROGRAM, "programPath: '%.200s' %s",
                               directory, reason);
         }
     }
-    return directories->number == 0 || !sets_own_path(group) ||
+    return directories.count == 0 || spec_find_entry(group->program->environment, "PATH") == NULL ||
            diag_error(diag, place, 1, MISTAKE_CONFLICTING_KEYS,
                       "programPath: the group '%s' overrides it with PATH in 'environment'. Remove "
                       "that variable",
@@ -172,7 +146,7 @@ bool programs_check(const struct run_spec *spec, struct diag *diag)
     programs_list(spec, &programs, &arena);
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at) && is_fine;) {
         is_fine =
-            !runs_programs(at.part) ||
+            at.part->program == NULL ||
             check_program_path(spec, at.part, &(struct listing){&programs, &arena, false}, diag);
     }
     for (uint32_t i = 0; i < programs.count; i++) {
@@ -201,12 +175,12 @@ void programs_add_versions(const struct spec_group *group, struct text *text)
 {
     struct arena arena;
     struct vec programs;
-    if (!runs_programs(group)) {
+    if (group->program == NULL) {
         return;
     }
     arena_init(&arena);
     vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
-    models_list_programs(group->options, add_program, &(struct listing){&programs, &arena, true});
+    models_list_programs(group->program, add_program, &(struct listing){&programs, &arena, true});
     const struct named_program *items = programs.items;
     struct package_file *files = arena_alloc_array(&arena, programs.count, sizeof(*files));
     for (uint32_t i = 0; i < programs.count; i++) {

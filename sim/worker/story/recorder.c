@@ -388,7 +388,7 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
 {
     char when[32];
     struct story_event *event = story_at(recorder->story, recorder->booting[record->node]);
-    if (spec_program_option(recorder->world->nodes[record->node].group, "ready").number > 0) {
+    if (spec_program_of(recorder->world->nodes[record->node].group)->ready.count > 0) {
         return; /* its program has only been started */
     }
     text_add(&recorder->words, story_text(recorder->story, event));

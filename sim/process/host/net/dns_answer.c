@@ -18,14 +18,8 @@
 /* The search domains that the program has in addition to those of resolv.conf. */
 static const char *local_domains(const struct sq_env *env)
 {
-    const struct sq_value *variables = &env->options[OPTION_ENVIRONMENT];
-    const char *name = variables->text;
-    for (int64_t i = 0; i < variables->number; i += 2, name = next_text(next_text(name))) {
-        if (strcmp(name, "LOCALDOMAIN") == 0) {
-            return next_text(name);
-        }
-    }
-    return "";
+    const char *domains = spec_find_entry(program_options(env)->environment, "LOCALDOMAIN");
+    return domains != NULL ? domains : "";
 }
 
 /* Removes the first of the space-separated domains that the name ends with. */

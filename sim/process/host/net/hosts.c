@@ -18,14 +18,13 @@ static uint32_t add_text(struct process *process, const char *text)
 
 static void add_extra_hosts(struct process *process)
 {
-    const struct sq_value *option = &process->env->options[OPTION_EXTRA_HOSTS];
-    const char *name = option->text;
+    const struct spec_entries extra = program_options(process->env)->extra_hosts;
     struct text lines;
     text_init(&lines);
-    for (int64_t i = 0; i < option->number; i += 2, name = next_text(next_text(name))) {
-        text_printf(&lines, "%s\t%s\n", next_text(name), name);
+    for (uint32_t i = 0; i < extra.count; i++) {
+        text_printf(&lines, "%s\t%s\n", extra.items[i].text, extra.items[i].name);
     }
-    process->shm->hosts.extra = option->number > 0 ? add_text(process, text_of(&lines)) : 0;
+    process->shm->hosts.extra = extra.count > 0 ? add_text(process, text_of(&lines)) : 0;
     text_release(&lines);
 }
 
@@ -71,7 +70,7 @@ void hosts_configure(struct process *process)
 {
     struct sq_env *env = process->env;
     struct shm_hosts *hosts = &process->shm->hosts;
-    const char *hostname = env->options[OPTION_HOSTNAME].text;
+    const char *hostname = program_options(env)->hostname;
     hosts->is_container = networks_is_container(env);
     if (hostname[0] != '\0') {
         hosts->host[hosts->own].name = add_text(process, hostname);

@@ -138,13 +138,12 @@ static bool find_in_pack(struct module *module, const struct mapped *mapped,
 }
 
 static bool find_in_packs(struct module *module, const struct mapped *mapped,
-                          const struct sq_value *options)
+                          const struct spec_program *options)
 {
-    const char *point = options[OPTION_MOUNTS].text;
     bool is_found = find_in_pack(module, mapped, images_root(options), "");
-    for (int64_t i = 0; i < options[OPTION_MOUNTS].number && !is_found; i += 2) {
-        is_found = find_in_pack(module, mapped, images_mount(next_text(point)), point);
-        point = next_text(next_text(point));
+    for (uint32_t i = 0; i < options->mounts.count && !is_found; i++) {
+        const struct spec_entry *mount = &options->mounts.items[i];
+        is_found = find_in_pack(module, mapped, images_mount(mount->text), mount->name);
     }
     return is_found;
 }
@@ -240,7 +239,7 @@ static bool find_content(struct module *module, const struct mapped *mapped,
     const char *program = process->shm->process[threads->process].program;
     const bool is_copy = strncmp(mapped->path, "/memfd:program ", 15) == 0;
     const bool is_found = (is_copy && find_on_disk(module, mapped, process, program)) ||
-                          find_in_packs(module, mapped, process->env->options) ||
+                          find_in_packs(module, mapped, program_options(process->env)) ||
                           find_by_path(module, mapped, AT_FDCWD, mapped->path) ||
                           find_in_descriptors(module, mapped) ||
                           copy_from_memory(module, mapped, threads);

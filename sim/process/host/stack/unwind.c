@@ -155,7 +155,7 @@ struct unwinder *unwind_open(struct process *process, const struct threads *thre
     struct unwinder *unwinder = calloc(1, sizeof(*unwinder));
     SHM_ASSERT(unwinder != NULL);
     const bool is_listed = modules_list(&unwinder->modules, process, threads);
-    unwinder->image = images_root(process->env->options);
+    unwinder->image = images_root(program_options(process->env));
     unwinder->handles = (Dwfl_Module **)calloc(unwinder->modules.count + 1, sizeof(void *));
     unwinder->session = elfutils.dwfl_begin(&callbacks);
     SHM_ASSERT(unwinder->handles != NULL && unwinder->session != NULL);
