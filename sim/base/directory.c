@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Several processes may create the same directory at once, so EEXIST is no error. */
+ * Several processes may create the same directory simultaneously, so EEXIST is no error. */
 #include "sim/base/directory.h"
 
 #include "sim/base/base.h"
