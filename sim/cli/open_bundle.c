@@ -150,8 +150,9 @@ int open_input(struct opened *opened, const char *path, const char *yaml,
     const bool is_first = !host_view_is_rooted();
     char room[PATH_MAX];
     *opened = (struct opened){0};
-    if (needs_bundle(path)) {
-        path = find_scenario(path, room, sizeof(room));
+    const char *file = needs_bundle(path) ? find_scenario(path, room, sizeof(room)) : NULL;
+    if (file != NULL) {
+        path = file;
     } else if (yaml != NULL && strncmp(yaml, HOST_VIEW_MARK, strlen(HOST_VIEW_MARK)) == 0) {
         err_input(&opened->error, MISTAKE_UNREADABLE_FILE,
                   "the results need the bundle of '%.300s', which is no longer there", path);
