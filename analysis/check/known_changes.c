@@ -5,6 +5,8 @@
  * taken effect unnoticed. */
 #include "analysis/check/known_changes.h"
 
+#include "sim/base/order.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -43,16 +45,8 @@ static int compare_changes(const void *left, const void *right)
 uint32_t known_changes_seek(const struct known_changes *changes, uint64_t key, uint64_t revision)
 {
     const struct known_change wanted = {.key = key, .revision = revision};
-    uint32_t low = 0;
-    for (uint32_t high = changes->items.count; low < high;) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (compare_changes(known_changes_at(changes, middle), &wanted) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return lower_bound(&wanted, changes->items.items, changes->items.count, sizeof(wanted),
+                       compare_changes);
 }
 
 struct known_change *known_changes_latest(const struct known_changes *changes, uint64_t key,

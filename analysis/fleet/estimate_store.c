@@ -5,6 +5,7 @@
 #include "analysis/fleet/estimate_store.h"
 
 #include "sim/base/base.h"
+#include "sim/base/vec.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,17 +33,8 @@ static struct estimate_sums *find(struct loader *loader, const struct estimate_s
 
 static bool is_wanted(const struct estimate_seeds *seeds, uint64_t seed)
 {
-    uint64_t low = 0;
-    uint64_t high = seeds == NULL ? 0 : seeds->count;
-    while (low < high) {
-        const uint64_t middle = low + (high - low) / 2;
-        if (seeds->seeds[middle] < seed) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return seeds == NULL || (low < seeds->count && seeds->seeds[low] == seed);
+    return seeds == NULL || (seeds->count > 0 && bsearch(&seed, seeds->seeds, seeds->count,
+                                                         sizeof(seed), compare_u64) != NULL);
 }
 
 static bool on_row(void *context, const struct results_row *row)

@@ -13,6 +13,7 @@
 #include "analysis/history/sequential_spec.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>
@@ -417,17 +418,7 @@ static int compare_marks(const void *left, const void *right)
 static uint32_t mark_from(const struct vec *marks, uint32_t key, uint64_t place)
 {
     const struct mark wanted = {.key = key, .place = place};
-    uint32_t low = 0;
-    uint32_t high = marks->count;
-    while (low < high) {
-        const uint32_t middle = low + (high - low) / 2;
-        if (compare_marks(vec_at(marks, middle), &wanted) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return lower_bound(&wanted, marks->items, marks->count, sizeof(wanted), compare_marks);
 }
 
 /* ------------------------------------------------------------------------------------------ log */

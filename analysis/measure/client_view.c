@@ -7,6 +7,7 @@
 
 #include "analysis/measure/cut_off.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 
 #include <stdlib.h>
 
@@ -64,18 +65,8 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
 /* Index of the first operation that is intended at or after time_ns. */
 static uint32_t find(const struct client_view *view, int64_t time_ns)
 {
-    uint32_t low = 0;
-    uint32_t high = view->moments.count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        const struct client_moment *moment = vec_at(&view->moments, middle);
-        if (moment->intended_ns < time_ns) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    const struct client_moment wanted = {.intended_ns = time_ns};
+    return lower_bound(&wanted, view->moments.items, view->moments.count, sizeof(wanted), compare);
 }
 
 struct client_span client_view_span(const struct client_view *view, int64_t from_ns,

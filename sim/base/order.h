@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Minimum and maximum of two numbers, and the order of strings. vec.h has the comparators for
- * numbers. The functions for doubles need no libm, and return `right` if an argument is NaN. */
+ * Minimum and maximum of two numbers, the order of strings, and binary search. vec.h has the
+ * comparators for numbers. The functions for doubles need no libm, and return `right` if an
+ * argument is NaN. */
 #ifndef SQUALL_BASE_ORDER_H
 #define SQUALL_BASE_ORDER_H
 
@@ -42,6 +43,22 @@ static inline double max_double(double left, double right)
 static inline int compare_strings(const void *left, const void *right)
 {
     return strcmp(*(const char *const *)left, *(const char *const *)right);
+}
+
+/* The index of the first item of a sorted array that is not less than `key`, or `count`. */
+static inline uint32_t lower_bound(const void *key, const void *items, uint32_t count, size_t size,
+                                   int (*compare)(const void *item, const void *key))
+{
+    uint32_t low = 0;
+    for (uint32_t high = count; low < high;) {
+        const uint32_t middle = low + (high - low) / 2;
+        if (compare((const char *)items + middle * size, key) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
 }
 
 #endif
