@@ -104,11 +104,6 @@ static void pass_delivery(void *context, const struct delivery *delivery)
     runs->on_delivery(runs->context, delivery);
 }
 
-static void on_idle(void *context)
-{
-    (void)context;
-}
-
 static bool is_cancelled(void *context)
 {
     (void)context;
@@ -123,7 +118,6 @@ static int make_runs(const struct plan *plan, struct runs *runs)
                                       .is_in_order = true,
                                       .next = next_order,
                                       .on_delivery = pass_delivery,
-                                      .on_idle = on_idle,
                                       .is_cancelled = is_cancelled,
                                       .context = runs};
     struct interrupt interrupt;

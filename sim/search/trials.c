@@ -139,11 +139,6 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
-static void on_idle(void *context)
-{
-    (void)context;
-}
-
 static bool is_cancelled(void *context)
 {
     struct batch *batch = context;
@@ -165,7 +160,6 @@ static void run_batch(struct batch *batch)
         .trusts_forks = true, /* the failure is known already */
         .next = next_order,
         .on_delivery = on_delivery,
-        .on_idle = on_idle,
         .is_cancelled = is_cancelled,
         .context = batch,
     };

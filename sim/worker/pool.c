@@ -522,7 +522,9 @@ bool pool_run(const struct pool_options *options, struct err *err)
     while (is_fine && is_busy(pool) && !options->is_cancelled(options->context)) {
         is_fine = turn(pool, err);
         look_around(pool);
-        options->on_idle(options->context);
+        if (options->on_idle != NULL) {
+            options->on_idle(options->context);
+        }
     }
     hand_over_held(pool, true);
     for (uint32_t i = 0; i < options->jobs; i++) {

@@ -43,7 +43,7 @@ struct pool_options {
      * are delivered. */
     bool (*next)(void *context, struct order *order);
     void (*on_delivery)(void *context, const struct delivery *delivery);
-    void (*on_idle)(void *context); /* at least ten times a second: progress, commits */
+    void (*on_idle)(void *context); /* called at least ten times a second; may be NULL */
     bool (*is_cancelled)(void *context);
     void *context;
 };

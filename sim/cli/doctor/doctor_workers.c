@@ -64,11 +64,6 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
-static void on_idle(void *context)
-{
-    (void)context;
-}
-
 static bool is_cancelled(void *context)
 {
     (void)context;
@@ -82,7 +77,6 @@ static int run_batch(struct pool_options pool, struct batch *batch)
     pool.windows = JUDGE_WINDOWS_ALL;
     pool.next = next_order;
     pool.on_delivery = on_delivery;
-    pool.on_idle = on_idle;
     pool.is_cancelled = is_cancelled;
     pool.context = batch;
     (void)fflush(stdout);
