@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-void elections_begin(struct elections *elections)
+static void elections_begin(struct elections *elections)
 {
     for (uint32_t group = 0; group < NODE_SET_MAX; group++) {
         elections->groups[group].leader = SQ_NODE_NONE;
@@ -18,10 +18,10 @@ void elections_begin(struct elections *elections)
     }
 }
 
-void elections_on_life(struct elections *elections, const struct sq_node_info *nodes,
-                       const struct sq_life_event *life)
+static void on_life(struct measure *measure, const struct sq_life_event *life)
 {
-    uint32_t group = nodes[life->node].group;
+    struct elections *elections = measure->state;
+    uint32_t group = measure->run->nodes[life->node].group;
     ASSERT(group < NODE_SET_MAX);
     bool is_death = life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER;
     if (is_death && elections->groups[group].leader == life->node) {
@@ -40,10 +40,11 @@ static void show(struct gauges *gauges, const struct sq_seen *seen, const char *
     gauges_on_seen(gauges, &sample);
 }
 
-void elections_on_leader(struct elections *elections, const struct sq_node_info *nodes,
-                         const struct sq_seen *seen, struct gauges *gauges)
+static void on_seen(struct measure *measure, const struct sq_seen *seen)
 {
-    uint32_t group = nodes[seen->node].group;
+    struct elections *elections = measure->state;
+    struct gauges *gauges = &measure->run->gauges;
+    uint32_t group = measure->run->nodes[seen->node].group;
     ASSERT(group < NODE_SET_MAX);
     if (elections->groups[group].leader == SQ_NODE_NONE &&
         seen->a > elections->groups[group].term) {
@@ -55,8 +56,6 @@ void elections_on_leader(struct elections *elections, const struct sq_node_info 
     elections->groups[group].term = seen->a;
 }
 
-/* ------------------------------------------------------------ measure */
-
 static bool begin(struct measure *measure)
 {
     const struct run_spec *spec = measure->run->spec;
@@ -66,16 +65,6 @@ static bool begin(struct measure *measure)
         elections_begin(measure->state);
     }
     return is_asked;
-}
-
-static void on_life(struct measure *measure, const struct sq_life_event *life)
-{
-    elections_on_life(measure->state, measure->run->nodes, life);
-}
-
-static void on_seen(struct measure *measure, const struct sq_seen *seen)
-{
-    elections_on_leader(measure->state, measure->run->nodes, seen, &measure->run->gauges);
 }
 
 const struct measure_ops measure_elections = {

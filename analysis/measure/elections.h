@@ -29,11 +29,4 @@ struct elections {
     } groups[NODE_SET_MAX];
 };
 
-void elections_begin(struct elections *elections);
-void elections_on_life(struct elections *elections, const struct sq_node_info *nodes,
-                       const struct sq_life_event *life);
-/* SQ_SEE_LEADER: shows the samples when an election has ended. */
-void elections_on_leader(struct elections *elections, const struct sq_node_info *nodes,
-                         const struct sq_seen *seen, struct gauges *gauges);
-
 #endif

@@ -14,25 +14,26 @@
 
 #define CHANGES_MAX (UINT32_C(1) << 24)
 
-void gray_init(struct gray *gray)
+static void init(void *state)
 {
-    ASSERT(gray != NULL);
+    struct gray *gray = state;
     *gray = (struct gray){0};
     vec_init(&gray->changes, sizeof(int64_t), CHANGES_MAX);
 }
 
-void gray_release(struct gray *gray)
+static void release(void *state)
 {
-    ASSERT(gray != NULL);
+    struct gray *gray = state;
     vec_release(&gray->changes);
 }
 
-void gray_begin(struct gray *gray, const struct spec_detector *detector)
+static bool begin(struct measure *measure)
 {
-    ASSERT(detector != NULL);
-    gray->detector = detector;
+    struct gray *gray = measure->state;
+    gray->detector = &measure->run->spec->availability.detector;
     gray->streak = 0;
     vec_clear(&gray->changes);
+    return gray->detector->is_asked;
 }
 
 static void say(struct gray *gray, bool is_up, int64_t now)
@@ -43,8 +44,9 @@ static void say(struct gray *gray, bool is_up, int64_t now)
     }
 }
 
-void gray_on_complete(struct gray *gray, const struct sq_operation *operation)
+static void on_complete(struct measure *measure, const struct sq_operation *operation)
 {
+    struct gray *gray = measure->state;
     const struct spec_detector *detector = gray->detector;
     if (!detector->is_asked || detector->load != operation->load) {
         return;
@@ -56,8 +58,9 @@ void gray_on_complete(struct gray *gray, const struct sq_operation *operation)
     }
 }
 
-void gray_on_seen(struct gray *gray, const struct sq_seen *seen)
+static void on_seen(struct measure *measure, const struct sq_seen *seen)
 {
+    struct gray *gray = measure->state;
     const struct spec_detector *detector = gray->detector;
     if (detector->is_asked && detector->gauge != NULL && seen->what == SQ_SEE_GAUGE &&
         seen->text != NULL && strcmp(seen->text, detector->gauge) == 0) {
@@ -87,35 +90,6 @@ struct gray_table gray_table(const struct gray *gray, const struct metrics *metr
         }
     }
     return table;
-}
-
-/* ------------------------------------------------------------ measure */
-
-static void init(void *state)
-{
-    gray_init(state);
-}
-
-static void release(void *state)
-{
-    gray_release(state);
-}
-
-static bool begin(struct measure *measure)
-{
-    const struct spec_detector *detector = &measure->run->spec->availability.detector;
-    gray_begin(measure->state, detector);
-    return detector->is_asked;
-}
-
-static void on_complete(struct measure *measure, const struct sq_operation *operation)
-{
-    gray_on_complete(measure->state, operation);
-}
-
-static void on_seen(struct measure *measure, const struct sq_seen *seen)
-{
-    gray_on_seen(measure->state, seen);
 }
 
 static void finish(struct measure *measure, sq_time now, struct run_result *result)

@@ -38,12 +38,6 @@ struct gray_table {
     int64_t down_down;
 };
 
-void gray_init(struct gray *gray);
-void gray_release(struct gray *gray);
-void gray_begin(struct gray *gray, const struct spec_detector *detector);
-/* All operations and all gauges; those of others are passed over. */
-void gray_on_complete(struct gray *gray, const struct sq_operation *operation);
-void gray_on_seen(struct gray *gray, const struct sq_seen *seen);
 /* After metrics_finish. All zeros when nothing was asked. */
 struct gray_table gray_table(const struct gray *gray, const struct metrics *metrics);
 
