@@ -82,23 +82,6 @@ static uint64_t start_of(const struct book *book, uint32_t operation)
 
 /* ------------------------------------------------------------------------------------- in words */
 
-/* The text to fill for the first violation, NULL for others. */
-static struct text *violate(const struct book *book, const char *anomaly, uint32_t first,
-                            uint32_t second)
-{
-    struct finding *finding = book->finding;
-    if (finding->verdict == FINDING_VIOLATED) {
-        return NULL;
-    }
-    finding->verdict = FINDING_VIOLATED;
-    finding->anomaly = anomaly;
-    finding_add(finding, first);
-    if (second != first && second != NOBODY) {
-        finding_add(finding, second);
-    }
-    return &finding->text;
-}
-
 static void add_operation(struct text *text, const struct book *book, uint32_t operation)
 {
     text_printf(text, "#%" PRIu64, op_history_at(book->op_history, operation)->id);
@@ -223,7 +206,8 @@ static bool is_expected(const struct book *book, const struct element *element, 
 {
     const bool is_known =
         element->adders > 0 && start_of(book, element->adder) < end_of(book, operation);
-    struct text *text = is_known ? NULL : violate(book, "unexpected", operation, element->adder);
+    struct text *text =
+        is_known ? NULL : finding_violate(book->finding, "unexpected", operation, element->adder);
     if (text != NULL) {
         add_sight(text, book, operation, element);
         text_add(text, ", which was never added");
@@ -245,7 +229,8 @@ static struct element *see(struct book *book, const struct sight *sight, int64_t
     }
     const bool is_again = element->sight == sight->step + 1 && is_alone(book, element);
     struct text *text =
-        is_again ? violate(book, "duplicate", sight->operation, element->adder) : NULL;
+        is_again ? finding_violate(book->finding, "duplicate", sight->operation, element->adder)
+                 : NULL;
     if (text != NULL) {
         add_sight(text, book, sight->operation, element);
         text_add(text, " twice");
@@ -259,7 +244,7 @@ static struct element *see(struct book *book, const struct sight *sight, int64_t
 static void lose(const struct book *book, const char *anomaly, const struct element *element,
                  uint32_t reader)
 {
-    struct text *text = violate(book, anomaly, element->adder, reader);
+    struct text *text = finding_violate(book->finding, anomaly, element->adder, reader);
     if (text == NULL) {
         return;
     }
@@ -454,7 +439,7 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         const char *anomaly = !is_told                   ? "duplicate"
                               : offset < element->offset ? "poll-skip"
                                                          : "poll-repeat";
-        struct text *text = violate(book, anomaly, element->teller, teller);
+        struct text *text = finding_violate(book->finding, anomaly, element->teller, teller);
         if (text != NULL) {
             add_sight(text, book, teller, element);
             text_printf(text, " at offset %" PRIu64 ", but ",
@@ -469,7 +454,8 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         map_put(&log->holders, place, index);
     } else if (*holder != index) {
         const struct element *other = element_at(book, (uint32_t)*holder);
-        struct text *text = violate(book, "inconsistent-offsets", other->teller, teller);
+        struct text *text =
+            finding_violate(book->finding, "inconsistent-offsets", other->teller, teller);
         if (text != NULL) {
             text_printf(text, "offset %" PRIu64 " contained ",
                         original_offset(book, element, offset));
@@ -645,9 +631,10 @@ static void follow_takes(struct book *book)
             continue;
         }
         element->taken++;
-        struct text *text = element->taken > element->adders
-                                ? violate(book, "duplicate", element->taker, sight->operation)
-                                : NULL;
+        struct text *text =
+            element->taken > element->adders
+                ? finding_violate(book->finding, "duplicate", element->taker, sight->operation)
+                : NULL;
         if (text != NULL) {
             add_operation(text, book, element->taker);
             text_add(text, " and ");
@@ -697,7 +684,7 @@ static void hold_empty(const struct queue *queue, const struct sight *sight)
     }
     const struct element *element =
         element_at(book, ((const struct mark *)vec_at(&queue->left, first))->item);
-    struct text *text = violate(book, "lost", element->adder, sight->operation);
+    struct text *text = finding_violate(book->finding, "lost", element->adder, sight->operation);
     if (text == NULL) {
         return;
     }
@@ -756,7 +743,8 @@ void elements_judge_ids(const struct op_history *op_history, struct finding *fin
             const uint64_t id = hash_mix((uint64_t)op_history_results(op_history, step)[0], family);
             const uint64_t *owner = map_find(&owners, id);
             struct text *text =
-                owner == NULL ? NULL : violate(&book, "duplicate", i, (uint32_t)*owner);
+                owner == NULL ? NULL
+                              : finding_violate(book.finding, "duplicate", i, (uint32_t)*owner);
             if (text != NULL) {
                 op_history_print(text, op_history, i);
                 text_add(text, ", a duplicate of the ID returned by\n"

@@ -53,23 +53,6 @@ static uint32_t bit(enum sq_step_kind kind)
     return UINT32_C(1) << (uint32_t)kind;
 }
 
-/* "#12 added 17 to key 3" is begun; NULL: something else was violated before. */
-static struct text *violate(const struct settled *settled, const char *anomaly, uint32_t first,
-                            uint32_t second)
-{
-    struct finding *finding = settled->finding;
-    if (finding->verdict == FINDING_VIOLATED) {
-        return NULL;
-    }
-    finding->verdict = FINDING_VIOLATED;
-    finding->anomaly = anomaly;
-    finding_add(finding, first);
-    if (second != NOBODY && second != first) {
-        finding_add(finding, second);
-    }
-    return &finding->text;
-}
-
 static uint64_t id_of(const struct settled *settled, uint32_t operation)
 {
     return op_history_at(settled->op_history, operation)->id;
@@ -148,9 +131,9 @@ static void take(struct settled *settled, uint32_t operation, const struct op_hi
         struct item *item = find(settled, step->key, value, &hash);
         struct text *text = NULL;
         if (item == NULL) {
-            text = violate(settled, "unexpected", operation, NOBODY);
+            text = finding_violate(settled->finding, "unexpected", operation, NOBODY);
         } else if (is_end && item->taker != NOBODY && item->adders == 1) {
-            text = violate(settled, "back", item->taker, operation);
+            text = finding_violate(settled->finding, "back", item->taker, operation);
         }
         if (text != NULL) {
             text_printf(text, "#%" PRIu64 " removed ", id_of(settled, operation));
@@ -190,10 +173,11 @@ static void see_list(struct settled *settled, uint32_t operation, uint32_t index
         struct item *item = find(settled, step->key, value, &hash);
         const bool is_again = item != NULL && item->sight == index + 1 && item->adders == 1;
         const bool is_back = item != NULL && item->taker != NOBODY && item->adders == 1;
-        struct text *text = item == NULL ? violate(settled, "unexpected", operation, NOBODY)
-                            : is_again   ? violate(settled, "repeated", item->adder, operation)
-                            : is_back    ? violate(settled, "back", item->taker, operation)
-                                         : NULL;
+        struct text *text =
+            item == NULL ? finding_violate(settled->finding, "unexpected", operation, NOBODY)
+            : is_again   ? finding_violate(settled->finding, "repeated", item->adder, operation)
+            : is_back    ? finding_violate(settled->finding, "back", item->taker, operation)
+                         : NULL;
         if (text != NULL) {
             text_printf(text, "final read #%" PRIu64 " found ", id_of(settled, operation));
             add_name(text, settled, value, step->key);
@@ -221,7 +205,7 @@ static void see_sum(struct settled *settled, uint32_t operation, const struct op
     if (value >= place->sum + place->less && value <= place->sum + place->more) {
         return;
     }
-    struct text *text = violate(settled, "wrong-sum", operation, place->adder);
+    struct text *text = finding_violate(settled->finding, "wrong-sum", operation, place->adder);
     if (text != NULL) {
         text_printf(text, "final read #%" PRIu64 " returned ", id_of(settled, operation));
         add_name(text, settled, value, step->key);
@@ -246,8 +230,8 @@ static void see_value(struct settled *settled, uint32_t operation,
     if (is_nothing ? place->adder == NOBODY : find(settled, step->key, value, &hash) != NULL) {
         return;
     }
-    struct text *text = violate(settled, is_nothing ? "lost" : "unexpected", operation,
-                                is_nothing ? place->adder : NOBODY);
+    struct text *text = finding_violate(settled->finding, is_nothing ? "lost" : "unexpected",
+                                        operation, is_nothing ? place->adder : NOBODY);
     if (text != NULL) {
         text_printf(text, "final read #%" PRIu64 " returned ", id_of(settled, operation));
         add_name(text, settled, value, step->key);
@@ -320,7 +304,7 @@ static void find_lost(struct settled *settled)
         }
         if (settled->finding->verdict != FINDING_VIOLATED) {
             const uint32_t reader = who_missed(settled, item);
-            struct text *text = violate(settled, "lost", item->adder, reader);
+            struct text *text = finding_violate(settled->finding, "lost", item->adder, reader);
             text_printf(text, "#%" PRIu64 " added ", id_of(settled, item->adder));
             add_name(text, settled, item->value, item->key);
             text_printf(text, ", it was never removed, but final read #%" PRIu64 " did not find it",

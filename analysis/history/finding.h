@@ -45,5 +45,21 @@ static inline void finding_add(struct finding *finding, uint32_t operation)
         finding->operations[finding->operation_count++] = operation;
     }
 }
+/* Records a violation by one or two operations. `second` may be UINT32_MAX. Returns the text to
+ * fill, or NULL if the finding already has a violation. */
+static inline struct text *finding_violate(struct finding *finding, const char *anomaly,
+                                           uint32_t first, uint32_t second)
+{
+    if (finding->verdict == FINDING_VIOLATED) {
+        return NULL;
+    }
+    finding->verdict = FINDING_VIOLATED;
+    finding->anomaly = anomaly;
+    finding_add(finding, first);
+    if (second != first && second != UINT32_MAX) {
+        finding_add(finding, second);
+    }
+    return &finding->text;
+}
 
 #endif

@@ -11,25 +11,24 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 void answer_say(struct answering *answering, const char *format, ...)
 {
     va_list arguments;
+    char *sentence = NULL;
     va_start(arguments, format);
-    const int length = vsnprintf(NULL, 0, format, arguments);
+    const int length = vasprintf(&sentence, format, arguments);
     va_end(arguments);
     ASSERT(length > 0);
-    char *sentence = arena_alloc(answering->arena, (size_t)length + 1);
-    va_start(arguments, format);
-    vsnprintf(sentence, (size_t)length + 1, format, arguments);
-    va_end(arguments);
     /* A name such as "nodes=3" keeps its case. */
     if (sentence[0] >= 'a' && sentence[0] <= 'z' && sentence[strcspn(sentence, " =")] != '=') {
         sentence[0] = (char)(sentence[0] - 'a' + 'A');
     }
     text_printf(&answering->text, "%s%s%s", answering->text.length > 0 ? " " : "",
                 arena_one_line(answering->arena, sentence), sentence[length - 1] == '.' ? "" : ".");
+    free(sentence);
 }
 
 void answer_about(struct answering *answering, enum outcome_question question, uint32_t cell,

@@ -154,6 +154,17 @@ const struct report_point *report_experiment_point(const struct report_experimen
     return NULL;
 }
 
+const struct report_point *report_experiment_point_at(const struct report_experiment *experiment,
+                                                      const char *series, double x)
+{
+    for (uint32_t i = 0;; i++) {
+        const struct report_point *point = report_experiment_point(experiment, series, i);
+        if (point == NULL || point->x == x) {
+            return point;
+        }
+    }
+}
+
 bool report_experiment_has_values(const struct report_experiment *experiment, const char *series)
 {
     const struct report_point *point;

@@ -48,6 +48,9 @@ bool report_experiment_load(struct report_experiment *experiment, struct report_
 /* The index-th point of a series, NULL past the last one. */
 const struct report_point *report_experiment_point(const struct report_experiment *experiment,
                                                    const char *series, uint32_t index);
+/* The first point of a series with this x, or NULL. */
+const struct report_point *report_experiment_point_at(const struct report_experiment *experiment,
+                                                      const char *series, double x);
 /* Whether any point of the series has a y value. */
 bool report_experiment_has_values(const struct report_experiment *experiment, const char *series);
 /* "size of the trigger (faults.freeze.duration), seconds": what the axis is, and its key; in the

@@ -42,7 +42,6 @@ struct map_figure {
     bool has_alike;
     uint64_t seeds_min; /* of points that were run */
     uint64_t seeds_max;
-    bool has_unstable;
     bool has_unknown;
 };
 
@@ -108,7 +107,6 @@ static void add_tile(struct map_figure *map, uint32_t load, uint32_t size, struc
     text_add(csv, ",");
     add_numbers(csv, counts, ARRAY_COUNT(counts));
     text_add(csv, "\n");
-    map->has_unstable |= is_unstable;
     map->has_unknown |= is_unknown;
     map->seeds_min = all < map->seeds_min ? all : map->seeds_min;
     map->seeds_max = all > map->seeds_max ? all : map->seeds_max;
@@ -135,14 +133,8 @@ static bool write_tiles(struct map_figure *map, const struct figure *figure, str
 /* What a curve has at that load; NaN: nothing. */
 static double value_at(const struct map_figure *map, const char *series, double load)
 {
-    const struct report_point *point;
-    for (uint32_t i = 0; (point = report_experiment_point(&map->experiment, series, i)) != NULL;
-         i++) {
-        if (point->x == load) {
-            return point->y;
-        }
-    }
-    return (double)NAN;
+    const struct report_point *point = report_experiment_point_at(&map->experiment, series, load);
+    return point != NULL ? point->y : (double)NAN;
 }
 
 /* One row for each load: what the curves and the strip show. */

@@ -91,19 +91,6 @@ static bool write_steps(struct tip_figure *tip, const struct figure *figure, str
     return is_fine;
 }
 
-static const struct report_point *point_at(const struct tip_figure *tip, const char *series,
-                                           double x)
-{
-    const struct report_point *point;
-    for (uint32_t i = 0; (point = report_experiment_point(&tip->experiment, series, i)) != NULL;
-         i++) {
-        if (point->x == x) {
-            return point;
-        }
-    }
-    return NULL;
-}
-
 static bool write_rows(struct tip_figure *tip, const struct figure *figure, struct err *err)
 {
     static const struct report_point nothing = {"", NAN, NAN, NAN, NAN, ""};
@@ -116,7 +103,7 @@ static bool write_rows(struct tip_figure *tip, const struct figure *figure, stru
                                       "predicted-tipping-service"};
         const struct report_point *points[ARRAY_COUNT(series)];
         for (uint32_t k = 0; k < ARRAY_COUNT(series); k++) {
-            points[k] = point_at(tip, series[k], x);
+            points[k] = report_experiment_point_at(&tip->experiment, series[k], x);
             points[k] = points[k] == NULL ? &nothing : points[k];
         }
         const double values[] = {x,

@@ -107,15 +107,11 @@ void wrap_print(FILE *out, const char *lines)
 void wrap_printf(FILE *out, const char *format, ...)
 {
     va_list arguments;
+    char *lines = NULL;
     va_start(arguments, format);
-    const int length = vsnprintf(NULL, 0, format, arguments);
+    const int length = vasprintf(&lines, format, arguments);
     va_end(arguments);
     ASSERT(length >= 0);
-    char *lines = malloc((size_t)length + 1);
-    ASSERT(lines != NULL);
-    va_start(arguments, format);
-    vsnprintf(lines, (size_t)length + 1, format, arguments);
-    va_end(arguments);
     wrap_print(out, lines);
     free(lines);
 }

@@ -59,12 +59,6 @@ void outfile_protect(const char *path)
     vec_append(&inputs, &id);
 }
 
-static const char *base_name(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash == NULL ? path : slash + 1;
-}
-
 static const char input_description[] = "an input of this command";
 
 /* Describes the file if it must be kept; NULL: it may be replaced. */
@@ -73,7 +67,7 @@ static const char *protected_as(const char *path, enum outfile_kind kind)
     struct stat status;
     if (stat(path, &status) != 0) {
         /* A campaign may be about to create it. */
-        const bool is_reserved = strcmp(base_name(path), "results.sqlite") == 0;
+        const bool is_reserved = strcmp(basename(path), "results.sqlite") == 0;
         return is_reserved && kind != OUTFILE_RESULTS ? "the name of a results file" : NULL;
     }
     if (!S_ISREG(status.st_mode)) {
@@ -113,7 +107,7 @@ bool outfile_check(const char *path, enum outfile_kind kind, struct err *err)
 /* Adds the directory of `path`, with its final slash. */
 static void add_directory(struct text *out, const char *path)
 {
-    const size_t length = (size_t)(base_name(path) - path);
+    const size_t length = (size_t)(basename(path) - path);
     text_add_bytes(out, length > 0 ? path : "./", length > 0 ? length : 2);
 }
 
@@ -128,7 +122,7 @@ static int descriptor_of(const char *link)
     const bool is_own = stat(text_of(&directory), &here) == 0 && stat("/proc/self/fd", &own) == 0 &&
                         here.st_dev == own.st_dev && here.st_ino == own.st_ino;
     text_release(&directory);
-    return is_own ? (int)strtol(base_name(link), NULL, 10) : -1;
+    return is_own ? (int)strtol(basename(link), NULL, 10) : -1;
 }
 
 /* Follows symbolic links, also to a file that does not exist yet. Returns the descriptor at which

@@ -11,13 +11,6 @@
 #define TOP_FRAMES  6 /* of a crash in a summary */
 #define TOP_THREADS 3
 
-/* Debug information has the directories of the machine that built the program. */
-static const char *base_name(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash != NULL ? slash + 1 : path;
-}
-
 static void add_frame(const struct stack_frame *frame, bool is_brief, struct text *out)
 {
     if (frame->function[0] != '\0') {
@@ -28,7 +21,7 @@ static void add_frame(const struct stack_frame *frame, bool is_brief, struct tex
         text_printf(out, "0x%" PRIx64, frame->address);
     }
     if (frame->line != 0) {
-        text_printf(out, " at %s:%" PRIu32, is_brief ? base_name(frame->file) : frame->file,
+        text_printf(out, " at %s:%" PRIu32, is_brief ? basename(frame->file) : frame->file,
                     frame->line);
     }
     if (frame->function[0] != '\0' && (frame->line == 0 || !is_brief)) {
