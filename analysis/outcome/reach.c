@@ -193,7 +193,6 @@ static void list_entries(struct judging *judging, struct vec *entries, struct ou
         probe.description =
             probe.description[0] != '\0' ? probe.description : built_in_description(probe.name);
         reach->probes[reach->probe_count++] = probe;
-        reach->missed_count += probe.runs == 0;
         reach->is_search |= is_assertion;
     }
     reach->is_search |= reach->function_count > 0;

@@ -24,7 +24,6 @@ struct reach_command {
 struct outcome_reach {
     struct reach_probe *probes; /* by name; also those that the code declares and no run hit */
     uint32_t probe_count;
-    uint32_t missed_count;         /* probes that no run hit */
     const char **functions_missed; /* instrumented functions that no run entered, by name */
     uint32_t functions_missed_count;
     uint32_t function_count;        /* 0: the code is not instrumented */
