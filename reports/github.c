@@ -5,8 +5,6 @@
  * the remainder. */
 #include "reports/formats.h"
 
-#include "sim/base/base.h"
-
 #include <stdlib.h>
 #include <string.h>
 

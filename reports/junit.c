@@ -8,8 +8,6 @@
  * both show in red. An undecided claim that does not affect the exit status is skipped. */
 #include "reports/formats.h"
 
-#include "sim/base/base.h"
-
 /* Escapes for both attributes and content. XML parsers turn a line break in an attribute into a
  * space, which would change a command. */
 static const struct text_escape escapes[] = {

@@ -10,7 +10,6 @@
 #include "reports/text/text.h"
 
 #include "analysis/story/moments.h"
-#include "sim/base/base.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -5,8 +5,6 @@
  * its claims form one list and are named after their scenarios. */
 #include "reports/formats.h"
 
-#include "sim/base/base.h"
-
 /* '#' would begin a directive. */
 static const struct text_escape escapes[] = {
     {'\\', "\\\\"}, {'#', "\\#"}, {'\n', " "}, {'\t', " "}, {0, NULL}};

@@ -8,7 +8,6 @@
 #include "analysis/history/islands.h"
 
 #include "analysis/check/check.h"
-#include "sim/base/base.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>

@@ -7,7 +7,6 @@
 #include "analysis/history/confluence.h"
 
 #include "analysis/check/check.h"
-#include "sim/base/base.h"
 
 #define ORDERS 4 /* the run's own, and three more */
 

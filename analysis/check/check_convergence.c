@@ -12,7 +12,6 @@
  * hashes. Every replica that has a key is checked. A restarted process reports everything again. */
 #include "analysis/check/check.h"
 
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 
 #include <inttypes.h>

@@ -18,7 +18,6 @@
 #include "analysis/check/coordination.h"
 
 #include "sim/base/order.h"
-#include "sim/base/time.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>

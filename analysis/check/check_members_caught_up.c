@@ -10,7 +10,6 @@
  * committed anything: an operator removed it, or never added it. */
 #include "analysis/check/check.h"
 
-#include "sim/base/base.h"
 #include "sim/base/order.h"
 
 #include <inttypes.h>

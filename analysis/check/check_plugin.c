@@ -5,8 +5,6 @@
  * afterwards, and its check is unknown. */
 #include "analysis/check/check_plugin.h"
 
-#include "sim/base/base.h"
-
 #include <stdio.h>
 
 struct state {

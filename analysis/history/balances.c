@@ -12,7 +12,6 @@
 #include "analysis/history/sequential_spec.h"
 #include "analysis/history/transfers.h"
 #include "sim/base/arena.h"
-#include "sim/base/base.h"
 #include "sim/base/signature_phrases.h"
 #include "sim/base/units.h"
 

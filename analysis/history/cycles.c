@@ -13,7 +13,6 @@
  * Auxiliary nodes have no cost in a walk, so the shortest walk has the fewest operations. */
 #include "analysis/history/cycles.h"
 
-#include "sim/base/base.h"
 #include "sim/base/vec.h"
 
 #include <string.h>

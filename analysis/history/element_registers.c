@@ -8,8 +8,6 @@
 #include "sim/base/arena.h"
 #include "sim/base/hash.h"
 
-#include <string.h>
-
 #define ITEMS_MAX (UINT32_C(1) << 28)
 #define NONE      UINT32_MAX
 

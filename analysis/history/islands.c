@@ -3,7 +3,6 @@
 
 #include "analysis/history/weak_consistency.h"
 #include "sim/base/arena.h"
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 
 #define OPERATIONS_MAX (UINT32_C(1) << 28)

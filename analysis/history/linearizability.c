@@ -15,7 +15,6 @@
 #include "analysis/history/queue.h"
 #include "analysis/history/search.h"
 #include "analysis/history/zones.h"
-#include "sim/base/hash.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

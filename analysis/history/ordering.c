@@ -2,7 +2,6 @@
 #include "analysis/history/ordering.h"
 
 #include "analysis/history/record.h"
-#include "sim/base/base.h"
 #include "sim/spec/coordination.h"
 
 #define OPERATIONS_MAX (UINT32_C(1) << 28)

@@ -14,7 +14,6 @@
 #include "analysis/history/queue.h"
 
 #include "analysis/history/ending.h"
-#include "sim/base/base.h"
 
 #define ITEMS_MAX (UINT32_C(1) << 28)
 #define NOBODY    UINT32_MAX

@@ -7,7 +7,6 @@
 
 #include "analysis/history/sequential_spec.h"
 #include "sim/base/arena.h"
-#include "sim/base/base.h"
 
 #include <inttypes.h>
 

@@ -8,7 +8,6 @@
  * Versions on which lists disagree get no order, so no cycle depends on them. */
 #include "analysis/history/versions.h"
 
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 
 #include <inttypes.h>

@@ -17,8 +17,6 @@
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
 
-#include <inttypes.h>
-
 #define OPERATIONS_MAX (UINT32_C(1) << 28)
 
 static struct zones_report report_of(enum zones_reason reason)

@@ -6,7 +6,6 @@
 #include "analysis/measure/agreement.h"
 
 #include "analysis/measure/measure.h"
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 

@@ -5,7 +5,6 @@
 #include "analysis/measure/presence.h"
 
 #include "analysis/measure/measure.h"
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/node_set.h"

@@ -5,10 +5,7 @@
  * shards down simultaneously. A shard is down in a second if it had requests and none succeeded.
  * Shards without any request are ignored. */
 #include "analysis/measure/measure.h"
-#include "sim/base/base.h"
 #include "sim/base/units.h"
-
-#include <stdlib.h>
 
 struct shard {
     uint32_t group;

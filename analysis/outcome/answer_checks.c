@@ -6,7 +6,6 @@
 
 #include "analysis/measure/freshness.h"
 #include "analysis/recovery/metastability.h"
-#include "sim/base/base.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/lifecycle.h"
 

@@ -8,7 +8,6 @@
 #include "analysis/check/evidence.h"
 #include "analysis/recovery/metastability.h"
 #include "analysis/recovery/tally.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * from cell sums, so any set of seeds can be compared. */
 #include "analysis/outcome/baseline.h"
 
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"

@@ -5,8 +5,6 @@
  * are counted from the warm-up to the end, over all runs of a cell. */
 #include "analysis/outcome/judging.h"
 
-#include "sim/base/base.h"
-
 #include <string.h>
 
 static const struct spec_load *load_of(const struct run_spec *spec, const char *name)

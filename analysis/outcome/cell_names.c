@@ -6,7 +6,6 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/label.h"
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/text.h"
 

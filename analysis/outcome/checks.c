@@ -15,7 +15,6 @@
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
-#include "sim/base/base.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/templates.h"
 

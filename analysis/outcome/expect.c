@@ -5,7 +5,6 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/recovery/metastability.h"
-#include "sim/base/base.h"
 #include "sim/base/text.h"
 
 #include <string.h>

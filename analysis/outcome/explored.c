@@ -11,7 +11,6 @@
 #include "analysis/theory/exploration.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 /* The runs that the seeds sampled, over all cells. */
 struct seen {

@@ -5,7 +5,6 @@
  * listed, because programs probe for features that they can do without. */
 #include "analysis/outcome/judging.h"
 
-#include "sim/base/base.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 

@@ -6,7 +6,6 @@
 
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/estimate_store.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

@@ -10,9 +10,6 @@
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 static const char make_sql[] =
     "CREATE TEMP TABLE chosen(seed TEXT PRIMARY KEY) WITHOUT ROWID;"
     "CREATE TEMP TABLE hist AS SELECT * FROM main.hist LIMIT 0;"

@@ -13,7 +13,6 @@
 #include "analysis/results/software_rows.h"
 #include "analysis/results/store.h"
 #include "analysis/results/recount.h"
-#include "analysis/results/sums.h"
 #include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"

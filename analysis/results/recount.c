@@ -4,7 +4,6 @@
 #include "analysis/results/share.h"
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"
-#include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 

@@ -4,7 +4,6 @@
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 
 bool results_set_story(struct results *results, int64_t run_id, const struct vec *moments,

@@ -12,7 +12,6 @@
 #include "analysis/check/names.h"
 #include "analysis/results/store.h"
 #include "sim/base/base.h"
-#include "sim/base/text.h"
 #include "sim/base/vec.h"
 
 #include <stdlib.h>

@@ -4,8 +4,6 @@
  * the rows follows from its time. */
 #include "analysis/story/moments.h"
 
-#include "sim/base/base.h"
-
 #include <string.h>
 
 static const char lane_kind[] = "lane";

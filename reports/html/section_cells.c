@@ -5,7 +5,6 @@
 
 #include "analysis/statistics/statistics.h"
 #include "reports/text/recovery_summary.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

@@ -6,7 +6,6 @@
 
 #include "reports/html/places_draw.h"
 #include "reports/html/run_draw.h"
-#include "sim/base/base.h"
 
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #include "reports/html/canonical.h"
 #include "reports/html/page.h"
 #include "reports/text/crashes.h"
-#include "sim/base/base.h"
 
 static bool is_asked(const struct page *page)
 {

@@ -8,12 +8,10 @@
 #include "analysis/outcome/findings.h"
 #include "analysis/story/moments.h"
 #include "reports/story/write_story.h"
-#include "sim/base/base.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
-#include <stdlib.h>
 
 #define FAILURES_OPEN 5 /* the others are in a fold */
 

@@ -4,7 +4,6 @@
 #include "reports/html/page.h"
 
 #include "reports/html/downtime.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

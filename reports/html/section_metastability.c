@@ -4,7 +4,6 @@
 #include "reports/html/page.h"
 
 #include "reports/text/recovery_summary.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 

@@ -8,8 +8,6 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 
-#include <string.h>
-
 #define GROUPS_SHOWN 8
 
 /* Claims of the same name and status, in different cells. */

@@ -4,8 +4,6 @@
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 
-#include "sim/base/base.h"
-
 #include <math.h>
 
 static const char *price_title(const struct curves *curves, uint32_t line,

@@ -3,9 +3,6 @@
  * Chart of the ratio of estimates to the exact model. It is separate because a confidence interval
  * of 10% is invisible on an axis of twenty decades. */
 #include "reports/plot/fleet_curves.h"
-#include "reports/plot/fleet_story.h"
-
-#include "sim/base/base.h"
 
 #include <math.h>
 

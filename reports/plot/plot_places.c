@@ -4,7 +4,6 @@
  * operations that succeeded in time. The costs (places.h) are shown next to the strips. */
 #include "reports/plot/places.h"
 #include "reports/plot/plot.h"
-#include "sim/base/base.h"
 
 #include <string.h>
 

@@ -5,7 +5,6 @@
 #include "reports/plot/plot.h"
 
 #include "analysis/run/usage_names.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

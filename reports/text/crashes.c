@@ -7,8 +7,6 @@
 
 #include "sim/base/base.h"
 
-#include <string.h>
-
 bool crashes_are_asked(const struct asked *asked)
 {
     for (uint32_t i = 0; i < asked->cell_count; i++) {

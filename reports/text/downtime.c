@@ -5,7 +5,6 @@
 #include "reports/text/downtime.h"
 
 #include "analysis/fleet/fleet_exact.h"
-#include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>

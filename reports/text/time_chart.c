@@ -9,8 +9,6 @@
 #include "sim/base/units.h"
 #include "analysis/recovery/window_sum.h"
 
-#include <string.h>
-
 #define ROWS      3
 #define LEVELS    8 /* levels per character */
 #define WIDTH_MIN 20

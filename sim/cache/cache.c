@@ -5,7 +5,6 @@
 
 #include "sim/base/directory.h"
 #include "sim/base/host_view.h"
-#include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 

@@ -7,7 +7,6 @@
 #include "sim/campaign/freshness.h"
 
 #include "analysis/results/merge.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"

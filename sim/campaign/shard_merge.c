@@ -16,8 +16,6 @@
 #include "sim/campaign/shard.h"
 #include "sim/campaign/stored.h"
 
-#include <string.h>
-
 #define ABSENT_SHOWN 20 /* shards */
 
 /* ----------------------------------------------------------------------------- absent runs */

@@ -5,7 +5,6 @@
  * newest cells then count as planned, and cells are matched by label. */
 #include "sim/campaign/stored.h"
 
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"

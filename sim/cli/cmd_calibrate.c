@@ -4,7 +4,6 @@
  * writes them to the scenario's file of costs. */
 #include "sim/cli/cli.h"
 
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/cli/cost_file.h"
 #include "sim/input/cpu_costs.h"

@@ -13,7 +13,6 @@
 #include "analysis/history/stronger.h"
 #include "analysis/history/transactions.h"
 #include "analysis/history/weak_consistency.h"
-#include "sim/base/base.h"
 #include "sim/base/json_writer.h"
 #include "sim/input/source.h"
 

@@ -15,8 +15,6 @@
 #include "sim/campaign/stored.h"
 #include "sim/cli/cli.h"
 
-#include <string.h>
-
 static const char doc[] =
     "Evaluates the stored results of a campaign without running anything.\v"
     "RESULTS is a results.sqlite, a directory that contains one, or the name of a scenario that "

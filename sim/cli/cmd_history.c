@@ -17,7 +17,6 @@
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/runner.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 

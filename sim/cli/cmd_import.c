@@ -3,7 +3,6 @@
  * squall import: converts another tool's file to a scenario, on standard output. */
 #include "sim/cli/cli.h"
 
-#include "sim/base/base.h"
 #include "sim/import/import.h"
 
 #include <argp.h>

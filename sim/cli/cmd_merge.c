@@ -3,7 +3,6 @@
  * squall merge: combines the results of several machines in one results file. Nothing is run. */
 #include "sim/cli/cli.h"
 
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/map.h"
 #include "sim/campaign/folder.h"

@@ -4,7 +4,6 @@
 #include "sim/cli/cli.h"
 
 #include "analysis/results/results.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/campaign/job_export.h"
 #include "sim/campaign/question.h"

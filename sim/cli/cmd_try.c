@@ -6,7 +6,6 @@
 
 #include "reports/text/time_chart.h"
 #include "reports/text/text.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash/crash.h"

@@ -5,8 +5,6 @@
  * too short, the steps still count as executed, with unknown results. */
 #include "sim/client/request.h"
 
-#include "sim/base/base.h"
-
 #include <string.h>
 
 size_t request_size_max(uint32_t value_bytes)

@@ -14,8 +14,6 @@
  * any response other than overloaded or unavailable. The two-minute window slides in 30 steps. */
 #include "sim/client/throttle.h"
 
-#include "sim/base/base.h"
-
 #define MILLI  1000
 #define SLICES 30
 

@@ -41,7 +41,6 @@
 #include "sim/core/tcp.h"
 
 #include "sim/base/base.h"
-#include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/core/rewind.h"
 #include "sim/core/world.h"

@@ -8,7 +8,6 @@
 #include "sim/base/outfile.h"
 #include "sim/campaign/folder.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>

@@ -3,7 +3,6 @@
  * Log lines arrive through the trace, so they are ordered with the other trace output. */
 #include "sim/debug/log_lines.h"
 
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"

@@ -4,7 +4,6 @@
  * actor, the event kind and a description. */
 #include "sim/debug/trace_text.h"
 
-#include "sim/base/base.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>

@@ -4,7 +4,6 @@
  * faults overlap, scales multiply, and a caller uses the most recently injected policy. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/host/node.h"
 
 /* The product of all scales that are active on the load. */

@@ -3,7 +3,6 @@
  * IOChaos: filters in front of the disks of the affected nodes. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/host/node.h"
 

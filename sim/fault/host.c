@@ -8,7 +8,6 @@
  * back and forth repeatedly. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"

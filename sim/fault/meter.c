@@ -5,7 +5,6 @@
  * the counter at its start. Overlapping faults of one kind each get the full count. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 

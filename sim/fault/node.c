@@ -8,7 +8,6 @@
  * No counters track this: when a fault instance ends, the other active ones are examined. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/fault/membership.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/program/lifecycle.h"

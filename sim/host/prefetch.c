@@ -9,7 +9,6 @@
  * prefetched. */
 #include "sim/host/prefetch.h"
 
-#include "sim/core/sched_queue.h"
 #include "sim/host/node.h"
 
 #define LINE_BYTES  64

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/import/document.h"
 
-#include "sim/base/base.h"
 #include "sim/base/vec.h"
 #include "sim/import/import.h"
 #include "sim/import/script.h"

@@ -11,7 +11,6 @@
 #include "sim/import/script.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define USUAL_DURATION_NS (30 * NS_PER_S)

@@ -7,7 +7,6 @@
  * times to failure, and the MTTF is the total uptime divided by N - 1. */
 #include "sim/import/kinds.h"
 
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/import/columns.h"

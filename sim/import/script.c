@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/import/script.h"
 
-#include "sim/base/base.h"
 #include "sim/import/token.h"
 
 #include <string.h>

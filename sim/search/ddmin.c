@@ -6,8 +6,6 @@
 
 #include "sim/base/base.h"
 
-#include <string.h>
-
 /* Returns the start of a part. */
 static uint32_t edge(const struct ddmin *ddmin, uint32_t part)
 {

@@ -5,7 +5,6 @@
 #include "sim/search/tree_edit.h"
 
 #include "sim/base/arena.h"
-#include "sim/base/base.h"
 #include "sim/input/schema.h"
 
 #include <stdlib.h>

@@ -3,8 +3,6 @@
  * The interrupt flag is process-wide, because a signal handler has no context. */
 #include "sim/worker/interrupt.h"
 
-#include "sim/base/base.h"
-
 #include <stdint.h>
 
 static volatile sig_atomic_t number_seen;

@@ -3,7 +3,6 @@
  * The options of `squall replay`, and which of them go together. */
 #include "sim/cli/replay/replay_arguments.h"
 
-#include "sim/base/base.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"

@@ -3,7 +3,6 @@
  * Chooses the node and the moment at which gdb stops. */
 #include "sim/cli/replay/replay_gdb.h"
 
-#include "sim/base/diagnostics.h"
 #include "sim/spec/program.h" /* before cli.h, whose `commands` it would shadow */
 #include "sim/cli/cli.h"
 #include "sim/cli/replay/replay_arguments.h"

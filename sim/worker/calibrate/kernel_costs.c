@@ -4,7 +4,6 @@
  * is the median of many rounds, so rounds in which the host was busy do not count. */
 #include "sim/worker/calibrate/kernel_costs.h"
 
-#include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/worker/fork_run.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/worker/story/disk_cause_text.h"
 
-#include "sim/base/base.h"
 #include "sim/base/json_writer.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"

@@ -5,7 +5,6 @@
  * few runs that a report shows first, and not for slow ones. */
 #include "sim/worker/story/failure_trace.h"
 
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
