@@ -92,6 +92,13 @@ expect 0 '^PASS' -- squall run tiny.yaml --set system.model=raft-sqlite --out m-
 simulated 4 m-memory
 expect 0 '^PASS' -- sh -c 'ulimit -n 10; squall run tiny.yaml --seed 1..40 --jobs 12 --out m-files'
 simulated 40 m-files
+cpu=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*\([0-9]*\).*/\1/p' /proc/self/status)
+(exec taskset -c "$cpu" squall run broken.yaml --set system.options.how=block --set time.cpuLimit=60s --seed 2..9 --out m-one) \
+    >stood.log 2>&1 &
+pid=$!
+next_worker 0
+holds 'one allowed CPU gives one worker' [ "$(wc -w </proc/$pid/task/$pid/children)" -eq 1 ]
+kill -KILL $pid
 stand m-parent
 kill -KILL $pid
 holds 'workers end with their parent' gone "$worker"
