@@ -92,8 +92,7 @@ static bool is_cut(const struct islands *state, sq_node one, sq_node other)
     return is;
 }
 
-/* --------------------------------------------------------------------------------------- islands
- */
+/* -------------------------------------------------------------------------------------- islands */
 
 /* Returns the nodes that are reachable from a node, including itself. */
 static struct node_set reach(const struct check *check, sq_node from)

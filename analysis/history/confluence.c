@@ -173,8 +173,7 @@ static bool is_violated(const struct judging *judging)
     return judging->finding->verdict != FINDING_NONE;
 }
 
-/* ---------------------------------------------------------------------------------- the questions
- */
+/* -------------------------------------------------------------------------------- the questions */
 
 static bool is_same_step(const struct op_history_step *one, const struct op_history_step *other)
 {
@@ -277,8 +276,7 @@ static void read_endings(struct judging *judging)
     }
 }
 
-/* ------------------------------------------------------------------------------------ the answers
- */
+/* ---------------------------------------------------------------------------------- the answers */
 
 static int64_t number_of(const struct judging *judging, const struct answer *answer)
 {
@@ -385,8 +383,7 @@ static void each_answer(struct judging *judging,
     }
 }
 
-/* ----------------------------------------------------------------------------------- the promises
- */
+/* --------------------------------------------------------------------------------- the promises */
 
 static void compare_endings(struct judging *judging)
 {

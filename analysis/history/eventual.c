@@ -81,8 +81,7 @@ static struct item *find(const struct settled *settled, uint32_t key, int64_t va
     return NULL;
 }
 
-/* --------------------------------------------------------------------------------- before the end
- */
+/* ------------------------------------------------------------------------------- before the end */
 
 static void add(struct settled *settled, uint32_t operation, const struct op_history_step *step)
 {
@@ -154,8 +153,7 @@ static void take(struct settled *settled, uint32_t operation, const struct op_hi
     }
 }
 
-/* ----------------------------------------------------------------------------------------- the end
- */
+/* -------------------------------------------------------------------------------------- the end */
 
 static bool is_whole_list(const struct op_history_step *step)
 {
@@ -313,8 +311,7 @@ static void find_lost(struct settled *settled)
     }
 }
 
-/* ------------------------------------------------------------------------------------------- steps
- */
+/* ---------------------------------------------------------------------------------------- steps */
 
 /* Does each kind of steps on the key leave the others their meaning? */
 static bool is_judged(uint32_t kinds)

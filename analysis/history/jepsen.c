@@ -286,8 +286,7 @@ static bool add_transfer(struct jepsen_reading *reading, const struct edn *recor
     return true;
 }
 
-/* ------------------------------------------------------------------------------------------- logs
- */
+/* ----------------------------------------------------------------------------------------- logs */
 
 /* The arguments of a poll. -1 means that the history does not state one. */
 struct poll {
@@ -413,8 +412,7 @@ static bool add_log(struct jepsen_reading *reading, const struct edn *record, bo
     return true;
 }
 
-/* ------------------------------------------------------------------------------------- operations
- */
+/* ----------------------------------------------------------------------------------- operations */
 
 static bool add_steps(struct jepsen_reading *reading, const struct edn *record,
                       const struct edn *answer)

@@ -45,8 +45,7 @@ struct judgement {
     uint32_t unknown_key;
 };
 
-/* ----------------------------------------------------------------------------------- what counts
- */
+/* ---------------------------------------------------------------------------------- what counts */
 
 static bool was_answered(const struct op_history_step *step)
 {
@@ -522,8 +521,7 @@ static void explain(struct judgement *judgement)
     }
 }
 
-/* --------------------------------------------------------------------------------------- checking
- */
+/* ------------------------------------------------------------------------------------- checking */
 
 /* When all operations of a finding had finished, or begun where they never finished. */
 static uint64_t time_of(const struct op_history *op_history, const struct finding *finding)

@@ -59,8 +59,7 @@ static struct element *element_at(const struct queue *queue, uint32_t index)
     return vec_at(&queue->elements, index);
 }
 
-/* ------------------------------------------------------------------------------------ collecting
- */
+/* ----------------------------------------------------------------------------------- collecting */
 
 static bool add_append(struct queue *queue, const struct op_history_step *step,
                        const struct span *span)
@@ -142,8 +141,7 @@ static struct element *ended_at(const struct queue *queue, uint32_t index)
     return element_at(queue, ((struct ending *)vec_at(&queue->by_end, index))->index);
 }
 
-/* ---------------------------------------------------------------------- takes of unknown outcome
- */
+/* --------------------------------------------------------------------- takes of unknown outcome */
 
 static void set_deadline(struct element *element, uint64_t time, uint32_t witness, uint32_t after)
 {
@@ -215,8 +213,7 @@ static bool assign_takes(struct queue *queue)
     return is_fine;
 }
 
-/* ----------------------------------------------------------------------------------------- rules
- */
+/* ---------------------------------------------------------------------------------------- rules */
 
 /* Was anything appended before another element and taken after it? */
 static bool has_order(struct queue *queue)

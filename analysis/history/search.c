@@ -75,8 +75,7 @@ struct search {
     uint64_t best;     /* finish of the operation that is stuck */
 };
 
-/* ------------------------------------------------------------------------------------ what plays
- */
+/* ----------------------------------------------------------------------------------- what plays */
 
 static void add_play(struct search *search, uint32_t index)
 {

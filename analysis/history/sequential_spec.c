@@ -338,8 +338,7 @@ uint64_t sequential_spec_class(const struct sequential_spec *machine, uint32_t s
     return hash;
 }
 
-/* --------------------------------------------------------------------------------- begin and end
- */
+/* -------------------------------------------------------------------------------- begin and end */
 
 /* Counts what is done with each key, and gives each list room for all that may come. */
 static void read_steps(struct sequential_spec *machine, const struct vec *operations)

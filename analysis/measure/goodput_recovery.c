@@ -199,8 +199,7 @@ static bool is_lost(struct search *search, int64_t at, int64_t *since)
     return true;
 }
 
-/* --------------------------------------------------------------------------------- the last fault
- */
+/* ------------------------------------------------------------------------------- the last fault */
 
 struct fault_span {
     int64_t first_start;

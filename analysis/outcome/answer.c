@@ -49,8 +49,7 @@ void answer_cite(struct answering *answering, enum outcome_question question,
     answer_about(answering, question, claim->cell, claim);
 }
 
-/* ------------------------------------------------------------------------------- the exit status
- */
+/* ------------------------------------------------------------------------------ the exit status */
 
 /* Did the scenario not run as written? Its results then describe another scenario. */
 static bool is_about_setup(const struct outcome_claim *claim)
@@ -110,8 +109,7 @@ static bool is_failure_reproduced(const struct judging *judging)
     return false;
 }
 
-/* ---------------------------------------------------------------------------------- measurements
- */
+/* --------------------------------------------------------------------------------- measurements */
 
 /* Returns true if that holds for the whole campaign. */
 static bool say_no_success(struct answering *answering)
@@ -234,8 +232,7 @@ static void say_baseline(struct answering *answering)
     }
 }
 
-/* ------------------------------------------------------------------------------------ the answer
- */
+/* ----------------------------------------------------------------------------------- the answer */
 
 static void say_results(struct answering *answering, const struct outcome_claim *decisive)
 {

@@ -157,8 +157,7 @@ static void measure(const struct changes *changes, uint32_t place, struct change
     boot_sample_release(&sample);
 }
 
-/* --------------------------------------------------------------------------------------- changes
- */
+/* -------------------------------------------------------------------------------------- changes */
 
 static bool is_worse(const struct compared *compared)
 {
@@ -199,8 +198,7 @@ static struct change change_of(const struct changes *changes, uint32_t place)
     return change;
 }
 
-/* ---------------------------------------------------------------------------------------- claims
- */
+/* --------------------------------------------------------------------------------------- claims */
 
 static const char *write_value(struct arena *arena, const struct compared *compared, double sum)
 {

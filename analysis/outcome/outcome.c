@@ -344,8 +344,7 @@ static void load_cells(struct judging *judging)
     load_unanswered(judging);
 }
 
-/* ------------------------------------------------------------------------------------- the whole
- */
+/* ------------------------------------------------------------------------------------ the whole */
 
 /* Runs that were asked for, are needed, and are not there. */
 static void count_seeds(struct judging *judging)

@@ -150,8 +150,7 @@ bool input_rows_drop(struct results *results, int64_t cell_id, const struct inpu
     return is_fine;
 }
 
-/* ----------------------------------------------------------------------------------------- merge
- */
+/* ---------------------------------------------------------------------------------------- merge */
 
 #define STARTED(FILE, RUN)                                                                         \
     "ifnull((SELECT h.started_at FROM " FILE ".run_cost k JOIN " FILE ".shard h USING(shard_id) "  \

@@ -478,8 +478,7 @@ static void print_thresholds(const struct page *page)
     }
 }
 
-/* ---------------------------------------------------------------------------------------- faults
- */
+/* --------------------------------------------------------------------------------------- faults */
 
 /* "message loss, named 'lossy' in the scenario: injected 5 times, for 2.00s on average. ..." */
 static void print_effect(const struct outcome_fault *fault, FILE *out)

@@ -92,8 +92,7 @@ bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
     return is_fine;
 }
 
-/* --------------------------------------------------------------------------------- merged outcome
- */
+/* ------------------------------------------------------------------------------- merged outcome */
 
 struct needing {
     const struct plan *plan;

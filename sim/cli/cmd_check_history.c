@@ -361,8 +361,7 @@ static void print_json(const struct judged *judged)
     text_release(&out);
 }
 
-/* --------------------------------------------------------------------------------------- reading
- */
+/* -------------------------------------------------------------------------------------- reading */
 
 static void warn_of_time(const char *file, const struct jepsen_source *source, struct diag *diag)
 {

@@ -78,8 +78,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* -------------------------------------------------------------------------------------- make runs
- */
+/* ------------------------------------------------------------------------------------ make runs */
 
 struct runs {
     const struct vec *orders; /* struct order */
@@ -129,8 +128,7 @@ static int make_runs(const struct plan *plan, struct runs *runs)
     return !is_fine ? fail(&err) : interrupt_seen() ? EXIT_INTERRUPTED : EXIT_HELD;
 }
 
-/* -------------------------------------------------------------------------------------------- add
- */
+/* ------------------------------------------------------------------------------------------ add */
 
 /* Failing runs, the shortest of each check and cell. */
 struct findings {
@@ -392,8 +390,7 @@ static int add(const struct arguments *arguments)
     return status;
 }
 
-/* ------------------------------------------------------------------------------------------- list
- */
+/* ----------------------------------------------------------------------------------------- list */
 
 /* Does the line belong to the scenario that the command line names? */
 static bool is_named(const struct arguments *arguments, const struct corpus_line *line)
@@ -428,8 +425,7 @@ static int list(const struct arguments *arguments, struct corpus *corpus)
     return EXIT_HELD;
 }
 
-/* ------------------------------------------------------------------------------------------ prune
- */
+/* ---------------------------------------------------------------------------------------- prune */
 
 struct pruning {
     const struct arguments *arguments;
@@ -549,8 +545,7 @@ static int prune(const struct arguments *arguments, struct corpus *corpus)
     return status == EXIT_HELD ? take_out(&pruning) : status;
 }
 
-/* ------------------------------------------------------------------------------------------ names
- */
+/* ---------------------------------------------------------------------------------------- names */
 
 static bool take_file(void *context, const struct results_row *row)
 {

@@ -22,8 +22,7 @@
 #define FRAMES_MAX 64
 #define SINCE_BITS 16
 
-/* ----------------------------------------------------------------------------------------- search
- */
+/* --------------------------------------------------------------------------------------- search */
 
 /* Counts the record, and returns its position. Library logs are not counted, because only some runs
  * have them. */
@@ -116,8 +115,7 @@ void breakpoint_search_end(struct breakpoint_search *search, struct runner *runn
     trace_sink_remove(&runner->world->trace, &search->sink);
 }
 
-/* ------------------------------------------------------------------------------------------- halt
- */
+/* ----------------------------------------------------------------------------------------- halt */
 
 /* The return address in the code under test, for the debugger. It is 0 if that code is not on the
  * stack. */
@@ -173,8 +171,7 @@ void breakpoint_at(struct breakpoint *halt, struct world *world, uint64_t record
     trace_sink_add(&world->trace, &halt->sink);
 }
 
-/* -------------------------------------------------------------------------------------------- gdb
- */
+/* ------------------------------------------------------------------------------------------ gdb */
 
 static const char to_record[] = "set pagination off\n"
                                 "set confirm off\n"

@@ -312,8 +312,7 @@ static bool run_all(struct export *export)
     return run(export, order->until);
 }
 
-/* ----------------------------------------------------------------------------- setup and teardown
- */
+/* --------------------------------------------------------------------------- setup and teardown */
 
 static void begin_branch(struct branch *branch, const char *name)
 {

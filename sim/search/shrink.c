@@ -26,8 +26,7 @@
 #define SEEDS_FEW   3  /* for many changes that mostly keep the failure */
 #define SEEDS_USUAL 10 /* finally SHRINK_SEEDS_MAX, if runs are short */
 
-/* ----------------------------------------------------------------------------------- one attempt
- */
+/* ---------------------------------------------------------------------------------- one attempt */
 
 bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
                     const struct shrink_effort *effort)
@@ -74,8 +73,7 @@ bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob)
     return high < knob->count;
 }
 
-/* ----------------------------------------------------------------------------------------- texts
- */
+/* ---------------------------------------------------------------------------------------- texts */
 
 static uint32_t fault_count(const struct shrink *shrink)
 {
@@ -206,8 +204,7 @@ static void leave_settings_out(struct shrink *shrink)
     vec_release(&paths);
 }
 
-/* ---------------------------------------------------------------------------------------- checks
- */
+/* --------------------------------------------------------------------------------------- checks */
 
 /* Does the check need time for recovery at the end? The recovery test's verdict does too. */
 static bool needs_time(const char *name)
@@ -262,8 +259,7 @@ static void drop_other_checks(struct shrink *shrink)
     }
 }
 
-/* ---------------------------------------------------------------------------------------- faults
- */
+/* --------------------------------------------------------------------------------------- faults */
 
 /* Fixes the times and targets of the injected faults. If that fails for all together, it tries each
  * fault alone. */
@@ -346,8 +342,7 @@ static void drop_faults(struct shrink *shrink, uint32_t seeds)
     }
 }
 
-/* ------------------------------------------------------------------------------------------ whole
- */
+/* ---------------------------------------------------------------------------------------- whole */
 
 static struct shrink_size size_of(const struct shrink *shrink)
 {

@@ -57,8 +57,7 @@ static const struct yaml_node *put_count(struct shrink *shrink, const struct shr
                          arena_printf(&shrink->arena, "%lld", (long long)value));
 }
 
-/* ----------------------------------------------------------------------------------------- nodes
- */
+/* ---------------------------------------------------------------------------------------- nodes */
 
 /* Rewrites a list such as "[n1, n2]" to use names up to `count`. A fault on a removed node moves to
  * one of them. */
@@ -139,8 +138,7 @@ void shrink_nodes(struct shrink *shrink)
     trials_close(&opened);
 }
 
-/* ----------------------------------------------------------------------------------------- loads
- */
+/* ---------------------------------------------------------------------------------------- loads */
 
 /* Replaces the load with a burst of simultaneous operations. */
 static const struct yaml_node *put_burst(struct shrink *shrink, const struct shrink_knob *knob,
@@ -273,8 +271,7 @@ void shrink_loads(struct shrink *shrink)
     trials_close(&opened);
 }
 
-/* ----------------------------------------------------------------------------------------- times
- */
+/* ---------------------------------------------------------------------------------------- times */
 
 /* Paths of everything that happens at a fixed time: faults, spans, loads, the end. */
 static uint32_t list_instants(struct shrink *shrink, const char *paths[INSTANTS_MAX])

@@ -120,8 +120,7 @@ void shared_objects_each_reference(const struct object *object,
     }
 }
 
-/* ----------------------------------------------------------------------------------- constructors
- */
+/* --------------------------------------------------------------------------------- constructors */
 
 #if defined(__aarch64__)
 #define RELATIVE R_AARCH64_RELATIVE
