@@ -2,6 +2,7 @@
  *
  * Writes a bundle. The archive has GNU's format, which takes the bytes of names as they are. It
  * names no owners. */
+#include "sim/base/json_writer.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
 #include "sim/image/libarchive.h"
@@ -206,27 +207,24 @@ static const char *omitted_keys(struct writer *writer)
 
 static bool put_manifest(struct writer *writer, const struct run_bundle *bundle)
 {
-    const char *const texts[][2] = {{"squall", bundle->version},
-                                    {"scenario", bundle->file},
-                                    {"models", bundle->models},
-                                    {"digest", bundle->digest},
-                                    {"verdict", bundle->verdict},
-                                    {"reason", bundle->reason},
-                                    {"directory", bundle->view.directory},
-                                    {"path", bundle->view.search_path},
-                                    {"squall_directory", bundle->view.own_directory},
-                                    {"omitted", omitted_keys(writer)}};
     struct text out;
     text_init(&out);
-    text_printf(&out,
-                "{\"format\": %d,\n \"engine\": %" PRIu64 ",\n \"seed\": %" PRIu64
-                ",\n \"cpu_features\": %" PRIu64 ",\n \"bytes\": %" PRIu64,
-                RUN_BUNDLE_FORMAT, bundle->engine, bundle->seed, bundle->cpu_features,
-                writer->meter.total_bytes);
-    for (uint32_t i = 0; i < ARRAY_COUNT(texts); i++) {
-        text_printf(&out, ",\n \"%s\": ", texts[i][0]);
-        text_add_json(&out, texts[i][1]);
-    }
+    text_add(&out, "{");
+    json_add_count(&out, "format", RUN_BUNDLE_FORMAT);
+    json_add_count(&out, "engine", bundle->engine);
+    json_add_count(&out, "seed", bundle->seed);
+    json_add_count(&out, "cpu_features", bundle->cpu_features);
+    json_add_count(&out, "bytes", writer->meter.total_bytes);
+    json_add_string(&out, "squall", bundle->version);
+    json_add_string(&out, "scenario", bundle->file);
+    json_add_string(&out, "models", bundle->models);
+    json_add_string(&out, "digest", bundle->digest);
+    json_add_string(&out, "verdict", bundle->verdict);
+    json_add_string(&out, "reason", bundle->reason);
+    json_add_string(&out, "directory", bundle->view.directory);
+    json_add_string(&out, "path", bundle->view.search_path);
+    json_add_string(&out, "squall_directory", bundle->view.own_directory);
+    json_add_string(&out, "omitted", omitted_keys(writer));
     text_add(&out, "}\n");
     const bool is_written = put_bytes(writer, RUN_BUNDLE_MANIFEST, out.data, out.length);
     text_release(&out);

@@ -64,7 +64,7 @@ for _ in range(8):
     at = start + rng.randrange(size)
     save('any', plain[:at] + bytes([plain[at] ^ 1 << rng.randrange(8)]) + plain[at + 1:])
 save('damaged-bundle', plain[:offsets[-1][0] - 512])
-save('damaged-bundle', plain.replace(b'"seed": 1', b'"seed": 2', 1))
+save('damaged-bundle', plain.replace(b'"seed":1', b'"seed":2', 1))
 save('invalid-bundle', gzip.compress(b'squall: 2\n'))
 
 up = '../' * 20 + victim[1:]
@@ -87,18 +87,18 @@ for extra in (
         [(huge, b'')], [member('files/extra', data=bytes(1 << 16))], [member('listed/huge', data=b'9' * 19 + b'\n')],
         [member('files/' + 'n' * 300)], [member('files/\x1b[2J/new')], [member('other')]):
     save('invalid-bundle', build(members + extra))
-save('bundle-too-large', edited(0, b'"bytes": ', b'"bytes": 9999999999'))
-save('bundle-version', edited(0, b'"format": 1', b'"format": 2'))
-save('invalid-bundle', edited(0, b'"digest": "', b'"digest": "x'))
+save('bundle-too-large', edited(0, b'"bytes":', b'"bytes":9999999999'))
+save('bundle-version', edited(0, b'"format":1', b'"format":2'))
+save('invalid-bundle', edited(0, b'"digest":"', b'"digest":"x'))
 for base in f'{victim}/precious', f'{up}/precious', f'/proc/self/root{victim}/precious', '/link/precious':
     save('unreadable-file', build([members[0], member('scenario.yaml', data=f'squall: 2\nextends: {base}\n'.encode()),
                                    *members[2:], link]))
 with open(f'{out}/../rebuilt.tar', 'wb') as control:
     control.write(build(members))
 with open(f'{out}/../other-digest.tar', 'wb') as control:
-    control.write(edited(0, b'"seed": 1', b'"seed": 2'))
-for name, old, new in ('engine', b'"engine": ', b'"engine": 99'), ('release', b'"squall": "', b'"squall": "0.0.'):
+    control.write(edited(0, b'"seed":1', b'"seed":2'))
+for name, old, new in ('engine', b'"engine":', b'"engine":99'), ('release', b'"squall":"', b'"squall":"0.0.'):
     with open(f'{out}/../other-{name}.tar', 'wb') as control:
-        control.write(edited(0, b'"seed": 1', b'"seed": 2', (old, new)))
+        control.write(edited(0, b'"seed":1', b'"seed":2', (old, new)))
 with open(f'{out}/../other-cpu.tar', 'wb') as control:
-    control.write(edited(0, b'"cpu_features": ', b'"cpu_features": 1, "unused": '))
+    control.write(edited(0, b'"cpu_features":', b'"cpu_features":1,"unused":'))
