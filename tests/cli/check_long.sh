@@ -11,7 +11,7 @@ files = glob.glob(sys.argv[1] + "/scenarios/*/*.yaml")
 assert files
 validator = jsonschema.validators.validator_for(schema)(schema)
 for file in files:
-    validator.validate(yaml.safe_load(open(file)))
+    validator.validate(yaml.load(open(file), yaml.CSafeLoader))
 try:
     jsonschema.validate({"squall": 1, "name": "a", "system": {"model": "raft", "nods": 1}}, schema)
 except jsonschema.ValidationError:

@@ -111,6 +111,7 @@ def check_writes(name, text):
 
 
 def check_symbols(build):
+    objects = []
     for root, _, names in os.walk(build):
         for name in sorted(names):
             path = os.path.join(root, name)
@@ -118,13 +119,12 @@ def check_symbols(build):
             layer = 'sim/' if source.startswith(layers.PROCESS) else layers.layer_of(source, layers.LAYERS)
             if not name.endswith('.o') or layer not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
                 continue
-            if not os.path.exists(source[:-1] + 'c'):  # it has moved
-                continue
-            out = subprocess.run(['nm', '-u', path], check=True, capture_output=True, text=True).stdout
-            for line in out.split('\n'):
-                symbol = line.strip()[2:] if line.strip().startswith('U ') else ''
-                if symbol and BANNED.match(symbol) and (source, symbol) not in ASKED:
-                    yield f'{source}: asks for {symbol}'
+            if os.path.exists(source[:-1] + 'c'):  # otherwise it has moved
+                objects.append(source)
+    out = subprocess.run(['nm', '-A', '-u', *objects], cwd=build, check=True, capture_output=True, text=True).stdout
+    for source, symbol in re.findall(r'^(\S+): +U (\S+)$', out, re.M):
+        if BANNED.match(symbol) and (source, symbol) not in ASKED:
+            yield f'{source}: asks for {symbol}'
 
 
 def check_top():
