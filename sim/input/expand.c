@@ -83,7 +83,7 @@ static bool has_ratio(const struct expansion *how, const struct yaml_node *clien
     const struct yaml_node *type = budget_type(client);
     if (type == NULL && preset != NULL) {
         const char *keys = preset_keys(preset, how->has_first_presets);
-        type = budget_type(yaml_parse_own(keys, how->arena));
+        type = budget_type(yaml_parse_own(keys, NULL));
     }
     return type != NULL && type->kind == YAML_SCALAR && strcmp(type->text, "ratio") == 0;
 }
@@ -140,7 +140,7 @@ static const struct yaml_node *expand_preset(const struct expansion *how,
     }
     client = with(how->arena, client, "retry", retry);
     const char *keys = preset_keys(preset, how->has_first_presets);
-    return yaml_overlay(how->arena, yaml_parse_own(keys, how->arena), client, NULL);
+    return yaml_overlay(how->arena, yaml_parse_own(keys, NULL), client, NULL);
 }
 
 /* What a client with a preset of its own inherits: no policy that a preset writes. */

@@ -18,7 +18,7 @@
 const struct schema_key *schema_key_of(const struct schema_object *object, const char *name)
 {
     for (uint32_t index = 0; index < object->key_count; index++) {
-        if (strcmp(object->keys[index].name, name) == 0) {
+        if (object->keys[index].name[0] == name[0] && strcmp(object->keys[index].name, name) == 0) {
             return &object->keys[index];
         }
     }

@@ -35,7 +35,12 @@ static const struct yaml_node *complete_key(const struct completion *completion,
 
 static const char *path_of(const struct completion *completion, const char *path, const char *name)
 {
-    return path[0] == '\0' ? name : arena_printf(completion->arena, "%s.%s", path, name);
+    if (path[0] == '\0') {
+        return name;
+    }
+    char *joined = arena_alloc_raw(completion->arena, strlen(path) + strlen(name) + 2);
+    stpcpy(stpcpy(stpcpy(joined, path), "."), name); /* much faster than arena_printf */
+    return joined;
 }
 
 /* One form for one value: "1000ms" and "1s", "0x10" and "16". */
@@ -301,7 +306,7 @@ static const struct yaml_node *default_of(const struct completion *completion,
     }
     struct diag diag;
     diag_init(&diag);
-    const struct yaml_node *raw = yaml_parse_own(key->initial, completion->arena);
+    const struct yaml_node *raw = yaml_parse_own(key->initial, NULL);
     struct completion inner = {completion->arena, &diag, completion->filling, NULL};
     const struct yaml_node *complete = complete_key(&inner, key, raw, path);
     ASSERT(complete != NULL);

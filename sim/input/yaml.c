@@ -15,6 +15,8 @@
 #include "sim/input/yaml.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
 #include "sim/base/vec.h"
 #include "sim/input/yaml_graph.h"
 
@@ -475,9 +477,8 @@ const struct yaml_node *yaml_parse(const char *file, const char *text, size_t si
                                                           : NULL;
 }
 
-const struct yaml_node *yaml_parse_own(const char *text, struct arena *arena)
+static const struct yaml_node *parse_own(const char *text, struct arena *arena)
 {
-    ASSERT(text != NULL);
     struct diag diag;
     diag_init(&diag);
     struct loader loader = {.file = "", .arena = arena, .diag = &diag, .has_no_places = true};
@@ -485,6 +486,21 @@ const struct yaml_node *yaml_parse_own(const char *text, struct arena *arena)
     ASSERT(root != NULL);
     diag_release(&diag);
     return root;
+}
+
+const struct yaml_node *yaml_parse_own(const char *text, struct arena *arena)
+{
+    static struct arena kept;
+    static struct map trees; /* hash of a text -> its tree in `kept` */
+    ASSERT(text != NULL);
+    if (arena != NULL) {
+        return parse_own(text, arena);
+    }
+    const uint64_t hash = hash_text(text);
+    if (map_find(&trees, hash) == NULL) {
+        map_put(&trees, hash, (uintptr_t)parse_own(text, &kept));
+    }
+    return (const struct yaml_node *)(uintptr_t)*map_find(&trees, hash);
 }
 
 bool yaml_read(const char *path, struct text *content, struct diag *diag)
@@ -565,7 +581,8 @@ bool yaml_is_removal(const struct yaml_node *node)
 static uint32_t index_of(const struct yaml_node *node, const char *key)
 {
     uint32_t index = 0;
-    while (index < node->count && strcmp(node->keys[index]->text, key) != 0) {
+    while (index < node->count &&
+           (node->keys[index]->text[0] != key[0] || strcmp(node->keys[index]->text, key) != 0)) {
         index++;
     }
     return index;

@@ -59,7 +59,7 @@ const struct yaml_node *yaml_parse(const char *file, const char *text, size_t si
                                    struct arena *arena, struct diag *diag);
 
 /* Text of our own, such as a default: an error in it is an assertion. Its nodes have no place
- * (line 0). */
+ * (line 0). With a NULL arena, a text is parsed only once, and its tree is never freed. */
 const struct yaml_node *yaml_parse_own(const char *text, struct arena *arena);
 
 /* Is it an empty plain scalar, '~' or 'null': a key without a value? */

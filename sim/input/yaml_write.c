@@ -6,18 +6,23 @@
 
 #include <string.h>
 
+static bool is_alphanumeric(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+}
+
 /* May the text stand without quotes, in flow style too? Stricter than YAML; the empty text and the
  * words for "no value" are not. */
 static bool is_plain_text(const char *text)
 {
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    static const char inner[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                "0123456789_./%+-=<>()*^";
-    size_t length = strlen(text);
-    bool starts_well = strspn(text, letters) > 0 || strspn(text, "0123456789") > 0 ||
-                       (text[0] == '-' && strspn(text + 1, "0123456789") > 0) ||
-                       (text[0] == '.' && text[1] == '/');
-    return length > 0 && starts_well && strspn(text, inner) == length && strcmp(text, "null") != 0;
+    const bool starts_well = is_alphanumeric(text[0]) ||
+                             (text[0] == '-' && text[1] >= '0' && text[1] <= '9') ||
+                             (text[0] == '.' && text[1] == '/');
+    const char *end = text;
+    while (is_alphanumeric(*end) || (*end != '\0' && strchr("_./%+-=<>()*^", *end) != NULL)) {
+        end++;
+    }
+    return starts_well && *end == '\0' && strcmp(text, "null") != 0;
 }
 
 static void write_scalar(const char *text, struct text *out)

@@ -139,15 +139,15 @@ static bool is_same_scalar(const struct schema_key *key, const char *left, const
 }
 
 /* Would the key have this value anyway, in some version of the format? */
-static bool is_default(struct lint *lint, const struct schema_key *key,
-                       const struct yaml_node *node, const struct position *at)
+static bool is_default(const struct schema_key *key, const struct yaml_node *node,
+                       const struct position *at)
 {
     if (at->preset != NULL && yaml_is_same(at->preset, node)) {
         return true;
     }
     if (node->kind != YAML_SCALAR) {
         const bool is_collection = key->initial != NULL && strpbrk(key->initial, "{[") != NULL;
-        return is_collection ? yaml_is_same(yaml_parse_own(key->initial, &lint->arena), node)
+        return is_collection ? yaml_is_same(yaml_parse_own(key->initial, NULL), node)
                              : node->count == 0;
     }
     const struct version version = version_of(1);
@@ -480,7 +480,7 @@ static const void *visit(void *context, const struct walk_step *step)
         if (key->form == SCHEMA_OPTIONS) {
             return enter_options(lint, step->parent, at) ? at : NULL;
         }
-        if (is_default(lint, key, node, at)) {
+        if (is_default(key, node, at)) {
             return NULL;
         }
         if (key->object == NULL || node->kind == YAML_SCALAR) {
