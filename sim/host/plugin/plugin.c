@@ -159,10 +159,13 @@ void *plugin_open(const char *path, const char *symbol, struct err *err)
         err_set(err, ERR_INPUT, "cannot read plugin '%s'", path);
         return NULL;
     }
-    struct load_address address;
-    load_address_init(&address, path);
-    void *object = dlopen(real, RTLD_NOW | RTLD_LOCAL);
-    load_address_release(&address);
+    void *object = dlopen(real, RTLD_NOW | RTLD_LOCAL | RTLD_NOLOAD);
+    if (object == NULL) { /* reserving the address takes hundreds of system calls */
+        struct load_address address;
+        load_address_init(&address, path);
+        object = dlopen(real, RTLD_NOW | RTLD_LOCAL);
+        load_address_release(&address);
+    }
     if (object == NULL) {
         err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
         return NULL;
