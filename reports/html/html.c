@@ -206,9 +206,7 @@ static const char *cell_list(struct report_data *data)
         text_printf(&list, "%s%lld", i == 0 ? "(" : ",", (long long)data->cells[i].cell_id);
     }
     text_add(&list, data->cell_count == 0 ? "()" : ")");
-    const char *kept = arena_strdup(&data->arena, text_of(&list));
-    text_release(&list);
-    return kept;
+    return text_finish(&list, &data->arena);
 }
 
 bool html_write(struct plot_context *context, const struct html_options *options, struct err *err)

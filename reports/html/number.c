@@ -24,9 +24,7 @@ const char *number_grouped(struct arena *arena, int64_t number)
         }
         text_add_bytes(&out, &digits[i], 1);
     }
-    const char *kept = arena_strdup(arena, text_of(&out));
-    text_release(&out);
-    return kept;
+    return text_finish(&out, arena);
 }
 
 const char *number_percent(struct arena *arena, double share)

@@ -121,9 +121,7 @@ const char *plot_short(struct report_data *data, const char *text, uint32_t char
     text_init(&out);
     text_add(&out, "");
     gnuplot_clean(&out, text, characters);
-    const char *kept = arena_strdup(&data->arena, text_of(&out));
-    text_release(&out);
-    return kept;
+    return text_finish(&out, &data->arena);
 }
 
 /* Is the word, of that length, one of the title's? */
@@ -406,7 +404,5 @@ const char *plot_theory_text(struct report_data *data, const char *lines, bool h
         at += length + (at[length] == '\n' ? 1 : 0);
     }
     text_add(&out, has_curve && *lines == '\0' ? "" : ".");
-    const char *kept = arena_strdup(&data->arena, text_of(&out));
-    text_release(&out);
-    return kept;
+    return text_finish(&out, &data->arena);
 }

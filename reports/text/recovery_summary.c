@@ -48,9 +48,7 @@ const char *recovery_summary_text(struct arena *arena, const struct recovery_sum
     struct text text;
     text_init(&text);
     recovery_summary_add(&text, summary);
-    const char *copy = arena_strdup(arena, text_of(&text));
-    text_release(&text);
-    return copy;
+    return text_finish(&text, arena);
 }
 
 double recovery_summary_mean_s(const struct outcome_cell *cell)

@@ -7,6 +7,7 @@
  * compared as they are: no locale, no case folding, '?' is one byte. */
 #include "sim/base/text.h"
 
+#include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/lookalike.h"
 #include "sim/base/order.h"
@@ -364,12 +365,9 @@ bool text_next_line(const char **rest, struct text *line)
     return has_line;
 }
 
-void text_add_json_member(struct text *text, const char *name, const char *value)
+char *text_finish(struct text *text, struct arena *arena)
 {
-    text_printf(text, ",\"%s\":", name);
-    if (value == NULL) {
-        text_add(text, "null");
-    } else {
-        text_add_json(text, value);
-    }
+    char *copy = arena_strdup(arena, text_of(text));
+    text_release(text);
+    return copy;
 }

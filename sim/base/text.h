@@ -51,7 +51,8 @@ bool text_glob(const char *pattern, const char *string);
 
 /* Replaces `line` with the next line of `*rest`, without its line break. False: there is none. */
 bool text_next_line(const char **rest, struct text *line);
-/* Appends a comma and a member of a JSON object. A NULL value becomes null. */
-void text_add_json_member(struct text *text, const char *name, const char *value);
+struct arena;
+/* Releases the text, and returns a copy of it in the arena. */
+char *text_finish(struct text *text, struct arena *arena);
 
 #endif

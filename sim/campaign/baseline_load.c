@@ -72,8 +72,7 @@ static void match_cells(struct matching *matching)
     if (alone_count > ALONE_NAMED) {
         text_printf(&alone, " and %u more configurations", alone_count - ALONE_NAMED);
     }
-    baseline->alone = arena_strdup(&matching->plan->arena, text_of(&alone));
-    text_release(&alone);
+    baseline->alone = text_finish(&alone, &matching->plan->arena);
     map_release(&labels);
 }
 

@@ -165,9 +165,7 @@ static const char *code_of(struct plan *plan, const struct results_identity *ide
             text_add(&codes, identities[i].code);
         }
     }
-    const char *kept = arena_strdup(&plan->arena, text_of(&codes));
-    text_release(&codes);
-    return kept;
+    return text_finish(&codes, &plan->arena);
 }
 
 static bool register_plan(struct campaign *campaign, struct err *err)

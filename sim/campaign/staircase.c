@@ -107,9 +107,7 @@ static const char *stages_of(const struct hysteresis_ramp *ramp, struct arena *a
         text_printf(&text, "%s{duration: 0s, target: %s}, {duration: %s, target: %s}",
                     i == 0 ? "" : ", ", rate, dwell, rate);
     }
-    const char *stages = arena_strdup(arena, text_of(&text));
-    text_release(&text);
-    return stages;
+    return text_finish(&text, arena);
 }
 
 static void replace_load(const struct spec_load *load, const struct hysteresis_ramp *ramp,

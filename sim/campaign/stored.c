@@ -78,8 +78,7 @@ static bool list_seeds(struct results *results, struct arena *arena, const char 
         }
         i += (uint32_t)count;
     }
-    *text = arena_strdup(arena, text_of(&list));
-    text_release(&list);
+    *text = text_finish(&list, arena);
     vec_release(&seeds);
     return is_fine;
 }

@@ -39,9 +39,7 @@ static const char *read_text(FILE *file, struct arena *arena)
     while ((byte = fgetc(file)) != EOF && byte != '\0') {
         text_add_bytes(&text, &(char){(char)byte}, 1);
     }
-    const char *kept = arena_strdup(arena, text_of(&text));
-    text_release(&text);
-    return kept;
+    return text_finish(&text, arena);
 }
 
 void recording_read_head(FILE *file, struct recording_head *head, struct arena *arena)

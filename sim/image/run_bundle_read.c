@@ -44,9 +44,7 @@ static const char *printable(struct arena *arena, const char *text)
     struct text out;
     text_init(&out);
     text_add_escaped(&out, text, breaks);
-    const char *copy = arena_strdup(arena, text_of(&out));
-    text_release(&out);
-    return copy;
+    return text_finish(&out, arena);
 }
 
 static bool damaged(const struct reader *reader, const char *reason)

@@ -326,9 +326,7 @@ const char *import_unique(struct import *import, const char *words)
         text_add(&out, *at == ',' ? " " : "");
     }
     text_add(&out, "]");
-    const char *unique = arena_strdup(import->arena, text_of(&out));
-    text_release(&out);
-    return unique;
+    return text_finish(&out, import->arena);
 }
 
 /* ------------------------------------------------------------------------------- the report */

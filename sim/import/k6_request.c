@@ -29,9 +29,7 @@ static const char *path_of(struct arena *arena, const char *url)
             text_printf(&path, "%%%02X", byte);
         }
     }
-    const char *result = arena_strdup(arena, text_of(&path));
-    text_release(&path);
-    return result;
+    return text_finish(&path, arena);
 }
 
 static void put_text(struct import *import, struct outline *to, const char *key,

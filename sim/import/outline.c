@@ -105,9 +105,7 @@ const char *outline_quote(struct arena *arena, const char *text)
     struct text out;
     text_init(&out);
     yaml_write_flow(yaml_scalar_new(arena, (struct spec_place){0}, text), &out);
-    const char *quoted = arena_strdup(arena, text_of(&out));
-    text_release(&out);
-    return quoted;
+    return text_finish(&out, arena);
 }
 
 bool outline_has_origin(const struct outline *draft)

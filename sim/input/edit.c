@@ -152,9 +152,7 @@ static const char *write_flow(struct edit *edit, const struct yaml_node *node)
     struct text text;
     text_init(&text);
     (edit->is_json ? write_json : yaml_write_flow)(node, &text);
-    const char *result = arena_strdup(&edit->arena, text_of(&text));
-    text_release(&text);
-    return result;
+    return text_finish(&text, &edit->arena);
 }
 
 /* Replaces a scalar. It keeps the old quotes if they can hold the new value. */

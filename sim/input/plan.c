@@ -234,9 +234,7 @@ static const char *text_of_value(struct arena *arena, const struct yaml_node *va
     struct text text;
     text_init(&text);
     yaml_write_flow(value, &text);
-    const char *result = arena_strdup(arena, text_of(&text));
-    text_release(&text);
-    return result;
+    return text_finish(&text, arena);
 }
 
 /* "any+majority" for [{name: any, ...}, {name: majority, ...}], "any" for {name: any, ...}; NULL

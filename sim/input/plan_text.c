@@ -111,8 +111,7 @@ static const char *with_shared_defaults(struct plan *plan, const char *filled, c
         arena_release(&scratch); /* the result has no node of the cell */
     }
     yaml_write(tree, &text);
-    const char *result = arena_strdup(&plan->arena, text_of(&text));
-    text_release(&text);
+    const char *result = text_finish(&text, &plan->arena);
     arena_release(&arena);
     return result;
 }

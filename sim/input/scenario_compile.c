@@ -186,9 +186,7 @@ static const char *print_tree(const struct yaml_node *tree, struct arena *arena)
     struct text text;
     text_init(&text);
     yaml_write(tree, &text);
-    const char *result = arena_strdup(arena, text_of(&text));
-    text_release(&text);
-    return result;
+    return text_finish(&text, arena);
 }
 
 bool scenario_compile(const struct scenario *scenario, const struct scenario_setting *settings,

@@ -85,9 +85,7 @@ const char *program_expand(struct sq_env *env, const char *text)
     struct text expanded;
     text_init(&expanded);
     placeholder_expand(text, &scope, &expanded, &report);
-    const char *copy = arena_strdup(&node->world->arena, text_of(&expanded));
-    text_release(&expanded);
-    return copy;
+    return text_finish(&expanded, &node->world->arena);
 }
 
 bool program_options_vary(struct sq_env *env, const char *text)

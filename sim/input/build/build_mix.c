@@ -207,9 +207,7 @@ static const char *write_variant(const struct mixer *mixer, const struct draft *
     }
     add_schedule(mixer, &draft->row, variant, &text);
     text_add(&text, "}");
-    const char *written = arena_strdup(mixer->build->arena, text_of(&text));
-    text_release(&text);
-    return written;
+    return text_finish(&text, mixer->build->arena);
 }
 
 /* Adds the fault. NULL: it does not apply to this system, and `why` has the reader's message. */

@@ -52,9 +52,7 @@ static char *expand(struct reader *reader, const char *text)
     struct text expanded;
     text_init(&expanded);
     placeholder_expand(text, &reader->scope, &expanded, &report);
-    char *copy = arena_strdup(reader->build->arena, text_of(&expanded));
-    text_release(&expanded);
-    return copy;
+    return text_finish(&expanded, reader->build->arena);
 }
 
 /* Returns the normalized name. */

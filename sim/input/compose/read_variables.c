@@ -336,8 +336,7 @@ static const char *read_quoted(struct env_file *file)
             file->at += add_escape(&out, at);
         }
     }
-    const char *value = arena_strdup(file->reading->arena, text_of(&out));
-    text_release(&out);
+    const char *value = text_finish(&out, file->reading->arena);
     if (*file->at == '\0') {
         reading_fail(file->reading, &file->statement, MISTAKE_INVALID_VALUE,
                      "the value has no closing quote");
