@@ -3,7 +3,6 @@
  * Finds interference in the stored runs: in their notes, their counts, and their scenario. */
 #include "analysis/outcome/interference.h"
 
-#include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/program.h"

@@ -4,7 +4,6 @@
  * Each query covers all cells together, because a sweep may have ten thousand. */
 #include "analysis/outcome/judging.h"
 
-#include "analysis/fleet/decompose_store.h"
 #include "sim/base/base.h"
 #include "sim/spec/mix.h"
 #include "sim/base/hash.h"

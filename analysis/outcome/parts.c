@@ -7,7 +7,6 @@
 #include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/estimate_store.h"
 
-#include <math.h>
 #include <string.h>
 
 static bool is_decomposed(const struct run_spec *spec)

@@ -3,8 +3,6 @@
 
 #include "sim/base/base.h"
 
-#include <stdio.h>
-
 static bool on_runs(void *context, const struct results_row *row)
 {
     tally_add(context, row->values[0].text, row->values[1].text, (uint64_t)row->values[2].integer);

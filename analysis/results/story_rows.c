@@ -4,8 +4,6 @@
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 
-#include <stdio.h>
-
 bool results_set_story(struct results *results, int64_t run_id, const struct vec *moments,
                        struct err *err)
 {

@@ -11,7 +11,6 @@
 
 #include "analysis/results/results.h"
 #include "models/models.h"
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"

@@ -6,7 +6,6 @@
 #include "sim/debug/trace_text.h"
 
 #include "analysis/statistics/statistics.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/units.h"
 #include "sim/search/pinpoint.h"

@@ -7,7 +7,6 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/open_bundle.h"
 
-#include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/shrink.h"
 #include "sim/worker/interrupt.h"

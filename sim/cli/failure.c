@@ -8,7 +8,6 @@
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
 #include "models/models.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/file_type.h"
 #include "sim/base/units.h"

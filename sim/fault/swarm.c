@@ -6,7 +6,6 @@
  * also draws options of the groups. */
 #include "sim/fault/process.h"
 
-#include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"

@@ -10,8 +10,6 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 
-#include <string.h>
-
 struct filesystem {
     const char *name;
     /* Descriptions of the data that stays on the disk, with their sources. */

@@ -3,12 +3,10 @@
  * The options have not been validated when a base scenario is read. */
 #include "sim/input/image_paths.h"
 
-#include "sim/base/base.h"
 #include "sim/base/host_view.h"
 #include "sim/spec/program.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

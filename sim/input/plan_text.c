@@ -12,7 +12,6 @@
  * The check compares whole cells, so it needs no list of dependent defaults. */
 #include "sim/input/plan_text.h"
 
-#include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/input/version.h"
 

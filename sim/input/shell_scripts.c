@@ -4,7 +4,6 @@
  * not understand, such as a here-document and the commands inside a quoted string. */
 #include "sim/input/shell_scripts.h"
 
-#include "sim/base/base.h"
 #include "sim/base/host_view.h"
 #include "sim/spec/cluster.h"
 #include "sim/base/script_mark.h"

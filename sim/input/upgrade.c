@@ -5,7 +5,6 @@
  * must give the same result. */
 #include "sim/input/upgrade.h"
 
-#include "sim/base/base.h"
 #include "sim/input/edit.h"
 #include "sim/input/plan.h"
 #include "sim/input/version.h"

@@ -41,7 +41,6 @@
 #include "sim/host/program/startup.h"
 #include "sim/spec/templates.h"
 
-#include <stdio.h>
 #include <string.h>
 
 static const struct sq_signal signals[] = {

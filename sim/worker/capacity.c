@@ -11,6 +11,7 @@
 #include "sim/worker/capacity.h"
 
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/interference.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"
@@ -195,20 +196,10 @@ static void search(void *context, uint32_t load, struct run_result *result)
     }
 }
 
-static bool has_program_costs(const struct run_spec *spec)
-{
-    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (spec_has_cpu_costs(spec_program_of(at.part))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
                       struct err *err)
 {
-    if (catalog_runs_programs(spec) && !has_program_costs(spec)) {
+    if (catalog_runs_programs(spec) && !interference_has_cpu_costs(spec)) {
         return err_set(err, ERR_INPUT,
                        "real programs have no finite capacity without CPU costs, which 'squall "
                        "calibrate' measures and writes to the file in 'system.cpuCosts'");

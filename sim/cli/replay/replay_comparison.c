@@ -10,8 +10,6 @@
 #include "sim/campaign/differences.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/replay/replay_bundle.h"
-#include "sim/worker/arms.h"
-#include "sim/worker/runner.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

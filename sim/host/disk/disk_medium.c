@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Read-only queries of a simulated disk for observers: what is durable, and what files hold. */
-#include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/host/disk/disk_state.h"
 

@@ -3,7 +3,6 @@
  * All state is in the node's memory, reached through one of its slots, so a crash discards it. */
 #include "sim/host/plugin/posix_files.h"
 
-#include "sim/base/base.h"
 #include "sim/host/program/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/wait_queue.h"

@@ -10,7 +10,6 @@
  * those of the thread that loads and runs everything. */
 #include "sim/host/plugin/statics.h"
 
-#include "sim/base/base.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/shared_objects.h"
 

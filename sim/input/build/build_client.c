@@ -5,7 +5,6 @@
 
 #include "sim/input/language.h"
 #include "sim/input/lint/no_effect.h"
-#include "sim/input/preset.h"
 
 #include <string.h>
 

@@ -10,7 +10,6 @@
 #include "sim/spec/program.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 static const struct schema_key watch_keys[] = {
     {.name = "watchers",

@@ -3,8 +3,6 @@
  * Reads clock and CPU faults: which clocks jump, and whether a slowdown has any work to slow. */
 #include "sim/input/build/build.h"
 
-#include "sim/input/language.h"
-
 #include <string.h>
 
 /* Checks that the node's service time uses the CPU, which is all that a slowdown affects. */

@@ -5,7 +5,6 @@
 
 #include "sim/input/language.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #define DELAY_STEPS 64 /* quantiles of a delay distribution; its tail has as many */

@@ -13,7 +13,6 @@
 #include "sim/input/language.h"
 #include "sim/spec/cluster.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #define REGIONS_MAX 64

@@ -91,19 +91,6 @@ static void check_options(struct build *build, struct view view, const struct sp
     }
 }
 
-static bool is_same_tree(const struct yaml_node *one, const struct yaml_node *other)
-{
-    struct text texts[2];
-    text_init(&texts[0]);
-    text_init(&texts[1]);
-    yaml_write_flow(one, &texts[0]);
-    yaml_write_flow(other, &texts[1]);
-    const bool is_same = strcmp(text_of(&texts[0]), text_of(&texts[1])) == 0;
-    text_release(&texts[0]);
-    text_release(&texts[1]);
-    return is_same;
-}
-
 struct view cluster_view_with(const struct build *build, uint32_t entry, const char *key)
 {
     for (uint32_t part = 0; part < build->entries[entry].item_count; part++) {
@@ -118,7 +105,7 @@ static void check_fault_model(struct build *build, uint32_t entry, struct view v
 {
     const struct view first = cluster_view_with(build, entry, "faultModel");
     if (view_has(view, "faultModel") &&
-        !is_same_tree(view_node(first, "faultModel"), view_node(view, "faultModel"))) {
+        !yaml_is_same(view_node(first, "faultModel"), view_node(view, "faultModel"))) {
         build_complain(build, view, "faultModel", MISTAKE_INCONSISTENT_VALUES,
                        "the cluster '%s' has one fault model: keep only that of '%s'",
                        build->entries[entry].name, view_text(first, "name"));

@@ -5,7 +5,6 @@
  * because Docker keeps the first for the gateway. */
 #include "sim/input/build/containers.h"
 
-#include "sim/base/base.h"
 #include "sim/base/dns_name.h"
 #include "sim/base/map.h"
 #include "sim/base/node_address.h"

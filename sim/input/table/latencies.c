@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/input/table/latencies.h"
 
-#include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/input/table/cell.h"
 

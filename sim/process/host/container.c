@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/container.h"
 
-#include "sim/base/base.h"
 #include "sim/process/host/images.h"
 #include "sim/process/host/kept_state.h"
 

@@ -26,7 +26,6 @@
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/startup.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 

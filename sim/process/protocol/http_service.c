@@ -8,7 +8,6 @@
  * repeated as in Linux. */
 #include "sim/base/json.h"
 #include "sim/host/program/program_load.h"
-#include "sim/process/host/net/tcp.h"
 #include "sim/process/protocol/http.h"
 #include "sim/spec/http.h"
 

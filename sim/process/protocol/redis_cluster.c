@@ -10,7 +10,6 @@
 #include "sim/process/protocol/redis.h"
 
 #include "sim/host/program/dns_zone.h"
-#include "sim/host/program/program.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -2,7 +2,6 @@
 #include "sim/worker/calibrate/calibration.h"
 
 #include "models/models.h"
-#include "sim/base/base.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/host/program/lifecycle.h"

@@ -7,7 +7,6 @@
 #include "sim/worker/software/inputs.h"
 
 #include "analysis/results/input_rows.h"
-#include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/hash.h"
 #include "sim/base/host_view.h"
@@ -25,7 +24,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
