@@ -9,6 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/snapshot.h"
 
 #include <stdio.h>
 
@@ -92,6 +93,15 @@ static inline struct fleet_exact truth_of(const struct spec_fleet *fleet)
     CHECK(estimate_model(fleet, 0, &model, &err));
     CHECK(fleet_exact(&model, &exact, &err));
     return exact;
+}
+
+/* What running it would say, without running it. */
+static inline void check_refused(const struct spec_fleet *fleet, const char *data)
+{
+    struct err err = {0};
+    CHECK(!estimate_check(fleet, &err));
+    CHECK_EQUAL(err.code, ERR_INPUT);
+    CHECK_SNAPSHOT(err.text, data);
 }
 
 #endif

@@ -97,6 +97,17 @@ static const struct sq_model scripted_model = {
     .signal = scripted_signal,
 };
 
+/* For a catalog in which every name means the scripted model. */
+static inline const struct sq_model *find_scripted(void *context, const char *name,
+                                                   const char *base, struct err *err)
+{
+    (void)context;
+    (void)name;
+    (void)base;
+    (void)err;
+    return &scripted_model;
+}
+
 static inline void keep_life(void *context, const struct sq_life_event *life)
 {
     (void)context;
@@ -194,6 +205,13 @@ static inline uint32_t notes_of(sq_node node)
         count += notes[i].node == node ? 1 : 0;
     }
     return count;
+}
+
+/* A boot that starts one timer of 10 ms, with the tag 1. */
+static inline enum sq_status boot_with_timer(struct sq_env *env)
+{
+    env->clock->start(env, 10 * NS_PER_MS, 1);
+    return SQ_OK;
 }
 
 static inline void send_text(struct sq_env *env, sq_node to, const char *text)

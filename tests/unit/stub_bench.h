@@ -418,4 +418,9 @@ static inline struct spec_client policy_retry(enum spec_backoff backoff, int64_t
     return policy;
 }
 
+static inline uint64_t mask_of(enum sq_status status)
+{
+    return UINT64_C(1) << status;
+}
+
 #endif

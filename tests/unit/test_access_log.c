@@ -8,21 +8,10 @@
 #include "tests/unit/input_catalog.h"
 #include "tests/unit/mistake.h"
 #include "tests/unit/scripted_model.h"
+#include "tests/unit/text_scenario.h"
 
 #include <stdio.h>
 #include <unistd.h>
-
-static struct arena arena;
-static struct diag diag;
-static struct scenario *scenario;
-static struct run_spec spec;
-
-static void release(void)
-{
-    scenario_free(scenario);
-    diag_release(&diag);
-    arena_release(&arena);
-}
 
 /* Compiles a load from a file of this text. To be released in either case. */
 static bool compile_log(const char *text, size_t size, const char *more)
@@ -37,12 +26,7 @@ static bool compile_log(const char *text, size_t size, const char *more)
     ASSERT(file != NULL);
     fwrite(text, 1, size, file);
     fclose(file);
-    arena_init(&arena);
-    diag_init(&diag);
-    spec = (struct run_spec){0};
-    scenario = scenario_parse("t.yaml", yaml, strlen(yaml), &test_catalog, &diag);
-    const bool is_fine =
-        scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &spec, &diag);
+    const bool is_fine = compile_text(yaml, &test_catalog);
     unlink(path);
     return is_fine;
 }

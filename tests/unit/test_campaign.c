@@ -20,16 +20,6 @@ static const char text[] = "squall: 1\n"
 
 static char path[64];
 
-static const struct sq_model *find_scripted(void *context, const char *name, const char *base,
-                                            struct err *err)
-{
-    (void)context;
-    (void)name;
-    (void)base;
-    (void)err;
-    return &scripted_model;
-}
-
 static const struct catalog scripted_catalog = {.find_model = find_scripted,
                                                 .model_names = planned_no_names,
                                                 .check_names = planned_checks,

@@ -4,8 +4,6 @@
 #include "tests/unit/judge_fixture.h"
 #include "tests/unit/snapshot.h"
 
-#include "sim/base/base.h"
-
 static struct fixture f;
 static const struct sq_judge *judge;
 static char told[64]; /* a letter for each call */

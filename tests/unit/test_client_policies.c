@@ -2,7 +2,6 @@
  *
  * The client policy list (sim/input/build/build_client.c), the scenario format and the presets
  * agree: each policy is a block, each block is a policy, and presets set nothing else. */
-#include "sim/base/base.h"
 #include "sim/input/build/build.h"
 #include "sim/input/preset.h"
 #include "tests/unit/harness.h"

@@ -3,7 +3,6 @@
  * Connection setup on the stub's test bench: gRPC's backoff parameters, which calls wait or fail,
  * the causes of closing, and a node's connection limit. */
 #include "sim/client/stub.h"
-#include "sim/core/net.h"
 #include "sim/host/node.h"
 
 #include "tests/unit/harness.h"

@@ -7,45 +7,20 @@
 #include "analysis/measure/threshold.h"
 #include "sim/client/request.h"
 #include "sim/input/scenario.h"
+#include "tests/unit/text_scenario.h"
 
 #define HEAD "squall: 1\nname: t\ntime: {warmup: 1s, limit: 5s}\n"
-
-static struct arena arena;
-static struct diag diag;
-static struct scenario *scenario;
-static struct run_spec spec;
-
-static const struct sq_model *find_scripted(void *context, const char *name, const char *base,
-                                            struct err *err)
-{
-    (void)context;
-    (void)name;
-    (void)base;
-    (void)err;
-    return &scripted_model;
-}
 
 static const char *const checks[] = {"no-lost-acked-write", NULL};
 static const struct catalog catalog = {
     .find_model = find_scripted, .check_names = checks, .read_threshold = threshold_read};
-
-static void release(void)
-{
-    scenario_free(scenario);
-    diag_release(&diag);
-    arena_release(&arena);
-}
 
 /* False when it is wrong, and then release() is due as well. */
 static bool compile(const char *body)
 {
     char text[4096];
     snprintf(text, sizeof(text), HEAD "%s", body);
-    arena_init(&arena);
-    diag_init(&diag);
-    spec = (struct run_spec){0};
-    scenario = scenario_parse("t.yaml", text, strlen(text), &catalog, &diag);
-    return scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &spec, &diag);
+    return compile_text(text, &catalog);
 }
 
 static bool has_range(const struct node_set *nodes, sq_node first, uint32_t count)

@@ -559,15 +559,6 @@ TEST(estimate, what_an_estimator_cannot_do_it_says)
     CHECK(estimate_method_find("restart", &method) && method == ESTIMATE_RESTART);
 }
 
-/* What running it would say, without running it. */
-static void check_refused(const struct spec_fleet *fleet, const char *data)
-{
-    struct err err = {0};
-    CHECK(!estimate_check(fleet, &err));
-    CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK_SNAPSHOT(err.text, data);
-}
-
 TEST(estimate, what_cannot_be_estimated_is_known_before)
 {
     struct setting setting = {3, 2, 1, 0, 0, 0};

@@ -207,14 +207,6 @@ LONG_TEST(estimate_groups, intervals_cover)
 
 /* -------------------------------------------------------------------------- who may be asked */
 
-static void check_refused(const struct spec_fleet *fleet, const char *data)
-{
-    struct err err = {0};
-    CHECK(!estimate_check(fleet, &err));
-    CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK_SNAPSHOT(err.text, data);
-}
-
 TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
 {
     static const struct setting setting = {6, 4, 0, 3, 0, 0};

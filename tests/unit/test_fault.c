@@ -15,13 +15,7 @@ static void timer_ticks(struct sq_env *env, uint64_t tag)
     env->clock->start(env, 10 * MS, tag + 1);
 }
 
-static enum sq_status boot_ticks(struct sq_env *env)
-{
-    env->clock->start(env, 10 * MS, 1);
-    return SQ_OK;
-}
-
-static const struct script ticker = {.boot = boot_ticks, .timer = timer_ticks};
+static const struct script ticker = {.boot = boot_with_timer, .timer = timer_ticks};
 
 static struct world *strike(struct world_fixture *fixture, uint32_t nodes, struct script what,
                             struct spec_fault *list, uint32_t count)
@@ -189,7 +183,7 @@ static void timer_talks(struct sq_env *env, uint64_t tag)
 }
 
 static const struct script talker = {
-    .boot = boot_ticks, .timer = timer_talks, .deliver = count_message};
+    .boot = boot_with_timer, .timer = timer_talks, .deliver = count_message};
 
 TEST(fault, without_a_target_the_links_between_struck_nodes_suffer_too)
 {
@@ -389,7 +383,7 @@ TEST(fault, a_fault_of_directory_calls_reaches_sync_dir)
     fault.methods = SPEC_IO_DIRECTORY;
     struct world_fixture fixture;
     struct world *world = strike(
-        &fixture, 1, (struct script){.boot = boot_ticks, .timer = timer_syncs_names}, &fault, 1);
+        &fixture, 1, (struct script){.boot = boot_with_timer, .timer = timer_syncs_names}, &fault, 1);
     run(world, &fixture, 1, 100 * MS);
     REQUIRE(note_count > 0);
     CHECK_EQUAL(notes[0].what, SQ_E_IO);
@@ -593,7 +587,7 @@ TEST(fault, a_freeze_holds_what_a_node_does_and_the_undoing_is_exact)
     fault.factor = 0;
     struct world_fixture fixture;
     struct world *world =
-        strike(&fixture, 1, (struct script){.boot = boot_ticks, .timer = timer_works}, &fault, 1);
+        strike(&fixture, 1, (struct script){.boot = boot_with_timer, .timer = timer_works}, &fault, 1);
     run(world, &fixture, 1, NS_PER_S);
     for (uint32_t i = 0; i < note_count; i++) {
         CHECK_EQUAL(notes[i].time, (i + 1) * 20 * MS + (i < 5 ? 0 : 333 * MS));

@@ -4,7 +4,6 @@
 #include "tests/unit/scripted_model.h"
 
 #include "sim/base/time.h"
-#include "sim/fault/fault.h"
 
 #define MS NS_PER_MS
 
@@ -154,14 +153,8 @@ static void deliver_notes(struct sq_env *env, sq_node from, const void *data, si
     note(env, 1);
 }
 
-static enum sq_status boot_sends(struct sq_env *env)
-{
-    env->clock->start(env, 10 * MS, 1);
-    return SQ_OK;
-}
-
 static const struct script senders = {
-    .boot = boot_sends, .timer = timer_sends, .deliver = deliver_notes};
+    .boot = boot_with_timer, .timer = timer_sends, .deliver = deliver_notes};
 
 /* A stopped process finds in its inbox what came meanwhile; a machine that was away does not. */
 TEST(fault_clock, a_suspended_host_hears_nothing)

@@ -32,13 +32,7 @@ static void timer_does_all(struct sq_env *env, uint64_t tag)
     env->clock->start(env, 10 * MS, tag + 1);
 }
 
-static enum sq_status boot_does_all(struct sq_env *env)
-{
-    env->clock->start(env, 10 * MS, 1);
-    return SQ_OK;
-}
-
-static const struct script busy = {.boot = boot_does_all, .timer = timer_does_all};
+static const struct script busy = {.boot = boot_with_timer, .timer = timer_does_all};
 static const bool chosen[] = {true};
 static const bool nobody[] = {false};
 
@@ -264,7 +258,7 @@ static void timer_passes(struct sq_env *env, uint64_t tag)
 
 TEST(fault_counts, a_slowdown_leaves_alone_what_needs_no_core)
 {
-    const struct script passing = {.boot = boot_does_all, .timer = timer_passes};
+    const struct script passing = {.boot = boot_with_timer, .timer = timer_passes};
     struct spec_fault fault = whole_fault(SPEC_STRESS_CHAOS, SPEC_ACTION_CPU);
     struct fault_count count = count_of(passing, 50 * MS, &fault, 1);
     CHECK(count.passed > 10);
@@ -287,7 +281,7 @@ TEST(fault_counts, a_pause_within_another_changes_nothing_unless_it_is_longer)
 
 TEST(fault_counts, a_jump_of_the_time_of_day_is_seen_by_who_asks_for_it)
 {
-    const struct script ticking = {.boot = boot_does_all, .timer = timer_passes};
+    const struct script ticking = {.boot = boot_with_timer, .timer = timer_passes};
     struct spec_fault fault = whole_fault(SPEC_TIME_CHAOS, SPEC_ACTION_CLOCK);
     CHECK_EQUAL(count_of(ticking, NS_PER_S, &fault, 1).passed, 0);
     fault.clock_drift_ppm = 100;

@@ -3,7 +3,6 @@
  * Faults triggered by a node's events, and faults that reuse another fault's targets. */
 #include "tests/unit/scripted_model.h"
 
-#include "sim/core/net.h"
 #include "sim/fault/fault.h"
 
 #define MS NS_PER_MS
@@ -24,13 +23,7 @@ static void timer_tells(struct sq_env *env, uint64_t tag)
     }
 }
 
-static enum sq_status boot_tells(struct sq_env *env)
-{
-    env->clock->start(env, 10 * MS, 1);
-    return SQ_OK;
-}
-
-static const struct script teller = {.boot = boot_tells, .timer = timer_tells};
+static const struct script teller = {.boot = boot_with_timer, .timer = timer_tells};
 
 /* What strikes when `kind` has happened: on the node where it did. */
 static struct spec_fault waiting(enum spec_fault_kind kind, enum spec_fault_action action,

@@ -4,7 +4,6 @@
  * faults. */
 #include "tests/unit/scripted_model.h"
 
-#include "sim/core/net.h"
 #include "sim/fault/fault.h"
 
 #define MS        NS_PER_MS
@@ -29,12 +28,6 @@ static void timer_greets(struct sq_env *env, uint64_t tag)
     env->clock->start(env, 10 * MS, tag + 1);
 }
 
-static enum sq_status boot_greets(struct sq_env *env)
-{
-    env->clock->start(env, 10 * MS, 1);
-    return SQ_OK;
-}
-
 static void deliver_notes(struct sq_env *env, sq_node from, const void *data, size_t size)
 {
     uint64_t number = 0;
@@ -53,7 +46,7 @@ static void deliver_notes(struct sq_env *env, sq_node from, const void *data, si
 }
 
 static const struct script greeter = {
-    .boot = boot_greets, .timer = timer_greets, .deliver = deliver_notes};
+    .boot = boot_with_timer, .timer = timer_greets, .deliver = deliver_notes};
 
 /* From 100 to 400 ms; what each node hears goes to `heard`. */
 static void run_fault(struct spec_fault *fault, uint32_t nodes, uint64_t seed)

@@ -4,7 +4,6 @@
  * the same arms run separately. */
 #include "sim/worker/fork_run.h"
 
-#include "analysis/recovery/metastability.h"
 #include "sim/base/units.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/pool.h"

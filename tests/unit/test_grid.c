@@ -3,8 +3,6 @@
 
 #include "tests/unit/harness.h"
 
-#include <string.h>
-
 #define CELLS_MAX 16
 
 /* The columns, or 0 where the labels are no table. */

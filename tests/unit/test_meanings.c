@@ -111,13 +111,6 @@ static void on_seen(void *context, const struct sq_seen *what)
     }
 }
 
-static int compare_times(const void *left, const void *right)
-{
-    const int64_t one = *(const int64_t *)left;
-    const int64_t other = *(const int64_t *)right;
-    return one < other ? -1 : one > other;
-}
-
 /* Of all that ended, answered or not, in ms. */
 static double median_ms(const struct world *world, const struct seen *seen)
 {
@@ -130,7 +123,7 @@ static double median_ms(const struct world *world, const struct seen *seen)
             vec_append(&times, &(int64_t){operation->completed - operation->intended});
         }
     }
-    vec_sort(&times, compare_times);
+    vec_sort(&times, compare_i64);
     const uint32_t middle = times.count / 2;
     const double median = times.count == 0 ? -1 : (double)*(int64_t *)vec_at(&times, middle) / 1e6;
     vec_release(&times);

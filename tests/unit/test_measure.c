@@ -4,10 +4,10 @@
 #include "analysis/check/check.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/measure.h"
-#include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/result_metric.h"
 
 #include <string.h>
 
@@ -143,17 +143,6 @@ static void play(struct measures *measures, struct kv_history *history)
     }
 }
 
-static double value_of(const struct run_result *result, const char *name)
-{
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return -1;
-}
-
 TEST(measure, every_row_puts_something_into_the_result)
 {
     static struct measures measures;
@@ -175,25 +164,25 @@ TEST(measure, every_row_puts_something_into_the_result)
     measures_on_life(&measures, &(struct sq_life_event){.node = 0, .what = SQ_LIFE_BOOT});
     metrics_finish(&measures.run.metrics, spec.limit_ns, &result);
     measures_finish(&measures, spec.limit_ns, &result);
-    CHECK(value_of(&result, "client.stale avg") == 0);            /* freshness */
-    CHECK(value_of(&result, "raft.election-time-us max") == 1e6); /* shown, elections */
-    CHECK(value_of(&result, "nodes.agreed-after-us max") == 1e6); /* agreement */
-    CHECK(value_of(&result, "client.taken-again avg") == .5);     /* takes */
-    CHECK(value_of(&result, "presence.missing max") == 1);        /* presence */
+    CHECK(metric_of(&result, "client.stale avg") == 0);            /* freshness */
+    CHECK(metric_of(&result, "raft.election-time-us max") == 1e6); /* shown, elections */
+    CHECK(metric_of(&result, "nodes.agreed-after-us max") == 1e6); /* agreement */
+    CHECK(metric_of(&result, "client.taken-again avg") == .5);     /* takes */
+    CHECK(metric_of(&result, "presence.missing max") == 1);        /* presence */
     CHECK_EQUAL(result.visibility.count, 1);
     CHECK_EQUAL(result.visibility.minimum, NS_PER_S);
-    CHECK(value_of(&result, "user_uptime") == 1);
-    CHECK(value_of(&result, "yield") == 1);
-    CHECK(value_of(&result, "harvest") == .5);
-    CHECK(value_of(&result, "gray") == 0);
-    CHECK(value_of(&result, "worst_shard") == 0);
-    CHECK(value_of(&result, "worst_shard_group") == 2);
-    CHECK(value_of(&result, "median_shard") == 1. / 3);
-    CHECK(value_of(&result, "whole_shards") == 1. / 3);
-    CHECK(value_of(&result, "shards_out") == 1. / 3);
-    CHECK(value_of(&result, "outage_ns") == 1e6);
-    CHECK(value_of(&result, "gone") == 1); /* endings */
-    CHECK(value_of(&result, "gray_up_up_s") > 0);
+    CHECK(metric_of(&result, "user_uptime") == 1);
+    CHECK(metric_of(&result, "yield") == 1);
+    CHECK(metric_of(&result, "harvest") == .5);
+    CHECK(metric_of(&result, "gray") == 0);
+    CHECK(metric_of(&result, "worst_shard") == 0);
+    CHECK(metric_of(&result, "worst_shard_group") == 2);
+    CHECK(metric_of(&result, "median_shard") == 1. / 3);
+    CHECK(metric_of(&result, "whole_shards") == 1. / 3);
+    CHECK(metric_of(&result, "shards_out") == 1. / 3);
+    CHECK(metric_of(&result, "outage_ns") == 1e6);
+    CHECK(metric_of(&result, "gone") == 1); /* endings */
+    CHECK(metric_of(&result, "gray_up_up_s") > 0);
     REQUIRE(result.regions.count == 1);
     CHECK_EQUAL(((const struct result_region *)vec_at(&result.regions, 0))->ok, 2);
     result_release(&result);

@@ -6,8 +6,6 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/snapshot.h"
 
-#include <string.h>
-
 static const struct run_spec spec = {0};
 
 static const char *told(const struct op_history *op_history, uint32_t index, struct text *text)

@@ -4,7 +4,6 @@
 #include "analysis/statistics/permutation_test.h"
 
 #include "analysis/statistics/statistics.h"
-#include "sim/base/base.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
 

@@ -10,6 +10,7 @@
 #include "analysis/measure/presence.h"
 #include "squall_check.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/result_metric.h"
 
 #define S         NS_PER_S
 #define TICK      (1500 * NS_PER_MS)
@@ -194,17 +195,6 @@ TEST(presence, news_that_were_lost_are_asked_for)
 
 /* ------------------------------------------------------------------------------------- measure */
 
-static double value_of(const struct run_result *result, const char *name)
-{
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return -1;
-}
-
 static struct measures measures;
 
 static void see(sq_node node, uint64_t who, bool is_here, bool is_shown)
@@ -270,9 +260,9 @@ TEST(presence, ghosts_are_shown_and_gone_and_missing_are_there_and_not_shown)
     call_the_roll(4 * S); /* n2 shows 1, who is gone; n1, which nobody would ask, still misses 2 */
     metrics_finish(&measures.run.metrics, spec.limit_ns, &result);
     measures_finish(&measures, spec.limit_ns, &result);
-    CHECK(value_of(&result, "ghosts last") == 1);
-    CHECK(value_of(&result, "missing-n1 last") == 1);
-    CHECK(value_of(&result, "missing-n2 max") == 1);
+    CHECK(metric_of(&result, "ghosts last") == 1);
+    CHECK(metric_of(&result, "missing-n1 last") == 1);
+    CHECK(metric_of(&result, "missing-n2 max") == 1);
     result_release(&result);
     kv_history_release(&history);
     measures_release(&measures);

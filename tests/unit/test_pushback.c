@@ -12,11 +12,6 @@
 
 #define S NS_PER_S
 
-static uint64_t mask_of(enum sq_status status)
-{
-    return UINT64_C(1) << status;
-}
-
 /* 100 ms, 200 ms, 400 ms, ... */
 static struct spec_client policy_exact(uint32_t attempts)
 {

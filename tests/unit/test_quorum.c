@@ -60,13 +60,6 @@ static struct sq_env tools(void)
 
 #define DRAWS 200000
 
-static int compare_times(const void *left, const void *right)
-{
-    sq_time a = *(const sq_time *)left;
-    sq_time b = *(const sq_time *)right;
-    return a < b ? -1 : a > b;
-}
-
 TEST(quorum, mixtures_have_the_tails_of_their_parts)
 {
     struct mixture mixture;
@@ -77,7 +70,7 @@ TEST(quorum, mixtures_have_the_tails_of_their_parts)
     for (uint32_t i = 0; i < DRAWS; i++) {
         values[i] = mixture_sample(&env, &mixture);
     }
-    qsort(values, DRAWS, sizeof(*values), compare_times);
+    qsort(values, DRAWS, sizeof(*values), compare_i64);
     static const double at[] = {0.1, 0.5, 0.9, 0.99, 0.999};
     for (uint32_t i = 0; i < sizeof(at) / sizeof(at[0]); i++) {
         double x = (double)values[(uint32_t)(at[i] * DRAWS)] / 1e6;

@@ -8,35 +8,14 @@
 #include "analysis/measure/threshold.h"
 #include "sim/base/globe.h"
 #include "sim/input/scenario.h"
+#include "tests/unit/text_scenario.h"
 
 #include <unistd.h>
 
 #define LOADS_MAX 4
 
-static struct arena arena;
-static struct diag diag;
-static struct scenario *scenario;
-static struct run_spec spec;
-
-static const struct sq_model *find_scripted(void *context, const char *name, const char *base,
-                                            struct err *err)
-{
-    (void)context;
-    (void)name;
-    (void)base;
-    (void)err;
-    return &scripted_model;
-}
-
 static const struct catalog catalog = {.find_model = find_scripted,
                                        .read_threshold = threshold_read};
-
-static void release(void)
-{
-    scenario_free(scenario);
-    diag_release(&diag);
-    arena_release(&arena);
-}
 
 /* False when it is wrong, and then release() is due as well. */
 static bool compile_among(const char *regions, const char *body)
@@ -45,11 +24,7 @@ static bool compile_among(const char *regions, const char *body)
     snprintf(text, sizeof(text),
              "squall: 2\nname: t\ntime: {warmup: 1s, limit: 60s}\nregions: {%s}\n%s", regions,
              body);
-    arena_init(&arena);
-    diag_init(&diag);
-    spec = (struct run_spec){0};
-    scenario = scenario_parse("t.yaml", text, strlen(text), &catalog, &diag);
-    return scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &spec, &diag);
+    return compile_text(text, &catalog);
 }
 
 static bool compile(const char *body)

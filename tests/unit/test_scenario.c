@@ -12,6 +12,7 @@
 #include "tests/unit/input_catalog.h"
 #include "tests/unit/mistake.h"
 #include "tests/unit/snapshot.h"
+#include "tests/unit/text_scenario.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -19,25 +20,9 @@
 
 #define DATA "tests/unit/data"
 
-static struct arena arena;
-static struct diag diag;
-static struct scenario *scenario;
-static struct run_spec spec;
-
-static void release(void)
-{
-    scenario_free(scenario);
-    diag_release(&diag);
-    arena_release(&arena);
-}
-
 static bool compile_quietly(const char *text)
 {
-    arena_init(&arena);
-    diag_init(&diag);
-    spec = (struct run_spec){0};
-    scenario = scenario_parse("t.yaml", text, strlen(text), &test_catalog, &diag);
-    bool is_fine = scenario != NULL && scenario_compile(scenario, NULL, 0, &arena, &spec, &diag);
+    bool is_fine = compile_text(text, &test_catalog);
     CHECK((scenario == NULL) == (diag.count > 0));
     return is_fine;
 }

@@ -366,13 +366,6 @@ TEST(server, the_gradient_limit_grows_on_steady_latency_and_shrinks_when_it_jump
 
 /* ------------------------------------------------------------------------- stationary behaviour */
 
-static int compare_times(const void *left, const void *right)
-{
-    const sq_time a = *(const sq_time *)left;
-    const sq_time b = *(const sq_time *)right;
-    return a < b ? -1 : a > b;
-}
-
 struct stationary {
     double sojourn_s;
     double wait_probability; /* an arrival finds `servers` or more in the system */
@@ -385,7 +378,7 @@ static struct stationary observe(const struct lab *lab, uint32_t servers)
     for (uint32_t i = 0; i < lab->count; i++) {
         ends[i] = lab->operations[i].completed;
     }
-    qsort(ends, lab->count, sizeof(*ends), compare_times);
+    qsort(ends, lab->count, sizeof(*ends), compare_i64);
     uint32_t ended = 0;
     uint32_t counted = 0;
     for (uint32_t i = 0; i < lab->count; i++) {

@@ -10,7 +10,6 @@
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 TEST(shard, each_run_is_in_one_part_and_parts_are_alike_in_size)

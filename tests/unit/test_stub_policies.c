@@ -10,11 +10,6 @@
 
 #define S NS_PER_S
 
-static uint64_t mask_of(enum sq_status status)
-{
-    return UINT64_C(1) << status;
-}
-
 static void check_times(const struct bench *bench, uint32_t count, const int64_t *times_ns)
 {
     check_sends(bench, count, times_ns);

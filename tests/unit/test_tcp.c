@@ -6,7 +6,6 @@
  * s on by up to 256 ms, and from 16 s on by up to 2 s. */
 #include "tests/unit/scripted_model.h"
 
-#include "sim/core/net.h"
 #include "sim/spec/judging.h"
 
 #define MS       NS_PER_MS

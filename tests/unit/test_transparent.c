@@ -14,11 +14,6 @@
 
 #define S NS_PER_S
 
-static uint64_t mask_of(enum sq_status status)
-{
-    return UINT64_C(1) << status;
-}
-
 /* One attempt, no retries. */
 static struct spec_client policy_once(void)
 {
