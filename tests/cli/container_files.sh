@@ -4,11 +4,6 @@
 # shellcheck disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-fi
-
 mkdir -p layer/{app/old,data,seed,var/log,run} host/sub
 echo image | tee layer/app/{conf,gone,first,old/file} layer/{data,seed}/initial >/dev/null
 head -c 2000000 /dev/zero >layer/app/large
@@ -25,10 +20,6 @@ scenario()
 {
     printf '%s\n' 'squall: 2' 'name: s' 'seeds: 1' 'time: {warmup: 0s, limit: 20s}' \
         "system: {model: process, nodes: 1, options: {protocol: none, image: ./oci, $1}}" "${@:2}" >s.yaml
-}
-replay()
-{
-    squall replay s.yaml --allow-processes --seed 1 --program-log "$@"
 }
 # passes PART [OPTIONS [LINE...]]: runs a part of tests/process/container_files.sh.
 passes()
@@ -56,10 +47,6 @@ shows '^ *0\.0[0-9]* .* done faults$'
 
 # A mount of the host that is not simulated matters only if a program uses it.
 outside='mounts: {/var/run/host.sock: outside, /app/old: outside, /sys/fs/cgroup: outside}'
-run()
-{
-    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
-}
 scenario "oneShot: true, command: [cat, /app/conf], $outside"
 expect 0 -- run
 scenario "oneShot: true, command: [sh, -c, '! cat /app/old/file'], $outside"

@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-    exit
-fi
 for engine in log pages mirror; do
     ${CC:-cc} -O1 -iquote "$root" -o "kv-$engine" "$root"/tests/bench/storage/{server,"$engine"}.c || exit 2
 done

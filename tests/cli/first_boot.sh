@@ -30,14 +30,6 @@ system:
     - {name: test, model: process, nodes: 1, options: {protocol: none, oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "8"]}}
 END
 }
-replay()
-{
-    squall replay s.yaml --allow-processes --seed 1 --program-log "$@"
-}
-run()
-{
-    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
-}
 digest()
 {
     squall replay s.yaml --allow-processes --seed 1 | grep -Eo 'digest [0-9a-f]{16}' | head -1

@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh disable=SC2016 # gdb expands its own variables
 . "$(dirname "$0")/lib.sh"
 exec </dev/null
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-    exit
-fi
 
 cc -g -O0 -pthread -o debugged "$root/tests/process/debugged.c"
 cat >debugged.yaml <<'END'

@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh disable=SC2016 # gdb expands its own variables
 . "$(dirname "$0")/lib.sh"
 exec </dev/null
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-    exit
-fi
 
 terminal=(python3 "$root/tests/cli/shared/terminal.py")
 prompt='<\(gdb\) '

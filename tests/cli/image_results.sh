@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-    exit
-fi
 mkdir -p project/layer project/conf elsewhere
 # build VERSION: rebuilds the image `app`.
 build()

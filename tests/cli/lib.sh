@@ -283,6 +283,22 @@ plugin()
     ${CC:-cc} -std=c17 -O1 -fPIC -shared -I"$root/sim/include" "$@" || exit 2
 }
 
+compile()
+{
+    ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
+}
+
+# `run` and `replay` simulate the programs of s.yaml. A topic that needs another file or other flags redefines them.
+run()
+{
+    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
+}
+
+replay()
+{
+    squall replay s.yaml --allow-processes --seed 1 --program-log "$@"
+}
+
 # digest_of FILE: the digest of the results in a saved summary.
 digest_of()
 {
@@ -373,9 +389,9 @@ finish()
 
 # These topics test nothing but programs. Some of their sources compile only for x86-64.
 case $topic in
-programs* | ci_guide | client* | clusters* | compose | container* | differential | etcd* | first_boot | go | host_leaks | http | ipv6 | \
-    networks | one_network | operate | placeholders | protocols* | ready | requires | services | setup | shared_volumes | sockets | \
-    system_files | templates | tested_software | traffic*)
+programs* | ci_guide | client* | clusters* | compose | container* | differential | durability | etcd* | first_boot | gdb* | go | \
+    host_leaks | http | image_results | ipv6 | networks | one_network | operate | placeholders | protocols* | ready | requires | \
+    services | setup | shared_volumes | sockets | system_files | templates | tested_software | traffic*)
     if ! has_programs; then
         skip "$topic" 'the build omits the model process'
         finish

@@ -14,10 +14,6 @@ check()
 {
     squall check s.yaml "$@"
 }
-run()
-{
-    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
-}
 
 # ---------------------------------------------------------------------------------------------- keys and values
 while IFS='|' read -r option meant column; do

@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-compile()
-{
-    ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
-}
-
 compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/doctor/container_filter.c"
 compile -pthread -o forked "$root/tests/process/forked.c"
 compile -o effects "$root/tests/process/fork_effects.c"

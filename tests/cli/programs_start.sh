@@ -3,11 +3,6 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-compile()
-{
-    ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
-}
-
 compile -o random "$root/tests/process/entropy.c"
 compile -o libuntested.so -shared -fPIC -DUNTESTED -Dmain=draw "$root/tests/process/entropy.c"
 compile -o librandom.so -shared -fPIC -Dmain=draw "$root/tests/process/entropy.c"

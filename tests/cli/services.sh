@@ -17,14 +17,6 @@ system()
         echo "    - {name: ${group%%: *}, model: process, nodes: 1, options: {protocol: none, requires: {port: tests}, $options}$host}" >>s.yaml
     done
 }
-run()
-{
-    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
-}
-replay()
-{
-    squall replay s.yaml --allow-processes --seed 1 --program-log "$@"
-}
 # starts_after SECONDS: the duration of the startup phase.
 starts_after()
 {

@@ -5,10 +5,6 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-fi
 ${CC:-cc} -D_GNU_SOURCE -o sharing "$root/tests/process/sharing.c" || exit 2
 mkdir -p layer/seeded/sub host/sub
 echo image >layer/seeded/sub/file
@@ -37,14 +33,6 @@ job()
 server()
 {
     group "$1" "if [ \$(date +%S) -lt 2 ]; then $2; fi; sleep 100" "${3:-$v}"
-}
-run()
-{
-    squall run s.yaml --allow-processes --restart --jobs 1 --recheck 0% "$@"
-}
-replay()
-{
-    squall replay s.yaml --allow-processes --seed 1 --program-log "$@"
 }
 passes()
 {

@@ -4,12 +4,6 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-if ! has_programs; then
-    skip "$topic" 'the build omits the model process'
-    finish
-    exit
-fi
-
 # add CONTAINER TEMPLATE/FILE SCRIPT: a test command that prints "begin" and "end" around its script.
 add() {
     mkdir -p "$1/${2%/*}"
