@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The gate of `metastability.gate`: Wald's sequential test (analysis/statistics/statistics.h) of the share of
- * a cell's runs that are stuck, which takes the seeds in the order of the plan and decides at the
- * first that settles it. So what it says does not depend on how many seeds there are beyond that
- * one, on workers, or on interruptions. */
+ * The gate of `metastability.gate`: Wald's sequential test (analysis/statistics/statistics.h) of
+ * the share of a cell's runs that are stuck, which takes the seeds in the order of the plan and
+ * decides at the first that settles it. So what it says does not depend on how many seeds there are
+ * beyond that one, on workers, or on interruptions. */
 #ifndef SQUALL_ANALYSIS_GATE_H
 #define SQUALL_ANALYSIS_GATE_H
 

@@ -25,7 +25,7 @@ enum packet_kind {
     PACKET_HANG_UP, /* to a caller: what it asked `from` before sent_ns is not answered any more */
 };
 
-#define NET_SLOT_KERNEL 1 /* packet.slot of a message for a network stack (sim/host/program/kernel.h) */
+#define NET_SLOT_KERNEL 1 /* packet.slot of a message for a network stack (program/kernel.h) */
 
 /* What travels. Reference-counted, from the world's pool; the payload follows. */
 struct packet {
