@@ -176,7 +176,7 @@ const char *const *schema_names(const struct schema_key *key, const struct catal
     return NULL;
 }
 
-/* Editors offer names beside any text. */
+/* Editors offer names in addition to any text. */
 static void add_named_schema(struct text *out, const struct schema_key *key,
                              const struct catalog *catalog)
 {
@@ -271,10 +271,10 @@ static void add_object_schema(struct text *out, const struct schema_object *obje
     text_printf(out, "%s}\n", indent);
 }
 
-void schema_json(const struct catalog *catalog, FILE *file)
+void schema_json(const struct catalog *catalog, FILE *out)
 {
     ASSERT(catalog != NULL);
-    ASSERT(file != NULL);
+    ASSERT(out != NULL);
     struct objects objects = {.count = 0};
     collect(&objects, schema_root());
     collect(&objects, build_program_object());
@@ -290,6 +290,6 @@ void schema_json(const struct catalog *catalog, FILE *file)
     text_add(&text, "  },\n");
     add_object_schema(&text, schema_root(), catalog, "  ");
     text_add(&text, "}\n");
-    fputs(text_of(&text), file);
+    fputs(text_of(&text), out);
     text_release(&text);
 }

@@ -204,7 +204,7 @@ static const struct yaml_node *rewrite_scalar(const struct rewriting *how,
                                               const struct yaml_node *node, bool is_in_collection)
 {
     char found[PATH_MAX];
-    /* Without an image, option_read resolves an item of a list or map that is only a path. */
+    /* Without an image, option_resolve_file takes an item of a list or map that is only a path. */
     if (node->kind != YAML_SCALAR ||
         (is_in_collection && !how->has_image && find_file(how->directory, node->text, found))) {
         return node;

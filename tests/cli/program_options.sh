@@ -59,6 +59,13 @@ holds 'other spellings give the same run' test "$plain" = \
     "$(digest "healthcheck: {interval: [1000 ms], timeout: [], retries: 0, test: [CMD-SHELL, 'true']}, roles: {LEADER: [up]}")"
 holds 'another value gives another run' test "$plain" != "$(digest "healthcheck: {test: 'true', interval: 2s}, roles: {leader: up}")"
 
+# Release 0.4.0 stored scenarios with such lists, and used the last value.
+given "healthcheck: {test: 'true', interval: 1234ms}"
+expect 0 -- run --out old --set 'accept=[nothing-checked]'
+sqlite3 old/results.sqlite "UPDATE scenario SET yaml = replace(yaml, '[1234ms]', '[9s, 1234ms]')"
+stored old "SELECT count(*) FROM scenario WHERE yaml LIKE '%[9s, 1234ms]%'"
+expect 0 'ready after 1\.2' -- squall replay old --allow-processes --seed 1 --program-log
+
 # ---------------------------------------------------------------------------------------------- readiness
 crash='faults: [{name: crash, kind: NodeChaos, action: kill, at: 1s, duration: 500ms}]'
 given "healthcheck: {test: 'test ! -e again', interval: 1s}, readyTimeout: 4s" "$crash"
@@ -112,7 +119,7 @@ fits = jsonschema.validators.validator_for(schema)(schema).is_valid
 assert all(fits({"system": yaml.safe_load(open(file))["system"]}) for file in ["s.yaml", "normal.yaml", "groups.yaml"])
 for wrong in [{"redy": {}}, {"ready": {"prot": 1}}, {"protocol": "sql"}, {"healthcheck": {"interval": ["1s", "2s"]}}]:
     for model in ["process", "./plugin.so"]:
-        group = {"model": model, "options": wrong}
+        group = {"model": model, "nodes": 1, "options": wrong}
         assert fits({"system": group}) == fits({"system": {"groups": [{"name": "a", **group}]}}) == (model != "process")
 assert fits({"system": {"model": "process", "options": {"ready": {"command": None}, "setup": None}}})'
 else

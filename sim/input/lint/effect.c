@@ -396,7 +396,7 @@ static const struct spec_program *find_program(struct lint *lint, const struct y
 {
     const struct run_spec *spec = lint->cell->spec;
     const struct spec_group *group = name != NULL ? spec_find_part(spec, name->text) : spec->groups;
-    if (group == NULL) {
+    if (name != NULL && group == NULL) {
         group = spec_find_part(spec, arena_printf(&lint->arena, "%s-1", name->text));
     }
     return group != NULL ? group->program : NULL;
