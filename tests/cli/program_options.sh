@@ -30,10 +30,14 @@ roles: {leder: elected}|leader|11
 roles: {leder: []}|leader|11
 END
 for option in "healthcheck: {test: 'true', timeout: [1s, 2s]}" "healthcheck: {test: 'true', retries: [1, 2]}" \
-    'environment: {MODE: [a, b]}' 'files: {a.conf: [a, b]}' 'requires: {sh: [dash, bash]}' 'ready: {port: 65536}' \
+    'commands: {stop: [a, b]}' 'ready: {port: 65536}' \
     'expectedExit: {status: 256}' 'expectedExit: {after: rain}' 'probes: {"a:b": x}' "healthcheck: {test: 'true', interval: 1us}"; do
     given "$option"
     expect_json 2 '.diagnostics | map([.id, .line]) == [["invalid-option", 8]]' -- check --format json
+done
+for option in 'environment: {MODE: [a, b]}' 'files: {a.conf: [a, b]}' 'requires: {sh: [dash, bash]}'; do
+    given "$option"
+    expect_json 0 '.diagnostics | map([.severity, .id, .line]) == [["warning", "invalid-option", 8]]' -- check --format json
 done
 
 # An override, a sweep and the fault mix reach the same keys.

@@ -37,7 +37,7 @@ static const struct schema_key condition_keys[] = {
          TEXTS,
          .description =
              "POSIX extended regular expression that a line of the node's log must match",
-         .example = "ready to accept connections"},
+         .example = "listening on port"},
     [SPEC_CONDITION_COMMAND] =
         {.name = "command",
          TEXTS,
@@ -346,7 +346,8 @@ bool build_program_entry(struct build *build, uint32_t option, const struct yaml
                       entry->name, entry->text, wrong);
 }
 
-/* A stored scenario may have several values for one key, because older releases accepted them. */
+/* Older releases accepted several values for one key. A stored scenario may therefore have them.
+ * In a map of settings they cause only a warning, so that released scenarios still run. */
 static bool check_count(struct build *build, uint32_t option, const struct yaml_node *name,
                         const struct yaml_node *values)
 {
@@ -355,12 +356,17 @@ static bool check_count(struct build *build, uint32_t option, const struct yaml_
     if (!find_key(build, option, name, &key, &kind)) {
         return false;
     }
-    return values->count <= 1 || (key.form != SCHEMA_ONE && key.form != SCHEMA_MAP) ||
-           build->diag->ignores_demands ||
-           diag_error(build->diag, values->place, values->width, MISTAKE_INVALID_OPTION,
-                      "%s: '%.100s' is a list, but takes a single value; write one value, or use "
-                      "'sweep' to try several",
-                      spec_program_options[option].name, name->text);
+    if (values->count <= 1 || (key.form != SCHEMA_ONE && key.form != SCHEMA_MAP) ||
+        build->diag->ignores_demands) {
+        return true;
+    }
+    const bool is_setting = spec_program_fields[option].type == SPEC_OPTION_SETTINGS;
+    (void)(is_setting ? diag_warn : diag_error)(
+        build->diag, values->place, values->width, MISTAKE_INVALID_OPTION,
+        "%s: '%.100s' is a list, but takes a single value; write one value, or use 'sweep' to try "
+        "several",
+        spec_program_options[option].name, name->text);
+    return is_setting;
 }
 
 /* Appends the items of a list to `entries`. `name` is the list's key in a map, or NULL. */
