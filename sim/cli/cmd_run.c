@@ -567,6 +567,7 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
     const struct folder_options place = {entry->out, plan->name, arguments->is_restart};
     struct err err = {0};
     struct outcome *outcome = &entry->outcome;
+    outcome_release(outcome); /* it says that the scenario was not run */
     const bool is_open = folder_open(&folder, &place, &err);
     if (!is_open || !run_plan(&folder, entry, arguments, &err)) {
         outcome_init_failed(outcome, plan->name, plan->cells[0].spec.file, fail(&err));
