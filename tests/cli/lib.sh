@@ -33,6 +33,12 @@ natively()
     if [ -z "${EMULATED:-}" ]; then "$@"; else skip "$topic: one case" 'it cannot run under an emulator'; fi
 }
 
+# unsanitized CASE...: skips a case whose plugin crashes, because AddressSanitizer would end squall.
+unsanitized()
+{
+    if [ -z "${ASAN_OPTIONS:-}" ]; then "$@"; else skip "$topic: one case" 'it cannot run with sanitizers'; fi
+}
+
 # False on arm64, where squall is built without the model `process`.
 has_programs()
 {

@@ -85,7 +85,7 @@ expect 0 '/project/\.env$' '/project/seed/text$' -- squall replay project/shop.y
 # Plugins, one of which crashes, and a built-in model.
 broken_plugin
 expect 0 -- squall replay echo.yaml --seed 3 --pack echo.tgz
-expect 0 -- squall replay broken.yaml --set load.steady.workload.recordCount=4 --pack broken.tgz
+unsanitized expect 0 -- squall replay broken.yaml --set load.steady.workload.recordCount=4 --pack broken.tgz
 expect 0 -- squall replay lossy.yaml --seed 2 --pack lossy.tgz
 
 # The replaying machine lacks every file, and has one that the run did not find.
@@ -93,13 +93,14 @@ rm -r project out mine.so broken.so ./*.yaml
 mkdir -p project/data
 echo new >project/data/missing
 export XDG_CACHE_HOME=$PWD/other-cache
-expect_replay 1 "$same" ".digest == \"$digest\"" -- like-docker squall replay node.tgz --allow-processes
+in_container=(env LSAN_OPTIONS=detect_leaks=0 like-docker) # the leak checker needs ptrace
+expect_replay 1 "$same" ".digest == \"$digest\"" -- "${in_container[@]}" squall replay node.tgz --allow-processes
 expect_replay 1 "$same" -- squall replay results.tgz --allow-processes
-expect_replay 1 "$same" -- like-docker squall replay shop.tgz --allow-processes --program-log
+expect_replay 1 "$same" -- "${in_container[@]}" squall replay shop.tgz --allow-processes --program-log
 shows 'interpolated mounted'
 expect 0 '^prepared' -- squall replay tools.tgz --allow-processes --until 50ms --exec 'cat prepared'
 expect_replay 1 "$same" '.seed == "0x0000000000000003"' -- squall replay echo.tgz
-expect_replay 1 '.failure_recurred' -- squall replay broken.tgz
+unsanitized expect_replay 1 '.failure_recurred' -- squall replay broken.tgz
 expect_replay 1 "$same" -- squall replay lossy.tgz
 expect_replay 0 '.verdict == "stopped"' '.identical' -- squall replay lossy.tgz --until 1s
 expect_replay 0 '.stored == null' -- squall replay lossy.tgz --set system.options.synchronous=full
@@ -140,5 +141,5 @@ for file in damaged/*; do
 done
 expect 2 "$(squall --version)" -- squall replay "$(echo damaged/bundle-version.* | cut -d' ' -f1)"
 holds 'nothing outside has changed' test "$before" = "$(stat -c '%n %s %a %h %y' victim victim/*)"
-holds 'the replays leave nothing behind' test -z "$(find scratch other-cache -mindepth 1 2>/dev/null | tee /dev/stderr)"
+holds 'the replays leave nothing behind' test -z "$(find scratch other-cache -mindepth 1 2>/dev/null | tee -a /dev/stderr)"
 finish

@@ -34,8 +34,8 @@ FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
 SLOW_TIDY = {'headers', 'lints'}
 # The readers of images, Compose files, bundles and HTTP. These items also run as sanitized/NAME.
 SANITIZED = {'compose/read', 'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
-# A finding gets an exit status that no test expects. squall handles the signals of a crashing plugin itself.
-SANITIZER_OPTIONS = ('env', 'ASAN_OPTIONS=exitcode=97:handle_segv=0', 'UBSAN_OPTIONS=exitcode=97')
+# A finding gets an exit status that no test expects.
+SANITIZER_OPTIONS = ('env', 'ASAN_OPTIONS=exitcode=97', 'UBSAN_OPTIONS=exitcode=97')
 
 
 def rows(path):
