@@ -41,18 +41,21 @@ LAYERS = {
     'models/example/highest.c': ['models/merging/merge/merge.h', 'models/models.h'],  # built with merging/branch
     'analysis/run/result.': ['sim/base/', 'sim/spec/', 'analysis/run/result.', 'sim/include/'],
     'analysis/statistics/statistics.': ['sim/base/', 'analysis/statistics/statistics.h'],
-    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/run/result.h', 'analysis/statistics/statistics.h',
+    'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/run/result.h',
+                          'analysis/statistics/statistics.h',
                           'sim/include/'],
     'analysis/history/': ['sim/base/', 'sim/spec/', 'analysis/history/', 'sim/include/'],
     'analysis/check/': ['sim/base/', 'sim/spec/', 'analysis/check/', 'analysis/history/', 'analysis/measure/',
                         'analysis/run/result.h', 'sim/include/'],
     'analysis/': ['sim/base/', 'sim/spec/', 'sim/fault/fleet.h', 'analysis/', 'sim/include/'],
     'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
-    'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics/statistics.h', 'analysis/fleet/estimate.h',
+    'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics/statistics.h',
+                 'analysis/fleet/estimate.h',
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
                  'analysis/outcome/findings.h', 'analysis/outcome/reach.h', 'analysis/results/boot_rows.h',
-                 'analysis/story/', 'analysis/recovery/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h', 'reports/'],
+                 'analysis/story/', 'analysis/recovery/tally.h', 'analysis/run/usage_names.h', 'sim/spec/program.h',
+                 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
