@@ -64,6 +64,8 @@ for case in 'examined:read a <examined' 'listed/entry:read a <listed/entry' 'unt
         squall replay node.tgz --allow-processes --set "$step=${case#*:}"
     shows "/project/${case%%:*}/?'"
 done
+expect_replay 3 '.reason == "incomplete-bundle"' -- squall replay node.tgz --allow-processes --set time.cpuLimit=1s \
+    --set 'system.options.forbiddenLog={bad: FATAL}' --set "$step=read a <untouched || echo FATAL; while :; do :; done"
 expect 1 -- squall replay node.tgz --allow-processes --set "$step=test -s listed/entry && test ! -e never-there -a ! -e unlisted/no"
 lacking=(node.tgz --allow-processes --set "$step=read a <examined")
 expect_outcome 3 '.claims[.answer.claim] | is({topic: "incomplete-bundle"}) and (.observed | contains("/project/examined"))' \

@@ -311,19 +311,46 @@ static void read_record(struct process *process, const struct shm_record *record
     }
 }
 
-/* The last lines of a program that hangs often explain the hang. */
+/* A RECORD_INPUT does not say whether the file was opened. The RECORD_CALL after it does. */
+static bool is_status_call(const struct shm *shm, uint32_t at)
+{
+    static const uint32_t numbers[] = {SYS_stat,       SYS_lstat,     SYS_newfstatat, SYS_statx,
+                                       SYS_access,     SYS_faccessat, SYS_faccessat2, SYS_readlink,
+                                       SYS_readlinkat, SYS_statfs,    SYS_getxattr,   SYS_lgetxattr,
+                                       SYS_listxattr,  SYS_llistxattr};
+    struct shm_record record;
+    bool is_status = false;
+    if (at + sizeof(record) <= shm->outbox_size) {
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        for (uint32_t i = 0; record.kind == RECORD_CALL && i < sizeof(numbers) / sizeof(*numbers);
+             i++) {
+            is_status = is_status || record.call.number == numbers[i];
+        }
+    }
+    return is_status;
+}
+
+/* The last lines of a program that hangs often explain the hang. So may a file that its bundle
+ * lacks. */
 static void read_last_output(struct process *process)
 {
     const struct shm *shm = process->shm;
     const uint32_t size = __atomic_load_n(&shm->outbox_size, __ATOMIC_SEQ_CST);
     struct shm_record record;
+    bool has_input = false; /* as in read_outbox */
     process->has_ended_log = true;
     for (uint32_t at = 0; at + sizeof(record) <= size; at += shm_record_bytes(&record)) {
+        const uint8_t *data = shm->outbox + at + sizeof(record);
         memcpy(&record, shm->outbox + at, sizeof(record));
-        if ((record.kind == RECORD_LOG && !record.log.is_assertions) ||
-            record.kind == RECORD_OUTPUT || record.kind == RECORD_CALL) {
-            read_record(process, &record, shm->outbox + at + sizeof(record));
+        const bool is_input = record.kind == RECORD_INPUT && host_view_is_watched();
+        if (is_input && !has_input && host_view_needs_calls() &&
+            is_status_call(shm, at + shm_record_bytes(&record))) {
+            env_input_status(process->env, (const char *)data);
+        } else if (is_input || (record.kind == RECORD_LOG && !record.log.is_assertions) ||
+                   record.kind == RECORD_OUTPUT || record.kind == RECORD_CALL) {
+            read_record(process, &record, data);
         }
+        has_input = is_input || (has_input && record.kind != RECORD_CALL);
     }
 }
 
@@ -366,25 +393,6 @@ static void digest_calls(struct process *process, uint64_t calls, uint64_t histo
                                  0, "process.calls");
         process->calls_seen = calls;
     }
-}
-
-/* A RECORD_INPUT does not say whether the file was opened. The RECORD_CALL after it does. */
-static bool is_status_call(const struct shm *shm, uint32_t at)
-{
-    static const uint32_t numbers[] = {SYS_stat,       SYS_lstat,     SYS_newfstatat, SYS_statx,
-                                       SYS_access,     SYS_faccessat, SYS_faccessat2, SYS_readlink,
-                                       SYS_readlinkat, SYS_statfs,    SYS_getxattr,   SYS_lgetxattr,
-                                       SYS_listxattr,  SYS_llistxattr};
-    struct shm_record record;
-    bool is_status = false;
-    if (at + sizeof(record) <= shm->outbox_size) {
-        memcpy(&record, shm->outbox + at, sizeof(record));
-        for (uint32_t i = 0; record.kind == RECORD_CALL && i < sizeof(numbers) / sizeof(*numbers);
-             i++) {
-            is_status = is_status || record.call.number == numbers[i];
-        }
-    }
-    return is_status;
 }
 
 /* Reads to the end, or stops after a RECORD_STEP and fills `step`, unless that is NULL. */
