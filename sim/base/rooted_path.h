@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define ROOTED_PATH_SIZE 4096
 #define ROOTED_LINKS_MAX 40 /* in one lookup, as in Linux */
@@ -101,6 +102,19 @@ static inline const char *rooted_path_inside(const char *root, const char *real)
         return real;
     }
     return real[length] == '/' ? real + length : real[length] == '\0' && length > 0 ? "/" : real;
+}
+
+/* An unpacked file must not run with the rights of the user who unpacked it. It therefore keeps
+ * these bits in the nanoseconds of its modification time, which bundles do not store. */
+#define ROOTED_HIDDEN_BITS (S_ISUID | S_ISGID)
+
+/* The mode that a file had when it was packed. */
+static inline mode_t rooted_mode(const struct stat *status, bool is_rooted)
+{
+    const mode_t bits = (mode_t)status->st_mtim.tv_nsec;
+    const bool has_bits =
+        is_rooted && S_ISREG(status->st_mode) && (bits & ROOTED_HIDDEN_BITS) == bits;
+    return status->st_mode | (has_bits ? bits : 0);
 }
 
 #endif

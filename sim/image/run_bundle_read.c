@@ -4,6 +4,7 @@
  * that was reached without following a link, so no member can change anything outside. */
 #include "sim/base/json.h"
 #include "sim/base/mistakes.h"
+#include "sim/base/rooted_path.h"
 #include "sim/base/text.h"
 #include "sim/cache/scratch_directory.h"
 #include "sim/image/libarchive.h"
@@ -316,19 +317,18 @@ static bool set_listed_size(struct reader *reader, int file)
     return ftruncate(file, size) == 0 || fail(reader);
 }
 
-/* No contents get the rights of the unpacking user. A file of listed/ has none, and keeps the mode
- * that a program has seen. */
 static bool create_file(struct reader *reader, const struct place *place)
 {
     const struct run_bundle_member *member = &reader->member;
-    const struct timespec times[] = {{member->modified_s, 0}, {member->modified_s, 0}};
+    const struct timespec times[] = {{member->modified_s, 0},
+                                     {member->modified_s, member->mode & ROOTED_HIDDEN_BITS}};
     const int file =
         openat(place->directory, place->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0) {
         return fail(reader);
     }
     const bool is_listed = begins(member->name, RUN_BUNDLE_LISTED);
-    const mode_t mode = member->mode & ALLPERMS & ~(mode_t)(is_listed ? 0 : S_ISUID | S_ISGID);
+    const mode_t mode = member->mode & ALLPERMS & ~(mode_t)ROOTED_HIDDEN_BITS;
     const bool is_fine = (is_listed ? set_listed_size : copy_contents)(reader, file) &&
                          ((fchmod(file, mode) == 0 && futimens(file, times) == 0) || fail(reader));
     close(file);

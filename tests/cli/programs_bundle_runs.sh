@@ -33,7 +33,19 @@ expect 0 -- squall replay project/node.yaml --allow-processes --set "$step=read 
 holds 'the private file is named among the files, and again as private' test "$(grep -c '/project/examined$' "$log")" = 2
 expect 0 '^644 node' '^600 private' -- stat -c '%a %n' node.tgz private.tgz
 rm -r project
-expect 1 'bits none$' -- squall replay node.tgz --allow-processes --program-log --set "$step=test -u read -o -g read || echo bits \${0+none}"
+expect 1 'bits seen$' -- squall replay node.tgz --allow-processes --program-log --set "$step=test -u read -a -g read && echo bits \${0+seen}"
+# The files are unpacked while the shell waits for its input.
+unpacked_modes()
+{
+    for _ in $(seq 600); do
+        grep -q 'shell.is.up' shell.txt && break
+        sleep 0.1
+    done
+    find scratch -path '*/project/read' -printf '%m\n' >modes
+}
+: >shell.txt
+{ echo 'echo "shell" is up'; unpacked_modes; } | squall replay node.tgz --allow-processes --set "$step=sleep 9" --shell >>shell.txt 2>&1
+expect 0 '^755$' '![0-9]755' -- cat modes
 
 # Results, printed commands and shrunk scenarios outlive the unpacked files.
 expect 2 @processes-not-allowed -- squall run node.tgz

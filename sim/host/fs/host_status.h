@@ -5,14 +5,15 @@
 #ifndef SQUALL_SIM_FS_HOST_STATUS_H
 #define SQUALL_SIM_FS_HOST_STATUS_H
 
-#include <sys/stat.h>
+#include "sim/base/rooted_path.h"
 
 #define HOST_DATE        946684800 /* of all files of the host: 2000-01-01 */
 #define HOST_BLOCK_BYTES 4096
 
 /* Replaces the members that differ between machines, except for the device and inode numbers. */
-static inline void host_status_normalize(struct stat *status)
+static inline void host_status_normalize(struct stat *status, bool is_rooted)
 {
+    status->st_mode = rooted_mode(status, is_rooted);
     if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) {
         status->st_mode &= ~(mode_t)(S_IWGRP | S_IWOTH); /* they depend on the user's umask */
     }

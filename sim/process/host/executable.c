@@ -3,6 +3,7 @@
  * Resolves a command to an executable, and checks that the loader can start it. The interpreter
  * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
 #include "sim/base/host_view.h"
+#include "sim/base/rooted_path.h"
 #include "sim/process/arch/arch.h"
 #include "sim/process/host/requires.h"
 
@@ -46,7 +47,8 @@ static const char *look_at_program(int file, struct executable *program)
     if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != ARCH_ELF_MACHINE) {
         return "is not an " ARCH_TITLE " executable";
     }
-    if (fstat(file, &status) == 0 && (status.st_mode & (S_ISUID | S_ISGID)) != 0) {
+    if (fstat(file, &status) == 0 &&
+        (rooted_mode(&status, host_view_is_rooted()) & (S_ISUID | S_ISGID)) != 0) {
         return "runs as another user (setuid), which squall does not allow";
     }
     return read_segments(file, &header, (uint64_t)status.st_size, program->linker)

@@ -177,7 +177,7 @@ static bool hash_links(struct map *plain, const char *path, const struct timespe
 
 static uint64_t hash_status(const char *path, struct stat status)
 {
-    host_status_normalize(&status);
+    host_status_normalize(&status, host_view_is_rooted());
     const int64_t seen[] = {status.st_mode,        (int64_t)status.st_nlink, status.st_uid,
                             status.st_gid,         (int64_t)status.st_rdev,  status.st_size,
                             status.st_blksize,     status.st_blocks,         status.st_atim.tv_sec,

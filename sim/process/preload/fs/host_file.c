@@ -155,7 +155,7 @@ static void normalize(struct stat *status)
         status->st_ino = number_of(status);
         status->st_dev = HOST_DEVICE;
     }
-    host_status_normalize(status);
+    host_status_normalize(status, shm->host_root[0] != '\0');
 }
 
 static long stat_host(struct path *path, const struct fs_call *call)
