@@ -99,7 +99,9 @@ static void set_single(struct member member, const char *text, int64_t number)
     } else if (member.flag != NULL) {
         *member.flag = number != 0;
     } else {
-        *(member.word != NULL ? member.word : member.text) = text;
+        const char **place = member.word != NULL ? member.word : member.text;
+        ASSERT(place != NULL);
+        *place = text;
     }
 }
 
