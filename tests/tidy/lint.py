@@ -136,7 +136,7 @@ def run(lints: list[tuple[Command, str]]) -> list[str]:
             stamp.touch()
         else:
             # In a second file, clang-tidy's analyzer misses va_start. mypy refuses two modules of one name.
-            is_single = path.endswith('.c') or command[0] == 'mypy'
+            is_single = path.endswith('.c') or b'va_start' in read(path) or command[0] == 'mypy'
             batches.setdefault((command, path if is_single else index // BATCH_FILES), {})[path] = stamp
     for stamp in STAMPS.iterdir():
         with contextlib.suppress(FileNotFoundError):
