@@ -31,6 +31,7 @@ TOO_LONG = {
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
     'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
     'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
+LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SLOW_TIDY = {'headers', 'lints'}
 # The readers of images, Compose files, bundles and HTTP. These items also run as sanitized/NAME.
 SANITIZED = {'compose/read', 'image/sources', 'cli/compose', 'cli/http', 'cli/programs_bundles'}
@@ -166,6 +167,7 @@ def items(build):
     squall = f'{build}/squall'
     extra = {row[0] for row in rows(ROOT / 'tests/runner/extra.txt')}
     seconds = {name: float(value) for value, name in rows(TIMES)}
+    extra |= {name for name, value in seconds.items() if name.startswith('scenario/') and value >= LONG_SCENARIO_S}
     tiers = {
         '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall),
              *check_items(build, squall)],
@@ -179,10 +181,10 @@ def items(build):
 
 
 def save_times(results):
-    """Updates times.txt. Items that take under a second are left out."""
+    """Updates times.txt. Items that take under 2 seconds are left out."""
     names = {item.name for item in items('build/release')}
     seconds = {name: float(value) for value, name in rows(TIMES)}
     seconds.update((result.name, result.cpu_s) for result in results if result.passed and not result.failures)
-    lines = [f'{value:.0f} {name}\n' for name, value in sorted(seconds.items()) if value >= 1 and name in names]
+    lines = [f'{value:.0f} {name}\n' for name, value in sorted(seconds.items()) if value >= 2 and name in names]
     TIMES.write_text('# CPU seconds, for the order of items and for shards. `tests/run --save-times` updates them.\n' +
                      ''.join(lines))
