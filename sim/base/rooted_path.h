@@ -104,7 +104,7 @@ static inline const char *rooted_path_inside(const char *root, const char *real)
     return real[length] == '/' ? real + length : real[length] == '\0' && length > 0 ? "/" : real;
 }
 
-/* An unpacked file must not run with the rights of the user who unpacked it. It therefore keeps
+/* An unpacked file must not run with the rights of the unpacking user. It therefore keeps
  * these bits in the nanoseconds of its modification time, which bundles do not store. */
 #define ROOTED_HIDDEN_BITS (S_ISUID | S_ISGID)
 

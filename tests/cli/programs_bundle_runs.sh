@@ -45,7 +45,7 @@ unpacked_modes()
 }
 : >shell.txt
 { echo 'echo "shell" is up'; unpacked_modes; } | squall replay node.tgz --allow-processes --set "$step=sleep 9" --shell >>shell.txt 2>&1
-expect 0 '^755$' '![0-9]755' -- cat modes
+holds 'no unpacked file has a set-ID bit' test "$(sort -u modes)" = 755
 
 # Results, printed commands and shrunk scenarios outlive the unpacked files.
 expect 2 @processes-not-allowed -- squall run node.tgz
