@@ -49,7 +49,7 @@ one()
     (cd "$work" && ln -s "$root/scenarios" "$root/tests" . &&
         "$1" run "$3" --allow-processes --seed "${SEEDS:-1..3}" --jobs 1 --out results --format json=run.json
     ) >"$work/text" 2>"$work/errors" || status=$?
-    grep -v ' seeds/s ' "$work/errors" >>"$work/text" || true
+    grep -Ev ' (seeds|replications)/s ' "$work/errors" >>"$work/text" || true
     echo "exit $status" >>"$work/text"
     (cd "$work" && "$1" check "$3" --format json) >"$work/check.json" 2>>"$work/text" || true
     (cd "$work" && "$1" replay "$3" --allow-processes --seed 1 --format json=replay.json) >/dev/null 2>&1 || true
