@@ -141,6 +141,7 @@ static const char *clause_of(struct answering *answering, const struct outcome_c
     case OUTCOME_FINDING:
         return arena_printf(arena, "the failure '%s' occurred", claim->name);
     case OUTCOME_INTERFERENCE:
+    case OUTCOME_UNTESTED:
         return arena_printf(arena, "%s: %s", claim->observed, claim->message);
     case OUTCOME_KIND_COUNT:
         break;

@@ -164,6 +164,10 @@ const char *judging_accept_entry(struct judging *judging, const char *word, cons
 void judge_cut_runs(struct judging *judging);
 /* interference_found.c: squall's own interference (interference.h). It needs the thresholds. */
 void judge_interference(struct judging *judging);
+/* tested.c: the parts of the scenario, and what cleared them. It needs all other claims. */
+void judge_tested(struct judging *judging);
+/* Adds a line to the list "Tested", after those of the parts. The texts are copied. */
+void judging_observation(struct judging *judging, const char *topic, const char *text);
 /* notes.c: refused calls and errors that nodes reported. */
 void judge_notes(struct judging *judging);
 /* changes.c: regressions and improvements against the baseline, if there is one. */

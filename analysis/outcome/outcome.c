@@ -17,9 +17,10 @@
 
 const char *outcome_kind_name(enum outcome_kind kind)
 {
-    static const char *const names[] = {
-        "check", "probe", "threshold",   "expectation", "decomposition", "fault",   "load",
-        "runs",  "seeds", "determinism", "baseline",    "unmet",         "finding", "interference"};
+    static const char *const names[] = {"check",         "probe",        "threshold", "expectation",
+                                        "decomposition", "fault",        "load",      "runs",
+                                        "seeds",         "determinism",  "baseline",  "unmet",
+                                        "finding",       "interference", "untested"};
     static_assert(ARRAY_COUNT(names) == OUTCOME_KIND_COUNT, "one name for each");
     ASSERT(kind < OUTCOME_KIND_COUNT);
     return names[kind];
@@ -720,6 +721,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_reach(&judging);
     judge_software(&judging);
     judge_filesystems(&judging);
+    judge_tested(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);

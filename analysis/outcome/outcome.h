@@ -43,6 +43,7 @@ enum outcome_kind {
     OUTCOME_FINDING,     /* a cause of failures that the claims of checks do not tell apart */
     /* squall changed the test (interference.h); unless it is unknown or expected: a warning */
     OUTCOME_INTERFERENCE,
+    OUTCOME_UNTESTED, /* no observation cleared a part of the scenario (tested.h) */
     OUTCOME_KIND_COUNT
 };
 
@@ -280,6 +281,7 @@ struct outcome {
     uint32_t failure_count;
     const struct outcome_findings *findings; /* findings.h; NULL: no run was evaluated */
     const struct outcome_reach *reach;       /* reach.h; NULL: no code was run */
+    struct outcome_tested *tested;           /* tested.h; NULL: no run was evaluated */
     struct outcome_software software;
     struct outcome_filesystems filesystems;
     int64_t failing; /* all that did not pass */
