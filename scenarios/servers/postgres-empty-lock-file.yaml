@@ -10,6 +10,8 @@ description: >
   the crash comes one disk operation later, and the server starts.
 labels: {class: durability, tier: server}
 time: {limit: 1500ms}
+load:
+  app: {workload: {recordCount: 20, requestDistribution: zipfian}}
 faults:
   - {name: restart, kind: NodeChaos, action: kill, gracePeriod: 200ms, selector: {node: db-2}, at: 200ms, duration: 300ms}
   - {name: crash, kind: NodeChaos, action: kill, when: {io: "*postmaster.pid", count: 1, selector: {node: db-2}},

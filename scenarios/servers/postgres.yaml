@@ -100,10 +100,13 @@ system:
 
 load:
   # The client also supports the workloads compare-and-set, list-append and rw-register.
-  app: {rate: 40/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+  # With many keys, later writes do not overwrite a lost one before it is read back.
+  app: {rate: 40/s, target: app, workload: {recordCount: 100000, requestDistribution: uniform, updateProportion: 80%}}
 
 faults:
-  # For a failover, set `duration: forever` and add:
+  # For a failover, set `duration: forever` and `time.limit: 7s`, remove `copies`, and add these two
+  # faults. The first one makes the standby lag. Without it, the standby has every commit in time.
+  #   {name: lag, kind: NetworkChaos, action: partition, selector: {node: db-2}, at: 1800ms, duration: 300ms}
   #   {name: promote, kind: AppChaos, signal: promote, selector: {node: db-2}, at: 2200ms}
   - {name: blackout, kind: NodeChaos, action: power-loss, selector: {role: leader}, at: 2s, duration: 200ms}
 
