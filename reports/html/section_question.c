@@ -150,7 +150,10 @@ static const char *question_text(const struct page *page)
     const char *faults = faults_text(page);
     const char *under = *faults == '\0' ? "" : arena_printf(arena, " under %s faults", faults);
     const struct outcome_claim *claim = outcome->answer.claim;
-    system = *system == '\0' ? "the system" : system;
+    /* Several groups would be a plural subject. The line below the question lists them. */
+    const struct canonical *groups = canonical_at(page->scenario, "system.groups");
+    const bool has_several = groups != NULL && groups->first != NULL && groups->first->next != NULL;
+    system = *system == '\0' || has_several ? "the system" : system;
     switch (page_asks_recovery(page) ? OUTCOME_ASKS_RECOVERY : outcome->answer.question) {
     case OUTCOME_ASKS_RECOVERY:
         return arena_printf(arena, "Does %s recover on its own after the fault ends?", system);
