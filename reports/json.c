@@ -7,6 +7,7 @@
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/reach.h"
+#include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/json_writer.h"
@@ -373,6 +374,27 @@ static void add_filesystems(struct text *out, const struct outcome_filesystems *
     text_add(out, "]");
 }
 
+static void add_tested(struct text *out, const struct outcome_tested *tested)
+{
+    json_add_line(out, "tested", "[");
+    for (uint32_t i = 0; tested != NULL && i < tested->line_count; i++) {
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "topic", tested->lines[i].topic);
+        json_add_string(out, "text", tested->lines[i].text);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+    json_add_line(out, "parts", "[");
+    for (uint32_t i = 0; tested != NULL && i < tested->part_count; i++) {
+        json_add_raw(out, NULL, "{");
+        json_add_string(out, "kind", tested->parts[i].kind);
+        json_add_string(out, "name", tested->parts[i].name);
+        json_add_bool(out, "tested", tested->parts[i].is_tested);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome *outcome)
 {
     const struct outcome_answer *answer = &outcome->answer;
@@ -455,6 +477,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     json_add_integer(out, "nondeterministic", outcome->nondeterministic);
     json_add_bool(out, "estimate", outcome->is_estimate);
     add_answer(out, outcome);
+    add_tested(out, outcome->tested);
     add_findings(out, outcome->findings);
     add_reach(out, outcome->reach);
     add_software(out, &outcome->software);

@@ -9,6 +9,7 @@
 #include "reports/text/recovery_summary.h"
 #include "reports/text/text.h"
 
+#include "analysis/outcome/tested.h"
 #include "analysis/story/moments.h"
 
 #include <inttypes.h>
@@ -88,6 +89,18 @@ static void add_claims(struct text *out, const struct outcome *outcome, size_t e
         text_add(&table.row, " |");
         end_row(&table);
         text_release(&name);
+    }
+    end_table(&table);
+}
+
+static void add_tested(struct text *out, const struct outcome_tested *tested, size_t end)
+{
+    struct table table = {.out = out, .end = end};
+    for (uint32_t i = 0; tested != NULL && i < tested->line_count; i++) {
+        text_add(&table.row, i == 0 ? "\n**Tested**\n\n" : "");
+        add_tagged(&table.row, "* ", tested->lines[i].topic, ": ");
+        add_tagged(&table.row, "", tested->lines[i].text, "");
+        end_row(&table);
     }
     end_table(&table);
 }
@@ -180,6 +193,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome, size_t 
     }
     end_row(&head);
     end_table(&head);
+    add_tested(out, outcome->tested, end);
     add_claims(out, outcome, end);
     add_stories(out, outcome, end);
     if (outcome->cell_count > 0) {

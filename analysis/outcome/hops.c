@@ -97,8 +97,7 @@ static void take_hop(struct judging *judging, uint32_t cell, const struct result
         parsed_seconds(row, P99_NS),
     };
     /* The clients' results already describe a system in which no group calls another. */
-    judging->table->is_minor = (judging->table->row_count == 0 || judging->table->is_minor) &&
-                               (is_load || strcmp(in[CALLER].text, in[CALLEE].text) == 0);
+    judging_minor_row(judging, is_load || strcmp(in[CALLER].text, in[CALLEE].text) == 0);
     outcome_table_add(judging->table, arena, cell, values, ARRAY_COUNT(values));
 }
 

@@ -179,4 +179,11 @@ void judge_names(struct judging *judging);
 /* answer.c: the answer. It needs the final claims and statuses. */
 void judge_answer(struct judging *judging);
 
+/* Call before adding each row to judging->table. The terminal omits a table of minor rows. */
+static inline void judging_minor_row(struct judging *judging, bool is_minor)
+{
+    struct outcome_table *table = judging->table;
+    table->is_minor = is_minor && (table->row_count == 0 || table->is_minor);
+}
+
 #endif

@@ -83,6 +83,7 @@ static void add_policy(struct judging *judging, uint32_t cell, const char *calle
         {.text = backoff_text(arena, policy)},
         {.text = budget_text(arena, policy)},
     };
+    judging_minor_row(judging, policy->attempts_max == 1 && !policy->hedging.is_enabled);
     outcome_table_add(judging->table, arena, cell, values, ARRAY_COUNT(values));
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define TEXT_ROWS_MAX 24
+#define IDLE_PEAK     0.05 /* the terminal omits the utilization if no resource is busier */
 
 /* In SQL: the metrics `m` of cell ?1 with this prefix, and what follows it in their names. */
 #define FROM_METRICS(prefix)                                                                       \
@@ -99,6 +100,7 @@ static void take_utilization(struct judging *judging, uint32_t cell, const struc
         {.number = number_at(row, 2)},
         {.number = number_at(row, 3)},
     };
+    judging_minor_row(judging, number_at(row, 3) < IDLE_PEAK);
     outcome_table_add(judging->table, arena, cell, values, ARRAY_COUNT(values));
 }
 
@@ -184,6 +186,7 @@ static void take_tier(struct judging *judging, uint32_t cell, const struct resul
         {.count = (int64_t)attempts},
         {.number = requests > 0 ? attempts / requests : NAN},
     };
+    judging_minor_row(judging, attempts <= requests);
     outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
 }
 

@@ -31,6 +31,8 @@ static const char style[] =
     ".question,.answer{font-size:1.15rem;line-height:1.35;max-width:none;overflow-wrap:anywhere}\n"
     ".question{font-weight:bold}.outcome summary{font-size:.85rem;margin:.2rem 0}\n"
     ".tested{font-size:.9rem;color:#444;max-width:none;overflow-wrap:anywhere}\n"
+    "#tested{font-size:.9rem}#tested dl{display:grid;grid-template-columns:auto 1fr;margin:0}\n"
+    "#tested dt{color:#555}#tested dd{margin-left:1rem;overflow-wrap:anywhere}\n"
     ".outcome+h2{margin-top:1rem}.bars{max-width:48rem;margin:.5rem 0}\n"
     ".bars p{margin:.5rem 0 0;font-size:.9rem;overflow-wrap:anywhere}\n"
     ".bars div{height:.8rem;min-width:2px;background:#0072b2}.bars .no{background:#d55e00}\n"

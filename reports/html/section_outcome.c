@@ -4,6 +4,7 @@
  * claims that did not pass. A claim that fails in several cells takes one line. */
 #include "reports/html/page.h"
 
+#include "analysis/outcome/tested.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
@@ -204,6 +205,23 @@ static void add_warnings(struct page *page)
     map_release(&seen);
 }
 
+static void add_tested(struct page *page)
+{
+    const struct outcome_tested *tested = page->outcome->tested;
+    if (tested == NULL || tested->line_count == 0) {
+        return;
+    }
+    text_add(&page->text, "<section id=\"tested\"><b>Tested</b><dl>\n");
+    for (uint32_t i = 0; i < tested->line_count; i++) {
+        text_add(&page->text, "<dt>");
+        html_escape(&page->text, tested->lines[i].topic);
+        text_add(&page->text, "</dt><dd>");
+        html_escape(&page->text, tested->lines[i].text);
+        text_add(&page->text, "</dd>\n");
+    }
+    text_add(&page->text, "</dl></section>\n");
+}
+
 bool section_outcome(struct page *page, struct err *err)
 {
     (void)err;
@@ -226,6 +244,7 @@ bool section_outcome(struct page *page, struct err *err)
     html_escape(&page->text, outcome->answer.text);
     text_add(&page->text, "</p>\n");
     add_warnings(page);
+    add_tested(page);
     text_add(&page->text, "<details><summary>What was evaluated</summary>\n");
     add_asked(page);
     add_groups(page);

@@ -142,11 +142,10 @@ static void print_causes(struct printer *printer)
     uint32_t note_count = 0;
     const char **titles = downtime_cause_titles(printer->outcome, &printer->arena, &count);
     const char **notes = downtime_notes(printer->outcome, &printer->arena, &note_count);
-    fputs("\n  DOWNTIME PER YEAR BY CAUSE\n", printer->out);
     if (count == 1 && note_count == 0) {
-        fprintf(printer->out, "    The only cause in this model is %s.\n", titles[0]);
-        return;
+        return; /* the table would repeat the totals */
     }
+    fputs("\n  DOWNTIME PER YEAR BY CAUSE\n", printer->out);
     for (uint32_t done = 0; done < count;) {
         done += print_cause_block(printer, titles + done, count - done);
     }
@@ -155,7 +154,7 @@ static void print_causes(struct printer *printer)
     }
 }
 
-void text_downtime(const struct outcome *outcome, FILE *out)
+static void print_tables(const struct outcome *outcome, bool has_details, FILE *out)
 {
     struct printer printer = {.outcome = outcome, .out = out, .width = NAME_WIDTH_MIN};
     const struct outcome_downtime *first = NULL;
@@ -179,15 +178,25 @@ void text_downtime(const struct outcome *outcome, FILE *out)
         }
     }
     const char *heading = "\n  GAIN FROM MORE REPLICAS\n";
-    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+    for (uint32_t i = 0; i < outcome->downtime_count && has_details; i++) {
         if (outcome->downtimes[i].fewer != NULL) {
             fputs(heading, out);
             heading = "";
             print_gain(&printer, &outcome->downtimes[i]);
         }
     }
-    if (first != NULL) {
+    if (first != NULL && has_details) {
         print_causes(&printer);
     }
     arena_release(&printer.arena);
+}
+
+void text_downtime(const struct outcome *outcome, FILE *out)
+{
+    print_tables(outcome, true, out);
+}
+
+void text_downtime_totals(const struct outcome *outcome, FILE *out)
+{
+    print_tables(outcome, false, out);
 }

@@ -134,15 +134,11 @@ static void print_methods(const struct asked *asked, const struct outcome *outco
     print_choices(asked, out);
 }
 
-void text_estimates(const struct asked *asked, const struct outcome *outcome, FILE *out)
+void text_losses(const struct outcome *outcome, FILE *out)
 {
-    if (outcome->downtime_count == 0) {
-        return;
-    }
     struct arena arena;
     bool has_heading = false;
     arena_init(&arena);
-    text_downtime(outcome, out);
     for (uint32_t i = 0; i < outcome->downtime_count; i++) {
         const struct outcome_downtime *row = &outcome->downtimes[i];
         if (row->is_loss && !has_heading) {
@@ -155,6 +151,18 @@ void text_estimates(const struct asked *asked, const struct outcome *outcome, FI
             print_loss(text_downtime_name(outcome, row, &arena), row, out);
         }
     }
+    arena_release(&arena);
+}
+
+void text_estimates(const struct asked *asked, const struct outcome *outcome, FILE *out)
+{
+    if (outcome->downtime_count == 0) {
+        return;
+    }
+    struct arena arena;
+    arena_init(&arena);
+    text_downtime(outcome, out);
+    text_losses(outcome, out);
     print_methods(asked, outcome, &arena, out);
     arena_release(&arena);
 }

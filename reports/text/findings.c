@@ -104,8 +104,12 @@ static void print_accepted(const struct outcome_findings *findings, const char *
         print_text(": ", finding->reason, out);
         fprintf(out, "\n      %s\n      %s\n", finding->counts, finding->example.replay);
     }
-    for (uint32_t i = 0; i < findings->unmatched_count; i++) {
-        fputs(i == 0 ? gap : "", out);
+}
+
+void text_unmatched(const struct outcome *outcome, FILE *out)
+{
+    const struct outcome_findings *findings = outcome->findings;
+    for (uint32_t i = 0; findings != NULL && i < findings->unmatched_count; i++) {
         print_text("  warning: no run showed the known bug '", findings->unmatched[i], out);
         fputs("'. If it is fixed, remove it from knownDefects.\n", out);
     }
@@ -129,13 +133,63 @@ static void print_runs(const struct asked *asked, const struct outcome *outcome,
     }
 }
 
+static bool are_grouped(const struct outcome_findings *findings)
+{
+    return findings != NULL && findings->is_informative && findings->count > 0 &&
+           !findings->items[0].is_accepted;
+}
+
+/* True if no shorter run ended in the same way. */
+static bool is_first_of_kind(const struct outcome *outcome, const struct outcome_failure *failure)
+{
+    for (const struct outcome_failure *other = outcome->failures; other < failure; other++) {
+        if (strcmp(other->reason, failure->reason) == 0 &&
+            other->is_expected == failure->is_expected) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Prints the kinds of failures that the scenario expects, or the others. */
+static void print_kinds(const struct asked *asked, const struct outcome *outcome, bool is_expected,
+                        FILE *out)
+{
+    const struct outcome_findings *findings = outcome->findings;
+    const bool is_grouped = are_grouped(findings);
+    for (uint32_t i = 0; is_grouped && i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (!finding->is_accepted && finding->example.is_expected == is_expected) {
+            print_finding(asked, finding, out);
+        }
+    }
+    for (uint32_t i = 0; i < outcome->failure_count; i++) {
+        const struct outcome_failure *failure = &outcome->failures[i];
+        if ((!is_grouped || strcmp(failure->verdict, "unknown") == 0) &&
+            failure->is_expected == is_expected && is_first_of_kind(outcome, failure)) {
+            print_reason(failure, out);
+            print_replay(asked, failure, out);
+        }
+    }
+}
+
+void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out)
+{
+    if (outcome->failing > 0) {
+        fprintf(out, "  %lld of %lld runs did not pass%s:\n", (long long)outcome->failing,
+                (long long)outcome->runs,
+                outcome->failing > 1 ? ". Each kind of failure, with its shortest run" : "");
+        print_kinds(asked, outcome, false, out);
+        print_kinds(asked, outcome, true, out);
+    }
+}
+
 void text_findings(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                    FILE *out)
 {
     const struct outcome_findings *findings = outcome->findings;
     const char *gap = is_quiet ? "" : "\n";
-    const bool is_grouped = findings != NULL && findings->is_informative && findings->count > 0 &&
-                            !findings->items[0].is_accepted;
+    const bool is_grouped = are_grouped(findings);
     if (outcome->failing > 0) {
         fprintf(out, "%s  %lld of %lld runs did not pass%s:\n", gap, (long long)outcome->failing,
                 (long long)outcome->runs,
@@ -150,5 +204,7 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
     print_runs(asked, outcome, is_grouped ? "unknown" : NULL, out);
     if (findings != NULL) {
         print_accepted(findings, gap, out);
+        fputs(findings->unmatched_count > 0 ? gap : "", out);
+        text_unmatched(outcome, out);
     }
 }

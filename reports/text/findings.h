@@ -11,5 +11,9 @@
 
 void text_findings(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                    FILE *out);
+/* For the default summary: one run for each kind of failure, the unexpected ones first. */
+void text_failures(const struct asked *asked, const struct outcome *outcome, FILE *out);
+/* The warnings about known bugs that no run showed. */
+void text_unmatched(const struct outcome *outcome, FILE *out);
 
 #endif

@@ -94,8 +94,25 @@ void text_reach(const struct outcome *outcome, bool is_quiet, FILE *out)
     if (text.length > 0) {
         (void)fprintf(out, "%s%s", is_quiet ? "" : "\n  COVERAGE\n", text_of(&text));
     }
-    if (reach->warning[0] != '\0') {
-        (void)fprintf(out, "%s  warning: %s\n", is_quiet ? "" : "\n", reach->warning);
-    }
+    (void)fputs(is_quiet || reach->warning[0] == '\0' ? "" : "\n", out);
+    text_reach_warning(outcome, out);
     text_release(&text);
+}
+
+void text_missed_assertions(const struct outcome *outcome, FILE *out)
+{
+    struct text text;
+    text_init(&text);
+    if (outcome->reach != NULL) {
+        add_missed(&text, outcome->reach, true);
+    }
+    (void)fputs(text_of(&text), out);
+    text_release(&text);
+}
+
+void text_reach_warning(const struct outcome *outcome, FILE *out)
+{
+    if (outcome->reach != NULL && outcome->reach->warning[0] != '\0') {
+        (void)fprintf(out, "  warning: %s\n", outcome->reach->warning);
+    }
 }

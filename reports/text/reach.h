@@ -9,5 +9,8 @@
 #include <stdio.h>
 
 void text_reach(const struct outcome *outcome, bool is_quiet, FILE *out);
+/* The two parts of it that the default summary has. */
+void text_missed_assertions(const struct outcome *outcome, FILE *out);
+void text_reach_warning(const struct outcome *outcome, FILE *out);
 
 #endif

@@ -14,7 +14,6 @@
 #include <string.h>
 
 #define CELLS_LOOKED_AT 1000
-#define LINES_SHOWN     8
 
 /* Does the setting "client.retry.pushback=exact" belong to what is simulated? */
 static bool is_simulated(const char *setting)
@@ -123,7 +122,7 @@ static bool find_same(struct results *results, const struct asked *asked, uint32
 }
 
 bool text_same(struct results *results, const struct asked *asked, const struct outcome *outcome,
-               FILE *out, struct err *err)
+               uint32_t lines_max, FILE *out, struct err *err)
 {
     uint32_t lines = 0;
     const uint32_t count = asked->cell_count > CELLS_LOOKED_AT ? 0 : asked->cell_count;
@@ -134,14 +133,14 @@ bool text_same(struct results *results, const struct asked *asked, const struct 
         uint32_t same = i;
         is_fine = find_witness(results, asked->cells[i].id, &witnesses[i], err) &&
                   find_same(results, asked, i, witnesses, &same, err);
-        if (same != i && lines++ < LINES_SHOWN) {
+        if (same != i && lines++ < lines_max) {
             fprintf(out, "%s  no difference: %s and %s gave identical runs\n",
                     lines == 1 ? "\n" : "", outcome->cells[same].name, outcome->cells[i].name);
         }
     }
     free(witnesses);
-    if (is_fine && lines > LINES_SHOWN) {
-        fprintf(out, "    and %u more\n", lines - LINES_SHOWN);
+    if (is_fine && lines > lines_max) {
+        fprintf(out, "    and %u more\n", lines - lines_max);
     }
     return is_fine;
 }

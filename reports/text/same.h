@@ -12,6 +12,6 @@
 /* Names cells that differ in one key only and gave the same digest for every seed that both have,
  * for keys that are part of what is simulated. Prints nothing without any. */
 bool text_same(struct results *results, const struct asked *asked, const struct outcome *outcome,
-               FILE *out, struct err *err);
+               uint32_t lines_max, FILE *out, struct err *err);
 
 #endif

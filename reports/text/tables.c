@@ -3,6 +3,7 @@
  * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
+#include "analysis/outcome/tested.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
 #include "reports/text/percent.h"
@@ -129,4 +130,16 @@ void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
             print_table(outcome, &outcome->tables[i], out);
         }
     }
+}
+
+void text_tested(const struct outcome *outcome, FILE *out)
+{
+    const struct outcome_tested *tested = outcome->tested;
+    struct arena arena;
+    arena_init(&arena);
+    for (uint32_t i = 0; tested != NULL && i < tested->line_count; i++) {
+        fprintf(out, "%s    %s: %s\n", i == 0 ? "\n  TESTED\n" : "", tested->lines[i].topic,
+                arena_one_line(&arena, tested->lines[i].text));
+    }
+    arena_release(&arena);
 }

@@ -10,5 +10,7 @@
 
 /* Prints each table that has rows, or nothing if quiet. */
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out);
+/* Prints the section TESTED, if anything was observed. */
+void text_tested(const struct outcome *outcome, FILE *out);
 
 #endif

@@ -33,6 +33,9 @@
 #include <string.h>
 
 #define LEADER_END 42
+#define SAME_LINES 8
+
+enum mark { MARK_GOOD, MARK_BAD, MARK_OPEN };
 
 struct page {
     const struct asked *asked;
@@ -40,9 +43,14 @@ struct page {
     FILE *out;
     bool is_quiet;
     bool is_utf8;
+    bool is_brief;  /* a part of the default summary: no notes, and only claims with ... */
+    enum mark only; /* ... this mark */
 };
 
-enum mark { MARK_GOOD, MARK_BAD, MARK_OPEN };
+static bool is_hidden(const struct page *page, enum mark mark)
+{
+    return page->is_brief ? mark != page->only : page->is_quiet && mark == MARK_GOOD;
+}
 
 static const char *mark(const struct page *page, enum mark mark)
 {
@@ -81,7 +89,7 @@ static const char *runs_word(int64_t count)
 
 static void print_probe(const struct page *page, const struct outcome_check *check)
 {
-    if (page->is_quiet && check->runs > 0) {
+    if (is_hidden(page, check->runs > 0 ? MARK_GOOD : MARK_OPEN)) {
         return;
     }
     fprintf(page->out, "    %s ", mark(page, check->runs > 0 ? MARK_GOOD : MARK_OPEN));
@@ -146,10 +154,11 @@ static void print_check(const struct page *page, const struct outcome_check *che
 {
     const bool is_bad = check->violated > 0;
     const bool is_open = check->unknown > 0 || check->runs == 0 || check->idle > 0;
-    if (page->is_quiet && !is_bad && !is_open) {
+    const enum mark result = is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD;
+    if (is_hidden(page, result)) {
         return;
     }
-    fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
+    fprintf(page->out, "    %s ", mark(page, result));
     /* Crashes and the checks of recovery are named after the result that must not occur. */
     const bool is_never =
         strncmp(check->name, "crash:", strlen("crash:")) == 0 ||
@@ -289,7 +298,7 @@ static void print_cells(const struct page *page)
         add_cell(&layout, &outcome->cells[i], shown);
     }
     layout_finish(&layout, page->out);
-    for (uint32_t i = 0; i < ARRAY_COUNT(notes); i++) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(notes) && !page->is_brief; i++) {
         if (notes[i][1] != NULL && notes[i][1][0] != '\0') {
             fprintf(page->out, "    %s%s\n", notes[i][0], notes[i][1]);
         }
@@ -357,18 +366,21 @@ static void print_table(const struct page *page, const char *title, const struct
             const struct text *text = &texts[first + i];
             layout_value(&layout, "%s", text->length > 0 ? text_of(text) : "-");
         }
-        add_because(page, grid, row, &layout);
+        if (!page->is_brief) {
+            add_because(page, grid, row, &layout);
+        }
     }
     layout_finish(&layout, page->out);
 }
 
-static void print_verdict_table(const struct page *page)
+/* False: the sweep is no grid of recovery tests, and nothing was printed. */
+static bool print_verdict_table(const struct page *page)
 {
     const uint32_t count = page->outcome->cell_count;
     struct grid grid;
     if (page->is_quiet || !page->asked->cells[0].spec->metastability.is_asked ||
         !grid_find(page->outcome->cells, count, &grid) || grid.columns > TABLE_COLUMNS_MAX) {
-        return;
+        return false;
     }
     struct text *texts = calloc(count, sizeof(*texts));
     ASSERT(texts != NULL);
@@ -380,6 +392,7 @@ static void print_verdict_table(const struct page *page)
         text_release(&texts[i]);
     }
     free(texts);
+    return true;
 }
 
 /* Prints the results of a crash after each I/O, if the scenario tests that. */
@@ -413,7 +426,7 @@ static bool print_crashes(const struct page *page, struct results *results, stru
         }
         layout_finish(&layout, page->out);
     }
-    if (is_read) {
+    if (is_read && !page->is_brief) {
         fputs("    Counts are disk images. lost: acknowledged data is missing, and the store "
               "reports no error.\n    detected: the store reports corruption. crashed: the process "
               "dies during recovery.\n",
@@ -435,10 +448,11 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
         claim->cell == OUTCOME_WHOLE ? NULL : &page->outcome->cells[claim->cell];
     const bool is_open = claim->status == EXIT_UNKNOWN || claim->is_open;
     const bool is_held = claim->status == EXIT_HELD && !claim->is_expected;
-    if (page->is_quiet && is_held) {
+    const enum mark result = is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD;
+    if (page->is_brief ? result != page->only : page->is_quiet && is_held) {
         return;
     }
-    fprintf(page->out, "    %s ", mark(page, is_open ? MARK_OPEN : is_held ? MARK_GOOD : MARK_BAD));
+    fprintf(page->out, "    %s ", mark(page, result));
     dotted(page, claim->topic, claim->name + strlen(claim->topic) + strlen(": "));
     fputs(claim->observed, page->out);
     if (claim->needed > 0) {
@@ -455,6 +469,9 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
         fprintf(page->out, "   %s", cell->name);
     }
     fputc('\n', page->out);
+    if (claim->replay[0] != '\0') {
+        fprintf(page->out, "      %s\n", claim->replay);
+    }
 }
 
 /* Thresholds that apply to no single cell come last. */
@@ -530,7 +547,8 @@ static void print_faults(const struct page *page)
     bool is_headed = false;
     for (uint32_t i = 0; i < page->outcome->claim_count; i++) {
         const struct outcome_claim *claim = &page->outcome->claims[i];
-        const bool is_worth = claim->status != EXIT_HELD || (claim->is_open && !page->is_quiet);
+        const bool is_worth =
+            claim->status != EXIT_HELD || (claim->is_open && (page->is_brief || !page->is_quiet));
         if ((claim->kind != OUTCOME_FAULT && claim->kind != OUTCOME_LOAD) || !is_worth) {
             continue;
         }
@@ -605,24 +623,28 @@ static void print_expectation(const struct page *page, const struct outcome_clai
 {
     const char *label = page->outcome->cells[claim->cell].name;
     const char *colon = label[0] == '\0' ? "" : ": ";
+    const char *indent = page->is_brief ? "    " : "  ";
+    if (page->is_brief && is_hidden(page, claim->status == EXIT_UNKNOWN ? MARK_OPEN : MARK_BAD)) {
+        return;
+    }
     const bool is_violation = strcmp(claim->topic, "violation") == 0;
     const bool is_verdict = strcmp(claim->topic, "verdict") == 0;
     if (is_verdict && claim->status != EXIT_HELD && page->outcome->cells[claim->cell].runs > 0) {
-        fprintf(page->out, "  %s%sexpected verdict %s: %s\n", label, colon, claim->name,
+        fprintf(page->out, "%s%s%sexpected verdict %s: %s\n", indent, label, colon, claim->name,
                 claim->observed);
     }
     if (is_verdict || (page->is_quiet && claim->status == EXIT_HELD)) {
         return;
     }
     if (is_violation) {
-        fprintf(page->out, "  expected failure%s%s: %s\n", label[0] != '\0' ? " with " : "", label,
-                claim->observed);
+        fprintf(page->out, "%sexpected failure%s%s: %s\n", indent, label[0] != '\0' ? " with " : "",
+                label, claim->observed);
     } else {
-        fprintf(page->out, "  %s%sgate %s\n", label, colon, claim->observed);
+        fprintf(page->out, "%s%s%sgate %s\n", indent, label, colon, claim->observed);
     }
     if (claim->message[0] != '\0') {
-        fprintf(page->out, "  %s%s%s\n", is_violation ? "" : label, is_violation ? "" : colon,
-                claim->message);
+        fprintf(page->out, "%s%s%s%s\n", page->is_brief ? "      " : indent,
+                is_violation ? "" : label, is_violation ? "" : colon, claim->message);
     }
 }
 
@@ -651,11 +673,11 @@ static void print_determinism(const struct page *page)
     if (outcome->nondeterministic > 0) {
         fprintf(
             page->out,
-            "  NONDETERMINISM: %lld %s a different digest when rerun. The shortest has seed %s.\n"
-            "  Run `squall doctor` with that seed to find the first event that differs.\n",
-            (long long)outcome->nondeterministic,
+            "%sNONDETERMINISM: %lld %s a different digest when rerun. The shortest has seed %s.\n"
+            "%sRun `squall doctor` with that seed to find the first event that differs.\n",
+            page->is_brief ? "    " : "  ", (long long)outcome->nondeterministic,
             outcome->nondeterministic == 1 ? "run gave" : "runs gave",
-            outcome->nondeterministic_seed);
+            outcome->nondeterministic_seed, page->is_brief ? "      " : "  ");
     }
 }
 
@@ -678,7 +700,7 @@ static bool print_tables(const struct page *page, struct results *results, struc
            (text_clients(results, page->asked, page->outcome, page->out, err) &&
             (crashes_are_asked(page->asked) ||
              text_differences(results, page->asked, page->outcome, page->out, err)) &&
-            text_same(results, page->asked, page->outcome, page->out, err));
+            text_same(results, page->asked, page->outcome, SAME_LINES, page->out, err));
 }
 
 static bool print_sections(const struct page *page, struct results *results, struct err *err)
@@ -707,6 +729,10 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_effects(page);
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
+    text_untested(outcome, is_quiet ? TEXT_UNTESTED_DECISIVE : TEXT_UNTESTED_SECTION, out);
+    if (!is_quiet) {
+        text_tested(outcome, out);
+    }
     print_baseline(page);
     text_software(outcome, is_quiet, out);
     text_reach(outcome, is_quiet, out);
@@ -727,7 +753,11 @@ bool text_write(struct results *results, const struct asked *asked, const struct
     size_t size = 0;
     FILE *memory = open_memstream(&sections, &size);
     ASSERT(memory != NULL);
-    const struct page page = {asked, outcome, memory, is_quiet, text_has_symbols()};
+    const struct page page = {.asked = asked,
+                              .outcome = outcome,
+                              .out = memory,
+                              .is_quiet = is_quiet,
+                              .is_utf8 = text_has_symbols()};
     const bool is_fine = print_sections(&page, results, err);
     const int closed = fclose(memory);
     ASSERT(closed == 0);
@@ -738,6 +768,56 @@ bool text_write(struct results *results, const struct asked *asked, const struct
     wrap_print(out, sections);
     free(sections);
     return is_fine;
+}
+
+static struct page brief_page(const struct asked *asked, const struct outcome *outcome, FILE *out)
+{
+    return (struct page){.asked = asked,
+                         .outcome = outcome,
+                         .out = out,
+                         .is_utf8 = text_has_symbols(),
+                         .is_brief = true};
+}
+
+void text_claims(const struct asked *asked, const struct outcome *outcome, enum text_claims which,
+                 FILE *out)
+{
+    struct page page = brief_page(asked, outcome, out);
+    page.is_quiet = which != TEXT_BASELINE;
+    page.only = which == TEXT_FAILED ? MARK_BAD : MARK_OPEN;
+    if (which == TEXT_BASELINE) {
+        print_baseline(&page);
+        return;
+    }
+    if (which == TEXT_IDLE) {
+        print_faults(&page);
+        return;
+    }
+    if (which == TEXT_FAILED) {
+        print_determinism(&page);
+    }
+    print_expectations(&page);
+    if (!outcome->is_estimate) {
+        print_checks(&page);
+    }
+    print_thresholds(&page);
+}
+
+bool text_comparison(struct results *results, const struct asked *asked,
+                     const struct outcome *outcome, FILE *out, struct err *err)
+{
+    const struct page page = brief_page(asked, outcome, out);
+    if (crashes_are_asked(asked)) {
+        return print_crashes(&page, results, err);
+    }
+    if (outcome->cell_count > 1 && asked->cells[0].spec->metastability.is_asked) {
+        return print_verdict_table(&page) ||
+               text_recovery_verdicts(results, asked, outcome, out, err);
+    }
+    if (outcome->cell_count > 1 && !outcome->is_estimate) {
+        print_cells(&page);
+    }
+    return true;
 }
 
 void text_verdict(const struct outcome *outcome, FILE *out)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The text summary that every campaign prints at its end. Explanatory tables (estimates, client
+ * The sections of a campaign's text summary (summary.h). Explanatory tables (estimates, client
  * results, differences) are read from the results file. */
 #ifndef SQUALL_REPORTS_TEXT_H
 #define SQUALL_REPORTS_TEXT_H
@@ -14,6 +14,20 @@
  * read. */
 bool text_write(struct results *results, const struct asked *asked, const struct outcome *outcome,
                 bool is_quiet, FILE *out, struct err *err);
+
+enum text_claims {
+    TEXT_FAILED,    /* checks, thresholds and expectations */
+    TEXT_UNDECIDED, /* the same, and coverage probes that no run hit */
+    TEXT_IDLE,      /* faults and loads without effect */
+    TEXT_BASELINE,  /* the comparison with a baseline, with its heading */
+};
+
+/* Prints these claims as a list, without wrapping it. */
+void text_claims(const struct asked *asked, const struct outcome *outcome, enum text_claims which,
+                 FILE *out);
+/* Prints the table that compares the configurations of a sweep, or the one of crash points. */
+bool text_comparison(struct results *results, const struct asked *asked,
+                     const struct outcome *outcome, FILE *out, struct err *err);
 /* Prints "PASS (exit 0)", followed by the answer's remark if it has one, and ends the line. */
 void text_verdict(const struct outcome *outcome, FILE *out);
 /* The name of a cell in a table: "all runs" for a scenario without a sweep. */

@@ -24,7 +24,6 @@ static uint64_t key_of(const struct outcome_claim *claim)
 static void print_entry(const struct outcome *outcome, const struct outcome_claim *claim,
                         uint64_t cell_count, FILE *out)
 {
-    const char *label = outcome->cells[claim->cell].name;
     struct text text;
     text_init(&text);
     const bool is_listed_only = claim->status == EXIT_HELD && !claim->is_open;
@@ -34,8 +33,8 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
         text_printf(&text, "   line %u", claim->line);
     }
     /* The text has the counts of one cell, so a sweep always names that cell. */
-    if (outcome->cell_count > 1) {
-        text_printf(&text, "   occurred in the runs with %s", label);
+    if (outcome->cell_count > 1 && claim->cell != OUTCOME_WHOLE) {
+        text_printf(&text, "   occurred in the runs with %s", outcome->cells[claim->cell].name);
     }
     if (cell_count > 1) {
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
@@ -56,6 +55,8 @@ enum section {
     SECTION_UNMET,
     SECTION_HARMLESS,
     SECTION_INTERFERENCE,
+    SECTION_UNTESTED,
+    SECTION_UNTESTED_ACCEPTED,
     SECTION_ERRORS,
     SECTION_WARNINGS
 };
@@ -69,9 +70,22 @@ static bool is_harmless(const struct outcome *outcome, const struct outcome_clai
            strcmp(claim->name, REFUSED_CALL ": std::random_device") != 0;
 }
 
+/* Three kinds of interference were released before untested parts had their own kind of claim. */
+static bool is_untested(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_UNTESTED ||
+           (claim->kind == OUTCOME_INTERFERENCE && !outcome_is_warning(claim) &&
+            (strcmp(claim->topic, "nothing-checked") == 0 ||
+             strcmp(claim->topic, "unfinished-workload") == 0 ||
+             strcmp(claim->topic, "untested-restart") == 0));
+}
+
 /* Faults normally cause the error responses of servers, so these have a section of their own. */
 static enum section section_of(const struct outcome *outcome, const struct outcome_claim *claim)
 {
+    if (is_untested(claim)) {
+        return claim->status == EXIT_HELD ? SECTION_UNTESTED_ACCEPTED : SECTION_UNTESTED;
+    }
     if (claim->kind == OUTCOME_INTERFERENCE) {
         return outcome_is_warning(claim) ? SECTION_WARNINGS : SECTION_INTERFERENCE;
     }
@@ -104,8 +118,9 @@ static void print_warning(const struct outcome *outcome, const struct outcome_cl
     text_release(&text);
 }
 
-static void print_section(const struct outcome *outcome, enum section section, bool is_quiet,
-                          const char *heading, FILE *out)
+/* Returns the heading, or "" if it was used. */
+static const char *print_section(const struct outcome *outcome, enum section section, bool is_quiet,
+                                 const char *heading, FILE *out)
 {
     struct map counts; /* by key_of: cells; 0 once the entry is printed */
     map_init(&counts);
@@ -130,9 +145,11 @@ static void print_section(const struct outcome *outcome, enum section section, b
         }
     }
     map_release(&counts);
+    return heading;
 }
 
-static void print_harmless(const struct outcome *outcome, FILE *out)
+/* Names the refused calls of a section that do not affect the exit status, in one line. */
+static void print_refusals(const struct outcome *outcome, enum section section, FILE *out)
 {
     struct map seen;
     struct text text;
@@ -141,8 +158,8 @@ static void print_harmless(const struct outcome *outcome, FILE *out)
     text_init(&text);
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
-        if (section_of(outcome, claim) != SECTION_HARMLESS ||
-            map_find(&seen, key_of(claim)) != NULL) {
+        if (section_of(outcome, claim) != section || claim->status != EXIT_HELD ||
+            strcmp(claim->topic, REFUSED_CALL) != 0 || map_find(&seen, key_of(claim)) != NULL) {
             continue;
         }
         map_put(&seen, key_of(claim), 1);
@@ -155,8 +172,9 @@ static void print_harmless(const struct outcome *outcome, FILE *out)
         text_printf(&text, " and %u more", count - NAMES_MAX);
     }
     if (count > 0) {
-        fprintf(out, "\n  " REFUSED_CALL ": %s. `--format json` has the details.\n",
-                text_of(&text));
+        fprintf(out, "\n  " REFUSED_CALL ": %s. %s\n", text_of(&text),
+                section == SECTION_HARMLESS ? "`--format json` has the details."
+                                            : "--details explains why this may matter.");
     }
     text_release(&text);
     map_release(&seen);
@@ -169,8 +187,24 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
     print_section(outcome, SECTION_ERRORS, is_quiet,
                   "\n  ERROR RESPONSES (N stands for a number)\n", out);
     if (!is_quiet) {
-        print_harmless(outcome, out);
+        print_refusals(outcome, SECTION_HARMLESS, out);
     }
+}
+
+void text_untested(const struct outcome *outcome, enum text_untested which, FILE *out)
+{
+    const char *heading = which == TEXT_UNTESTED_SECTION ? "\n  NOT TESTED\n" : "";
+    if (which != TEXT_UNTESTED_ACCEPTED) {
+        heading = print_section(outcome, SECTION_UNTESTED, false, heading, out);
+    }
+    if (which != TEXT_UNTESTED_DECISIVE) {
+        print_section(outcome, SECTION_UNTESTED_ACCEPTED, false, heading, out);
+    }
+}
+
+void text_refusals(const struct outcome *outcome, FILE *out)
+{
+    print_refusals(outcome, SECTION_UNMET, out);
 }
 
 void text_warnings(const struct outcome *outcome, bool is_quiet, FILE *out)

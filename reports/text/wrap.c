@@ -68,7 +68,7 @@ static void print_words(FILE *out, const char *line, size_t column, size_t hang)
     }
 }
 
-static bool is_command(const char *line)
+bool wrap_is_command(const char *line)
 {
     return strncmp(line + strspn(line, " "), "squall ", strlen("squall ")) == 0 ||
            strncmp(line + strspn(line, " "), WRAP_SIGNATURE, strlen(WRAP_SIGNATURE)) == 0 ||
@@ -77,7 +77,7 @@ static bool is_command(const char *line)
 
 static void print_line(FILE *out, const char *line)
 {
-    if (is_command(line)) {
+    if (wrap_is_command(line)) {
         fputs(line, out);
         return;
     }

@@ -5,6 +5,7 @@
 #ifndef SQUALL_REPORTS_TEXT_WRAP_H
 #define SQUALL_REPORTS_TEXT_WRAP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 
@@ -15,6 +16,8 @@
 size_t wrap_width(void);
 /* The columns that a text takes in a terminal. */
 size_t wrap_columns(const char *text);
+/* True for a line that users copy, which is never wrapped. */
+bool wrap_is_command(const char *line);
 /* Prints lines. Continuation lines are indented more than the first, or below the text that follows
  * a dotted leader. */
 void wrap_print(FILE *out, const char *lines);

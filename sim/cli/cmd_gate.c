@@ -7,6 +7,7 @@
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
+#include "reports/text/summary.h"
 #include "reports/text/text.h"
 #include "reports/text/wrap.h"
 #include "sim/campaign/freshness.h"
@@ -14,6 +15,7 @@
 #include "sim/campaign/shard_merge.h"
 #include "sim/campaign/stored.h"
 #include "sim/cli/cli.h"
+#include "sim/worker/runner.h"
 
 static const char doc[] =
     "Evaluates the stored results of a campaign without running anything.\v"
@@ -26,7 +28,7 @@ static const char doc[] =
     "Exit status: the same as for `squall run`.\n\n"
     "With --baseline: " BASELINE_PROMISE;
 
-enum { KEY_FORMAT = 256, KEY_MIN_RUNS, KEY_BASELINE };
+enum { KEY_FORMAT = 256, KEY_MIN_RUNS, KEY_BASELINE, KEY_DETAILS };
 
 static const struct argp_option options[] = {
     {"baseline", KEY_BASELINE, "OLD", 0, BASELINE_HELP, 0},
@@ -42,6 +44,7 @@ static const struct argp_option judging_options[] = {
      "repeated",
      0},
     {"quiet", 'q', NULL, 0, "print only failures and the verdict", 0},
+    {"details", KEY_DETAILS, NULL, 0, "print all sections of the summary", 0},
     {0},
 };
 
@@ -60,6 +63,15 @@ static error_t parse_shared(int key, char *argument, struct argp_state *state)
         return 0;
     case 'q':
         arguments->is_quiet = true;
+        return 0;
+    case KEY_DETAILS:
+        arguments->has_details = true;
+        return 0;
+    case ARGP_KEY_END:
+        if (arguments->is_quiet && arguments->has_details) {
+            usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                        "give only one of --quiet and --details");
+        }
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -127,7 +139,10 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
                     "only as totals over all seeds\n",
                     (unsigned long long)stored->vague);
     }
-    if (!text_write(results, asked, outcome, arguments->is_quiet, out, err) ||
+    const enum summary_length length = arguments->is_quiet      ? SUMMARY_QUIET
+                                       : arguments->has_details ? SUMMARY_DETAILS
+                                                                : SUMMARY_SCREEN;
+    if (!summary_write(results, asked, outcome, length, out, err) ||
         !stored_complete(results, has_documents, outcome, err) ||
         !outcome_load_stories(outcome, results, err)) {
         outcome_release(outcome);
@@ -142,6 +157,10 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
     }
     if (arguments->is_quiet) {
         fprintf(out, "%s: ", asked->scenario);
+    } else if (length == SUMMARY_SCREEN) {
+        fputs("  report: squall report ", out);
+        print_quoted(out, arguments->results);
+        fputc('\n', out);
     }
     text_verdict(outcome, out);
     return true;

@@ -5,6 +5,7 @@
 #include "sim/cli/cli.h"
 
 #include "reports/outputs.h"
+#include "reports/text/summary.h"
 #include "reports/text/text.h"
 #include "reports/text/wrap.h"
 #include "sim/base/base.h"
@@ -57,7 +58,8 @@ enum {
     KEY_NO_REGRESSIONS,
     KEY_SHARD,
     KEY_RECORD_ONLY,
-    KEY_UNTIL_PRECISE
+    KEY_UNTIL_PRECISE,
+    KEY_DETAILS
 };
 
 static const struct argp_option options[] = {
@@ -87,6 +89,7 @@ static const struct argp_option options[] = {
     {"until-precise", KEY_UNTIL_PRECISE, NULL, 0,
      "with --shard: run only the next round of seeds that the merged results need", 0},
     {"quiet", 'q', NULL, 0, "print only failures and the verdict", 0},
+    {"details", KEY_DETAILS, NULL, 0, "print all sections of the summary", 0},
     {"format", KEY_FORMAT, "NAME[=FILE]", 0,
      "print the outcome in this format (`squall list formats`), or write it to FILE; may be "
      "repeated",
@@ -102,6 +105,7 @@ struct arguments {
     bool is_quick;
     bool has_no_regressions;
     bool is_quiet;
+    bool has_details;
     uint32_t recheck;
     enum judge_windows windows;
     const char *out;
@@ -176,11 +180,15 @@ static void check_arguments(struct argp_state *state, const struct arguments *ar
                     "--until-precise needs --shard: a campaign without shards already stops "
                     "when it is precise enough");
     }
+    if (arguments->is_quiet && arguments->has_details) {
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS, "give only one of --quiet and --details");
+    }
     if (arguments->is_record_only &&
-        (arguments->outputs.count > 0 || arguments->baseline != NULL || arguments->runs_min > 0)) {
+        (arguments->outputs.count > 0 || arguments->baseline != NULL || arguments->runs_min > 0 ||
+         arguments->has_details)) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
-                    "--record-only evaluates nothing: give --format, --baseline and --min-runs "
-                    "to `squall gate`");
+                    "--record-only evaluates nothing: give --format, --details, --baseline and "
+                    "--min-runs to `squall gate`");
     }
 }
 
@@ -226,7 +234,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->label = argument;
         return 0;
     case 'q':
-        arguments->is_quiet = true;
+    case KEY_DETAILS:
+        *(key == 'q' ? &arguments->is_quiet : &arguments->has_details) = true;
         return 0;
     case ARGP_KEY_ARGS:
         arguments->files = state->argv + state->next;
@@ -361,9 +370,11 @@ static bool judge(const struct ended *ended, struct asked *asked, struct outcome
     if (!outcome_judge(ended->results, asked, outcome, err)) {
         return false;
     }
+    const enum summary_length length = arguments->is_quiet      ? SUMMARY_QUIET
+                                       : arguments->has_details ? SUMMARY_DETAILS
+                                                                : SUMMARY_SCREEN;
     if (!arguments->is_record_only &&
-        !text_write(ended->results, asked, outcome, arguments->is_quiet, arguments->outputs.text,
-                    err)) {
+        !summary_write(ended->results, asked, outcome, length, arguments->outputs.text, err)) {
         outcome_release(outcome);
         return false;
     }
@@ -425,8 +436,8 @@ static void suggest_shared_boots(const struct ended *ended, FILE *out)
     const double speedup = boot_cost_speedup(cost, ended->plan, ended->arguments->recheck);
     if (speedup > 0) {
         wrap_printf(out,
-                    "  booting took %.0f%% of the CPU time: `seedsPerBoot: %d` would give a "
-                    "speedup of about %.1f, but wider confidence intervals\n",
+                    "  booting took %.0f%% of the CPU time: `seedsPerBoot: %d` would be %.1f times "
+                    "faster, with wider CIs\n",
                     100 * (double)cost->boot_ns / (double)cost->total_ns, BOOT_COST_SEEDS, speedup);
     }
 }

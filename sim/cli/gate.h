@@ -15,6 +15,7 @@ struct gate_arguments {
     const char *seeds;
     uint64_t runs_min;
     bool is_quiet;
+    bool has_details;
     struct outputs outputs;
 };
 

@@ -76,6 +76,26 @@ has_diagnostic()
     esac
 }
 
+# with_details COMMAND...: adds --details to each `squall run`, `gate` and `compare` that the command or shell function calls.
+# `expect` and `expect_outcome` use it, so their patterns and snapshots see all sections. `command squall` prints the default
+# summary, and so does a squall that another program starts, such as `env`.
+with_details()
+{
+    local status
+    # shellcheck disable=SC2317 # the command calls it
+    squall()
+    {
+        if [[ ${1:-} =~ ^(run|gate|compare)$ && ! " $* " =~ \ (-q[a-z0-9]*|--quiet|--record-only)\  ]]; then
+            set -- "$1" --details "${@:2}"
+        fi
+        command squall "$@"
+    }
+    "$@"
+    status=$?
+    unset -f squall
+    return "$status"
+}
+
 # expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
 # extended regular expressions; `!pattern` must not be there. A pattern matches data, such as names, places and numbers.
 # It never quotes a sentence of squall. `@ID` requires an error or warning with that identifier (docs/reference/errors.md).
@@ -92,9 +112,9 @@ expect()
     shift
     if [[ $'\n'$(<patterns) =~ $'\n'!?@ ]]; then
         rm -f "$diagnostics"
-        SQUALL_DIAGNOSTICS=$diagnostics "$@" >"$log" 2>&1
+        SQUALL_DIAGNOSTICS=$diagnostics with_details "$@" >"$log" 2>&1
     else
-        "$@" >"$log" 2>&1
+        with_details "$@" >"$log" 2>&1
     fi
     status=$?
     if [ "$status" -ne "$wanted" ]; then
@@ -162,7 +182,7 @@ run_for_json()
     done
     shift
     rm -f "$json"
-    if [ "$place" = file ]; then "$@" --format "json=$json"; else "$@" >"$json"; fi >"$log" 2>&1
+    if [ "$place" = file ]; then with_details "$@" --format "json=$json"; else "$@" >"$json"; fi >"$log" 2>&1
     status=$?
     [ "$place" = file ] || cat "$json" >>"$log"
     if [ "$status" -eq "$wanted" ]; then

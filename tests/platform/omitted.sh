@@ -37,7 +37,7 @@ expect 2 "'raft.*WITH_RAFT" "$squall" run scenarios/start/hello-raft.yaml --out 
 expect 0 'PASS' "$squall" run scenarios/storage/sync-off.yaml --seed 1..4 --out "$work/out"
 if "$built/squall" list models | grep -q '^process '; then
     expect 0 'PASS' "$built/squall" run tests/process/echo.yaml --allow-processes --seed 1 --out "$work/programs"
-    expect 0 'process\.echoes' "$squall" gate "$work/programs"
+    expect 0 'process\.echoes' "$squall" gate "$work/programs" --details
 fi
 
 objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__builtin_ia32|intrin\.h|uc_mcontext' \

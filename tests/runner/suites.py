@@ -152,6 +152,7 @@ def soak_items(build, squall):
     yield script('soak/image/layers', 'tests/image/layers.py', squall, '1000', '3000', source='')
     yield script('soak/traffic/mariadb', 'tests/cli/traffic_servers.sh', squall, f'{build}/mine.so', 'mariadbd',
                  source='')
+    yield script('soak/summary', 'tests/cli/summary.sh', squall, f'{build}/mine.so', 'servers', source='')
     for name, path in FORKED.items():
         yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
     yield script('soak/image/large', 'tests/image/large.py', squall)

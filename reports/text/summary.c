@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Chooses the sections of the default summary, their order, and their shares of the screen. */
+#include "reports/text/summary.h"
+
+#include "analysis/outcome/tested.h"
+#include "reports/text/decompose.h"
+#include "reports/text/downtime.h"
+#include "reports/text/estimate.h"
+#include "reports/text/findings.h"
+#include "reports/text/reach.h"
+#include "reports/text/same.h"
+#include "reports/text/screen.h"
+#include "reports/text/software.h"
+#include "reports/text/tables.h"
+#include "reports/text/text.h"
+#include "reports/text/unmet.h"
+
+#define PASS_LINES    30
+#define FAILURE_LINES 45
+/* The command prints a title of up to two lines, two notes on runs that it did not make, a hint
+ * about boots, the place of the results, and the verdict. */
+#define COMMAND_LINES 7
+#define HINT_LINES    2
+#define LIST_MAX      5
+#define ROWS_WANTED   4
+#define ROWS_MAX      24
+
+enum rank { RANK_ANSWER, RANK_REASON, RANK_WARNING, RANK_TESTED, RANK_TABLE, RANK_OTHER };
+
+static FILE *add_list(struct screen *screen, const char *heading, enum rank rank)
+{
+    return screen_add(screen, (struct screen_section){.heading = heading,
+                                                      .rank = rank,
+                                                      .entries_wanted = 1,
+                                                      .entries_max = LIST_MAX});
+}
+
+/* Adds the one table that answers the scenario's question, if there is one. */
+static bool add_table(struct screen *screen, struct results *results, const struct asked *asked,
+                      const struct outcome *outcome, struct err *err)
+{
+    const struct screen_section table = {.has_titles = outcome->downtime_count > 0,
+                                         .rank = RANK_TABLE,
+                                         .entries_wanted = ROWS_WANTED,
+                                         .entries_max = ROWS_MAX};
+    FILE *out = screen_add(screen, table);
+    if (outcome->downtime_count == 0) {
+        return text_comparison(results, asked, outcome, out, err);
+    }
+    text_downtime_totals(outcome, out);
+    text_losses(outcome, screen_add(screen, table));
+    return true;
+}
+
+static void add_reasons(struct screen *screen, const struct asked *asked,
+                        const struct outcome *outcome)
+{
+    /* A pass has such entries only if the scenario expects or accepts them. */
+    const enum rank rank = outcome->status == EXIT_HELD ? RANK_OTHER : RANK_REASON;
+    text_decompositions(asked, outcome, true, add_list(screen, "", RANK_REASON));
+    text_claims(asked, outcome, TEXT_FAILED, add_list(screen, "FAILED", rank));
+    text_failures(asked, outcome, add_list(screen, NULL, RANK_REASON));
+    text_claims(asked, outcome, TEXT_BASELINE,
+                screen_add(screen, (struct screen_section){.rank = RANK_REASON,
+                                                           .entries_wanted = ROWS_WANTED,
+                                                           .entries_max = ROWS_MAX}));
+    FILE *out = add_list(screen, "UNDECIDED", rank);
+    text_unmet(outcome, true, out);
+    text_claims(asked, outcome, TEXT_UNDECIDED, out);
+    text_missed_assertions(outcome, out);
+    out = add_list(screen, "NOT TESTED", RANK_REASON);
+    text_untested(outcome, TEXT_UNTESTED_DECISIVE, out);
+    text_claims(asked, outcome, TEXT_IDLE, out);
+    text_untested(outcome, TEXT_UNTESTED_ACCEPTED, out);
+}
+
+static bool add_warnings(struct screen *screen, struct results *results, const struct asked *asked,
+                         const struct outcome *outcome, struct err *err)
+{
+    FILE *out = screen_add(screen, (struct screen_section){.heading = "",
+                                                           .rank = RANK_WARNING,
+                                                           .entries_wanted = LIST_MAX,
+                                                           .entries_max = ROWS_MAX});
+    text_warnings(outcome, true, out);
+    text_reach_warning(outcome, out);
+    text_software(outcome, true, out);
+    text_unmatched(outcome, out);
+    if (outcome->gone[0] != '\0') {
+        fprintf(out, "  %s\n", outcome->gone);
+    }
+    text_refusals(outcome, out);
+    return text_same(results, asked, outcome, 1, out, err);
+}
+
+static bool write_screen(struct results *results, const struct asked *asked,
+                         const struct outcome *outcome, FILE *out, struct err *err)
+{
+    struct screen screen;
+    screen_init(&screen);
+    fprintf(screen_add(&screen, (struct screen_section){.heading = "",
+                                                        .is_paragraph = true,
+                                                        .rank = RANK_ANSWER,
+                                                        .entries_wanted = 1,
+                                                        .entries_max = 1}),
+            "%s", outcome->answer.text);
+    bool is_fine = add_table(&screen, results, asked, outcome, err);
+    add_reasons(&screen, asked, outcome);
+    text_tested(outcome,
+                screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,
+                                                            .entries_wanted = TESTED_LINES_MAX,
+                                                            .entries_max = TESTED_LINES_MAX}));
+    is_fine = is_fine && add_warnings(&screen, results, asked, outcome, err);
+    const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
+    screen_finish(&screen, lines - COMMAND_LINES - HINT_LINES, out);
+    fprintf(out, "\n  Add --details for all sections.%s\n",
+            outcome->status == EXIT_CHECK_FAILED && outcome->failure_count > 0
+                ? " To minimize a failure, change `replay` to `shrink`."
+                : "");
+    return is_fine;
+}
+
+bool summary_write(struct results *results, const struct asked *asked,
+                   const struct outcome *outcome, enum summary_length length, FILE *out,
+                   struct err *err)
+{
+    return length == SUMMARY_SCREEN
+               ? write_screen(results, asked, outcome, out, err)
+               : text_write(results, asked, outcome, length == SUMMARY_QUIET, out, err);
+}
