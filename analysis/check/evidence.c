@@ -266,6 +266,9 @@ static void each_access(struct evidence *evidence, const struct sq_operation *op
 
 void evidence_add_metrics(const struct evidence *evidence, struct run_result *result)
 {
+    if (evidence->read_back > 0) {
+        result_add_metric(result, EVIDENCE_METRIC_READ_BACK, (double)evidence->read_back);
+    }
     if (lacks_read_update(evidence)) {
         result_add_metric(result, EVIDENCE_METRIC_UNREAD, 1);
     }

@@ -74,6 +74,8 @@ enum {
 /* Likewise for EVIDENCE_HANDOVER and EVIDENCE_EXPIRY. */
 #define EVIDENCE_METRIC_NO_HANDOVER "evidence.no_handover"
 #define EVIDENCE_METRIC_NO_EXPIRY   "evidence.no_expiry"
+/* The number of keys that the final reads returned. */
+#define EVIDENCE_METRIC_READ_BACK "evidence.keys_read_back"
 
 #define EVIDENCE_STEP_KINDS 32
 #define EVIDENCE_FAULTS     64 /* later faults of a scenario are covered only together */

@@ -55,7 +55,8 @@ void answer_cite(struct answering *answering, enum outcome_question question,
 static bool is_about_setup(const struct outcome_claim *claim)
 {
     return claim->kind == OUTCOME_UNMET || claim->kind == OUTCOME_FAULT ||
-           claim->kind == OUTCOME_LOAD || claim->kind == OUTCOME_INTERFERENCE;
+           claim->kind == OUTCOME_LOAD || claim->kind == OUTCOME_INTERFERENCE ||
+           claim->kind == OUTCOME_UNTESTED;
 }
 
 /* A cause ranks above its consequences. */
@@ -68,7 +69,7 @@ static uint32_t rank_of(const struct outcome_claim *claim)
         return 5;
     }
     if (is_about_setup(claim)) {
-        return claim->kind == OUTCOME_UNMET ? 4 : 3;
+        return claim->kind == OUTCOME_UNMET || claim->kind == OUTCOME_UNTESTED ? 4 : 3;
     }
     if (claim->kind == OUTCOME_RUNS) {
         /* The message of this claim is the stored reason of a run, which is an identifier. */

@@ -15,7 +15,9 @@
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/program.h"
 #include "sim/spec/templates.h"
 
 #include <stdlib.h>
@@ -206,6 +208,38 @@ static void add_pooled_rows(struct judging *judging)
     vec_sort(&judging->rows, compare_rows);
 }
 
+/* A pattern of `forbiddenLog` has rows only for the runs that violate it, unless `checks` lists it.
+ * Every run reads the whole log, and that counts as its one comparison. */
+static void count_log_check(struct judging *judging, uint32_t cell, const char *name)
+{
+    const struct outcome_cell *counts = &judging->outcome->cells[cell];
+    struct check_row *row = judging_find_row(judging, cell, name);
+    if (asked_named(judging->asked->cells[cell].spec, name) != NULL || counts->pass == 0) {
+        return;
+    }
+    if (row == NULL) {
+        row = vec_push(&judging->rows);
+        *row = (struct check_row){.cell = cell, .name = name};
+    }
+    row->runs = counts->runs;
+    row->comparisons = counts->runs;
+    row->is_implied = true;
+    vec_sort(&judging->rows, compare_rows);
+}
+
+static void count_log_checks(struct judging *judging)
+{
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+            const struct spec_entries patterns = spec_program_of(at.part)->forbidden_log;
+            for (uint32_t i = 0; i < patterns.count; i++) {
+                count_log_check(judging, cell, patterns.items[i].name);
+            }
+        }
+    }
+}
+
 /* The message of a run in which the check lacked its evidence; NULL: there was none, or the check
  * has a violation to show. */
 static const char *missing_evidence(const struct check_row *row)
@@ -313,10 +347,10 @@ static void claim_cell(struct judging *judging, uint32_t cell)
 }
 
 /* True for a check that the outcome shows even if the scenario does not list it: one that did not
- * hold or lacked its evidence, or one that an image has brought. */
+ * hold or lacked its evidence, or one that an image or a program's options have brought. */
 static bool is_shown(const struct check_row *row)
 {
-    return row->violated > 0 || missing_evidence(row) != NULL ||
+    return row->violated > 0 || missing_evidence(row) != NULL || row->is_implied ||
            spec_implied_index(row->name) < SPEC_IMPLIED_COUNT;
 }
 
@@ -444,6 +478,7 @@ void judge_checks(struct judging *judging)
         take_counts);
     vec_sort(&judging->rows, compare_rows);
     add_pooled_rows(judging);
+    count_log_checks(judging);
     judge_cut_runs(judging);
     judging_ask(judging,
                 "SELECT r.cell_id, d.invariant, r.seed, d.message, "

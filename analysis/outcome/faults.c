@@ -26,6 +26,7 @@
 /* A fault in all runs of a cell. */
 struct effect {
     const struct spec_fault *fault;
+    int64_t limit_ns;     /* of each run */
     int64_t counted;      /* runs */
     int64_t changed_runs; /* of these */
     uint64_t passed;
@@ -156,11 +157,14 @@ static bool asks_for_change(const struct spec_fault *fault)
     return share_meant(fault) > 0 && !has_no_length(fault);
 }
 
-/* Its time did not come: did the seeds decide that? */
-static bool is_drawn(const struct spec_fault *fault)
+/* Its time did not come: did the seeds decide that? They did not if its mean interval is longer
+ * than all runs together. */
+static bool is_drawn(const struct effect *effect)
 {
+    const struct spec_fault *fault = effect->fault;
     const bool is_repeated = !fault->has_at && fault->when.kind == SPEC_EVENT_NONE;
-    return fault->is_swarm || (is_repeated && fault->every.kind != DIST_CONSTANT);
+    return fault->is_swarm || (is_repeated && fault->every.kind != DIST_CONSTANT &&
+                               dist_mean(&fault->every) / effect->counted <= effect->limit_ns);
 }
 
 /* The probability that a correctly configured fault changes nothing. A burst is one trial for all
@@ -179,7 +183,7 @@ static const char *excuse(struct judging *judging, const struct effect *effect)
 {
     const struct spec_fault *fault = effect->fault;
     if (effect->reach == FAULT_WAITED) {
-        return is_drawn(fault) ? "was not injected in any run, by random choice" : NULL;
+        return is_drawn(effect) ? "was not injected in any run, by random choice" : NULL;
     }
     if (effect->reach == FAULT_DREW_NOBODY) {
         return "its random selection contained no node";
@@ -520,6 +524,7 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
     }
     const struct effect effect = {
         .fault = &spec->faults[index],
+        .limit_ns = spec->limit_ns,
         .counted = values[2].integer,
         .changed_runs = values[3].integer,
         .passed = (uint64_t)values[4].integer,

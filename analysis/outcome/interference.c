@@ -7,6 +7,7 @@
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/part.h"
 #include "sim/spec/threshold.h"
 
 static const char *doubted_recovery_test(const struct judging *judging, uint32_t cell)
@@ -93,6 +94,16 @@ static const char *doubted_verdict(struct judging *judging, uint32_t cell,
     UNREACHABLE();
 }
 
+/* Three kinds of untested part were released as interference. */
+static enum outcome_kind claim_kind_of(enum interference_kind kind)
+{
+    const bool is_released = kind == INTERFERENCE_NOTHING_CHECKED ||
+                             kind == INTERFERENCE_UNFINISHED_WORKLOAD ||
+                             kind == INTERFERENCE_UNTESTED_RESTART;
+    return is_released || part_of_interference(kind) == PART_KIND_COUNT ? OUTCOME_INTERFERENCE
+                                                                        : OUTCOME_UNTESTED;
+}
+
 void judging_interference(struct judging *judging, uint32_t cell,
                           const struct interference *interference)
 {
@@ -112,7 +123,8 @@ void judging_interference(struct judging *judging, uint32_t cell,
     judging_claim(
         judging,
         (struct outcome_claim){
-            .kind = OUTCOME_INTERFERENCE,
+            .kind = claim_kind_of(interference->kind),
+            .line = interference->line,
             .cell = cell,
             .topic = row->word,
             .name = entry,
@@ -120,9 +132,12 @@ void judging_interference(struct judging *judging, uint32_t cell,
             .status = doubted != NULL ? EXIT_UNKNOWN : EXIT_HELD,
             .is_expected = is_accepted,
             .is_open = true,
-            .message = is_accepted ? ""
-                                   : arena_printf(arena, "%s. To tolerate this, add `accept: [%s]`",
-                                                  row->remedy, entry),
+            .message = is_accepted
+                           ? ""
+                           : arena_printf(arena, "%s. To tolerate this, add `accept: [%s]`",
+                                          interference->remedy != NULL ? interference->remedy
+                                                                       : row->remedy,
+                                          entry),
             .replay = judging_replay(judging, cell, interference->seed),
         });
 }

@@ -16,6 +16,8 @@ struct interference {
     const char *seed;    /* of a run that shows it, as the results file has it; NULL: none */
     int64_t requests;    /* RULE_REJECTED and RULE_UNSENT: how many it affected */
     bool is_harmless;    /* the caller knows that it changed no verdict, whatever the rule says */
+    const char *remedy;  /* NULL: that of the kind */
+    uint32_t line;       /* of the scenario; 0: none */
 };
 
 /* Adds the claim. Call it once per cell, kind and subject, after judge_limits. Texts are copied. */

@@ -5,6 +5,7 @@
 
 #include "sim/base/units.h"
 #include "sim/spec/fault_power.h"
+#include "sim/spec/part.h"
 #include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
 
@@ -80,8 +81,8 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     const long long runs = values[4].integer;
     const long long all = judging->outcome->cells[cell].runs;
     const bool is_limit = kind == INTERFERENCE_CPU_LIMIT || kind == INTERFERENCE_EVENT_LIMIT;
-    if (kind == INTERFERENCE_KIND_COUNT || (kind == INTERFERENCE_UNTESTED_RESTART && runs < all)) {
-        return;
+    if (kind == INTERFERENCE_KIND_COUNT || part_of_interference(kind) != PART_KIND_COUNT) {
+        return; /* judge_notes and judge_tested read these */
     }
     struct arena *arena = &judging->outcome->arena;
     const char *times = count > runs && !is_limit ? arena_printf(arena, "%lld times ", count) : "";

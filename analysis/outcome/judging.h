@@ -21,6 +21,7 @@ struct check_row {
     int64_t unknown;
     int64_t comparisons;
     bool is_idle;     /* no run tested it */
+    bool is_implied;  /* by the options of a program */
     bool is_late;     /* it was violated only in runs in which a process had died before */
     const char *seed; /* seed of the shortest violating run, or else undecided run; NULL: none */
     const char *message;
@@ -100,6 +101,9 @@ void judging_claim(struct judging *judging, struct outcome_claim claim);
  * same topic and name that are unknown for lack of an effect in other cells. For example, a sweep
  * over the node count may begin with one node, which no partition can isolate. */
 void judging_take_effect(struct judging *judging, const char *topic, const char *name);
+bool judging_has_effect(const struct judging *judging, const char *topic, const char *name);
+/* The text as a string literal of SQL. */
+const char *judging_sql_text(struct judging *judging, const char *text);
 /* A copy that lasts as long as the outcome. */
 const char *judging_text(struct judging *judging, const char *text);
 /* The command that repeats a run of a cell and checks its digest; `seed` as the results file has

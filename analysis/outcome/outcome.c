@@ -96,6 +96,22 @@ void judging_take_effect(struct judging *judging, const char *topic, const char 
     map_put(&judging->effective, key_of_thing(topic, name), 0);
 }
 
+bool judging_has_effect(const struct judging *judging, const char *topic, const char *name)
+{
+    return map_find(&judging->effective, key_of_thing(topic, name)) != NULL;
+}
+
+const char *judging_sql_text(struct judging *judging, const char *text)
+{
+    static const struct text_escape quotes[] = {{'\'', "''"}, {0, NULL}};
+    struct text literal;
+    text_init(&literal);
+    text_add_escaped(&literal, text, quotes);
+    const char *copy = arena_printf(&judging->outcome->arena, "'%s'", text_of(&literal));
+    text_release(&literal);
+    return copy;
+}
+
 static int compare_places(const void *left, const void *right)
 {
     const int64_t a = ((const struct cell_place *)left)->id;
@@ -562,7 +578,7 @@ static int compare_claims(const void *left, const void *right)
  * status. */
 static void excuse_thing(struct judging *judging, struct outcome_claim *claim)
 {
-    if (map_find(&judging->effective, key_of_thing(claim->topic, claim->name)) != NULL) {
+    if (judging_has_effect(judging, claim->topic, claim->name)) {
         claim->status = EXIT_HELD;
         claim->is_open = true;
         claim->observed = arena_printf(&judging->outcome->arena,
@@ -721,12 +737,12 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_reach(&judging);
     judge_software(&judging);
     judge_filesystems(&judging);
-    judge_tested(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);
     load_failures(&judging);
     excuse_idle(&judging);
+    judge_tested(&judging);
     conclude(&judging);
     judge_weak_pass(&judging);
     judge_answer(&judging);

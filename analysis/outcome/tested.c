@@ -1,8 +1,247 @@
-/* SPDX-License-Identifier: GPL-3.0-or-later */
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lists the parts of each cell, lets each kind look for its observation, and reports the parts that
+ * stay untested (tested_part.h). */
 #include "analysis/outcome/tested.h"
 
-#include "analysis/outcome/judging.h"
+#include "analysis/outcome/interference.h"
+#include "analysis/outcome/tested_part.h"
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/spec/program.h"
+
+#include <string.h>
+
+static const struct {
+    void (*list)(struct testing *testing, uint32_t cell, const struct run_spec *spec);
+    void (*observe)(struct testing *testing, struct part *part, const struct run_spec *spec);
+} kinds[] = {
+#define PART(kind, noun, ...) {list_##noun, observe_##noun},
+#include "sim/spec/part.def"
+};
+
+/* The contents of testing.index */
+enum list { LIST_OBSERVATIONS, LIST_NOTES, LIST_CLAIMS, LIST_CLEARED, LIST_TOTALS };
+
+struct key {
+    enum list list;
+    uint32_t kind;
+    uint32_t cell;
+    const char *name;
+};
+
+static uint64_t hash_of(struct key key)
+{
+    return hash_mix(hash_mix(hash_mix(key.list, key.kind), key.cell), hash_text(key.name));
+}
+
+static void *find(const struct testing *testing, const struct vec *list, struct key key)
+{
+    const uint64_t *index = map_find(&testing->index, hash_of(key));
+    return index != NULL ? vec_at(list, (uint32_t)*index) : NULL;
+}
+
+/* ----------------------------------------------------------------------------- the stored runs */
+
+/* cell, metric, sum, max, passing runs, their minimum */
+static void take_observation(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct testing *testing = judging->context;
+    const struct results_value *values = row->values;
+    const char *noun = values[1].text + strlen(PART_METRIC_PREFIX);
+    const size_t length = strcspn(noun, ":");
+    for (enum part_kind kind = 0; kind < PART_KIND_COUNT && noun[length] != '\0'; kind++) {
+        if (strlen(part_noun(kind)) != length || strncmp(noun, part_noun(kind), length) != 0) {
+            continue;
+        }
+        const struct observation observation = {judging_text(judging, noun + length + 1),
+                                                cell,
+                                                kind,
+                                                values[2].integer,
+                                                values[3].integer,
+                                                values[4].integer,
+                                                values[5].integer};
+        map_put(&testing->index,
+                hash_of((struct key){LIST_OBSERVATIONS, kind, cell, observation.name}),
+                testing->observations.count);
+        vec_append(&testing->observations, &observation);
+    }
+}
+
+/* cell, kind, subject, runs, passing runs, seed, text */
+static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct testing *testing = judging->context;
+    const struct results_value *values = row->values;
+    const enum part_kind kind = part_of_interference(interference_find(values[1].text));
+    if (kind != PART_KIND_COUNT) {
+        const struct part_note note = {values[3].integer, values[4].integer,
+                                       judging_text(judging, values[6].text),
+                                       judging_text(judging, values[5].text + 1)};
+        map_put(&testing->index, hash_of((struct key){LIST_NOTES, kind, cell, values[2].text}),
+                testing->notes.count);
+        vec_append(&testing->notes, &note);
+    }
+}
+
+static bool has_programs(const struct asked *asked)
+{
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        for (uint32_t k = 0; k < asked->cells[i].spec->group_count; k++) {
+            if (spec_runs_programs(&asked->cells[i].spec->groups[k])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void load(struct testing *testing)
+{
+    struct judging *judging = testing->judging;
+    judging->context = testing;
+    if (has_programs(judging->asked)) {
+        judging_ask(judging,
+                    "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
+                    "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "
+                    "CAST(min(iif(r.verdict='pass', m.value, NULL)) AS INTEGER) FROM run r CROSS "
+                    "JOIN metric m ON m.run_id=r.run_id AND m.name GLOB '" PART_METRIC_PREFIX "*' "
+                    "GROUP BY 1, 2 ORDER BY 1, 2",
+                    take_observation);
+    }
+    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
+    judging_ask(judging,
+                "SELECT r.cell_id, t.kind, t.subject, count(DISTINCT run_id), "
+                "count(DISTINCT iif(r.verdict='pass', run_id, NULL)), "
+                "min((r.verdict<>'pass')||r.seed), t.text FROM note t CROSS JOIN run r "
+                "USING(run_id) GROUP BY 1, 2, 3",
+                take_note);
+    judging->context = NULL;
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        const struct outcome_claim *claim = vec_at(&judging->claims, i);
+        map_put(&testing->index,
+                hash_of((struct key){LIST_CLAIMS, claim->kind, claim->cell, claim->name}), i);
+    }
+}
+
+/* ------------------------------------------------------------------------ for the kinds of part */
+
+void testing_add(struct testing *testing, struct part part)
+{
+    ASSERT(part.state == PART_UNTESTED && part.name != NULL);
+    vec_append(&testing->parts, &part);
+}
+
+const struct observation *testing_observation(const struct testing *testing,
+                                              const struct part *part)
+{
+    return find(testing, &testing->observations,
+                (struct key){LIST_OBSERVATIONS, part->kind, part->cell, part->name});
+}
+
+struct outcome_claim *testing_claim(const struct testing *testing, enum outcome_kind kind,
+                                    uint32_t cell, const char *name)
+{
+    return find(testing, &testing->judging->claims, (struct key){LIST_CLAIMS, kind, cell, name});
+}
+
+const struct part_note *testing_explain(struct testing *testing, struct part *part)
+{
+    const struct part_note *note = find(
+        testing, &testing->notes, (struct key){LIST_NOTES, part->kind, part->cell, part->name});
+    const long long all = testing->judging->outcome->cells[part->cell].runs;
+    if (note != NULL) {
+        part->seed = note->seed;
+        part->gap = all == 1 ? note->text
+                             : arena_printf(testing->arena, "%s (in %lld of %lld runs)", note->text,
+                                            (long long)note->runs, all);
+    }
+    return note;
+}
+
+bool testing_has_observations(const struct testing *testing, uint32_t cell)
+{
+    const struct part scenario = {.kind = PART_NOTHING_CHECKED, .cell = cell, .name = ""};
+    return testing_observation(testing, &scenario) != NULL;
+}
+
+void testing_adopt(struct part *part, struct outcome_claim *claim, bool is_seen)
+{
+    part->claim = claim;
+    part->state = is_seen                         ? PART_CLEARED
+                  : claim->status == EXIT_UNKNOWN ? PART_UNTESTED
+                                                  : PART_EXCUSED;
+}
+
+/* -------------------------------------------------------------------------------------- claims */
+
+static uint64_t cleared_key(const struct part *part)
+{
+    return hash_of((struct key){LIST_CLEARED, part->kind, OUTCOME_WHOLE, part->name});
+}
+
+/* A cell that fails, or is meant to, needs no further doubt. Neither does one without a pass. */
+static bool could_pass(const struct judging *judging, uint32_t index)
+{
+    const struct asked_cell *asked = &judging->asked->cells[index];
+    const struct outcome_cell *cell = &judging->outcome->cells[index];
+    const bool tolerates_failures = asked->spec->verdicts_expected != 0;
+    return cell->pass > 0 && !expects_violations(asked) &&
+           (cell->fail + cell->error == 0 || tolerates_failures);
+}
+
+/* Lets `accept` tolerate a claim that another module has made. */
+static void offer_acceptance(struct testing *testing, const struct part *part)
+{
+    struct outcome_claim *claim = part->claim;
+    const char *word = interference_row_of(part_interference(part->kind))->word;
+    if (claim->status == EXIT_UNKNOWN &&
+        spec_accepts(testing->judging->asked->cells[part->cell].spec, word, part->name)) {
+        claim->status = EXIT_HELD;
+        claim->is_expected = claim->kind != OUTCOME_CHECK; /* that would mean a violation */
+        claim->is_open = true;
+        claim->observed = arena_printf(testing->arena, "%s (accepted)", claim->observed);
+    }
+}
+
+static void claim_untested(struct testing *testing, const struct part *part)
+{
+    const char *gap = part->gap != NULL ? part->gap
+                                        : arena_printf(testing->arena,
+                                                       "no run showed that the %s '%s' was tested",
+                                                       part_noun(part->kind), part->name);
+    judging_interference(testing->judging, part->cell,
+                         &(struct interference){.kind = part_interference(part->kind),
+                                                .subject = part->name,
+                                                .text = gap,
+                                                .seed = part->seed,
+                                                .remedy = part->remedy,
+                                                .line = part->line});
+}
+
+/* New claims may move the existing ones, so those come first. */
+static void claim_parts(struct testing *testing)
+{
+    for (uint32_t i = 0; i < testing->parts.count; i++) {
+        struct part *part = vec_at(&testing->parts, i);
+        if (part->state == PART_UNTESTED && part->is_shared &&
+            map_find(&testing->index, cleared_key(part)) != NULL) {
+            part->state = PART_EXCUSED;
+        }
+        if (part->state == PART_UNTESTED && part->claim != NULL) {
+            offer_acceptance(testing, part);
+        }
+    }
+    for (uint32_t i = 0; i < testing->parts.count; i++) {
+        const struct part *part = vec_at(&testing->parts, i);
+        if (part->state == PART_UNTESTED && part->claim == NULL &&
+            could_pass(testing->judging, part->cell)) {
+            claim_untested(testing, part);
+        }
+    }
+}
+
+/* --------------------------------------------------------------------------------------- public */
 
 static struct outcome_tested *tested_of(struct outcome *outcome)
 {
@@ -20,18 +259,78 @@ void judging_observation(struct judging *judging, const char *topic, const char 
         (struct tested_line){judging_text(judging, topic), judging_text(judging, text)};
 }
 
+static void sum_parts(struct testing *testing, struct outcome_tested *tested)
+{
+    struct vec totals;
+    vec_init(&totals, sizeof(struct tested_part), UINT32_MAX);
+    for (uint32_t i = 0; i < testing->parts.count; i++) {
+        const struct part *part = vec_at(&testing->parts, i);
+        const struct key key = {LIST_TOTALS, part->kind, OUTCOME_WHOLE, part->name};
+        if (find(testing, &totals, key) == NULL) {
+            const bool is_cleared = map_find(&testing->index, cleared_key(part)) != NULL;
+            map_put(&testing->index, hash_of(key), totals.count);
+            vec_append(&totals,
+                       &(struct tested_part){part_noun(part->kind), part->name, is_cleared});
+        }
+        struct tested_part *total = find(testing, &totals, key);
+        total->is_tested = total->is_tested && part->state != PART_UNTESTED;
+    }
+    tested->part_count = totals.count;
+    tested->parts =
+        arena_memdup(testing->arena, totals.items, totals.count * sizeof(*tested->parts));
+    vec_release(&totals);
+}
+
+/* The lines of other modules follow those of the parts. */
+static void describe(struct testing *testing, struct outcome_tested *tested)
+{
+    const struct outcome_tested earlier = *tested;
+    tested->line_count = 0;
+    testing_describe(testing);
+    for (uint32_t i = 0; i < earlier.line_count; i++) {
+        judging_observation(testing->judging, earlier.lines[i].topic, earlier.lines[i].text);
+    }
+}
+
+/* An availability estimate runs episodes of its own instead of the scenario's loads and faults. */
+static void observe_cell(struct testing *testing, uint32_t cell)
+{
+    const struct run_spec *spec = testing->judging->asked->cells[cell].spec;
+    const struct outcome_cell *counts = &testing->judging->outcome->cells[cell];
+    if (spec->fleet.is_asked || counts->runs == counts->error) {
+        return;
+    }
+    for (enum part_kind kind = 0; kind < PART_KIND_COUNT; kind++) {
+        const uint32_t first = testing->parts.count;
+        kinds[kind].list(testing, cell, spec);
+        for (uint32_t i = first; i < testing->parts.count; i++) {
+            struct part *part = vec_at(&testing->parts, i);
+            part->kind = kind;
+            part->cell = cell;
+            kinds[kind].observe(testing, part, spec);
+            if (part->state == PART_CLEARED) {
+                map_put(&testing->index, cleared_key(part), 0);
+            }
+        }
+    }
+}
+
 void judge_tested(struct judging *judging)
 {
-    const struct outcome *outcome = judging->outcome;
-    long long offered = 0;
-    long long ok = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        offered += outcome->cells[i].offered;
-        ok += outcome->cells[i].ok;
+    struct testing testing = {.judging = judging, .arena = &judging->outcome->arena};
+    vec_init(&testing.parts, sizeof(struct part), UINT32_MAX);
+    vec_init(&testing.observations, sizeof(struct observation), UINT32_MAX);
+    vec_init(&testing.notes, sizeof(struct part_note), UINT32_MAX);
+    map_init(&testing.index);
+    load(&testing);
+    for (uint32_t i = 0; i < judging->asked->cell_count && judging->is_fine; i++) {
+        observe_cell(&testing, i);
     }
-    if (offered > 0) {
-        judging_observation(
-            judging, "requests",
-            arena_printf(&judging->outcome->arena, "%lld of %lld succeeded", ok, offered));
-    }
+    claim_parts(&testing);
+    sum_parts(&testing, tested_of(judging->outcome));
+    describe(&testing, tested_of(judging->outcome));
+    vec_release(&testing.parts);
+    vec_release(&testing.observations);
+    vec_release(&testing.notes);
+    map_release(&testing.index);
 }

@@ -262,8 +262,8 @@ bool stored_open(struct stored *stored, struct results *results, const char *see
 }
 
 /* Pairs the file's claims with those of the outcome, which have the same order. Only one side may
- * have been compared with a baseline. Files of earlier releases have no findings and no
- * interference. */
+ * have been compared with a baseline. Files of earlier releases have no findings, no
+ * interference and no untested parts. */
 struct reading {
     struct outcome *outcome;
     uint32_t next;
@@ -277,7 +277,8 @@ static bool take_line(void *context, const struct results_row *row)
     while (reading->next < outcome->claim_count &&
            (outcome->claims[reading->next].kind == OUTCOME_BASELINE ||
             outcome->claims[reading->next].kind == OUTCOME_FINDING ||
-            outcome->claims[reading->next].kind == OUTCOME_INTERFERENCE)) {
+            outcome->claims[reading->next].kind == OUTCOME_INTERFERENCE ||
+            outcome->claims[reading->next].kind == OUTCOME_UNTESTED)) {
         reading->next++;
     }
     if (reading->next == outcome->claim_count) {
@@ -308,7 +309,8 @@ bool stored_complete(struct results *results, bool has_digest, struct outcome *o
     outcome->digest = arena_strdup(&outcome->arena, digest);
     return !has || results_query(results,
                                  "SELECT kind, name, coalesce(line,0) FROM claim WHERE "
-                                 "kind NOT IN ('baseline', 'finding', 'interference') ORDER BY ord",
+                                 "kind NOT IN ('baseline', 'finding', 'interference', 'untested') "
+                                 "ORDER BY ord",
                                  NULL, 0, take_line, &reading, err);
 }
 

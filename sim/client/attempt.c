@@ -24,6 +24,10 @@
 #include "sim/base/time.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
+#include "sim/host/node.h"
+#include "sim/spec/interference.h"
+
+#include <stdio.h>
 
 bool attempt_are_retries_off(const struct stub *stub)
 {
@@ -236,15 +240,33 @@ bool attempt_is_retried(const struct call *call, enum sq_status status)
                                   : has_status(policy->retry_on, status);
 }
 
+void attempt_note_withheld(const struct stub *stub, const char *verb)
+{
+    struct world *world = stub->world;
+    const uint32_t caller = stub->caller.endpoint;
+    const char *name = is_load(stub) ? world->spec->loads[caller - world->node_count].name
+                                     : world->nodes[caller].group->name;
+    char text[NOTES_TEXT_SIZE];
+    (void)snprintf(text, sizeof(text),
+                   "squall did not %s a write of '%s', because the server might apply it twice",
+                   verb, name);
+    notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_POLICY), SQ_NODE_NONE, name,
+              text);
+}
+
 bool attempt_may_repeat(const struct call *call, enum sq_status status)
 {
     const struct spec_client *policy = call->stub->policy;
-    if (attempt_are_retries_off(call->stub) || (call->is_unrepeatable && call->is_tainted)) {
+    const bool is_wanted =
+        !attempt_are_retries_off(call->stub) && attempt_is_retried(call, status) &&
+        !call->is_hedged &&
+        (uint64_t)call->attempts - call->is_resent - call->reconnects + call->refusals <
+            policy->attempts_max;
+    if (is_wanted && call->is_unrepeatable && call->is_tainted) {
+        attempt_note_withheld(call->stub, "retry");
         return false;
     }
-    return attempt_is_retried(call, status) && !call->is_hedged &&
-           (uint64_t)call->attempts - call->is_resent - call->reconnects + call->refusals <
-               policy->attempts_max;
+    return is_wanted;
 }
 
 bool attempt_take_budget(struct call *call, enum sq_status status)

@@ -38,6 +38,7 @@
 #include "sim/base/vec.h"
 #include "sim/client/arrivals.h"
 #include "sim/client/contenders.h"
+#include "sim/client/load_tally.h"
 #include "sim/client/read_back.h"
 #include "sim/client/reader.h"
 #include "sim/client/request.h"
@@ -78,6 +79,7 @@ struct identity {
     uint32_t actor;       /* this and the next two: as in struct workload_call */
     uint32_t node;
     bool has_node;
+    uint32_t request; /* of an HTTP load: the index in `requests` */
 };
 
 struct load {
@@ -112,6 +114,7 @@ struct load {
     struct vec idle;            /* uint32_t, places among them, the last used on top */
     struct vec given_up;        /* the same of those that are never used again */
     unsigned char *payload;
+    struct load_tally *tally; /* NULL: the run has no programs */
 };
 
 static void *allocate(size_t count, size_t size)
@@ -210,6 +213,7 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
     const int64_t now = world_now(load->world);
     struct identity *identity = vec_at(&load->identities, index);
     identity->sequence++;
+    identity->request = (uint32_t)load->workload.http.request;
     operation->process = load->index << load->identity_bits | identity->number;
     const struct request_sender sender = {.session = (uint64_t)operation->process + 1,
                                           .sequence = identity->sequence,
@@ -276,6 +280,9 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         on_success(world, operation);
     }
     const struct identity *sender = vec_at(&load->identities, identity);
+    if (load->tally != NULL) {
+        load_tally_add(load->tally, operation, sender->request);
+    }
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);
     } else if (load->contenders != NULL) {
@@ -671,6 +678,11 @@ struct watchers *load_watchers(struct load *load)
     return load->watchers;
 }
 
+const struct load_tally *load_tally(const struct load *load)
+{
+    return load->tally;
+}
+
 struct workload *load_workload(struct load *load)
 {
     return &load->workload;
@@ -693,6 +705,7 @@ struct load *load_new(struct world *world, uint32_t index)
     load->end_ns = time_add(spec->start_ns, spec->duration_ns);
     const char *name = arena_printf(&world->arena, "load %s", spec->name);
     load->name = name;
+    load->tally = load_tally_new(world, index);
     load->factor = LOAD_SCALE_ONE;
     load->policy = &spec->client;
     load->client_count = spec_callers(&spec->client);

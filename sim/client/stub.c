@@ -653,6 +653,9 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     call->node = options->has_index ? stub->balance.first + options->index : SQ_NODE_NONE;
     call->is_unrepeatable = stub->applies_repeats && request_changes(options->data, options->size);
     call->is_hedged = policy->hedging.is_enabled && !call->is_unrepeatable;
+    if (policy->hedging.is_enabled && call->is_unrepeatable) {
+        attempt_note_withheld(stub, "hedge");
+    }
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;
     call->status = SQ_E_TIMEOUT;

@@ -66,6 +66,13 @@ static inline bool spec_is_workload(const struct run_spec *spec, const struct sp
     return is_workload;
 }
 
+/* True for a group of programs that must be running at the end of a run, or complete as a job. */
+static inline bool spec_is_service_part(const struct run_spec *spec, const struct spec_group *group)
+{
+    return spec_runs_programs(group) && !spec_is_workload(spec, group) &&
+           spec_program_of(group)->protocol != SPEC_PROTOCOL_CLIENT;
+}
+
 /* The place of one node in the start order. */
 struct spec_order {
     bool is_service;

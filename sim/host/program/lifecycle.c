@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
 #include "sim/host/program/templates.h"
 #include "sim/spec/interference.h"
@@ -170,6 +171,7 @@ void lifecycle_allow(struct sq_env *env, int64_t ns)
 void lifecycle_on_health(struct sq_env *env, bool is_healthy)
 {
     env->trace->sometimes(env, is_healthy ? "process.healthy" : "process.unhealthy");
+    services_on_health(node_of(env), is_healthy);
 }
 
 /* A program that exits until its dependency is up must not end the startup phase between tries. */
@@ -183,6 +185,7 @@ int64_t lifecycle_settle_ns(struct sq_env *env)
 
 void lifecycle_on_listen(struct sq_env *env)
 {
+    services_on_listen(node_of(env));
     if (node_of(env)->world->lifecycle != NULL) {
         state_of(node_of(env))->has_listened = true;
     }
@@ -250,6 +253,7 @@ void lifecycle_complete(struct sq_env *env)
     state_of(node)->has_succeeded = true;
     state_of(node)->is_retrying = false;
     node->world->is_unchecked &= !is_workload(node) || !has_observed_system(node);
+    services_on_completion(node);
     startup_release(node);
     operator_expected_exit(env);
 }
@@ -266,6 +270,11 @@ bool lifecycle_has_completed(const struct node *node)
     return node->world->lifecycle != NULL &&
            (state_of(node)->has_failed ||
             (state_of(node)->has_succeeded && !node->group->host.restart.is_always));
+}
+
+bool lifecycle_has_succeeded(const struct node *node)
+{
+    return service_of(node).has_succeeded && !service_of(node).is_retrying;
 }
 
 bool lifecycle_can_retry(struct sq_env *env)
@@ -383,4 +392,19 @@ void lifecycle_finish(struct world *world)
         notes_add(&world->notes, interference_note(INTERFERENCE_NOTHING_CHECKED), SQ_NODE_NONE, "",
                   arena_printf(&world->arena, "nothing checked the system's behavior%s", hint));
     }
+}
+
+void lifecycle_observe(const struct world *world, const struct part_observer *observer)
+{
+    for (struct spec_parts at = {.spec = world->spec}; spec_next_part(&at);) {
+        bool has_ended = true;
+        for (uint32_t i = 0; i < at.part->count; i++) {
+            has_ended = has_ended && !is_unfinished(&world->nodes[at.part->first + i]);
+        }
+        if (spec_is_workload(world->spec, at.part)) {
+            observer->observe(observer->context, PART_UNFINISHED_WORKLOAD, at.part->name,
+                              has_ended);
+        }
+    }
+    observer->observe(observer->context, PART_NOTHING_CHECKED, "", !world->is_unchecked);
 }

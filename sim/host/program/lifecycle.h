@@ -18,6 +18,7 @@
 #include "squall.h"
 
 struct node;
+struct part_observer;
 struct world;
 
 /* An exit that would have failed process.runs without a restart policy. */
@@ -66,6 +67,8 @@ bool lifecycle_starts_late(const struct node *node);
 bool lifecycle_is_awaited(const struct node *node);
 /* True if the node is permanently down, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
+/* True if the node has completed at least once, and has not failed since. */
+bool lifecycle_has_succeeded(const struct node *node);
 /* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */
 bool lifecycle_may_start(const struct node *node, const struct node_set *unready);
 /* The node's latest exit that was retried; NULL: there was none. */
@@ -78,5 +81,7 @@ void lifecycle_start(struct world *world);
 bool lifecycle_awaits_workload(const struct world *world);
 /* Reports unfinished workloads, and a run that has checked nothing. */
 void lifecycle_finish(struct world *world);
+/* The observations for the same parts (sim/spec/part.h). */
+void lifecycle_observe(const struct world *world, const struct part_observer *observer);
 
 #endif

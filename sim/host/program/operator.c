@@ -14,6 +14,7 @@
 #include "sim/host/program/operator_compare.h"
 #include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program_options.h"
+#include "sim/host/program/services.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
@@ -379,6 +380,7 @@ bool operator_has_disk_error(struct sq_env *env)
 void operator_expected_exit(struct sq_env *env)
 {
     struct node *node = node_of(env);
+    services_on_exit(node);
     node->is_doomed = true;
     task_block(node->running);
     UNREACHABLE();

@@ -15,6 +15,7 @@
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/startup.h"
+#include "sim/spec/part.h"
 #include "sim/spec/program.h"
 #include "sim/spec/templates.h"
 
@@ -61,6 +62,7 @@ struct command {
     const char *name; /* TEMPLATE/FILE, escaped */
     const char *path;
     uint32_t kind;
+    int64_t *ends; /* how often it ran to its end */
 };
 
 struct job {
@@ -177,6 +179,7 @@ void templates_add(struct sq_env *env, const struct template_file *file)
             link = &(*link)->next;
         }
         struct command *copy = arena_memdup(&world->arena, &command, sizeof(command));
+        copy->ends = arena_alloc(&world->arena, sizeof(*copy->ends));
         copy->next = *link;
         *link = copy;
         all->command_count++;
@@ -336,9 +339,11 @@ void templates_job_done(struct sq_env *env, struct template_job *job,
                      arena_printf(&all->world->arena, "cannot be executed: it %s", result->ending));
     } else if (result->end == TEMPLATE_FAILED) {
         report_failure(command, result);
+        ++*command->ends;
         all->finished |= command->kind == KIND_FIRST ? 0 : command->kind;
     } else {
         env->trace->always(env, true, SPEC_TEMPLATES_CHECK, NULL);
+        ++*command->ends;
         all->finished |= command->kind;
     }
     if (all->phase == PHASE_DRAINING || all->phase == PHASE_LAST) {
@@ -654,5 +659,22 @@ void templates_finish(struct world *world)
                                 "no driver or check of the template '%s' finished; raise "
                                 "time.limit, or keep the faults away from its container",
                                 all->chosen));
+    }
+}
+
+/* Several nodes may have the same command. Its entries are adjacent. */
+void templates_observe(const struct world *world, const struct part_observer *observer)
+{
+    int64_t ends = 0;
+    for (const struct command *command = world->templates->commands; command != NULL;
+         command = command->next) {
+        ends += *command->ends;
+        if (command->next == NULL || strcmp(command->next->name, command->name) != 0) {
+            char probe[PROBE_NAME_SIZE];
+            probe_name_make(SPEC_TEMPLATES_COMMAND, command->name, probe);
+            observer->observe(observer->context, PART_UNTESTED_COMMAND,
+                              probe + strlen(SPEC_TEMPLATES_COMMAND), ends);
+            ends = 0;
+        }
     }
 }

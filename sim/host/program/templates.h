@@ -11,6 +11,7 @@
 
 #include "squall.h"
 
+struct part_observer;
 struct templates;
 struct world;
 
@@ -81,5 +82,7 @@ bool templates_begin_last(struct world *world);
 bool templates_are_idle(const struct world *world);
 /* Reports what has not happened. */
 void templates_finish(struct world *world);
+/* Reports how often each command ran to its end. */
+void templates_observe(const struct world *world, const struct part_observer *observer);
 
 #endif

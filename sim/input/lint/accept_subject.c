@@ -4,9 +4,10 @@
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
 #include "sim/spec/cluster.h"
-#include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/part.h"
 #include "sim/spec/readiness.h"
+#include "sim/spec/threshold.h"
 
 #include <string.h>
 
@@ -55,14 +56,45 @@ static void add_commands(const struct run_spec *spec, struct vec *subjects)
     }
 }
 
+static void add_groups(const struct run_spec *spec, struct vec *subjects)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        add(subjects, spec->groups[i].name);
+    }
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        add(subjects, at.part->name);
+    }
+}
+
+/* PART_KIND_COUNT stands for the kinds of interference, whose subjects are groups. */
+static bool find_parts(const struct run_spec *spec, enum part_kind kind, struct vec *subjects)
+{
+    const bool has_loads = kind == PART_UNTESTED_LOAD || kind == PART_UNTESTED_POLICY;
+    for (uint32_t i = 0; has_loads && i < spec->load_count; i++) {
+        add(subjects, spec->loads[i].name);
+    }
+    for (uint32_t i = 0; kind == PART_UNTESTED_FAULT && i < spec->fault_count; i++) {
+        add(subjects, spec->faults[i].name);
+    }
+    for (uint32_t i = 0; kind == PART_UNTESTED_CHECK && i < spec->check_count; i++) {
+        add(subjects, spec->checks[i].name);
+    }
+    for (uint32_t i = 0; kind == PART_UNTESTED_THRESHOLD && i < spec->threshold_count; i++) {
+        add(subjects, spec->thresholds[i].text);
+    }
+    if (kind != PART_UNTESTED_LOAD && kind != PART_UNTESTED_FAULT && kind != PART_UNTESTED_CHECK &&
+        kind != PART_UNTESTED_THRESHOLD) {
+        add_groups(spec, subjects);
+    }
+    return kind != PART_UNTESTED_REQUEST && kind != PART_UNTESTED_COMMAND &&
+           kind != PART_UNTESTED_ASSERTION;
+}
+
 /* Returns false if the scenario does not determine the subjects of this kind. */
 static bool find_subjects(const struct run_spec *spec, const char *word, struct vec *subjects)
 {
     if (interference_find(word) < INTERFERENCE_KIND_COUNT) {
-        for (uint32_t i = 0; i < spec->group_count; i++) {
-            add(subjects, spec->groups[i].name);
-        }
-        return true;
+        return find_parts(spec, part_of_interference(interference_find(word)), subjects);
     }
     enum spec_unmet_kind kind = 0;
     while (strcmp(spec_unmet_word(kind), word) != 0) {

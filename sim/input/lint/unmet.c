@@ -11,6 +11,7 @@
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/spec/cluster.h"
+#include "sim/spec/part.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -300,6 +301,18 @@ static void check_estimate(struct search *search, bool runs_code)
     }
 }
 
+/* A new top-level key gives UNKNOWN until part.def says what shows that it was tested. */
+static void check_parts(struct search *search)
+{
+    const struct yaml_node *root = search->build->root.node;
+    for (uint32_t i = 0; i < root->count; i++) {
+        if (!part_knows_key(root->keys[i]->text)) {
+            add(search, SPEC_UNMET_IGNORED_KEY, root->keys[i]->text, root->keys[i],
+                "squall has no observation that shows that this key was tested");
+        }
+    }
+}
+
 void unmet_find(struct build *build)
 {
     struct run_spec *spec = build->spec;
@@ -310,6 +323,7 @@ void unmet_find(struct build *build)
     vec_init(&search.found, sizeof(struct spec_unmet), UINT32_MAX);
     const bool runs_code =
         !spec->fleet.is_asked || spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
+    check_parts(&search);
     if (runs_code) {
         check_schedule(&search);
         check_nodes(&search);

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The parts `fault` and `restart`. faults.c decides whether a fault changed anything. A fault must
+ * also occur at a time at which something judges the system. */
+#include "analysis/outcome/tested_part.h"
+
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/lifecycle.h"
+#include "sim/spec/templates.h"
+#include "sim/spec/threshold.h"
+
+#include <string.h>
+
+/* -------------------------------------------------------------------------------------- faults */
+
+/* The faults of the mix are one part, which has a claim only if none had an effect. */
+void list_fault(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    (void)cell;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->mixed == NULL) {
+            testing_add(testing, (struct part){.name = fault->name,
+                                               .index = i,
+                                               .line = fault->place.line,
+                                               .is_shared = true});
+        }
+    }
+    if (spec->mix != NULL) {
+        testing_add(testing, (struct part){.name = "mix", .index = UINT32_MAX});
+    }
+}
+
+static bool judges_whole_run(const struct spec_check *check)
+{
+    const struct spec_command *command = check->command;
+    if (command != NULL) {
+        return command->is_at_end || command->is_after_restart || command->after != NULL ||
+               command->every_ns != INT64_MAX;
+    }
+    return check->word != SPEC_SOMETIMES && strcmp(check->name, "process.runs") != 0;
+}
+
+/* True if something other than the measurement of requests judges the run from this time on. */
+static bool is_checked_after(const struct testing *testing, const struct part *part,
+                             const struct run_spec *spec, int64_t start_ns)
+{
+    bool is_checked = spec->metastability.is_asked || spec->load_count == 0;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        const struct spec_check *check = &spec->checks[i];
+        is_checked = is_checked || judges_whole_run(check) ||
+                     (check->command != NULL && check->command->at_ns >= start_ns);
+    }
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        const enum threshold_metric metric = threshold->limit.metric;
+        is_checked = is_checked || metric == THRESHOLD_VIOLATIONS ||
+                     ((metric == THRESHOLD_GAUGE || metric == THRESHOLD_COUNTER) &&
+                      threshold->gauge.until_ns > start_ns);
+    }
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        const struct spec_program *program = spec_program_of(at.part);
+        is_checked = is_checked || program->forbidden_log.count > 0 ||
+                     program->compare[0] != '\0' || spec_is_workload(spec, at.part);
+    }
+    return is_checked ||
+           testing_claim(testing, OUTCOME_CHECK, part->cell, SPEC_ANTITHESIS) != NULL ||
+           testing_claim(testing, OUTCOME_CHECK, part->cell, SPEC_TEMPLATES_CHECK) != NULL;
+}
+
+/* A fault's injections in the runs of a cell, and the time in which requests are measured. */
+struct timing {
+    int64_t from_ns;
+    int64_t until_ns;
+    int64_t injections;
+    int64_t measured;
+    int64_t start_ns; /* the earliest */
+};
+
+/* injections, those in the measured time, the earliest start */
+static void take_timing(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct timing *timing = judging->context;
+    (void)cell;
+    timing->injections = row->values[0].integer;
+    timing->measured = row->values[1].integer;
+    timing->start_ns = row->values[2].integer;
+}
+
+static struct timing timing_of(struct judging *judging, const struct part *part,
+                               const struct run_spec *spec)
+{
+    struct timing timing = {.from_ns = INT64_MAX};
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        timing.from_ns = min_i64(timing.from_ns, spec->loads[i].start_ns);
+        timing.until_ns = max_i64(timing.until_ns, spec_load_end(&spec->loads[i]));
+    }
+    timing.from_ns = max_i64(timing.from_ns, spec->warmup_ns);
+    judging->context = &timing;
+    judging_ask_cell(
+        judging,
+        arena_printf(&judging->outcome->arena,
+                     "SELECT count(*), coalesce(sum(f.start_ns<%lld AND (f.start_ns>=%lld OR "
+                     "coalesce(f.end_ns>%lld, 1))), 0), coalesce(min(f.start_ns), 0) FROM run r "
+                     "CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
+                     "f.name=%s",
+                     (long long)timing.until_ns, (long long)timing.from_ns,
+                     (long long)timing.from_ns, judging_sql_text(judging, part->name)),
+        part->cell, take_timing);
+    judging->context = NULL;
+    return timing;
+}
+
+static void explain_timing(struct testing *testing, struct part *part, const struct timing *timing,
+                           const struct run_spec *spec)
+{
+    const bool is_early = timing->start_ns < timing->until_ns;
+    char bound[32];
+    units_format_duration(is_early ? timing->from_ns : timing->until_ns, bound, sizeof(bound));
+    part->gap = arena_printf(
+        testing->arena, "the fault '%s' %s the measurement of requests %s at %s", part->name,
+        is_early ? "was over before" : "began after", is_early ? "began" : "had ended", bound);
+    part->remedy = is_early && timing->from_ns == spec->warmup_ns
+                       ? "lower time.warmup, or move its entry in 'faults' to a later time"
+                       : "move its entry in 'faults' into the time of the load";
+}
+
+/* squall chooses the times of a repeated fault. They may miss the measured time by chance. */
+static bool may_be_measured(const struct spec_fault *fault, const struct timing *timing)
+{
+    return !fault->has_at && fault->when.kind == SPEC_EVENT_NONE &&
+           fault->every.kind != DIST_CONSTANT && fault->until_ns > timing->from_ns &&
+           fault->from_ns < timing->until_ns;
+}
+
+void observe_fault(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    struct outcome_claim *claim = testing_claim(testing, OUTCOME_FAULT, part->cell, part->name);
+    if (part->index == UINT32_MAX) {
+        part->state = claim == NULL || claim->status == EXIT_HELD ? PART_CLEARED : PART_UNTESTED;
+        part->claim = claim;
+        return;
+    }
+    if (claim == NULL) { /* the results are older than the counts of faults */
+        part->state = PART_EXCUSED;
+        return;
+    }
+    testing_adopt(part, claim, claim->gap == NULL);
+    if (part->state != PART_CLEARED || is_checked_after(testing, part, spec, spec->limit_ns)) {
+        return;
+    }
+    const struct timing timing = timing_of(testing->judging, part, spec);
+    if (timing.injections > 0 && timing.measured == 0 &&
+        !is_checked_after(testing, part, spec, timing.start_ns)) {
+        part->state =
+            may_be_measured(&spec->faults[part->index], &timing) ? PART_EXCUSED : PART_UNTESTED;
+        part->claim = NULL;
+        explain_timing(testing, part, &timing, spec);
+    }
+}
+
+/* ------------------------------------------------------------------------------------ restarts */
+
+/* Only a run shows which groups a fault has left down (sim/fault/unfinished.h). */
+void list_restart(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        struct part part = {
+            .kind = PART_UNTESTED_RESTART, .cell = cell, .name = spec->groups[i].name};
+        if (testing_explain(testing, &part) != NULL) {
+            testing_add(testing, part);
+        }
+    }
+}
+
+void observe_restart(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    (void)spec;
+    if (testing_explain(testing, part)->runs < testing->judging->outcome->cells[part->cell].runs) {
+        part->state = PART_CLEARED;
+    }
+}

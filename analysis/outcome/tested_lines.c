@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The lines under "Tested". Each states what the runs were seen to do, summed over all cells. */
+#include "analysis/outcome/tested_part.h"
+
+#include "analysis/check/evidence.h"
+#include "analysis/outcome/answer.h"
+#include "analysis/outcome/tested.h"
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/spec/mix.h"
+
+#include <string.h>
+
+#define ITEMS_MAX   4 /* in one line */
+#define ACTIONS_MAX 64
+
+/* Collects "a, b, c and 2 more". */
+struct listing {
+    struct arena *arena;
+    const char *text;
+    uint32_t count;
+};
+
+static void add_item(struct listing *listing, const char *item)
+{
+    if (listing->count++ < ITEMS_MAX) {
+        item = arena_one_line(listing->arena, item);
+        listing->text = listing->count == 1
+                            ? item
+                            : arena_printf(listing->arena, "%s, %s", listing->text, item);
+    }
+}
+
+static const char *text_of_listing(const struct listing *listing)
+{
+    return listing->count <= ITEMS_MAX ? listing->text
+                                       : arena_printf(listing->arena, "%s and %u more",
+                                                      listing->text, listing->count - ITEMS_MAX);
+}
+
+static void add_line(struct testing *testing, const char *topic, const struct listing *listing)
+{
+    if (listing->count > 0) {
+        judging_observation(testing->judging, topic, text_of_listing(listing));
+    }
+}
+
+static const char *plural(int64_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+static void take_sum(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(int64_t *)judging->context += row->values[1].integer;
+}
+
+static int64_t count_keys_read_back(struct judging *judging)
+{
+    int64_t keys = 0;
+    if (judging->rows.count > 0) {
+        judging->context = &keys;
+        judging_ask(
+            judging,
+            "SELECT r.cell_id, CAST(total(m.value) AS INTEGER) FROM run r CROSS JOIN metric "
+            "m ON m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ_BACK "' GROUP BY 1",
+            take_sum);
+        judging->context = NULL;
+    }
+    return keys;
+}
+
+static void describe_requests(struct testing *testing)
+{
+    const struct outcome *outcome = testing->judging->outcome;
+    const int64_t keys = count_keys_read_back(testing->judging);
+    long long offered = 0;
+    long long succeeded = 0;
+    long long attempts = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        offered += outcome->cells[i].offered;
+        succeeded += outcome->cells[i].ok;
+        attempts += outcome->cells[i].attempts;
+    }
+    if (offered == 0) {
+        return;
+    }
+    const char *text = arena_printf(testing->arena, "%lld of %lld succeeded", succeeded, offered);
+    if (attempts > offered) {
+        text = arena_printf(testing->arena, "%s, in %lld attempts", text, attempts);
+    }
+    if (keys > 0) {
+        text = arena_printf(testing->arena, "%s; %lld key%s read back at the end", text,
+                            (long long)keys, keys == 1 ? " was" : "s were");
+    }
+    judging_observation(testing->judging, "requests", text);
+}
+
+/* -------------------------------------------------------------------------------------- faults */
+
+struct action {
+    const char *name;
+    int64_t injections;
+    int64_t longest_ns; /* INT64_MAX: one lasted until the end */
+};
+
+struct actions {
+    struct action items[ACTIONS_MAX];
+    uint32_t count;
+};
+
+/* The repairs of the mix are no faults, and a fault without effect has tested nothing. */
+static bool has_tested(const struct judging *judging, const struct run_spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (strcmp(spec->faults[i].name, name) == 0) {
+            return !spec_mix_is_repair(&spec->faults[i]) &&
+                   judging_has_effect(judging, "fault", name);
+        }
+    }
+    return true; /* a load spike */
+}
+
+/* cell, name, action, injections, the longest, whether one had no end */
+static void take_action(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct actions *actions = judging->context;
+    const struct results_value *values = row->values;
+    uint32_t index = 0;
+    if (!has_tested(judging, judging->asked->cells[cell].spec, values[1].text)) {
+        return;
+    }
+    while (index < actions->count && strcmp(actions->items[index].name, values[2].text) != 0) {
+        index++;
+    }
+    if (index == ACTIONS_MAX) {
+        return;
+    }
+    struct action *action = &actions->items[index];
+    if (index == actions->count) {
+        *action = (struct action){.name = judging_text(judging, values[2].text)};
+        actions->count++;
+    }
+    action->injections += values[3].integer;
+    action->longest_ns =
+        max_i64(action->longest_ns, values[5].integer != 0 ? INT64_MAX : values[4].integer);
+}
+
+/* Faults that take a node away come first, then the more frequent ones. */
+static int compare_actions(const void *left, const void *right)
+{
+    static const char outages[] = " kill power-loss partition pause ";
+    const struct action *a = left;
+    const struct action *b = right;
+    const bool a_is_outage = strstr(outages, a->name) != NULL;
+    const bool b_is_outage = strstr(outages, b->name) != NULL;
+    return a_is_outage != b_is_outage       ? b_is_outage - a_is_outage
+           : a->injections != b->injections ? (a->injections < b->injections ? 1 : -1)
+                                            : strcmp(a->name, b->name);
+}
+
+static const char *length_text(struct arena *arena, const struct action *action)
+{
+    const int64_t step_ns = action->longest_ns >= NS_PER_S ? NS_PER_S / 10 : NS_PER_MS;
+    char length[32];
+    if (action->longest_ns == INT64_MAX || action->longest_ns < NS_PER_MS) {
+        return action->longest_ns == INT64_MAX ? " (until the end)" : "";
+    }
+    units_format_duration((action->longest_ns + step_ns / 2) / step_ns * step_ns, length,
+                          sizeof(length));
+    return arena_printf(arena, " (%s%s)", action->injections > 1 ? "longest " : "", length);
+}
+
+static void describe_faults(struct testing *testing)
+{
+    struct judging *judging = testing->judging;
+    struct actions actions = {.count = 0};
+    struct listing listing = {.arena = testing->arena};
+    judging->context = &actions;
+    judging_ask(judging,
+                "SELECT r.cell_id, f.name, f.action, count(*), coalesce(max(f.end_ns-f.start_ns), "
+                "0), max(f.end_ns IS NULL) FROM fault f CROSS JOIN run r USING(run_id) "
+                "GROUP BY 1, 2, 3",
+                take_action);
+    judging->context = NULL;
+    sort_stable(actions.items, actions.count, sizeof(*actions.items), compare_actions);
+    for (uint32_t i = 0; i < actions.count; i++) {
+        const struct action *action = &actions.items[i];
+        const char *noun = answer_action_noun(action->name);
+        add_item(&listing,
+                 arena_printf(testing->arena, "%s %lld time%s%s",
+                              noun != NULL ? noun : action->name, (long long)action->injections,
+                              plural(action->injections), length_text(testing->arena, action)));
+    }
+    add_line(testing, "faults", &listing);
+}
+
+/* ----------------------------------------------------------------------- checks and thresholds */
+
+static void describe_checks(struct testing *testing)
+{
+    const struct outcome *outcome = testing->judging->outcome;
+    struct listing listing = {.arena = testing->arena};
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        const bool is_probe = strcmp(check->topic, "sometimes") == 0;
+        if (is_probe && check->runs > 0) {
+            add_item(&listing, arena_printf(testing->arena, "%s (hit in %lld run%s)", check->name,
+                                            (long long)check->runs, plural(check->runs)));
+        } else if (check->comparisons > 0 && check->violated + check->unknown == 0) {
+            add_item(&listing,
+                     arena_printf(testing->arena, "%s (%lld comparison%s)", check->name,
+                                  (long long)check->comparisons, plural(check->comparisons)));
+        }
+    }
+    add_line(testing, "checks", &listing);
+}
+
+static void describe_thresholds(struct testing *testing)
+{
+    const struct judging *judging = testing->judging;
+    struct listing listing = {.arena = testing->arena};
+    for (uint32_t i = 0; i < judging->claims.count; i++) {
+        const struct outcome_claim *claim = vec_at(&judging->claims, i);
+        if (claim->kind == OUTCOME_THRESHOLD && claim->status == EXIT_HELD && !claim->is_open &&
+            !claim->is_expected) {
+            add_item(&listing, arena_printf(testing->arena, "%s (observed %s)", claim->name,
+                                            claim->observed));
+        }
+    }
+    if (listing.count > 0 && judging->asked->cell_count > 1) {
+        listing = (struct listing){
+            .count = 1,
+            .text = arena_printf(testing->arena, "%u held in the configurations", listing.count)};
+    }
+    add_line(testing, "thresholds", &listing);
+}
+
+/* ------------------------------------------------------------------------------------ programs */
+
+static struct listing list_tested(const struct testing *testing, enum part_kind kind)
+{
+    const struct outcome_tested *tested = testing->judging->outcome->tested;
+    struct listing listing = {.arena = testing->arena};
+    for (uint32_t i = 0; i < tested->part_count; i++) {
+        if (tested->parts[i].is_tested && strcmp(tested->parts[i].kind, part_noun(kind)) == 0) {
+            add_item(&listing, tested->parts[i].name);
+        }
+    }
+    return listing;
+}
+
+static void describe_programs(struct testing *testing)
+{
+    const struct listing services = list_tested(testing, PART_UNTESTED_SERVICE);
+    const struct listing workloads = list_tested(testing, PART_UNFINISHED_WORKLOAD);
+    const uint32_t commands = list_tested(testing, PART_UNTESTED_COMMAND).count;
+    const uint32_t assertions = list_tested(testing, PART_UNTESTED_ASSERTION).count;
+    struct listing tests = {.arena = testing->arena};
+    if (services.count > 0) {
+        judging_observation(testing->judging, "services",
+                            arena_printf(testing->arena,
+                                         "%s ran to the end of each passing run, "
+                                         "or completed",
+                                         text_of_listing(&services)));
+    }
+    if (workloads.count > 0) {
+        add_item(&tests, arena_printf(testing->arena, "the workload%s %s completed",
+                                      plural(workloads.count), text_of_listing(&workloads)));
+    }
+    if (commands > 0) {
+        add_item(&tests, arena_printf(testing->arena, "%u test command%s ran to the end", commands,
+                                      plural(commands)));
+    }
+    if (assertions > 0) {
+        add_item(&tests, arena_printf(testing->arena, "%u assertion%s reached", assertions,
+                                      assertions == 1 ? " was" : "s were"));
+    }
+    add_line(testing, "tests", &tests);
+}
+
+void testing_describe(struct testing *testing)
+{
+    describe_requests(testing);
+    describe_faults(testing);
+    describe_checks(testing);
+    describe_thresholds(testing);
+    describe_programs(testing);
+}

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The parts that send or receive requests: loads, their kinds of request, called groups and client
+ * policies. The claims for those that sent or received nothing come from calls.c. */
+#include "analysis/outcome/tested_part.h"
+
+#include "sim/spec/threshold.h"
+
+#include <string.h>
+
+/* Faults that squall chose can make fewer requests of one kind fail by chance. */
+#define REQUEST_FAILURES_MIN 5
+
+/* --------------------------------------------------------------------------------------- loads */
+
+void list_load(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    (void)cell;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (!spec_is_detector(spec, i)) {
+            testing_add(testing, (struct part){.name = spec->loads[i].name, .index = i});
+        }
+    }
+}
+
+struct calls {
+    const char *load;
+    int64_t sent;
+    int64_t succeeded;
+};
+
+/* caller, sent, succeeded */
+static void take_calls(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct calls *calls = judging->context;
+    (void)cell;
+    if (strcmp(row->values[0].text, calls->load) == 0) {
+        calls->sent += row->values[1].integer;
+        calls->succeeded += row->values[2].integer;
+    }
+}
+
+/* The attempts of a load after the warm-up. */
+static struct calls calls_of(struct judging *judging, const struct part *part,
+                             const struct run_spec *spec)
+{
+    const struct outcome_cell *cell = &judging->outcome->cells[part->cell];
+    struct calls calls = {.load = part->name};
+    if (spec->load_count == 1) {
+        return (struct calls){part->name, cell->offered + cell->cut_off, cell->ok};
+    }
+    judging->context = &calls;
+    judging_ask_cell(judging,
+                     arena_printf(&judging->outcome->arena,
+                                  "SELECT caller, sent, ok FROM call_count WHERE "
+                                  "cell_id=CAST(?1 AS INTEGER) AND is_load=1 AND caller=%s",
+                                  judging_sql_text(judging, part->name)),
+                     part->cell, take_calls);
+    judging->context = NULL;
+    return calls;
+}
+
+/* True for a threshold that holds only if requests fail. */
+static bool demands_failures(const struct threshold *limit)
+{
+    const bool is_upper_limit =
+        limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL;
+    const bool is_lower_limit =
+        limit->comparison == THRESHOLD_GREATER || limit->comparison == THRESHOLD_GREATER_EQUAL;
+    const bool rises_with_failures =
+        limit->metric == THRESHOLD_FAILURES || limit->metric == THRESHOLD_OUTAGE ||
+        limit->metric == THRESHOLD_SHARDS_OUT || limit->metric == THRESHOLD_GRAY;
+    return limit->metric != THRESHOLD_RECOVERY &&
+           (rises_with_failures ? is_lower_limit : is_upper_limit);
+}
+
+/* The successes of other loads can hide a load's failures from a threshold on all requests. */
+static bool measures_failures(const struct run_spec *spec, const struct spec_load *load,
+                              bool has_other_successes)
+{
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        const bool is_own = threshold->region != NULL || threshold->hop.to != NULL;
+        if (part_counts_failures(spec, threshold, load) &&
+            (!has_other_successes || is_own || demands_failures(&threshold->limit))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *commonest_error(const struct outcome_cell *cell)
+{
+    uint32_t most = 0;
+    for (uint32_t i = 1; i < STATUS_FAILURE_COUNT; i++) {
+        most = cell->unanswered[i] > cell->unanswered[most] ? i : most;
+    }
+    return cell->unanswered[most] > 0 ? status_failure_label(most) : "no response";
+}
+
+void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    const struct spec_load *load = &spec->loads[part->index];
+    const struct outcome_cell *cell = &testing->judging->outcome->cells[part->cell];
+    struct outcome_claim *silent = testing_claim(testing, OUTCOME_LOAD, part->cell, part->name);
+    const struct observation *seen = testing_observation(testing, part);
+    const struct part_note *outage = testing_explain(testing, part);
+    const struct calls calls = calls_of(testing->judging, part, spec);
+    if (silent != NULL && strcmp(silent->topic, "load") == 0) {
+        testing_adopt(part, silent, false);
+    } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
+        part->state = outage == NULL || outage->passes == 0 ? PART_CLEARED : PART_UNTESTED;
+        part->remedy = "see why with --program-log. If the system needs longer, raise time.limit. "
+                       "To judge the outage, add a threshold on 'success' or 'outage'";
+    } else if ((calls.sent == 0 && seen == NULL) || load->is_trigger ||
+               spec_load_is_surge(spec, part->index) ||
+               measures_failures(spec, load, cell->ok > 0)) {
+        part->state = PART_EXCUSED; /* it ended in the warm-up, or it is meant to overload */
+    } else {
+        part->gap =
+            arena_printf(testing->arena, "no request of the load '%s' succeeded%s", part->name,
+                         seen != NULL && seen->sum > 0 ? " after the warm-up" : "");
+        if (cell->ok == 0) {
+            part->gap = arena_printf(testing->arena, "%s (most frequent error: %s)", part->gap,
+                                     commonest_error(cell));
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+void list_request(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count && testing_has_observations(testing, cell); i++) {
+        for (uint32_t k = 0; k < part_request_count(&spec->loads[i]); k++) {
+            char name[PART_NAME_SIZE];
+            part_request_name(&spec->loads[i], k, name);
+            const struct observation *seen = testing_observation(
+                testing, &(struct part){.kind = PART_UNTESTED_REQUEST, .cell = cell, .name = name});
+            if (seen != NULL && !spec_is_detector(spec, i)) {
+                testing_add(testing, (struct part){.name = seen->name, .index = i});
+            }
+        }
+    }
+}
+
+void observe_request(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    const struct spec_load *load = &spec->loads[part->index];
+    const struct observation *seen = testing_observation(testing, part);
+    const struct observation *whole = testing_observation(
+        testing,
+        &(struct part){.kind = PART_UNTESTED_LOAD, .cell = part->cell, .name = load->name});
+    const bool has_faults = testing->judging->outcome->cells[part->cell].struck > 0;
+    if (seen->max > 0) {
+        part->state = PART_CLEARED;
+    } else if (whole == NULL || whole->sum == 0 || measures_failures(spec, load, true) ||
+               (has_faults && -seen->sum < REQUEST_FAILURES_MIN)) {
+        part->state = PART_EXCUSED; /* without any success, the load itself is untested */
+    } else {
+        part->gap = arena_printf(testing->arena, "the request '%s' never succeeded (%lld failed)",
+                                 part->name, (long long)-seen->sum);
+    }
+}
+
+/* ------------------------------------------------------------------------------- called groups */
+
+void list_group(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    (void)cell;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
+            const struct spec_client *client = &spec->groups[i].clients[k];
+            const char *name =
+                client->copies > 0 ? client->target : spec->groups[client->target_group].name;
+            testing_add(testing, (struct part){.name = name, .index = i});
+        }
+    }
+}
+
+void observe_group(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    struct outcome_claim *silent = testing_claim(testing, OUTCOME_LOAD, part->cell, part->name);
+    (void)spec;
+    if (silent != NULL && strcmp(silent->topic, "group") == 0) {
+        testing_adopt(part, silent, false);
+    } else {
+        part->state =
+            judging_has_effect(testing->judging, "group", part->name) ? PART_CLEARED : PART_EXCUSED;
+    }
+}
+
+/* ------------------------------------------------------------------------------------ policies */
+
+static bool repeats_requests(const struct spec_client *client)
+{
+    return client->attempts_max > 1 || client->hedging.is_enabled;
+}
+
+/* A fault can change any policy. Timeouts, limits and routing apply to every request. */
+void list_policy(struct testing *testing, uint32_t cell, const struct run_spec *spec)
+{
+    bool has_changes = false;
+    (void)cell;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_changes = has_changes || spec->faults[i].action == SPEC_ACTION_POLICY;
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (has_changes || repeats_requests(&spec->loads[i].client)) {
+            testing_add(testing, (struct part){.name = spec->loads[i].name});
+        }
+    }
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        bool repeats = false;
+        for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
+            repeats = repeats || has_changes || repeats_requests(&spec->groups[i].clients[k]);
+        }
+        if (repeats) {
+            testing_add(testing, (struct part){.name = spec->groups[i].name});
+        }
+    }
+}
+
+/* The client notes each request that it exempts from the policy. */
+void observe_policy(struct testing *testing, struct part *part, const struct run_spec *spec)
+{
+    (void)spec;
+    if (testing_explain(testing, part) == NULL) {
+        part->state =
+            testing->judging->outcome->cells[part->cell].attempts > 0 ? PART_CLEARED : PART_EXCUSED;
+    }
+}

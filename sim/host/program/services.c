@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/services.h"
+
+#include "sim/base/order.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/fault/fault.h"
+#include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/operator.h"
+#include "sim/spec/lifecycle.h"
+
+#define POLL_NS   (100 * NS_PER_MS)
+#define SETTLE_NS NS_PER_S /* a node that has run this long is not in a crash loop */
+
+/* The incarnations are those in which the event last occurred; 0: it never did. */
+struct service {
+    uint32_t listening_incarnation;
+    uint32_t unhealthy_incarnation;
+    uint32_t exited_incarnation;
+    uint32_t listeners_max; /* in its group, at one time */
+    bool was_healthy;
+    bool has_quit_late; /* it completed after a fault */
+    enum part_service state;
+};
+
+struct services {
+    bool has_violation;
+    bool is_recorded;
+    bool is_waiting;
+    struct service nodes[];
+};
+
+struct services *services_new(struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        if (spec_runs_programs(&spec->groups[i])) {
+            return arena_alloc(&world->arena, sizeof(struct services) +
+                                                  (spec->node_count * sizeof(struct service)));
+        }
+    }
+    return NULL;
+}
+
+static struct service *service_of(const struct node *node)
+{
+    ASSERT(node->world->services != NULL);
+    return &node->world->services->nodes[node->index];
+}
+
+static const struct spec_group *group_of(const struct node *node)
+{
+    return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
+}
+
+static bool is_listening(const struct node *node)
+{
+    return node->state == NODE_UP &&
+           service_of(node)->listening_incarnation == node->env.incarnation;
+}
+
+static uint32_t count_listeners(const struct node *node)
+{
+    const struct spec_group *group = group_of(node);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < group->count; i++) {
+        count += is_listening(&node->world->nodes[group->first + i]) ? 1 : 0;
+    }
+    return count;
+}
+
+/* --------------------------------------------------------------------------------------- events */
+
+void services_on_listen(const struct node *node)
+{
+    if (service_of(node)->listening_incarnation == node->env.incarnation) {
+        return;
+    }
+    service_of(node)->listening_incarnation = node->env.incarnation;
+    struct service *first = &node->world->services->nodes[group_of(node)->first];
+    const uint32_t listeners = count_listeners(node);
+    first->listeners_max = listeners > first->listeners_max ? listeners : first->listeners_max;
+}
+
+void services_on_health(const struct node *node, bool is_healthy)
+{
+    service_of(node)->was_healthy |= is_healthy;
+    service_of(node)->unhealthy_incarnation = is_healthy ? 0 : node->env.incarnation;
+}
+
+void services_on_exit(const struct node *node)
+{
+    service_of(node)->exited_incarnation = node->env.incarnation;
+}
+
+void services_on_completion(const struct node *node)
+{
+    service_of(node)->has_quit_late = fault_injections(node->world->faults) > 0;
+}
+
+void services_on_violation(const struct world *world)
+{
+    if (world->services != NULL) {
+        world->services->has_violation = true;
+    }
+}
+
+/* --------------------------------------------------------------------------- the state of a node
+ */
+
+static bool is_service(const struct node *node)
+{
+    return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node);
+}
+
+static bool has_exited(const struct node *node)
+{
+    return service_of(node)->exited_incarnation == node->env.incarnation;
+}
+
+/* True if a fault has stopped a program permanently. Others cannot be expected to work then. */
+static bool lacks_node(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (is_service(node) && node->state == NODE_DOWN && !has_exited(node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The end of the faults restarts the nodes that they held down, which then had no time to run. */
+static bool was_held_down(const struct node *node)
+{
+    return node->supervisor.started_ns >= node->world->limit_ns &&
+           service_of(node)->exited_incarnation == 0;
+}
+
+/* A standby need not listen, provided that another node has taken over. */
+static bool has_stopped_listening(const struct node *node)
+{
+    const struct service *first = &node->world->services->nodes[group_of(node)->first];
+    return service_of(node)->listening_incarnation != 0 && !is_listening(node) &&
+           count_listeners(node) < first->listeners_max;
+}
+
+/* Completes a sentence that starts with the node's name. NULL: the node is not broken. */
+static const char *find_defect(struct node *node)
+{
+    const struct service *service = service_of(node);
+    if (node->state == NODE_DOWN) {
+        const bool is_expected = !has_exited(node) || lifecycle_has_succeeded(node);
+        return is_expected ? NULL : "had exited, and was down";
+    }
+    if (was_held_down(node) || operator_is_stopping(node) || lacks_node(node->world)) {
+        return NULL;
+    }
+    if (service->exited_incarnation != 0 && !lifecycle_has_succeeded(node) &&
+        world_now(node->world) - node->supervisor.started_ns < SETTLE_NS) {
+        return "was exiting and restarting";
+    }
+    if (service->unhealthy_incarnation == node->env.incarnation) {
+        return "was failing its health check";
+    }
+    return has_stopped_listening(node) ? "had not listened again since its restart" : NULL;
+}
+
+/* Compose does not mark its jobs, so a completion with `oneShot: auto` needs further evidence. */
+static enum part_service judge_completion(struct node *node, const char **defect)
+{
+    const struct service *service = service_of(node);
+    if (spec_program_of(node->group)->one_shot == SPEC_ONE_SHOT_TRUE ||
+        lifecycle_must_complete(&node->env)) {
+        return SERVICE_COMPLETED;
+    }
+    if (service->was_healthy) {
+        *defect = "had been healthy, but had exited with status 0 and was down";
+        return SERVICE_BROKEN;
+    }
+    *defect =
+        service->has_quit_late ? "had exited with status 0 after a fault, and was down" : NULL;
+    return service->has_quit_late ? SERVICE_QUIT : SERVICE_COMPLETED;
+}
+
+/* ----------------------------------------------------------------------------- the end of a run */
+
+static bool may_recover(struct node *node)
+{
+    return is_service(node) && (node->state == NODE_UP || node->supervisor.is_pending) &&
+           find_defect(node) != NULL;
+}
+
+bool services_have_settled(const struct world *world)
+{
+    uint32_t index = 0;
+    while (index < world->node_count && !may_recover(&world->nodes[index])) {
+        index++;
+    }
+    return index == world->node_count || world->services->has_violation;
+}
+
+/* Virtual time stops at the last event, and idle programs cause none. */
+static void poll_services(void *context, struct sched_event *event)
+{
+    struct world *world = context;
+    (void)event;
+    if (world->services->is_waiting) {
+        struct sched_event *next =
+            sched_push(&world->sched, time_add(world_now(world), POLL_NS), NULL);
+        next->fire = poll_services;
+        next->context = world;
+    }
+}
+
+/* A recovery test and an availability estimate judge for themselves whether service returns. */
+static bool is_judged(const struct world *world)
+{
+    return world->services != NULL && world->setup_group == NULL &&
+           !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
+}
+
+bool services_begin_waiting(struct world *world)
+{
+    if (!is_judged(world) || services_have_settled(world)) {
+        return false;
+    }
+    int64_t longest_ns = 2 * SETTLE_NS;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (may_recover(&world->nodes[i])) {
+            longest_ns = max_i64(longest_ns, lifecycle_ready_timeout_ns(&world->nodes[i].env));
+        }
+    }
+    world->closing_ns = time_add(max_i64(world_now(world), world->limit_ns), longest_ns);
+    world->services->is_waiting = true;
+    poll_services(world, NULL);
+    return true;
+}
+
+bool services_record(struct world *world)
+{
+    if (!is_judged(world)) {
+        return false;
+    }
+    world->services->is_waiting = false;
+    world->services->is_recorded = true;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        struct service *service = service_of(node);
+        const char *defect = NULL;
+        if (!is_service(node) || world->services->has_violation) {
+            service->state = SERVICE_RUNNING;
+        } else if (lifecycle_has_completed(node)) {
+            service->state = judge_completion(node, &defect);
+        } else {
+            defect = find_defect(node);
+            service->state = defect != NULL ? SERVICE_BROKEN : SERVICE_RUNNING;
+        }
+        if (defect != NULL) {
+            notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_SERVICE), i,
+                      group_of(node)->name,
+                      arena_printf(&world->arena, "at the end of the run, %s %s", node->env.name,
+                                   defect));
+        }
+    }
+    return false;
+}
+
+void services_observe(const struct world *world, const struct part_observer *observer)
+{
+    for (struct spec_parts at = {.spec = world->spec};
+         world->services->is_recorded && spec_next_part(&at);) {
+        enum part_service state = SERVICE_COMPLETED;
+        for (uint32_t i = 0; i < at.part->count; i++) {
+            const enum part_service own = world->services->nodes[at.part->first + i].state;
+            state = own < state ? own : state;
+        }
+        if (spec_is_service_part(world->spec, at.part)) {
+            observer->observe(observer->context, PART_UNTESTED_SERVICE, at.part->name, state);
+        }
+    }
+}

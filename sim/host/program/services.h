@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Observes whether each program is running and healthy at the end of a run (sim/spec/part.h).
+ * Workloads and client programs have observations of their own.
+ *
+ * A node is broken if it has exited and not come back, if its health check fails, or if it has not
+ * listened again since a restart. A late fault can leave a correct node in such a state, so the run
+ * continues for up to the node's `readyTimeout`. A run without such a node gets no event. */
+#ifndef SQUALL_SIM_SERVICES_H
+#define SQUALL_SIM_SERVICES_H
+
+#include "sim/spec/part.h"
+
+struct node;
+struct services;
+struct world;
+
+/* NULL: the run has no programs. */
+struct services *services_new(struct world *world);
+
+void services_on_listen(const struct node *node);
+void services_on_health(const struct node *node, bool is_healthy);
+/* The program has exited by itself, which is no failure. */
+void services_on_exit(const struct node *node);
+/* The same, with status 0, as a job may. */
+void services_on_completion(const struct node *node);
+/* A check has failed, so the run need not wait for its services. */
+void services_on_violation(const struct world *world);
+
+/* Two closing steps (sim/run.c). The first waits for broken nodes. The second records the state of
+ * each node, before a test command can destroy it, and returns false. */
+bool services_begin_waiting(struct world *world);
+bool services_have_settled(const struct world *world);
+bool services_record(struct world *world);
+
+void services_observe(const struct world *world, const struct part_observer *observer);
+
+#endif

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/spec/part.h"
+
+#include "sim/base/base.h"
+#include "sim/spec/threshold.h"
+
+#include <stdio.h>
+
+static const struct {
+    const char *noun;
+    enum interference_kind interference;
+} rows[] = {
+#define PART(kind, noun, ...) {#noun, INTERFERENCE_##kind},
+#include "sim/spec/part.def"
+};
+
+static const char *const operations[] = {
+    [SQ_KV_READ - 1] = "read", [SQ_KV_UPDATE - 1] = "update", [SQ_KV_STEPS - 1] = "transaction"};
+
+const char *part_noun(enum part_kind kind)
+{
+    ASSERT(kind < PART_KIND_COUNT);
+    return rows[kind].noun;
+}
+
+enum interference_kind part_interference(enum part_kind kind)
+{
+    ASSERT(kind < PART_KIND_COUNT);
+    return rows[kind].interference;
+}
+
+enum part_kind part_of_interference(enum interference_kind kind)
+{
+    enum part_kind part = 0;
+    while (part < PART_KIND_COUNT && rows[part].interference != kind) {
+        part++;
+    }
+    return part;
+}
+
+void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_SIZE])
+{
+    (void)snprintf(metric, PART_METRIC_SIZE, PART_METRIC_PREFIX "%s:%s", part_noun(kind), name);
+}
+
+bool part_knows_key(const char *key)
+{
+    static const char keys[] = ""
+#define PART_KEYS(list) list
+#include "sim/spec/part.def"
+        ;
+    char word[PART_NAME_SIZE];
+    (void)snprintf(word, sizeof(word), " %s ", key);
+    return strstr(keys, word) != NULL;
+}
+
+static bool has_listed_requests(const struct spec_load *load)
+{
+    return load->requests != NULL && load->access_count == 0;
+}
+
+uint32_t part_request_count(const struct spec_load *load)
+{
+    return has_listed_requests(load) ? load->request_count
+           : load->requests != NULL  ? 0
+                                     : ARRAY_COUNT(operations);
+}
+
+/* Entries without a name may have equal methods and paths. */
+static bool is_ambiguous(const struct spec_load *load, const struct spec_http_request *request)
+{
+    for (const struct spec_http_request *other = load->requests; other < request; other++) {
+        if (strcmp(other->method, request->method) == 0 &&
+            strcmp(other->path, request->path) == 0) {
+            return request->name == NULL;
+        }
+    }
+    return false;
+}
+
+void part_request_name(const struct spec_load *load, uint32_t index, char name[PART_NAME_SIZE])
+{
+    ASSERT(index < part_request_count(load));
+    if (!has_listed_requests(load)) {
+        (void)snprintf(name, PART_NAME_SIZE, "%s/%s", load->name, operations[index]);
+        return;
+    }
+    const struct spec_http_request *request = &load->requests[index];
+    const bool has_name = request->name != NULL;
+    const int length = snprintf(name, PART_NAME_SIZE, "%s/%s%s%s", load->name,
+                                has_name ? request->name : request->method, has_name ? "" : " ",
+                                has_name ? "" : request->path);
+    const size_t room = PART_NAME_SIZE - sizeof(" #4294967295");
+    if ((size_t)length > room || is_ambiguous(load, request)) {
+        size_t end = (size_t)length < room ? (size_t)length : room;
+        while (((unsigned char)name[end] & 0xc0) == 0x80) {
+            end--; /* do not split a character */
+        }
+        (void)snprintf(name + end, PART_NAME_SIZE - end, " #%u", index + 1);
+    }
+}
+
+bool part_counts_failures(const struct run_spec *spec, const struct spec_threshold *threshold,
+                          const struct spec_load *load)
+{
+    static const bool counts[THRESHOLD_METRIC_COUNT] = {
+        [THRESHOLD_RECOVERY] = true,   [THRESHOLD_AVAILABILITY] = true,
+        [THRESHOLD_SUCCESS] = true,    [THRESHOLD_FAILURES] = true,
+        [THRESHOLD_GOODPUT] = true,    [THRESHOLD_USER_UPTIME] = true,
+        [THRESHOLD_MCR] = true,        [THRESHOLD_YIELD] = true,
+        [THRESHOLD_GRAY] = true,       [THRESHOLD_WORST_SHARD] = true,
+        [THRESHOLD_SHARDS_OUT] = true, [THRESHOLD_OUTAGE] = true};
+    const bool is_in_region =
+        threshold->region == NULL ||
+        (load->region > 0 && strcmp(spec->regions[load->region - 1].name, threshold->region) == 0);
+    return counts[threshold->limit.metric] && threshold->status == NULL && is_in_region &&
+           !threshold->is_elsewhere &&
+           (threshold->hop.to == NULL || strcmp(threshold->hop.from, load->name) == 0);
+}

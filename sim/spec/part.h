@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The parts of a scenario (part.def), and how a run of programs records what it saw of them.
+ *
+ * An observation is a metric of the run, named by part_metric. A run that sees why a part stays
+ * untested also adds a note of the kind part_interference(kind). Neither enters the digest. */
+#ifndef SQUALL_SPEC_PART_H
+#define SQUALL_SPEC_PART_H
+
+#include "sim/spec/interference.h"
+#include "sim/spec/run.h"
+
+enum part_kind {
+#define PART(kind, ...) PART_##kind,
+#include "sim/spec/part.def"
+    PART_KIND_COUNT
+};
+
+#define PART_METRIC_PREFIX "tested."
+#define PART_METRIC_SIZE   192
+#define PART_NAME_SIZE     128
+
+/* The observation of a service: the lowest value among the group's nodes. */
+enum part_service {
+    SERVICE_BROKEN,
+    SERVICE_QUIT,    /* it exited with 0 after a fault, as a job or a broken worker may */
+    SERVICE_RUNNING, /* or stopped on purpose */
+    SERVICE_COMPLETED,
+};
+
+/* Receives the observations of a run. */
+struct part_observer {
+    void (*observe)(void *context, enum part_kind kind, const char *name, int64_t value);
+    void *context;
+};
+
+/* "load", "fault", ... */
+const char *part_noun(enum part_kind kind);
+/* The kind under which an untested part is noted, reported and accepted. */
+enum interference_kind part_interference(enum part_kind kind);
+/* The inverse; PART_KIND_COUNT: this kind of interference is no part. */
+enum part_kind part_of_interference(enum interference_kind kind);
+void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_SIZE]);
+/* True if part.def accounts for this top-level key. */
+bool part_knows_key(const char *key);
+
+/* A load's requests are counted by their entry in `requests`, or else by the kind of operation.
+ * The requests of an access log are not told apart. */
+uint32_t part_request_count(const struct spec_load *load);
+/* "users/GET /cart", "ops/update" */
+void part_request_name(const struct spec_load *load, uint32_t index, char name[PART_NAME_SIZE]);
+
+/* True if failed requests of the load change the value that the threshold limits. */
+bool part_counts_failures(const struct run_spec *spec, const struct spec_threshold *threshold,
+                          const struct spec_load *load);
+
+#endif

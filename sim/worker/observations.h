@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Collects what a run of programs has seen of its scenario's parts (sim/spec/part.h). */
+#ifndef SQUALL_WORKER_OBSERVATIONS_H
+#define SQUALL_WORKER_OBSERVATIONS_H
+
+struct run_result;
+struct world;
+
+/* Adds the observations to the result's metrics. Call it after judge_finish, and before the world's
+ * notes are copied, because it may add some. */
+void observations_export(struct world *world, struct run_result *result);
+
+#endif
