@@ -24,7 +24,7 @@ rows()
 {
     mkdir -p "$2"
     for table in $(sqlite3 "$1" "SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name"); do
-        case $table in build | shard | shard_plan | cell_identity | run_cost | recheck | input | run_input | sqlite_*) continue ;; esac
+        case $table in build | shard | shard_plan | cell_identity | run_cost | computation | recheck | input | run_input | sqlite_*) continue ;; esac
         from="FROM \"$table\" t"
         keys="''"
         if [ "$(sqlite3 "$1" "SELECT count(*) FROM pragma_table_info('$table') WHERE name = 'run_id'")" = 1 ]; then

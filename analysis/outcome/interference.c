@@ -10,7 +10,7 @@
 #include "sim/spec/part.h"
 #include "sim/spec/threshold.h"
 
-static const char *doubted_recovery_test(const struct judging *judging, uint32_t cell)
+const char *interference_doubted_recovery_test(const struct judging *judging, uint32_t cell)
 {
     const struct asked_cell *asked = &judging->asked->cells[cell];
     const uint32_t expected = asked->spec->verdicts_expected;
@@ -61,7 +61,7 @@ static const char *doubted_estimate(struct judging *judging, uint32_t cell)
 static const char *doubted_by_requests(struct judging *judging, uint32_t cell,
                                        const struct interference *interference)
 {
-    const char *doubted = doubted_recovery_test(judging, cell);
+    const char *doubted = interference_doubted_recovery_test(judging, cell);
     if (doubted == NULL && (interference_row_of(interference->kind)->rule == RULE_UNSENT ||
                             interference_is_about_overload(judging->asked->cells[cell].spec))) {
         doubted = doubted_check(judging, cell, SPEC_EVENTUALLY);
@@ -84,7 +84,9 @@ static const char *doubted_verdict(struct judging *judging, uint32_t cell,
     case RULE_CHECKS:
         return doubted_check(judging, cell, SPEC_ALWAYS);
     case RULE_RECOVERY:
-        return doubted_recovery_test(judging, cell);
+        return interference_doubted_recovery_test(judging, cell);
+    case RULE_NAMED:
+        return interference->doubted;
     case RULE_ESTIMATE:
         return doubted_estimate(judging, cell);
     case RULE_REJECTED:

@@ -15,6 +15,7 @@ struct interference {
     const char *text;    /* what squall did, as a clause: "squall discarded 3 of 8 episodes" */
     const char *seed;    /* of a run that shows it, as the results file has it; NULL: none */
     int64_t requests;    /* RULE_REJECTED and RULE_UNSENT: how many it affected */
+    const char *doubted; /* RULE_NAMED: the verdict that it could have changed */
     bool is_harmless;    /* the caller knows that it changed no verdict, whatever the rule says */
     const char *remedy;  /* NULL: that of the kind */
     uint32_t line;       /* of the scenario; 0: none */
@@ -23,6 +24,11 @@ struct interference {
 /* Adds the claim. Call it once per cell, kind and subject, after judge_limits. Texts are copied. */
 void judging_interference(struct judging *judging, uint32_t cell,
                           const struct interference *interference);
+
+/* interference_cpu.c: adds the claims and the observation on uncharged CPU time. */
+void judge_computation(struct judging *judging);
+/* Names the recovery test if the cell has a wanted verdict `stable`; else NULL. */
+const char *interference_doubted_recovery_test(const struct judging *judging, uint32_t cell);
 
 /* interference_requests.c: the name of a passed threshold of the cell that these rejected or unsent
  * requests could have crossed; NULL: there is none. */

@@ -247,4 +247,5 @@ void judge_interference(struct judging *judging)
         find_free_programs(judging, i);
         find_lucky_power_losses(judging, i);
     }
+    judge_computation(judging);
 }

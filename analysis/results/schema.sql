@@ -342,6 +342,11 @@ CREATE TABLE IF NOT EXISTS cell_image(
 CREATE TABLE IF NOT EXISTS shard_host(
   shard_id INTEGER NOT NULL REFERENCES shard, name TEXT NOT NULL, version TEXT NOT NULL,
   PRIMARY KEY(shard_id,name)) STRICT, WITHOUT ROWID;
+-- the real CPU time of a group's programs that the run did not charge, and the delays that a third of it would have
+-- caused (sim/spec/computation.h). It depends on the host. Never hashed
+CREATE TABLE IF NOT EXISTS computation(
+  run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, group_name TEXT NOT NULL, figure TEXT NOT NULL,
+  level INTEGER NOT NULL, value INTEGER NOT NULL, PRIMARY KEY(run_id,group_name,figure,level)) STRICT, WITHOUT ROWID;
 -- the seed that a run used until time 0, only in configurations with seedsPerBoot. Never hashed
 CREATE TABLE IF NOT EXISTS run_boot(
   run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, boot_seed TEXT NOT NULL) STRICT;

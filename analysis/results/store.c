@@ -278,6 +278,7 @@ bool store_stand_in(struct results *results, struct err *err)
         {"cell_program", "cell_id, ord, name, named, real_path, package, version, other"},
         {"cell_image", "cell_id, ord, group_name, kind, name, digest"},
         {"run_boot", "run_id, boot_seed"},
+        {"computation", "run_id, group_name, figure, level, value"},
         {"shard_host", "shard_id, name, version"},
         {"hop", "run_id, ord, is_load, caller, callee, port, protocol, dur_ns, " HOP_COLUMNS},
         {"hop_window", "run_id, ord, t_ns, dur_ns, " HOP_COLUMNS},

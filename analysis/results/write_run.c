@@ -10,10 +10,12 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/text.h"
+#include "sim/spec/computation.h"
 #include "sim/spec/status.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Rows lie in the order of ids, and what is written or read together should lie together: a million
  * runs all over the file would cost a page of each table for each. So 2^32 neighbouring seeds have
@@ -171,6 +173,22 @@ bool write_metric(struct results *results, int64_t run_id, const char *name, dou
     return results->metric_count < METRICS_AT_ONCE || write_metrics(results, run_id, err);
 }
 
+static bool add_computation(struct results *results, int64_t run_id,
+                            const struct result_metric *metric, struct err *err)
+{
+    const char *rest = metric->name + strlen(COMPUTATION_METRIC);
+    const int length = (int)strcspn(rest, " ");
+    char figure[RESULT_NAME_SIZE];
+    char *group = NULL;
+    const long level = strtol(rest + length, &group, 10);
+    ASSERT(group[0] == ' ');
+    snprintf(figure, sizeof(figure), "%.*s", length, rest);
+    const struct store_value row[] = {as_integer(run_id), as_text(group + 1), as_text(figure),
+                                      as_integer(level), as_integer((int64_t)metric->value)};
+    return store_put(results, "INSERT INTO computation VALUES(?1,?2,?3,?4,?5)", row,
+                     ARRAY_COUNT(row), err);
+}
+
 /* Stores the metrics that cannot be derived from the columns of `run` or the cell's sums. */
 static bool add_metrics(struct results *results, int64_t run_id, const struct run_result *result,
                         struct err *err)
@@ -197,7 +215,9 @@ static bool add_metrics(struct results *results, int64_t run_id, const struct ru
     }
     for (uint32_t i = 0; i < result->metrics.count && is_fine; i++) {
         const struct result_metric *metric = vec_at(&result->metrics, i);
-        is_fine = write_metric(results, run_id, metric->name, metric->value, err);
+        is_fine = computation_is_metric(metric->name)
+                      ? add_computation(results, run_id, metric, err)
+                      : write_metric(results, run_id, metric->name, metric->value, err);
     }
     return is_fine;
 }

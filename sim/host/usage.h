@@ -47,6 +47,7 @@ struct usage_tier {
 };
 
 struct usage_node;
+struct backlog;
 struct traffic;
 
 /* Window i is [start_ns + i * window_ns, start_ns + (i + 1) * window_ns), except that the last one
@@ -63,7 +64,8 @@ struct usage {
     struct usage_tier tiers[USAGE_TIERS_MAX]; /* none if no group calls another */
     uint32_t tier_count;
     struct usage_node *nodes;
-    struct traffic *traffic; /* NULL: no real program has had any */
+    struct traffic *traffic;  /* NULL: no real program has had any */
+    struct backlog *backlogs; /* by node (program/backlog.h); NULL: no real program has booted */
 };
 
 /* Utilization after the warm-up, out of USAGE_FULL. */

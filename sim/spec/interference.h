@@ -27,6 +27,7 @@ enum interference_rule {
     RULE_REJECTED,
     /* For requests that are not counted: all verdicts about requests and recovery. */
     RULE_UNSENT,
+    RULE_NAMED, /* the one that the code which finds the interference names */
 };
 
 struct interference_row {

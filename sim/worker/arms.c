@@ -20,6 +20,7 @@
 #include "sim/host/program/program_load.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
+#include "sim/worker/computation_export.h"
 #include "sim/worker/limit_note.h"
 
 #include <string.h>
@@ -112,6 +113,7 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
         }
         metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
         limit_note_adopt(is_known ? arms->control : &arms->result, result);
+        computation_adopt(is_known ? arms->control : &arms->result, result);
         metastability_extend_probe(spec, &current, result);
     }
     arms->control = NULL;

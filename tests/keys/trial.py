@@ -16,7 +16,7 @@ Scenario = dict[str, Any]
 
 # These tables and columns hold the scenario's text, identities derived from it, or host CPU time.
 UNCOMPARED_TABLES = {'scenario', 'build', 'cell', 'shard', 'shard_plan', 'cell_identity', 'cell_replay', 'run_cost',
-                     'run_boot', 'run_share', 'outcome', 'outcome_cell', 'claim'}
+                     'computation', 'run_boot', 'run_share', 'outcome', 'outcome_cell', 'claim'}
 UNCOMPARED_COLUMNS = re.compile(r'.*_id|cpu_.*|line')
 CLAIM_MEMBERS = ('kind', 'name', 'observed', 'status', 'message')
 JOBS = int(os.environ.get('JOBS', '2'))

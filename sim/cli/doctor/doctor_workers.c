@@ -8,6 +8,7 @@
 #include "analysis/run/result_flat.h"
 #include "sim/base/hash.h"
 #include "sim/cli/cli.h"
+#include "sim/spec/computation.h"
 #include "sim/worker/runner.h"
 
 #include <string.h>
@@ -51,12 +52,20 @@ static void on_delivery(void *context, const struct delivery *delivery)
     result.boot_cpu_ns = 0;
     result.inputs.count = 0;
     result.notes.count = 0;
+    vec_init(&result.metrics, sizeof(struct result_metric), RESULT_METRICS_MAX);
+    for (uint32_t i = 0; i < delivery->result->metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&delivery->result->metrics, i);
+        if (!computation_is_metric(metric->name)) {
+            vec_append(&result.metrics, metric);
+        }
+    }
     struct vec bytes;
     vec_init(&bytes, 1, UINT32_MAX);
     result_encode(&result, &bytes);
     batch->hashes[delivery->order.seed_index] = hash_bytes(bytes.items, bytes.count);
     batch->is_cut |= result.is_cut && result.digest == RUNNER_NO_DIGEST;
     vec_release(&bytes);
+    vec_release(&result.metrics);
     if (delivery->order.is_recheck) {
         batch->recheck_status = result.verdict == VERDICT_ERROR || batch->is_cut ? EXIT_UNKNOWN
                                 : result.digest == delivery->digest_again        ? EXIT_HELD

@@ -59,14 +59,24 @@ void children_end_group(pid_t group)
     }
 }
 
-int64_t children_cpu_ns(pid_t pid)
+/* CPUCLOCK_VIRT and CPUCLOCK_SCHED of Linux. libc only offers the second, with an extra call. */
+enum process_clock { PROCESS_CLOCK_USER = 1, PROCESS_CLOCK_TOTAL = 2 };
+
+static int64_t read_clock(enum process_clock clock, pid_t pid)
 {
     struct timespec used = {0, 0};
-    clockid_t clock = 0;
-    if (clock_getcpuclockid(pid, &clock) == 0) {
-        syscall(SYS_clock_gettime, clock, &used);
-    }
+    syscall(SYS_clock_gettime, (clockid_t)(~(uint32_t)pid << 3 | clock), &used);
     return used.tv_sec * INT64_C(1000000000) + used.tv_nsec;
+}
+
+int64_t children_cpu_ns(pid_t pid)
+{
+    return read_clock(PROCESS_CLOCK_TOTAL, pid);
+}
+
+int64_t children_user_ns(pid_t pid)
+{
+    return read_clock(PROCESS_CLOCK_USER, pid);
 }
 
 void children_delegate(int socket)

@@ -15,6 +15,8 @@ bool children_wait(idtype_t type, pid_t id, siginfo_t *info, int options);
 void children_end_group(pid_t group);
 /* The real CPU time of a process, which may be a zombie. */
 int64_t children_cpu_ns(pid_t pid);
+/* The part of it in user mode. Most kernels advance this clock only at their ticks. */
+int64_t children_user_ns(pid_t pid);
 
 /* In a twin: sends the requests to this datagram socket. */
 void children_delegate(int socket);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/host/compute.h"
 
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/program.h"
 
 void compute_begin(struct process *process)
 {
     struct shm_compute *compute = &process->shm->compute;
     SHM_ASSERT(!compute->has_costs && compute->threads == 0);
+    backlog_on_boot(process->env);
     for (int cost = 0; cost < COST_COUNT; cost++) {
         compute->cost_ns[cost] = program_options(process->env)->cost_ns[cost];
         compute->has_costs = compute->has_costs || compute->cost_ns[cost] > 0;

@@ -8,6 +8,7 @@
 
 #include "sim/base/signature.h"
 #include "sim/host/program/program_options.h"
+#include "sim/process/host/stopwatch.h"
 #include "sim/process/shm/shm_socket.h"
 #include "squall.h"
 
@@ -89,6 +90,7 @@ struct process {
     uint32_t computed;     /* slot + 1 of the thread that has just spent its CPU costs */
     int64_t cpu_ns;        /* real CPU time that was charged to the run */
     int64_t reaped_cpu_ns; /* of processes that no longer exist */
+    struct stopwatch stopwatch;
     char script_directory[PATH_SIZE]; /* of the latest Python script */
     uint32_t script_listings;         /* of that directory, which starting scripts will make */
     char end[96];                     /* how the program ended; "": it is running */

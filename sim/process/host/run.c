@@ -10,6 +10,7 @@
 #include "sim/process/host/net/dns.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/lookahead.h"
 #include "sim/host/program/operator.h"
@@ -101,6 +102,7 @@ static void reap(struct process *process, pid_t pid)
     SHM_ASSERT(pid > 0 && process->shm->unreaped > 0);
     siginfo_t info;
     process->reaped_cpu_ns += children_cpu_ns(pid);
+    stopwatch_on_end(process, pid);
     children_wait(P_PID, pid, &info, pid == process->pid ? WNOWAIT : 0);
     process->shm->unreaped--;
 }
@@ -183,13 +185,14 @@ static bool await_turn(struct process *process, const struct timespec *wait)
 }
 
 /* Gives a thread the turn and waits until it returns to squall. If it never will, process->end
- * gives the reason. */
-static void give_turn(struct process *process, uint32_t thread)
+ * gives the reason. True: the turn has outlasted FIRST_WAIT_NS. */
+static bool give_turn(struct process *process, uint32_t thread)
 {
     static struct shm_scans scans; /* of all runs of this worker */
     struct shm *shm = process->shm;
     struct timespec wait = {0, FIRST_WAIT_NS};
     int64_t idle_ns = 0;
+    bool is_long = false;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
     if (run_watcher != NULL) {
@@ -204,6 +207,7 @@ static void give_turn(struct process *process, uint32_t thread)
         if (!await_turn(process, &wait)) {
             continue;
         }
+        is_long = true;
         const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);
         if (holder < SHM_THREADS) {
             check_alive(process, &shm->process[shm->thread[holder].process]);
@@ -224,6 +228,7 @@ static void give_turn(struct process *process, uint32_t thread)
     if (++process->turns % METER_TURNS == 0 || program_is_cpu_due(process->env)) {
         meter_cpu(process);
     }
+    return is_long;
 }
 
 /* -------------------------------------------------------------------------------- the outbox */
@@ -548,12 +553,17 @@ static void run(struct process *process, enum run_cause cause)
         if (cause != RUN_IN_HANDLER) {
             set_horizon(process, now);
         }
-        give_turn(process, next);
+        stopwatch_before_turn(process);
+        const bool is_long = give_turn(process, next);
         shm->horizon_ns = 0;
         check_host(process);
         shm->holder = SHM_THREADS; /* also if the holder has died */
         memory_save(process);
         reap_ended(process);
+        stopwatch_after_turn(process, is_long);
+        if (shm->net.serves_udp) {
+            backlog_on_listen(env);
+        }
         read_outbox(process, &step);
     }
     const bool is_ahead = process->outbox_read != 0;

@@ -20,6 +20,7 @@ struct shm_compute {
     int64_t cost_ns[COST_COUNT];
     bool has_costs;
     bool is_full;     /* every CPU of the node has a computing thread */
+    uint16_t spins;   /* counts the interrupted spin loops, and wraps around */
     uint32_t threads; /* that are computing */
 };
 

@@ -2,11 +2,14 @@
  *
  * Programs for tests/cli/interference.sh.
  *   client MS [ID]  a client that answers each request after MS milliseconds, and hangs at that ID
+ *   http START EACH an HTTP server that computes for that many million steps before it listens, and
+ *                   for each request. With a negative EACH, it sleeps that many milliseconds
  *   spin PERCENT    loops forever in that share of the seeds
  *   fork COUNT      starts that many processes, and exits if one fails to start
  *   sockets COUNT   opens that many sockets, and exits if one fails to open
  *   sync            syncs a large mapped file, which is slow for squall and fast for the program */
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +33,39 @@ static int serve(long delay_ms, long hang_id)
         (void)fflush(stdout);
     }
     return 0;
+}
+
+static void compute(long millions)
+{
+    volatile unsigned long state = 1;
+    for (long i = 0; i < millions * 1000000; i++) {
+        state = (state * 6364136223846793005UL) + 1;
+    }
+}
+
+static int serve_http(long start, long each)
+{
+    static const char response[] =
+        "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+    const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080)};
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    compute(start);
+    if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
+        listen(listener, 128) != 0) {
+        return 2;
+    }
+    for (;;) {
+        char request[4096];
+        const int connection = accept(listener, NULL, NULL);
+        if (recv(connection, request, sizeof(request), 0) > 0) {
+            compute(each);
+            if (each < 0) {
+                usleep((useconds_t)-each * 1000);
+            }
+            (void)send(connection, response, sizeof(response) - 1, MSG_NOSIGNAL);
+        }
+        close(connection);
+    }
 }
 
 static int spin(long percent)
@@ -85,6 +121,9 @@ int main(int count, char **words)
     const long first = count > 2 ? strtol(words[2], NULL, 10) : 0;
     if (count > 2 && strcmp(words[1], "client") == 0) {
         return serve(first, count > 3 ? strtol(words[3], NULL, 10) : 0);
+    }
+    if (count > 3 && strcmp(words[1], "http") == 0) {
+        return serve_http(first, strtol(words[3], NULL, 10));
     }
     if (count > 2 && strcmp(words[1], "fork") == 0) {
         return start_processes(first);

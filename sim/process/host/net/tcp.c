@@ -13,6 +13,7 @@
  * further delay. */
 #include "sim/process/host/net/tcp.h"
 #include "sim/process/host/kept_state.h"
+#include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 
 #include <errno.h>
@@ -649,6 +650,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
         on_connect(process, socket);
         break;
     case RECORD_LISTEN:
+        backlog_on_listen(process->env);
         lifecycle_on_listen(process->env);
         break;
     case RECORD_SEND:

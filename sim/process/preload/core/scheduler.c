@@ -354,6 +354,7 @@ bool scheduler_sample(uint64_t state)
         return false;
     }
     SHM_ASSERT(has_turn());
+    shm->compute.spins++;
     const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
     const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
     shm->running = 0;

@@ -1,0 +1,390 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Decides whether the programs' uncharged CPU time (sim/spec/computation.h) could have changed a
+ * verdict. The stored delays are turned into lost requests, latency and downtime, which are added
+ * to the observed value of each threshold. Any request may pass through every group, so the delays
+ * of the groups add up. */
+#include "analysis/outcome/interference.h"
+
+#include "analysis/outcome/threshold_data.h"
+#include "sim/base/units.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/computation.h"
+#include "sim/spec/judging.h"
+
+#include <math.h>
+
+/* An overload can sustain itself, because retries and lost work multiply the load. These peak
+ * utilizations leave room for a factor of 5 in a recovery test, and of 2 in other scenarios. */
+#define PEAK_OF_RECOVERY_TEST (COMPUTATION_FULL / 5.0)
+#define PEAK_OF_RECOVERY      (COMPUTATION_FULL / 2.0)
+
+/* One run, with the figures of its groups together. */
+struct sample {
+    int64_t id;
+    double offered;
+    double measured_ns;
+    double recovery_ns; /* NaN: it has none */
+    double latency_ns;  /* the median */
+    bool has_failures;
+    bool has_retries;
+    double values[COMPUTATION_FIGURES][COMPUTATION_LEVELS];
+};
+
+/* What the computation would have done to the runs of a cell. */
+struct harm {
+    bool has_accepted; /* the groups that the scenario accepts are included */
+    double timeout_ns; /* the shortest one of the loads */
+    double users;      /* of the closed loads; infinite if a load is open */
+    struct sample run; /* that is being read */
+    /* The group with the largest single figure: */
+    const char *group;
+    const char *seed;
+    double group_ns;
+    /* Sums over the runs: */
+    double runs;
+    double offered;
+    double measured_ns;
+    double lost;                        /* requests */
+    double down_ns;                     /* in availability windows */
+    double service_ns;                  /* the mean computation per request */
+    double wait_ns;                     /* the mean queue */
+    double delayed[COMPUTATION_LEVELS]; /* the share of requests that wait longer than the level */
+    /* Maxima over the runs: */
+    double lost_share;
+    double delay_ns;
+    double start_ns;
+    double retried_start_ns;
+    double late_ns; /* the time in which requests would fail */
+    double recovered_ns;
+    double peak;
+};
+
+/* ------------------------------------------------------------------------------------- one run */
+
+/* Interpolates a figure that has levels. It reaches 0 at `most_ns`. */
+static double beyond(const double *levels, double most_ns, double delay_ns)
+{
+    uint32_t level = 0;
+    while (level + 1 < COMPUTATION_LEVELS && (double)computation_level_ns(level + 1) <= delay_ns) {
+        level++;
+    }
+    const double low_ns = (double)computation_level_ns(level);
+    if (delay_ns >= most_ns || delay_ns <= low_ns) {
+        return delay_ns >= most_ns ? 0 : levels[level];
+    }
+    const double next = level + 1 < COMPUTATION_LEVELS ? levels[level + 1] : 0;
+    const double part = (delay_ns - low_ns) / (fmin(2 * low_ns, most_ns) - low_ns);
+    return levels[level] + ((next - levels[level]) * fmin(part, 1));
+}
+
+/* The share of the run's requests that would take longer by more than this. */
+static double delayed_share(const struct sample *run, double delay_ns)
+{
+    const double late_ns =
+        beyond(run->values[COMPUTATION_LATE], run->values[COMPUTATION_DELAY_MAX][0], delay_ns);
+    const double jobs =
+        beyond(run->values[COMPUTATION_JOBS], run->values[COMPUTATION_JOB_MAX][0], delay_ns);
+    return fmin((late_ns / run->measured_ns) + (run->offered > 0 ? jobs / run->offered : 0), 1);
+}
+
+static void add_latency(struct harm *harm, const struct sample *run, double service_ns)
+{
+    const double start_ns = run->has_retries ? run->values[COMPUTATION_START_MAX][0] : 0;
+    const double down = fmin(run->values[COMPUTATION_DOWN][0] / run->measured_ns, 1);
+    const double delay_ns =
+        fmax(run->values[COMPUTATION_DELAY_MAX][0], run->values[COMPUTATION_JOB_MAX][0]);
+    for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
+        const double level_ns = (double)computation_level_ns(i);
+        const double middle_ns = (level_ns + fmin(2 * level_ns, delay_ns)) / 2;
+        harm->delayed[i] += delayed_share(run, level_ns) + (level_ns < start_ns ? down : 0);
+        harm->wait_ns += fmax(2 * (middle_ns - level_ns), 0) / run->measured_ns *
+                         beyond(run->values[COMPUTATION_LATE], delay_ns, middle_ns);
+    }
+    harm->wait_ns += down * start_ns / 2;
+    harm->service_ns += service_ns;
+    harm->delay_ns = fmax(harm->delay_ns, delay_ns);
+    harm->retried_start_ns = fmax(harm->retried_start_ns, start_ns);
+}
+
+static void end_run(const struct run_spec *spec, struct harm *harm)
+{
+    struct sample *run = &harm->run;
+    const double job_ns = run->values[COMPUTATION_JOB_MAX][0];
+    const double each_ns = run->offered > 0 ? run->values[COMPUTATION_WORK][0] / run->offered : 0;
+    double *delay_ns = &run->values[COMPUTATION_DELAY_MAX][0];
+    if (isfinite(harm->users)) { /* they wait for their responses, which bounds the queue */
+        *delay_ns = fmin(*delay_ns, (harm->users * each_ns) + job_ns);
+    }
+    const double down_ns = run->values[COMPUTATION_DOWN][0];
+    const double slack_ns = fmax(harm->timeout_ns - run->latency_ns, harm->timeout_ns / 10);
+    const double share = fmin(delayed_share(run, slack_ns) + (down_ns / run->measured_ns), 1);
+    const double lost = floor(share * run->offered);
+    const double slow_ns = (double)spec->availability.p99_max_ns - run->latency_ns;
+    const double slow = delayed_share(run, fmin(slack_ns, slow_ns));
+    const double late_ns = (delayed_share(run, slack_ns) * run->measured_ns) + down_ns;
+    add_latency(harm, run, fmin(each_ns, fmax(*delay_ns, job_ns)));
+    harm->runs++;
+    harm->offered += run->offered;
+    harm->measured_ns += run->measured_ns;
+    harm->lost += lost;
+    harm->lost_share = fmax(harm->lost_share, run->offered > 0 ? lost / run->offered : share);
+    harm->down_ns += lost > 0 ? down_ns : 0;
+    if (slow * run->offered >= 1) {
+        harm->down_ns += (slow * run->measured_ns) + (double)spec->availability.window_ns;
+    }
+    harm->start_ns = fmax(harm->start_ns, run->values[COMPUTATION_START_MAX][0]);
+    harm->late_ns = fmax(harm->late_ns, late_ns);
+    if (late_ns > 0) {
+        harm->recovered_ns = fmax(harm->recovered_ns, run->recovery_ns + late_ns);
+    }
+    harm->peak = fmax(harm->peak, run->values[COMPUTATION_PEAK][0]);
+}
+
+/* Does a slower restart of the group cost requests? Other nodes or retries may hide it. */
+static bool is_missed(const struct harm *harm, const struct spec_group *group, double ns)
+{
+    const struct sample *run = &harm->run;
+    return run->has_failures || (group->count == 1 && (!run->has_retries || ns > harm->timeout_ns));
+}
+
+/* run, seed, offered, ok, attempts, measured_ns, recovery_ns, median latency, group, figure, level,
+ * value */
+static void take_figure(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    struct harm *harm = judging->context;
+    const struct spec_group *group = spec_find_part(spec, values[8].text);
+    const bool is_accepted =
+        spec_accepts(spec, interference_row_of(INTERFERENCE_IGNORED_CPU)->word, values[8].text);
+    const double value = (double)values[11].integer;
+    const uint64_t level = (uint64_t)values[10].integer;
+    enum computation_figure figure = 0;
+    while (figure < COMPUTATION_FIGURES &&
+           strcmp(computation_figure_name(figure), values[9].text) != 0) {
+        figure++;
+    }
+    if (harm->run.id != values[0].integer) {
+        if (harm->run.id != 0) {
+            end_run(spec, harm);
+        }
+        const int64_t measured_ns =
+            values[5].integer > 0 ? values[5].integer : spec->limit_ns - spec->warmup_ns;
+        harm->run = (struct sample){
+            .id = values[0].integer,
+            .offered = (double)values[2].integer,
+            .measured_ns = fmax((double)measured_ns, 1),
+            .recovery_ns = values[6].type == RESULTS_NULL ? (double)NAN : (double)values[6].integer,
+            .latency_ns = (double)values[7].integer,
+            .has_failures = values[3]
+                                .integer<values[2].integer, .has_retries = values[4].integer>
+                                    values[2]
+                                .integer};
+    }
+    if (group == NULL || figure == COMPUTATION_FIGURES || level >= COMPUTATION_LEVELS ||
+        (is_accepted && !harm->has_accepted) ||
+        (figure == COMPUTATION_DOWN && !is_missed(harm, group, value))) {
+        return;
+    }
+    double *sum = &harm->run.values[figure][level];
+    *sum = figure == COMPUTATION_PEAK ? fmax(*sum, value) : *sum + value;
+    const bool is_cause = figure == COMPUTATION_CPU && is_accepted == harm->has_accepted;
+    if (is_cause && (harm->group == NULL || value > harm->group_ns)) {
+        harm->group = group->name;
+        harm->group_ns = value;
+        harm->seed = judging_text(judging, values[1].text);
+    }
+}
+
+static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    harm->timeout_ns = (double)spec->limit_ns;
+    harm->users = spec->load_count > 0 ? 0 : (double)INFINITY;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        harm->timeout_ns = fmin(harm->timeout_ns, (double)load->client.timeout_ns);
+        harm->users += load->executor == SPEC_CONSTANT_VUS ? load->vus : (double)INFINITY;
+    }
+    judging->context = harm;
+    judging_ask_cell(judging,
+                     "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
+                     "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
+                     "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
+                     "c.level, c.value FROM run r CROSS JOIN computation c USING(run_id) WHERE "
+                     "r.cell_id=?1 ORDER BY r.seed",
+                     cell, take_figure);
+    judging->context = NULL;
+    if (harm->run.id != 0) {
+        end_run(spec, harm);
+    }
+}
+
+/* ------------------------------------------------------------------------------------ verdicts */
+
+static double added_latency_ns(const struct harm *harm, const struct threshold *limit)
+{
+    const double service_ns = harm->service_ns / harm->runs;
+    const double most_ns = fmax(harm->delay_ns, harm->retried_start_ns);
+    if (limit->aggregation == THRESHOLD_MAX) {
+        return most_ns;
+    }
+    if (limit->aggregation != THRESHOLD_MED && limit->aggregation != THRESHOLD_PERCENTILE) {
+        return limit->aggregation == THRESHOLD_MIN ? 0 : service_ns + (harm->wait_ns / harm->runs);
+    }
+    const double tail =
+        limit->aggregation == THRESHOLD_MED ? 0.5 : 1 - (limit->percentile_milli / 100000.0);
+    uint32_t level = 0;
+    while (level + 1 < COMPUTATION_LEVELS && harm->delayed[level] / harm->runs > tail) {
+        level++;
+    }
+    if (level == 0) {
+        return service_ns;
+    }
+    const double low_ns = (double)computation_level_ns(level - 1);
+    const double above = harm->delayed[level - 1] - (tail * harm->runs);
+    const double part = fmin(above / (harm->delayed[level - 1] - harm->delayed[level]), 1);
+    return fmax(service_ns, low_ns + ((fmin(2 * low_ns, most_ns) - low_ns) * part));
+}
+
+/* The value that the threshold could have had. */
+static double worsened(const struct harm *harm, const struct threshold *limit, double value)
+{
+    const double lost = harm->offered > 0 ? harm->lost / harm->offered : harm->lost_share;
+    const enum threshold_metric metric = limit->metric;
+    if (metric == THRESHOLD_LATENCY) {
+        return value + added_latency_ns(harm, limit);
+    }
+    if (metric == THRESHOLD_OUTAGE) {
+        return value + fmax(harm->delay_ns, harm->start_ns);
+    }
+    if (metric == THRESHOLD_RECOVERY) {
+        const bool is_rate = limit->aggregation == THRESHOLD_RATE;
+        return harm->peak >= PEAK_OF_RECOVERY ? (is_rate ? 0 : (double)INFINITY)
+                                              : value + (is_rate ? 0 : harm->late_ns);
+    }
+    if (metric == THRESHOLD_METASTABLE) {
+        return harm->peak >= PEAK_OF_RECOVERY_TEST ? 1 : value;
+    }
+    if (metric == THRESHOLD_AVAILABILITY) {
+        return fmax(value - (harm->down_ns / harm->measured_ns), 0);
+    }
+    if (metric == THRESHOLD_GOODPUT) { /* by Little's law, a closed load slows down */
+        const double added_s = (harm->service_ns / harm->runs) / NS_PER_S;
+        const double busiest = harm->peak / COMPUTATION_FULL;
+        const double slowdown = isfinite(harm->users) && harm->users > 0
+                                    ? fmax(1 + (added_s * value / harm->users), busiest)
+                                    : 1;
+        return value * (1 - lost) / slowdown;
+    }
+    if (metric == THRESHOLD_FAILURES || metric == THRESHOLD_ABANDONED ||
+        metric == THRESHOLD_AMPLIFICATION) {
+        return value + (limit->aggregation == THRESHOLD_COUNT ? harm->lost / harm->runs : lost);
+    }
+    const bool is_success = metric == THRESHOLD_SUCCESS || metric == THRESHOLD_YIELD ||
+                            metric == THRESHOLD_USER_UPTIME || metric == THRESHOLD_MCR ||
+                            metric == THRESHOLD_WORST_SHARD;
+    const double share = limit->aggregation == THRESHOLD_MIN ? harm->lost_share : lost;
+    return is_success ? fmax(value - share, 0) : value;
+}
+
+/* Names a passed verdict that the harm could have changed; NULL: there is none. */
+static const char *doubted_by(struct judging *judging, uint32_t cell, const struct harm *harm)
+{
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    const struct run_spec *spec = asked->spec;
+    struct arena *arena = &judging->outcome->arena;
+    const char *test = interference_doubted_recovery_test(judging, cell);
+    if (test != NULL && (harm->peak >= PEAK_OF_RECOVERY_TEST ||
+                         harm->late_ns > (double)spec->metastability.within_ns)) {
+        return test;
+    }
+    for (uint32_t i = 0; i < spec->check_count && !expects_violations(asked); i++) {
+        const struct spec_check *check = &spec->checks[i];
+        const struct check_row *row = judging_find_row(judging, cell, check->name);
+        if (check->word == SPEC_EVENTUALLY && row != NULL && row->violated == 0 &&
+            (harm->peak >= PEAK_OF_RECOVERY || harm->recovered_ns > (double)check->within_ns)) {
+            return arena_printf(arena, "the check '%s'", check->name);
+        }
+    }
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct threshold *limit = &spec->thresholds[i].limit;
+        const struct outcome_claim *claim =
+            interference_passed_threshold(judging, cell, &spec->thresholds[i]);
+        if (claim != NULL && !limit->is_difference && threshold_holds(limit, claim->value) &&
+            !threshold_holds(limit, worsened(harm, limit, claim->value))) {
+            return arena_printf(arena, "the threshold '%s'", claim->name);
+        }
+    }
+    return NULL;
+}
+
+/* False: there is no claim. */
+static bool claim_harm(struct judging *judging, uint32_t cell, bool has_accepted)
+{
+    struct harm harm = {.has_accepted = has_accepted};
+    load_harm(judging, cell, &harm);
+    const char *doubted = harm.group != NULL ? doubted_by(judging, cell, &harm) : NULL;
+    if (doubted == NULL) {
+        return false;
+    }
+    const char *text = arena_printf(
+        &judging->outcome->arena, "the group '%s' used %.2f s of CPU time in a run without a cost",
+        harm.group, harm.group_ns / NS_PER_S);
+    judging_interference(judging, cell,
+                         &(struct interference){.kind = INTERFERENCE_IGNORED_CPU,
+                                                .subject = harm.group,
+                                                .text = text,
+                                                .seed = harm.seed,
+                                                .doubted = doubted});
+    return true;
+}
+
+static bool has_timing_verdict(const struct run_spec *spec)
+{
+    bool has = spec->threshold_count > 0 || spec->metastability.is_asked;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        has = has || spec->checks[i].word == SPEC_EVENTUALLY;
+    }
+    return has;
+}
+
+struct totals {
+    double cpu_ns;
+    double runs;
+    bool *is_measured; /* by cell */
+};
+
+/* cell, CPU time, runs */
+static void take_total(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct totals *totals = judging->context;
+    totals->cpu_ns += row->values[1].real;
+    totals->runs += (double)row->values[2].integer;
+    totals->is_measured[cell] = true;
+}
+
+void judge_computation(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const uint32_t cells = judging->asked->cell_count;
+    struct totals totals = {.is_measured = arena_alloc_array(arena, cells + 1, sizeof(bool))};
+    judging->context = &totals;
+    judging_ask(judging,
+                "SELECT r.cell_id, total(c.value), count(DISTINCT run_id) FROM computation c CROSS "
+                "JOIN run r USING(run_id) WHERE c.figure='cpu_ns' GROUP BY 1",
+                take_total);
+    judging->context = NULL;
+    for (uint32_t i = 0; i < cells; i++) {
+        if (totals.is_measured[i] && has_timing_verdict(judging->asked->cells[i].spec) &&
+            !claim_harm(judging, i, false)) {
+            claim_harm(judging, i, true);
+        }
+    }
+    if (totals.runs > 0) {
+        judging_observation(judging, "cpu",
+                            arena_printf(arena, "%.2f s of CPU time per run took no virtual time",
+                                         totals.cpu_ns / totals.runs / NS_PER_S));
+    }
+}

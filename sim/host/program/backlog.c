@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Work that the scenario charges also occupies the cores. A node therefore has two queues, one with
+ * all work and one with the charged work. The difference is the delay that the run lacks. */
+#include "sim/host/program/backlog.h"
+
+#include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/host/node.h"
+#include "sim/host/usage.h"
+
+#define SLOTS       10 /* of the sliding second */
+#define SLOT_NS     (NS_PER_S / SLOTS)
+#define WORK_NS_MAX (INT64_C(1) << 42) /* of one report; it keeps the sums from overflowing */
+
+struct backlog {
+    int64_t at_ns;           /* the instant of the two queue lengths */
+    int64_t total_ns;        /* until the cores would be idle */
+    int64_t charged_ns;      /* the same with the charged work alone */
+    int64_t credit_ns;       /* charged in advance, for the part of the real time */
+    int64_t whole_credit_ns; /* the same for all of it */
+    bool has_listened;
+    bool is_starting;
+    int64_t start_ns; /* of the latest start */
+    int64_t slot;     /* the number of the latest one since time 0 */
+    int64_t slots_ns[SLOTS];
+    struct computation figures;
+};
+
+static struct backlog *backlog_of(struct sq_env *env)
+{
+    struct world *world = node_of(env)->world;
+    if (world->usage->backlogs == NULL) {
+        world->usage->backlogs =
+            arena_alloc_array(&world->arena, world->node_count, sizeof(struct backlog));
+    }
+    return &world->usage->backlogs[env->self];
+}
+
+static void raise_to(struct computation *figures, enum computation_figure figure, int64_t value)
+{
+    figures->values[figure][0] = max_i64(figures->values[figure][0], value);
+}
+
+static void drain(const struct world *world, struct backlog *backlog, int64_t until_ns)
+{
+    ASSERT(until_ns >= backlog->at_ns && backlog->total_ns >= backlog->charged_ns);
+    const int64_t delay_ns = backlog->total_ns - backlog->charged_ns;
+    const int64_t from_ns = max_i64(backlog->at_ns, world->spec->warmup_ns);
+    for (uint32_t i = 0; i < COMPUTATION_LEVELS && computation_level_ns(i) < delay_ns; i++) {
+        const int64_t below_ns = backlog->at_ns + backlog->total_ns - computation_level_ns(i);
+        backlog->figures.values[COMPUTATION_LATE][i] +=
+            max_i64(min_i64(below_ns, until_ns) - from_ns, 0);
+    }
+    if (from_ns < until_ns) {
+        const int64_t left_ns = backlog->total_ns - (from_ns - backlog->at_ns);
+        raise_to(&backlog->figures, COMPUTATION_DELAY_MAX, min_i64(delay_ns, left_ns));
+    }
+    backlog->total_ns = max_i64(backlog->total_ns - (until_ns - backlog->at_ns), 0);
+    backlog->charged_ns = max_i64(backlog->charged_ns - (until_ns - backlog->at_ns), 0);
+    backlog->at_ns = until_ns;
+}
+
+static void count_utilization(struct backlog *backlog, int64_t ns)
+{
+    const int64_t slot = backlog->at_ns / SLOT_NS;
+    for (int64_t i = max_i64(backlog->slot, slot - SLOTS) + 1; i <= slot; i++) {
+        backlog->slots_ns[i % SLOTS] = 0;
+    }
+    backlog->slot = slot;
+    backlog->slots_ns[slot % SLOTS] += ns;
+    int64_t second_ns = 0;
+    for (uint32_t i = 0; i < SLOTS; i++) {
+        second_ns += backlog->slots_ns[i];
+    }
+    raise_to(&backlog->figures, COMPUTATION_PEAK, second_ns / (NS_PER_S / COMPUTATION_FULL));
+}
+
+static void count_job(struct backlog *backlog, int64_t ns)
+{
+    backlog->figures.values[COMPUTATION_WORK][0] += ns;
+    raise_to(&backlog->figures, COMPUTATION_JOB_MAX, ns);
+    for (uint32_t i = 0; i < COMPUTATION_LEVELS && computation_level_ns(i) < ns; i++) {
+        backlog->figures.values[COMPUTATION_JOBS][i]++;
+    }
+}
+
+/* How long the work takes under the CPU faults of the host. */
+static int64_t slowed_ns(const struct cpu *cpu, int64_t ns)
+{
+    const cpu_amount slowed = (cpu_amount)(uint64_t)ns * cpu->slowdown_milli *
+                              (CPU_CAPACITY_FULL / 1000) / (cpu->capacity > 0 ? cpu->capacity : 1);
+    return slowed < WORK_NS_MAX ? (int64_t)slowed : WORK_NS_MAX;
+}
+
+/* A request's cost is charged when it is read, before the program computes. A charge therefore
+ * covers later work too, but unused charges do not add up beyond one per core. */
+static int64_t uncharged_ns(int64_t *credit_ns, int64_t ns, const struct backlog_work *work)
+{
+    const int64_t most_ns = max_i64(*credit_ns, work->charged_ns * work->cores);
+    const int64_t left_ns = ns - *credit_ns - work->charged_ns;
+    *credit_ns = min_i64(max_i64(-left_ns, 0), most_ns);
+    return max_i64(left_ns, 0);
+}
+
+bool backlog_is_measured(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    return world->startup == NULL && !world->is_at_start && !world->is_auditing;
+}
+
+void backlog_on_boot(struct sq_env *env)
+{
+    struct backlog *backlog = backlog_of(env);
+    const struct world *world = node_of(env)->world;
+    if (backlog_is_measured(env)) {
+        drain(world, backlog, max_i64(world_now(world), backlog->at_ns));
+        backlog->total_ns = backlog->charged_ns = backlog->start_ns = 0;
+        backlog->credit_ns = backlog->whole_credit_ns = 0;
+        backlog->is_starting = backlog->has_listened;
+    }
+}
+
+void backlog_on_listen(struct sq_env *env)
+{
+    struct backlog *backlog = backlog_of(env);
+    backlog->has_listened = true;
+    backlog->is_starting = false;
+}
+
+void backlog_add(struct sq_env *env, const struct backlog_work *work)
+{
+    ASSERT(work->jobs > 0 && work->cores > 0 && work->real_ns >= 0 && work->charged_ns >= 0);
+    const struct node *node = node_of(env);
+    const struct world *world = node->world;
+    struct backlog *backlog = backlog_of(env);
+    const int64_t since_ns = backlog->at_ns;
+    const int64_t now_ns =
+        max_i64(min_i64(world_now(world) + work->ahead_ns, world->limit_ns), since_ns);
+    const int64_t charged_ns = slowed_ns(&node->host->cpu, work->charged_ns) / work->jobs;
+    const int64_t part_ns =
+        uncharged_ns(&backlog->credit_ns, work->real_ns / COMPUTATION_DIVISOR, work);
+    const int64_t job_ns = slowed_ns(&node->host->cpu, part_ns) / work->jobs;
+    backlog->figures.values[COMPUTATION_CPU][0] +=
+        uncharged_ns(&backlog->whole_credit_ns, work->real_ns, work);
+    for (uint32_t i = work->jobs; i-- > 0;) {
+        drain(world, backlog, now_ns - ((now_ns - since_ns) / work->jobs * i));
+        const bool counts = backlog->at_ns >= world->spec->warmup_ns;
+        if (backlog->is_starting) {
+            backlog->start_ns += counts ? job_ns : 0;
+            backlog->figures.values[COMPUTATION_DOWN][0] += counts ? job_ns : 0;
+            raise_to(&backlog->figures, COMPUTATION_START_MAX, backlog->start_ns);
+            continue;
+        }
+        backlog->charged_ns += charged_ns / work->cores;
+        backlog->total_ns += (charged_ns + job_ns) / work->cores;
+        if (counts && job_ns > 0) {
+            count_job(backlog, job_ns);
+            count_utilization(backlog, job_ns / work->cores);
+        }
+    }
+}
+
+void backlog_summarize(const struct world *world, const struct spec_group *group,
+                       struct computation *summary)
+{
+    *summary = (struct computation){0};
+    if (world->usage->backlogs == NULL) {
+        return;
+    }
+    for (sq_node node = group->first; node < group->first + group->count; node++) {
+        struct backlog backlog = world->usage->backlogs[node];
+        drain(world, &backlog, max_i64(world->limit_ns, backlog.at_ns));
+        backlog.figures.values[COMPUTATION_DOWN][0] /= group->count;
+        for (uint32_t figure = 0; figure < COMPUTATION_FIGURES; figure++) {
+            const bool is_sum = figure == COMPUTATION_CPU || figure == COMPUTATION_WORK ||
+                                figure == COMPUTATION_DOWN || figure == COMPUTATION_JOBS;
+            for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
+                int64_t *all = &summary->values[figure][i];
+                const int64_t own = backlog.figures.values[figure][i];
+                *all = is_sum ? *all + own : max_i64(*all, own);
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Estimates the delays that the programs' real CPU time would cause if squall charged a part of it.
+ * Each node is a queue that its cores drain in virtual time. The estimate depends on the host's
+ * speed, so it must never affect the run. */
+#ifndef SQUALL_SIM_BACKLOG_H
+#define SQUALL_SIM_BACKLOG_H
+
+#include "sim/spec/computation.h"
+#include "squall.h"
+
+struct world;
+struct spec_group;
+
+/* What a node's programs have computed since the previous report. */
+struct backlog_work {
+    int64_t real_ns;
+    int64_t charged_ns; /* the virtual CPU time that the run has already spent on it */
+    int64_t ahead_ns;   /* how far the node has run ahead of the virtual time */
+    uint32_t jobs;      /* equal parts, evenly spaced since the previous report; at least 1 */
+    uint32_t cores;     /* that the programs can use; at least 1 */
+};
+
+/* False before time 0 and after the time limit. */
+bool backlog_is_measured(struct sq_env *env);
+/* The node boots. If it has listened before, it counts as starting until it listens again. */
+void backlog_on_boot(struct sq_env *env);
+void backlog_on_listen(struct sq_env *env);
+void backlog_add(struct sq_env *env, const struct backlog_work *work);
+/* The figures of a group's nodes, at the end of the run. */
+void backlog_summarize(const struct world *world, const struct spec_group *group,
+                       struct computation *summary);
+
+#endif

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The real CPU time that a group's programs used in a run without being charged for it, and the
+ * delays that a part of it would have caused. Only COMPUTATION_CPU includes the warm-up. All other
+ * figures are about that part, and include the CPU faults. */
+#ifndef SQUALL_SPEC_COMPUTATION_H
+#define SQUALL_SPEC_COMPUTATION_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <string.h>
+
+/* Production machines may be this many times faster than the host. */
+#define COMPUTATION_DIVISOR 3
+#define COMPUTATION_LEVELS  24
+#define COMPUTATION_FULL    1000000 /* a utilization of 100% */
+
+/* A run's result carries each figure as a metric "computation FIGURE LEVEL GROUP". The results
+ * file has them in a table of their own, because they depend on the host. */
+#define COMPUTATION_METRIC "computation "
+
+enum computation_figure {
+    COMPUTATION_CPU,       /* the measured time */
+    COMPUTATION_WORK,      /* the part of it outside of restarts */
+    COMPUTATION_JOB_MAX,   /* the longest single computation */
+    COMPUTATION_DELAY_MAX, /* the longest queue */
+    COMPUTATION_START_MAX, /* the longest computation of a restarted node before it listens */
+    COMPUTATION_DOWN,      /* the sum of those, divided by the group's nodes */
+    COMPUTATION_PEAK,      /* the utilization of the busiest node in its busiest second */
+    /* These have one value per level: */
+    COMPUTATION_LATE, /* how long the queue of the worst node exceeded the level's delay */
+    COMPUTATION_JOBS, /* the computations that were longer than the level's delay */
+    COMPUTATION_FIGURES
+};
+
+struct computation {
+    int64_t values[COMPUTATION_FIGURES][COMPUTATION_LEVELS];
+};
+
+static inline const char *computation_figure_name(enum computation_figure figure)
+{
+    static const char *const names[COMPUTATION_FIGURES] = {
+        "cpu_ns",  "work_ns",         "job_ns_max", "delay_ns_max", "start_ns_max",
+        "down_ns", "peak_millionths", "late_ns",    "jobs"};
+    return names[figure];
+}
+
+static inline bool computation_is_metric(const char *name)
+{
+    return strncmp(name, COMPUTATION_METRIC, strlen(COMPUTATION_METRIC)) == 0;
+}
+
+/* From 66 us to 9 minutes. */
+static inline int64_t computation_level_ns(uint32_t level)
+{
+    return INT64_C(65536) << level;
+}
+
+#endif

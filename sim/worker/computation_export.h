@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Adds the programs' uncharged CPU time (sim/spec/computation.h) to the result of a run. */
+#ifndef SQUALL_WORKER_COMPUTATION_EXPORT_H
+#define SQUALL_WORKER_COMPUTATION_EXPORT_H
+
+#include "analysis/run/result.h"
+
+struct world;
+
+void computation_export(const struct world *world, struct run_result *result);
+/* Raises the peak utilization of each group to that in another arm of the recovery test. */
+void computation_adopt(const struct run_result *arm, struct run_result *result);
+
+#endif
