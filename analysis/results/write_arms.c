@@ -11,8 +11,21 @@
 #include <math.h>
 #include <stdio.h>
 
-static bool add_arm(struct results *results, int64_t run_id, const struct result_arm *arm,
-                    struct err *err)
+/* Wasted work is counted in late responses. A client that closes its connection at a timeout, as
+ * with HTTP, gets none. NaN: most of the abandoned requests had no late response. */
+static double wasted_work(const struct run_result *result, const struct result_arm *arm)
+{
+    uint64_t abandoned = 0;
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        abandoned += hop->is_load ? hop->counts.abandoned : 0;
+    }
+    const bool is_unseen = arm->timeouts > 0 && 2 * result->unwanted < abandoned;
+    return is_unseen ? (double)NAN : metastability_useless(arm);
+}
+
+static bool add_arm(struct results *results, int64_t run_id, const struct run_result *result,
+                    const struct result_arm *arm, struct err *err)
 {
     char digest[17];
     snprintf(digest, sizeof(digest), "%016" PRIx64, arm->digest);
@@ -33,7 +46,7 @@ static bool add_arm(struct results *results, int64_t run_id, const struct result
                                       as_count(arm->unwanted),
                                       as_real(metastability_ratio(arm)),
                                       as_real(metastability_amplification(arm)),
-                                      as_real(metastability_useless(arm))};
+                                      as_real(wasted_work(result, arm))};
     return store_put(
         results,
         "INSERT INTO arm VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17,?18)",
@@ -79,11 +92,11 @@ bool write_verdict(struct results *results, int64_t run_id, const struct run_res
                    write_metric(results, run_id, "metastability.amplification",
                                 metastability_amplification(arm), err) &&
                    write_metric(results, run_id, "metastability.useless_share",
-                                metastability_useless(arm), err) &&
+                                wasted_work(result, arm), err) &&
                    write_metric(results, run_id, "metastability.recovery_s",
                                 has_recovery ? (double)arm->after_ns / 1e9 : (double)NAN, err);
     for (uint32_t i = 0; i < result->arms.count && is_fine; i++) {
-        is_fine = add_arm(results, run_id, vec_at(&result->arms, i), err);
+        is_fine = add_arm(results, run_id, result, vec_at(&result->arms, i), err);
     }
     for (uint32_t i = 0; i < result->arm_windows.count && is_fine; i++) {
         is_fine = add_arm_window(results, run_id, vec_at(&result->arm_windows, i), err);
