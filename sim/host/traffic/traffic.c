@@ -6,7 +6,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/histogram.h"
-#include "sim/host/traffic/dialogue.h"
+#include "sim/host/traffic/listener.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/usage.h"
@@ -33,7 +33,8 @@ struct traffic_tap {
     struct traffic_tap *sibling; /* among all taps */
     uint32_t serial;
     uint64_t id;
-    sq_node caller; /* SQ_NODE_NONE: a built-in client */
+    uint64_t number; /* of the connection in the run */
+    sq_node caller;  /* SQ_NODE_NONE: a built-in client */
     sq_node callee;
     uint32_t sender; /* of a built-in client: the sender of its latest request */
     uint16_t port;
@@ -53,6 +54,7 @@ struct client {
     bool is_handling;
     uint32_t sender; /* of the current or last request; NO_SENDER: squall's own, or none */
     int64_t deadline_ns;
+    struct sq_reply_to request;
 };
 
 struct traffic {
@@ -63,6 +65,8 @@ struct traffic {
     struct traffic_tap *all;
     struct traffic_tap *unused;
     struct client *clients; /* by node */
+    uint64_t connection_count;
+    struct traffic_listener *listener; /* NULL: none */
     struct traffic_tap *buckets[BUCKETS];
 };
 
@@ -70,6 +74,24 @@ struct traffic {
 static int64_t now_of(const struct traffic *traffic)
 {
     return traffic->world->startup_ns + world_now(traffic->world);
+}
+
+/* Completes the note, and passes it to the listener. */
+static void tell(const struct traffic_tap *tap, struct traffic_note note)
+{
+    const struct traffic *traffic = tap->traffic;
+    if (traffic->listener == NULL || tap->sender == NO_SENDER) {
+        return;
+    }
+    const struct client *client = &traffic->clients[tap->callee];
+    note.connection = tap->number;
+    note.caller = tap->sender;
+    note.callee = tap->callee;
+    note.port = tap->port;
+    note.protocol = tap->dialogue.protocol;
+    note.is_built_in = tap->caller == SQ_NODE_NONE;
+    note.request = note.is_built_in && client->is_handling ? &client->request : NULL;
+    traffic->listener->on_note(traffic->listener, &note);
 }
 
 /* ---------------------------------------------------------------------------------------- hops */
@@ -143,6 +165,9 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
     struct traffic_tap *tap = CONTAINER_OF(dialogue, struct traffic_tap, dialogue);
     struct hop *hop = origin->owner;
     const int64_t now_ns = now_of(tap->traffic);
+    tell(tap, (struct traffic_note){.kind = TRAFFIC_DIALOGUE,
+                                    .event = event,
+                                    .sent_ns = origin->sent_ns - tap->traffic->world->startup_ns});
     if (hop == NULL) {
         return;
     }
@@ -175,9 +200,8 @@ static void on_event(struct dialogue *dialogue, enum dialogue_event event,
 
 /* ---------------------------------------------------------------------------------------- taps */
 
-static struct traffic *traffic_of(struct sq_env *env)
+static struct traffic *traffic_in(struct world *world)
 {
-    struct world *world = node_of(env)->world;
     if (world->usage->traffic == NULL) {
         struct traffic *traffic = arena_alloc(&world->arena, sizeof(*traffic));
         traffic->world = world;
@@ -190,6 +214,16 @@ static struct traffic *traffic_of(struct sq_env *env)
         world->usage->traffic = traffic;
     }
     return world->usage->traffic;
+}
+
+static struct traffic *traffic_of(struct sq_env *env)
+{
+    return traffic_in(node_of(env)->world);
+}
+
+void traffic_listen(struct world *world, struct traffic_listener *listener)
+{
+    traffic_in(world)->listener = listener;
 }
 
 static struct traffic_tap *tap_of(struct traffic_end end)
@@ -211,6 +245,7 @@ static struct traffic_tap *tap_new(struct traffic *traffic, uint32_t sender, sq_
     *tap = (struct traffic_tap){.traffic = traffic,
                                 .sibling = tap->sibling,
                                 .serial = tap->serial,
+                                .number = traffic->connection_count++,
                                 .caller = SQ_NODE_NONE,
                                 .callee = callee,
                                 .sender = sender,
@@ -271,6 +306,9 @@ static void detach_caller(struct traffic_tap *tap, bool is_broken)
     if (!tap->is_established && tap->hop != NULL) {
         tap->hop->open.failed_connections++;
     }
+    tell(tap, (struct traffic_note){.kind = !tap->is_established         ? TRAFFIC_UNOPENED
+                                            : is_broken || tap->is_ended ? TRAFFIC_BROKEN
+                                                                         : TRAFFIC_CLOSED});
     if (is_broken || tap->is_ended) {
         dialogue_break(&tap->dialogue);
     } else {
@@ -302,6 +340,10 @@ static void feed(struct traffic_tap *tap, enum dialogue_side side, const void *d
         return;
     }
     tap->dialogue.origin.sent_ns = now_of(tap->traffic);
+    tell(tap,
+         (struct traffic_note){.kind = side == DIALOGUE_CALLER ? TRAFFIC_SENT : TRAFFIC_RECEIVED,
+                               .data = data,
+                               .size = size});
     const uint64_t unparsed = dialogue_feed(&tap->dialogue, side, data, size);
     const char *protocol = tap->dialogue.protocol;
     if (hop == NULL) {
@@ -330,6 +372,7 @@ struct traffic_end traffic_connect(struct sq_env *env, sq_node peer, uint64_t id
     tap->id = id;
     tap->is_listed = *link == NULL;
     *link = tap->is_listed ? tap : *link;
+    tell(tap, (struct traffic_note){.kind = TRAFFIC_OPENING});
     return (struct traffic_end){tap, tap->serial, false};
 }
 
@@ -429,6 +472,7 @@ void traffic_set_request(struct sq_env *env, const struct sq_request *request)
     client->sender = program_is_own_request(env, request->reply_to)
                          ? NO_SENDER
                          : request->reply_to.caller & 0xffff; /* net_call.c */
+    client->request = request->reply_to;
     client->deadline_ns =
         request->deadline == NEVER ? NEVER : now_of(traffic) + (request->deadline - local_ns);
 }
