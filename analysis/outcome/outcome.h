@@ -77,7 +77,17 @@ struct outcome_claim {
     const char *message;      /* message of the shortest violating run; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */
     const char *gap;          /* stable identifier of what a check or fault lacked; NULL: nothing */
+    /* A crossed threshold with `replay`: the seed of that run, and its story as in a failure. */
+    uint64_t seed;
+    const struct vec *moments;
 };
+
+/* A crossed threshold that names the run with the worst value. */
+static inline bool outcome_is_crossing(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_THRESHOLD && claim->status == EXIT_THRESHOLD &&
+           claim->replay[0] != '\0';
+}
 
 /* Interference that changed no verdict, and that the scenario does not accept. */
 static inline bool outcome_is_warning(const struct outcome_claim *claim)

@@ -11,7 +11,7 @@
 #include <string.h>
 
 /* {"38010880":3,"38535168":1}: bins as add_latency of results/write_run.c has them. */
-static void take_latency(struct histogram_sum *latency, const char *text)
+void threshold_data_add_bins(struct histogram_sum *latency, const char *text)
 {
     for (const char *at = strchr(text, '"'); at != NULL; at = strchr(at, '"')) {
         char *end = NULL;
@@ -29,6 +29,7 @@ static bool take_run(void *context, const struct results_row *row)
     struct threshold_data *data = context;
     const struct results_value *values = row->values;
     const struct threshold_run run = {
+        .seed = strtoull(values[11].text, NULL, 16),
         .boot = boot_rows_read(&values[10]),
         .offered = (uint64_t)values[0].integer,
         .attempts = (uint64_t)values[1].integer,
@@ -43,7 +44,7 @@ static bool take_run(void *context, const struct results_row *row)
                                                         : values[8].integer,
     };
     vec_append(&data->runs, &run);
-    take_latency(&data->latency, values[9].text);
+    threshold_data_add_bins(&data->latency, values[9].text);
     return true;
 }
 
@@ -58,7 +59,7 @@ bool threshold_data_load_region(struct threshold_data *data, struct results *res
         results,
         "SELECT g.offered, g.attempts, g.ok, g.cut_off, g.up_ns, g.measured_ns, "
         "r.faults, g.recovered, g.recovery_ns, g.latency, " BOOT_ROWS_OF_RUN
-        " FROM region g JOIN run r "
+        ", r.seed FROM region g JOIN run r "
         "USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND g.name=?2 ORDER BY "
         "r.seed",
         parameters, 2, take_run, data, err);

@@ -5,7 +5,7 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/compare.h"
-#include "analysis/outcome/threshold_data.h"
+#include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
 #include "sim/spec/boot.h"
 
@@ -78,6 +78,23 @@ static bool load(struct judging *judging, const struct limit *limit)
     return judging->is_fine;
 }
 
+/* Points the claim of a crossed threshold to the run with the worst value. */
+static void name_worst_run(struct judging *judging, const struct limit *limit,
+                           struct outcome_claim *claim)
+{
+    struct crossing_run worst = {.is_found = false};
+    judging->is_fine =
+        judging->is_fine &&
+        crossing_find_worst(limit->spec, limit->data, judging->results,
+                            judging->asked->cells[limit->cell].id, &worst, judging->err);
+    if (worst.is_found) {
+        claim->seed = worst.seed;
+        claim->replay = judging_replay(
+            judging, limit->cell,
+            arena_printf(&judging->outcome->arena, "0x%016llx", (unsigned long long)worst.seed));
+    }
+}
+
 static void claim_limit(struct judging *judging, const struct limit *limit,
                         const struct threshold_outcome *judged)
 {
@@ -90,7 +107,7 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
     struct arena *arena = &judging->outcome->arena;
     const bool is_expected = expects_violations(cell) && judged->verdict != THRESHOLD_HELD;
     char observed[64];
-    const struct outcome_claim claim = {
+    struct outcome_claim claim = {
         .kind = OUTCOME_THRESHOLD,
         .cell = limit->cell,
         .topic = spec->text,
@@ -113,6 +130,13 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
                 : arena_printf(arena, "%s minus %s", judging->outcome->cells[limit->cell].name,
                                judging->outcome->cells[spec->than_cell].name),
     };
+    if (spec->limit.aggregation == THRESHOLD_COUNT && judged->observed > 0 &&
+        judging->outcome->cells[limit->cell].runs > 1) {
+        claim.observed = arena_printf(arena, "%s per run on average", observed);
+    }
+    if (judged->verdict == THRESHOLD_CROSSED) {
+        name_worst_run(judging, limit, &claim);
+    }
     judging_claim(judging, claim);
     const struct results_threshold row = {cell->id, claim.name, judged->observed,
                                           judgements[judged->verdict], spec->place.line};

@@ -31,6 +31,7 @@ void threshold_data_init(struct threshold_data *data)
     vec_init(&data->values, sizeof(double), RUNS_MAX);
     vec_init(&data->wholes, sizeof(double), RUNS_MAX);
     vec_init(&data->boots, sizeof(uint64_t), RUNS_MAX);
+    vec_init(&data->seeds, sizeof(uint64_t), RUNS_MAX);
     boot_sample_init(&data->readers);
     threshold_data_clear(data);
 }
@@ -42,6 +43,7 @@ void threshold_data_release(struct threshold_data *data)
     vec_release(&data->values);
     vec_release(&data->wholes);
     vec_release(&data->boots);
+    vec_release(&data->seeds);
     boot_sample_release(&data->readers);
 }
 
@@ -51,6 +53,7 @@ void threshold_data_clear(struct threshold_data *data)
     vec_clear(&data->runs);
     vec_clear(&data->values);
     vec_clear(&data->boots);
+    vec_clear(&data->seeds);
     vec_clear(&data->wholes);
     data->is_of_hop = false;
     data->why_absent = NULL;
@@ -96,6 +99,7 @@ static bool take_run(void *context, const struct results_row *row)
     int64_t recovery_ns =
         values[8].type == RESULTS_NULL ? RESULT_RECOVERY_NEVER : values[8].integer;
     struct threshold_run run = {
+        .seed = strtoull(values[14].text, NULL, 16),
         .boot = boot_rows_read(&values[13]),
         .is_failed = is_error || strcmp(verdict, verdict_name(VERDICT_FAIL)) == 0,
         .four_arms = tally_class(values[1].text, values[9].text),
@@ -149,7 +153,7 @@ bool threshold_data_load(struct threshold_data *data, struct results *results, i
                "r.measured_ns, r.faults, r.recovery_ns, d.outcome, "
                "iif(r.faults>0, (SELECT value FROM metric u WHERE u.run_id=r.run_id AND "
                "u.name='" RESULT_UNKNOWN_RECOVERY "'), NULL), k.value, x.value, " BOOT_ROWS_OF_RUN
-               " FROM run r "
+               ", r.seed FROM run r "
                "LEFT JOIN metastability m USING(run_id) "
                "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' "
                "LEFT JOIN metric k ON k.run_id=r.run_id AND k.name='cut_off' "
@@ -163,6 +167,7 @@ static bool take_value(void *context, const struct results_row *row)
     struct threshold_data *data = context;
     vec_append(&data->values, &row->values[0].real);
     vec_append(&data->boots, &(uint64_t){boot_rows_read(&row->values[1])});
+    vec_append(&data->seeds, &(uint64_t){strtoull(row->values[2].text, NULL, 16)});
     return true;
 }
 
@@ -174,9 +179,10 @@ bool threshold_data_load_values(struct threshold_data *data, struct results *res
     const char *parameters[] = {id, name};
     vec_clear(&data->values);
     vec_clear(&data->boots);
+    vec_clear(&data->seeds);
     return results_query_runs(results,
                               "SELECT m.value, " BOOT_ROWS_OF_RUN
-                              " FROM metric m JOIN run r USING(run_id) WHERE "
+                              ", r.seed FROM metric m JOIN run r USING(run_id) WHERE "
                               "r.cell_id=CAST(?1 AS INTEGER) AND m.name=?2 AND m.value IS NOT NULL "
                               "ORDER BY r.seed",
                               parameters, 2, take_value, data, err);

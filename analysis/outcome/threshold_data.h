@@ -17,6 +17,7 @@ struct decompose_report;
 
 /* What thresholds are judged on: the runs of one cell. */
 struct threshold_run {
+    uint64_t seed;
     uint64_t boot; /* its boot seed, or BOOT_UNSHARED */
     bool is_failed;
     enum tally_class four_arms; /* how it came out of them; UNDECIDED where none were run */
@@ -36,6 +37,7 @@ struct threshold_data {
     bool is_of_hop;    /* the value of run i is then values[i] / wholes[i] */
     struct vec wholes; /* double */
     struct vec boots;  /* uint64_t, of each value; empty: no boots are shared */
+    struct vec seeds;  /* uint64_t, of each stored value */
     const char *why_absent; /* why the hop has no value; NULL: it may have one */
     struct histogram_sum latency;
     struct histogram_sum visibility;
@@ -64,9 +66,16 @@ bool threshold_data_load_times(struct threshold_data *data, struct results *resu
 bool threshold_data_load_region(struct threshold_data *data, struct results *results,
                                 int64_t cell_id, const char *region, struct err *err);
 
+/* Adds the bins of a stored `region.latency`. */
+void threshold_data_add_bins(struct histogram_sum *latency, const char *text);
+
 /* The same of the hop that a threshold names (threshold_hop.c). */
 bool threshold_data_load_hop(struct threshold_data *data, struct results *results, int64_t cell_id,
                              const struct spec_threshold *asked, struct err *err);
+
+/* The same of one run that is not stored. */
+void threshold_data_set_hop(struct threshold_data *data, const struct run_result *result,
+                            const struct spec_threshold *asked);
 
 /* Replaces `values` by that metric of the runs of a cell. */
 bool threshold_data_load_values(struct threshold_data *data, struct results *results,

@@ -6,7 +6,10 @@
 
 #include "sim/base/base.h"
 
+#include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define SQL_SIZE 1024
 
@@ -63,7 +66,7 @@ struct loading {
     bool lacks_whole;
 };
 
-/* hops, hops whose requests were counted, part, whole, boot */
+/* hops, hops whose requests were counted, part, whole, boot, seed */
 static bool take_run(void *context, const struct results_row *row)
 {
     struct loading *loading = context;
@@ -75,6 +78,7 @@ static bool take_run(void *context, const struct results_row *row)
         vec_append(&loading->data->values, &values[2].real);
         vec_append(&loading->data->wholes, &values[3].real);
         vec_append(&loading->data->boots, &(uint64_t){boot_rows_read(&values[4])});
+        vec_append(&loading->data->seeds, &(uint64_t){strtoull(values[5].text, NULL, 16)});
     }
     return true;
 }
@@ -103,7 +107,7 @@ bool threshold_data_load_hop(struct threshold_data *data, struct results *result
     const int length =
         snprintf(sql, sizeof(sql),
                  "SELECT count(h.ord), count(h.requests), 1.0*%s, 1.0*%s, " BOOT_ROWS_OF_RUN
-                 " FROM run r LEFT JOIN hop "
+                 ", r.seed FROM run r LEFT JOIN hop "
                  "h ON h.run_id=r.run_id AND h.caller=?2 AND h.callee=?3 AND "
                  "CAST(?4 AS INTEGER) IN (0, h.port) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
                  "r.verdict<>'error' GROUP BY r.run_id ORDER BY r.seed",
@@ -116,4 +120,82 @@ bool threshold_data_load_hop(struct threshold_data *data, struct results *result
                                             take_run, &loading, err);
     data->why_absent = why_absent(&loading, &asked->limit);
     return is_fine;
+}
+
+/* ---------------------------------------------------------------------------------- a single run
+ */
+
+/* These functions compute what the SQL of figure_of does. */
+static double add_part(const struct threshold *threshold, double part,
+                       const struct traffic_counts *counts)
+{
+    const enum threshold_metric metric = threshold->metric;
+    if (metric == THRESHOLD_LATENCY) {
+        return threshold->aggregation == THRESHOLD_AVG
+                   ? part + (double)counts->latency_ns_mean * (double)counts->responses
+                   : fmax(part, (double)(threshold->aggregation == THRESHOLD_MED
+                                             ? counts->latency_ns_p50
+                                             : counts->latency_ns_p99));
+    }
+    return part + (double)(metric == THRESHOLD_IN_FLIGHT     ? counts->in_flight_max
+                           : metric == THRESHOLD_CONNECTIONS ? counts->connections
+                           : metric == THRESHOLD_FAILURES    ? counts->failures
+                           : metric == THRESHOLD_ABANDONED   ? counts->abandoned
+                                                             : counts->requests);
+}
+
+static bool is_selected(const struct result_hop *hop, const struct spec_hop_tags *tags)
+{
+    return strcmp(hop->caller, tags->from) == 0 && strcmp(hop->callee, tags->to) == 0 &&
+           (tags->port == 0 || tags->port == hop->port);
+}
+
+/* NaN: it was not measured. */
+static double whole_of(const struct run_result *result, const struct spec_threshold *asked)
+{
+    const enum threshold_metric metric = asked->limit.metric;
+    double whole = 0;
+    if (metric == THRESHOLD_IN_FLIGHT || asked->limit.aggregation == THRESHOLD_COUNT) {
+        return 1;
+    }
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        const struct traffic_counts *counts = &hop->counts;
+        if (metric == THRESHOLD_REQUESTS || metric == THRESHOLD_CONNECTIONS) {
+            whole = fmax(whole, (double)hop->duration_ns / 1e9);
+        } else if (metric == THRESHOLD_AMPLIFICATION) {
+            if (strcmp(hop->callee, asked->hop.from) == 0 &&
+                (hop->is_load || strcmp(hop->caller, hop->callee) != 0)) {
+                whole += counts->requests == TRAFFIC_UNKNOWN ? NAN : (double)counts->requests;
+            }
+        } else if (is_selected(hop, &asked->hop)) {
+            whole +=
+                (double)(counts->responses +
+                         (metric == THRESHOLD_LATENCY ? 0 : counts->failures - counts->errors));
+        }
+    }
+    return whole;
+}
+
+void threshold_data_set_hop(struct threshold_data *data, const struct run_result *result,
+                            const struct spec_threshold *asked)
+{
+    const double whole = whole_of(result, asked);
+    struct loading loading = {.lacks_whole = isnan(whole)};
+    double part = 0;
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        if (is_selected(hop, &asked->hop)) {
+            loading.is_seen = true;
+            loading.is_unparsed |= hop->counts.requests == TRAFFIC_UNKNOWN;
+            part = add_part(&asked->limit, part, &hop->counts);
+        }
+    }
+    threshold_data_clear(data);
+    data->is_of_hop = true;
+    data->why_absent = why_absent(&loading, &asked->limit);
+    if (data->why_absent == NULL) {
+        vec_append(&data->values, &part);
+        vec_append(&data->wholes, &whole);
+    }
 }

@@ -252,3 +252,20 @@ bool share_decode(const void *data, size_t size, const struct share_names *names
     }
     return reader.is_fine && reader.at == reader.end;
 }
+
+bool share_decode_times(const void *data, size_t size, struct run_result *result)
+{
+    struct reader reader = {data, (const uint8_t *)data + size, true};
+    const uint64_t version = take_number(&reader);
+    for (uint64_t checks = take_number(&reader); checks > 0 && reader.is_fine; checks--) {
+        take_hash(&reader);
+        take_number(&reader);
+        take_number(&reader);
+    }
+    for (uint64_t probes = take_number(&reader); probes > 0 && reader.is_fine; probes--) {
+        take_hash(&reader);
+    }
+    take_histogram(&reader, &result->latency);
+    take_histogram(&reader, &result->visibility);
+    return reader.is_fine && (version == SHARE_VERSION || version == SHARE_VERSION_QUIET);
+}

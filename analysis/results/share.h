@@ -36,4 +36,7 @@ void share_encode(const struct run_result *result, struct vec *out);
 bool share_decode(const void *data, size_t size, const struct share_names *names,
                   struct run_result *result);
 
+/* Fills only latency and visibility, and thus needs no names. */
+bool share_decode_times(const void *data, size_t size, struct run_result *result);
+
 #endif
