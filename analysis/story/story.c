@@ -9,6 +9,7 @@
 #include "analysis/story/story.h"
 
 #include "sim/base/base.h"
+#include "sim/base/units.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -108,6 +109,17 @@ const char *story_lane_name(const struct story *story, uint32_t lane)
 {
     return lane == STORY_NOBODY ? ""
                                 : ((const struct story_lane *)vec_at(&story->lanes, lane))->name;
+}
+
+void story_add_span(struct text *out, const char *before, int64_t ns)
+{
+    char room[32];
+    int64_t step_ns = 1;
+    while (ns / step_ns >= 1000) {
+        step_ns *= 10;
+    }
+    const int64_t shown_ns = (ns + step_ns / 2) / step_ns * step_ns;
+    text_printf(out, "%s%s", before, units_format_duration(shown_ns, room, sizeof(room)));
 }
 
 static const char *const kind_names[] = {

@@ -101,6 +101,8 @@ static inline struct story_event *story_at(const struct story *story, uint32_t i
     return vec_at(&story->events, index);
 }
 const char *story_lane_name(const struct story *story, uint32_t lane);
+/* Adds `before`, and a duration with three digits. */
+void story_add_span(struct text *out, const char *before, int64_t ns);
 const char *story_kind_name(enum story_kind kind);
 bool story_kind_find(const char *name, enum story_kind *kind);
 /* Copies the most relevant events and counts the omitted ones. `most` is the approximate number to

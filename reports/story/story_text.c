@@ -30,18 +30,6 @@ void story_add_left_out(const struct story *story, struct text *out)
     }
 }
 
-/* Three digits say how long it took. */
-static void add_span(struct text *out, const char *before, int64_t ns)
-{
-    char room[32];
-    int64_t step_ns = 1;
-    while (ns / step_ns >= 1000) {
-        step_ns *= 10;
-    }
-    const int64_t shown_ns = (ns + step_ns / 2) / step_ns * step_ns;
-    text_printf(out, "%s%s", before, units_format_duration(shown_ns, room, sizeof(room)));
-}
-
 static void add_time(struct text *out, const char *before, int64_t ns)
 {
     char room[32];
@@ -69,7 +57,7 @@ void story_add_end(const struct story_event *event, struct text *out)
     } else if (event->kind == STORY_OPERATION && is_open) {
         text_add(out, event->is_lost ? ", cut off by the end of the run" : ", no response yet");
     } else if (event->kind == STORY_OPERATION) {
-        add_span(out, ", after ", took_ns);
+        story_add_span(out, ", after ", took_ns);
     }
 }
 

@@ -19,7 +19,8 @@ struct order {
     uint16_t is_recheck;   /* run it twice and compare the digests */
     uint16_t keep_windows; /* keep its time series whatever the verdict */
     uint32_t is_repeated;  /* the machine has failed it once; the pool knows */
-    uint32_t is_told;      /* say what led to its first violation (result->moments) */
+    uint16_t is_told;      /* say what led to its first violation (result->moments) */
+    uint16_t told_threshold; /* else to the crossing of this threshold: its index + 1; 0: none */
 };
 
 struct delivery {

@@ -12,6 +12,7 @@
 #include "sim/host/node.h"
 #include "sim/spec/coordination.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 #include "sim/spec/status.h"
 
 #include <inttypes.h>
@@ -104,9 +105,9 @@ void trace_add_operation(struct text *out, const struct world *world,
 
 /* ------------------------------------------------------------------------------------ messages */
 
-static void add_answer(struct text *out, const struct world *world, const struct packet *packet)
+void trace_add_status(struct text *out, const struct world *world, const struct packet *packet)
 {
-    text_printf(out, "response: %s", status_word(packet->status));
+    text_add(out, status_word(packet->status));
     if (packet->leader != SQ_NODE_NONE) {
         text_printf(out, ", ask %s", trace_who(world, packet->leader));
     }
@@ -136,7 +137,8 @@ void trace_add_packet(struct text *out, const struct world *world, const struct 
         }
         return;
     case PACKET_REPLY:
-        add_answer(out, world, packet);
+        text_add(out, "response: ");
+        trace_add_status(out, world, packet);
         return;
     case PACKET_HANG_UP:
         text_add(out, "hang-up");
@@ -145,7 +147,7 @@ void trace_add_packet(struct text *out, const struct world *world, const struct 
     UNREACHABLE();
 }
 
-static const char *loss_word(uint64_t why)
+const char *trace_loss_word(uint64_t why)
 {
     static const char *const names[] = {"?",
                                         "lost in the network",
@@ -169,7 +171,7 @@ static void add_message(struct text *out, const struct world *world,
         text_printf(out, "%s to %s: ", trace_who(world, packet->from),
                     trace_who(world, packet->to));
         trace_add_packet(out, world, packet);
-        text_printf(out, ": %s", loss_word(record->extra));
+        text_printf(out, ": %s", trace_loss_word(record->extra));
         return;
     }
     const bool is_arrival = record->kind == TRACE_DELIVER;
@@ -181,10 +183,15 @@ static void add_message(struct text *out, const struct world *world,
 
 /* ------------------------------------------------------------------------------ node lifecycle */
 
-static const char *life_word(uint64_t what)
+static const char *life_word(const struct world *world, const struct trace_record *record)
 {
+    const uint64_t what = record->word;
     static const char *const names[] = {"boots",   "is ready",   "pauses",   "resumes",
                                         "crashed", "lost power", "is wiped", "exited"};
+    if (what == SQ_LIFE_READY && record->node < world->node_count &&
+        spec_runs_programs(world->nodes[record->node].group)) {
+        return "has started"; /* its readiness conditions and its health check come later */
+    }
     return what < ARRAY_COUNT(names) ? names[what] : "?";
 }
 
@@ -337,7 +344,7 @@ void trace_add_words(struct text *out, const struct world *world, const struct t
         add_message(out, world, record, NULL);
         return;
     case TRACE_LIFE:
-        text_printf(out, "%s (%sboot %" PRIu64 ")", life_word(record->word),
+        text_printf(out, "%s (%sboot %" PRIu64 ")", life_word(world, record),
                     record->word == SQ_LIFE_BOOT ? "" : "after ", record->extra);
         return;
     case TRACE_SEEN:

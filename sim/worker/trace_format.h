@@ -17,6 +17,10 @@ void trace_add_operation(struct text *out, const struct world *world,
                          const struct sq_operation *operation);
 /* "AppendEntries, term 2, entry 17, commit 16", "request: read key 7", "response: ok". */
 void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet);
+/* A response without that word: "ok", "not-leader, ask n2". */
+void trace_add_status(struct text *out, const struct world *world, const struct packet *packet);
+/* Why a packet was dropped, from the `extra` of its record: "the inbox is full". */
+const char *trace_loss_word(uint64_t why);
 /* A fault's targets: "n1,n2 | n3". Long lists are shortened: "n1,n2,n3,... (500 nodes)". */
 void trace_add_target(struct text *out, const char *target);
 /* What precedes the target of a fault: "crash: kill of ", "flap: connection reset on ". */

@@ -5,12 +5,15 @@
  * few runs that a report shows first, and not for slow ones. */
 #include "sim/worker/story/failure_trace.h"
 
+#include "analysis/outcome/crossing.h"
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/order.h"
+#include "sim/spec/judging.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/story/disk_cause_text.h"
 #include "sim/worker/story/recorder.h"
+#include "sim/worker/story/request_story.h"
 #include "sim/worker/story/role_lines.h"
 
 #include <inttypes.h>
@@ -47,9 +50,9 @@ static void add_causes(const struct failure_trace *telling,
     disk_causes_release(&causes);
 }
 
-void failure_trace_make(const struct failure_trace *telling,
-                        const struct result_violation *violation, struct cause_search search,
-                        struct story *story)
+static void trace_violation(const struct failure_trace *telling,
+                            const struct result_violation *violation, struct cause_search search,
+                            struct story *story)
 {
     struct world *world = telling->runner->world;
     struct focus focus;
@@ -91,6 +94,31 @@ void failure_trace_make(const struct failure_trace *telling,
     story_release(&whole);
 }
 
+bool failure_trace_is_command(const struct run_spec *spec, const char *check)
+{
+    uint32_t i = 0;
+    while (i < spec->check_count &&
+           (spec->checks[i].command == NULL || strcmp(spec->checks[i].name, check) != 0)) {
+        i++;
+    }
+    return i < spec->check_count;
+}
+
+void failure_trace_make(const struct failure_trace *telling,
+                        const struct result_violation *violation, struct cause_search search,
+                        struct story *story)
+{
+    if (!failure_trace_is_command(telling->spec, violation->check)) {
+        trace_violation(telling, violation, search, story);
+        return;
+    }
+    const struct request_question question = {.until_ns = violation->time_ns + 1,
+                                              .finding = violation->check,
+                                              .finding_ns = violation->time_ns};
+    request_story_make(telling, &question, story);
+    text_add(&story->explanation, "squall does not know which events made the command fail.\n");
+}
+
 /* --------------------------------------------------------------------- traces of a campaign */
 
 struct teller {
@@ -129,9 +157,9 @@ static bool find_cell(const struct teller *teller, uint32_t index, uint32_t *cel
     return false;
 }
 
-static bool is_worth(const struct teller *teller, const struct outcome_failure *failure)
+static bool is_worth(const struct teller *teller, int64_t events)
 {
-    return failure->events <= EVENTS_MAX ||
+    return events <= EVENTS_MAX ||
            teller->outcome->runs >= (int64_t)(teller->count + 1) * RUNS_EACH;
 }
 
@@ -140,8 +168,8 @@ static void choose(struct teller *teller)
     for (uint32_t i = 0; i < teller->outcome->failure_count && teller->count < TOLD_MAX; i++) {
         const struct outcome_failure *failure = &teller->outcome->failures[i];
         struct order order = {.seed = failure->seed, .is_told = true};
-        const bool is_wanted =
-            strcmp(failure->verdict, "fail") == 0 && is_worth(teller, failure) && is_new(teller, i);
+        const bool is_wanted = strcmp(failure->verdict, "fail") == 0 &&
+                               is_worth(teller, failure->events) && is_new(teller, i);
         if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&
             !results_has_story(teller->results,
                                results_run_id(teller->results,
@@ -151,6 +179,59 @@ static void choose(struct teller *teller)
             teller->orders[teller->count++] = order;
         }
     }
+}
+
+static bool is_ordered(const struct teller *teller, const struct order *order)
+{
+    uint32_t i = 0;
+    while (i < teller->count &&
+           (teller->orders[i].cell != order->cell || teller->orders[i].seed != order->seed)) {
+        i++;
+    }
+    return i < teller->count;
+}
+
+static bool take_events(void *context, const struct results_row *row)
+{
+    *(int64_t *)context = row->values[0].integer;
+    return false;
+}
+
+/* Only the first crossed threshold gets a stored story, because each costs two runs. */
+static bool choose_crossing(struct teller *teller)
+{
+    const struct outcome *outcome = teller->outcome;
+    const struct outcome_claim *claim = outcome->claims;
+    const struct outcome_claim *end = claim + outcome->claim_count;
+    while (claim < end && !outcome_is_crossing(claim)) {
+        claim++;
+    }
+    struct order order = {.is_told = true};
+    if (claim == end || teller->count == TOLD_MAX || !find_cell(teller, claim->cell, &order.cell)) {
+        return true;
+    }
+    const struct run_spec *spec = &teller->pool->plan->cells[order.cell].spec;
+    const int64_t run_id =
+        results_run_id(teller->results, outcome->cells[claim->cell].id, claim->seed);
+    int64_t events = INT64_MAX;
+    order.seed = claim->seed;
+    order.seed_index = claim->cell;
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        if (crossing_is_named(&spec->thresholds[i], claim->name)) {
+            order.told_threshold = (uint16_t)(i + 1);
+        }
+    }
+    if (!results_query_id(teller->results,
+                          "SELECT events FROM run WHERE run_id=CAST(?1 AS INTEGER)", run_id,
+                          take_events, &events, teller->err)) {
+        return false;
+    }
+    if (order.told_threshold > 0 && is_worth(teller, events) && !is_ordered(teller, &order) &&
+        !spec->metastability.is_asked && !spec->fleet.is_asked &&
+        !results_has_story(teller->results, run_id)) {
+        teller->orders[teller->count++] = order;
+    }
+    return true;
 }
 
 static bool next_order(void *context, struct order *order)
@@ -168,7 +249,8 @@ static void on_delivery(void *context, const struct delivery *delivery)
     struct teller *teller = context;
     const int64_t cell_id = teller->outcome->cells[delivery->order.seed_index].id;
     const struct run_spec *spec = &teller->pool->plan->cells[delivery->order.cell].spec;
-    if (spec_shares_boots(spec) && delivery->result->verdict == VERDICT_PASS) {
+    if (spec_shares_boots(spec) && delivery->order.told_threshold == 0 &&
+        delivery->result->verdict == VERDICT_PASS) {
         diagnostics_warn(MISTAKE_DIFFERENT_DIGEST,
                          "seed 0x%016" PRIx64
                          " of '%s' failed with a shared boot, but passes when it boots by itself. "
@@ -194,6 +276,9 @@ bool failure_trace_store(struct results *results, const struct pool_options *poo
     struct teller teller = {.results = results, .pool = pool, .outcome = outcome, .err = err};
     struct pool_options own = *pool;
     choose(&teller);
+    if (!choose_crossing(&teller)) {
+        return false;
+    }
     if (teller.count == 0) {
         return true;
     }

@@ -29,13 +29,17 @@ struct cause_search {
 /* The reruns that a campaign can afford for the story of a run with this number of events. */
 uint32_t failure_trace_affordable_reruns(const struct run_spec *spec, uint64_t events);
 
+/* True if the check runs a command. Its story shows a request, and claims no cause. */
+bool failure_trace_is_command(const struct run_spec *spec, const char *check);
+
 /* Fills an initialised story. Afterwards the world may hold another run. */
 void failure_trace_make(const struct failure_trace *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story);
 
-/* Builds the stories of the outcome's shortest failures, one per kind of failure, and stores them
- * with their runs. `pool` has the plan and its settings. Sets `err` on failure. */
+/* Builds the stories of the outcome's shortest failures, one per kind of failure, and that of its
+ * first crossed threshold, and stores them with their runs. `pool` has the plan and its settings.
+ * Sets `err` on failure. */
 bool failure_trace_store(struct results *results, const struct pool_options *pool,
                          const struct outcome *outcome, struct err *err);
 

@@ -12,6 +12,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/spec/program.h"
+#include "sim/worker/story/surroundings.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
@@ -388,8 +389,8 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
 {
     char when[32];
     struct story_event *event = story_at(recorder->story, recorder->booting[record->node]);
-    if (spec_program_of(recorder->world->nodes[record->node].group)->ready.count > 0) {
-        return; /* its program has only been started */
+    if (spec_runs_programs(recorder->world->nodes[record->node].group)) {
+        return; /* its program has only been started, and may never become ready */
     }
     text_add(&recorder->words, story_text(recorder->story, event));
     text_printf(&recorder->words, ", ready at %s",
@@ -669,15 +670,11 @@ void recorder_begin(struct recorder *recorder, struct world *world, struct story
     map_init(&recorder->written);
     text_init(&recorder->words);
     story_clear(story);
+    surroundings_add_lanes(world, story);
     for (uint32_t i = 0; i < world->node_count; i++) {
-        story_add_lane(story, world->nodes[i].env.name, false);
         recorder->handling[i] = STORY_NOBODY;
         recorder->booting[i] = STORY_NOBODY;
     }
-    for (uint32_t i = 0; i < world->spec->load_count; i++) {
-        story_add_lane(story, world->spec->loads[i].name, true);
-    }
-    story_add_lane(story, "audit", true);
     trace_sink_add(&world->trace, &recorder->sink);
 }
 
