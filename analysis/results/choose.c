@@ -103,6 +103,7 @@ bool results_know_asked(struct results *results, struct err *err)
         "c USING(cell_id) LEFT JOIN main.run_cost k USING(run_id) ORDER BY k.shard_id DESC LIMIT 1;"
         "CREATE TEMP VIEW outcome AS SELECT '' AS file, yaml FROM main.scenario WHERE scenario_id="
         "(SELECT scenario_id FROM last);"
+        "CREATE TEMP TABLE claim(ord, cell_id, kind, name, status, replay);"
         "CREATE TEMP VIEW outcome_cell AS SELECT c.rowid AS ord, c.cell_id FROM main.cell c JOIN "
         "last USING(scenario_id, build_id);";
     int64_t count = 0;

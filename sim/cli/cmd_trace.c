@@ -6,11 +6,12 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/replay/replay_stories.h"
 
+#include "analysis/outcome/crossing.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash/crash.h"
-#include "sim/worker/story/failure_trace.h"
+#include "sim/worker/story/request_story.h"
 #include "sim/worker/story/recorder.h"
 
 #include <string.h>
@@ -129,20 +130,24 @@ static void record(const struct failure_trace *telling, const struct arguments *
 }
 
 /* Finds the events that led to the violation of --check, or else to the first violation.
- * Returns false if there is no such violation. */
+ * Without one, the story is about a crossed threshold. Returns false if there is neither. */
 static bool tell(const struct failure_trace *telling, const struct arguments *arguments,
-                 struct story *story)
+                 const char *threshold, struct story *story)
 {
     struct run_result result;
     result_init(&result);
     runner_run(telling->runner, telling->cell, telling->seed, &result);
     const struct result_violation *first = result_find_violation(&result, arguments->failure.check);
-    const bool is_found = first != NULL;
-    if (is_found) {
+    const char *check = arguments->failure.check;
+    const struct spec_threshold *crossed =
+        crossing_find(telling->spec, &result, check != NULL ? check : threshold);
+    if (first != NULL) {
         failure_trace_make(telling, first, (struct cause_search){arguments->reruns, NULL}, story);
+    } else if (crossed != NULL) {
+        request_story_of_threshold(telling, &result, crossed, story);
     }
     result_release(&result);
-    return is_found;
+    return first != NULL || crossed != NULL;
 }
 
 static void write_form(const struct arguments *arguments, const struct story *story,
@@ -195,7 +200,7 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     if (!is_drawn || arguments->has_window) {
         record(&telling, arguments, &whole);
         story_choose(&whole, DRAWN_MAX, &shown);
-    } else if (!tell(&telling, arguments, &shown)) {
+    } else if (!tell(&telling, arguments, failure->threshold, &shown)) {
         diagnostics_warn(MISTAKE_NO_FAILURE,
                          "%s with seed 0x%llx; use --window 30s..35s to show all events in a time "
                          "range",

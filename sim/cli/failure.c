@@ -137,10 +137,11 @@ struct choice {
     const char *file;
     const char *yaml;
     int64_t cell_id;
-    const char *params;   /* as cell.params_json */
-    const char *command;  /* replays the cell from the scenario file; "": not stored */
-    const char *settings; /* PATH=VALUE of each axis, one per line */
-    bool has_overrides;   /* the campaign was run with --set */
+    const char *params;    /* as cell.params_json */
+    const char *command;   /* replays the cell from the scenario file; "": not stored */
+    const char *settings;  /* PATH=VALUE of each axis, one per line */
+    const char *threshold; /* the crossed threshold that names the run; "": none */
+    bool has_overrides;    /* the campaign was run with --set */
     bool is_failing;
     bool is_experiment;
     bool is_other_build;
@@ -195,26 +196,38 @@ static bool take_run(void *context, const struct results_row *row)
     }
     choice->is_other_build = strcmp(row->values[9].text, build_version()) != 0;
     choice->cell_id = row->values[10].integer;
+    choice->threshold = arena_strdup(&choice->arena, row->values[11].text);
     /* The command has one --set for each axis, and one for each override. */
     choice->has_overrides =
         count_parts(choice->command, " --set ") > count_parts(choice->settings, "\n");
     return false;
 }
 
-/* The shortest failing run that the options allow: of the newest campaign, or of an experiment. */
+/* The shortest failing run that the options allow: of the newest campaign, or of an experiment.
+ * Without one, it is the run that a crossed threshold names, or another run of such a cell. If
+ * --check names a crossed threshold, its run comes first. */
 static bool choose_run(const char *path, const struct failure_options *asked, struct choice *choice,
                        struct err *err)
 {
     static const char sql[] =
-        "WITH best AS (SELECT r.seed, r.cell_id, r.verdict IN ('fail','error') AS failing FROM run "
-        "r JOIN cell c USING(cell_id) WHERE (r.cell_id IN (SELECT cell_id FROM outcome_cell) OR "
-        "NOT EXISTS (SELECT 1 FROM outcome)) AND (?3<>'' OR r.verdict IN ('fail','error')) AND "
-        "(?1='' OR r.seed=?1) AND (?2='' OR c.label=?2) "
-        "ORDER BY failing DESC, r.events, r.run_id LIMIT 1) "
+        "WITH crossed AS MATERIALIZED (SELECT cell_id, ord, name, iif(replay='', '', "
+        "substr(replay, "
+        "instr(replay, ' --seed 0x')+8, 18)) AS seed, ?4<>'' AND (name=?4 OR instr(name, "
+        "?4||':')=1 "
+        "OR instr(name, ?4||'{')=1) AS is_asked FROM claim WHERE kind='threshold' AND status=99), "
+        "best AS (SELECT r.seed, r.cell_id, r.verdict IN ('fail','error') AS violates, "
+        "r.cell_id IN (SELECT cell_id FROM crossed) AS crosses, k.name AS threshold FROM run r "
+        "JOIN "
+        "cell c USING(cell_id) LEFT JOIN crossed k ON k.cell_id=r.cell_id AND k.seed=r.seed "
+        "WHERE (r.cell_id IN (SELECT cell_id FROM outcome_cell) OR "
+        "NOT EXISTS (SELECT 1 FROM outcome)) AND (?3<>'' OR violates OR crosses) AND "
+        "(?1='' OR r.seed=?1) AND (?2='' OR c.label=?2) ORDER BY k.is_asked IS 1 DESC, "
+        "violates DESC, iif(violates, 0, k.ord) NULLS LAST, iif(violates, 1, crosses) DESC, "
+        "r.events, r.run_id LIMIT 1) "
         "SELECT b.seed, c.label, o.file, coalesce(o.yaml, s.yaml), c.params, p.command, (SELECT "
         "group_concat(name||'='||value||char(10), '') FROM cell_param WHERE cell_id=c.cell_id), "
-        "b.failing, o.yaml IS NULL, d.version, c.cell_id FROM best b JOIN cell c USING(cell_id) "
-        "JOIN scenario "
+        "b.violates OR b.crosses, o.yaml IS NULL, d.version, c.cell_id, b.threshold FROM best b "
+        "JOIN cell c USING(cell_id) JOIN scenario "
         "s USING(scenario_id) JOIN build d USING(build_id) LEFT JOIN cell_replay p USING(cell_id) "
         "LEFT JOIN outcome o";
     char seed[32] = "";
@@ -222,10 +235,11 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
         snprintf(seed, sizeof(seed), "0x%016llx", (unsigned long long)asked->seed);
     }
     const char *const parameters[] = {seed, asked->label != NULL ? asked->label : "",
-                                      asked->takes_any ? "any" : ""};
+                                      asked->takes_any ? "any" : "",
+                                      asked->check != NULL ? asked->check : ""};
     struct results *results = results_open(path, RESULTS_READ, err);
     const bool is_read = results != NULL && results_know_asked(results, err) &&
-                         results_query(results, sql, parameters, 3, take_run, choice, err);
+                         results_query(results, sql, parameters, 4, take_run, choice, err);
     struct err later = {0};
     results_close(results, &later);
     return is_read && (choice->label != NULL ||
@@ -493,6 +507,9 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     if (status == EXIT_HELD) {
         status = has_seed ? EXIT_HELD : choose_seed(failure, asked, &choice);
         failure->seed = choice.seed;
+        if (status == EXIT_HELD && choice.threshold != NULL && choice.threshold[0] != '\0') {
+            failure->threshold = arena_strdup(&failure->opened.plan.arena, choice.threshold);
+        }
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
         if (status == EXIT_HELD && !asked->is_replay) {

@@ -44,8 +44,9 @@ struct failure {
     struct opened opened;
     const struct cell *cell;
     uint64_t seed;
-    int64_t cell_id;     /* in the results, if the scenario came from there; else 0 */
-    const char *command; /* replays the stored cell from the scenario file; NULL: not known */
+    int64_t cell_id;       /* in the results, if the scenario came from there; else 0 */
+    const char *command;   /* replays the stored cell from the scenario file; NULL: not known */
+    const char *threshold; /* the crossed threshold that names this run in the results, or NULL */
 };
 
 /* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing. */

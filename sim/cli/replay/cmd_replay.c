@@ -14,6 +14,7 @@
 #include "sim/cli/replay/replay_gdb.h"
 #include "sim/cli/replay/replay_stacks.h"
 #include "sim/cli/replay/replay_stories.h"
+#include "sim/cli/replay/replay_thresholds.h"
 
 #include "analysis/recovery/metastability.h"
 #include "analysis/outcome/asked.h"
@@ -98,11 +99,14 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     const char *untested = find_untested(&opened->plan.cells[arguments->cell].spec, result);
     const char *reason = untested != NULL ? untested : result->reason;
     const bool has_reason = reason[0] != '\0' && strcmp(reason, verdict) != 0;
-    printf("%s seed 0x%016llx%s%s: %s%s%s\n", opened->plan.name,
+    printf("%s seed 0x%016llx%s%s: %s%s%s%s\n", opened->plan.name,
            (unsigned long long)arguments->seed, is_arm ? ", arm " : "",
            is_arm ? arm_name(arguments->arm) : "",
            untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict, has_reason ? ", " : "",
-           has_reason ? reason : "");
+           has_reason ? reason : "",
+           arguments->crossed.length > 0 && result->verdict == VERDICT_PASS && untested == NULL
+               ? ", but it crosses a threshold"
+               : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
         printf(", ended at %s of simulated time, %llu request%s, of which %llu succeeded",
@@ -116,6 +120,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
         puts("  This verdict covers only the checks. For the verdict on recovery, omit --arm.");
     }
     print_violations(&result->violations);
+    fputs(text_of(&arguments->crossed), stdout);
     if (limit_note_lacking(result) != NULL) {
         diagnostics_warn(MISTAKE_INCOMPLETE_BUNDLE, "%s", limit_note_lacking(result));
     }
@@ -342,7 +347,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
 static void stop_trace(struct trace_text *trace, const struct replay_arguments *arguments,
                        bool is_whole)
 {
-    if (arguments->is_stopping) {
+    if (arguments->is_stopping && arguments->inspection.option == NULL) {
         trace_text_print_last(trace, stdout);
     }
     trace->out = is_whole ? trace->out : NULL;
@@ -470,6 +475,25 @@ static void finish_run(struct runner *runner, struct replay_arguments *arguments
     }
 }
 
+/* Appends the stories of a whole run. `arms` is NULL unless the other arms are to be run. */
+static void explain_run(const struct failure_trace *run, struct replay_arguments *arguments,
+                        struct arms *arms, struct run_result *result, struct text *story)
+{
+    const bool has_stories = !arguments->is_traced && arguments->record == NULL;
+    if (has_stories && !arguments->has_episode) {
+        replay_stories_write(run, result, arguments, story);
+    }
+    if (arms != NULL) {
+        judge_arms(run->runner, arms, run->cell, result);
+    }
+    if (!arguments->has_episode && arguments->arm == ARM_TRIGGER) {
+        replay_thresholds_list(&run->cell->spec, result, arguments);
+        if (has_stories && result_first_violation(result) == NULL) {
+            replay_thresholds_write_stories(run, result, arguments, story);
+        }
+    }
+}
+
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
@@ -518,11 +542,8 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const uint64_t digest = world_digest(runner.world);
     struct text story;
     finish_run(&runner, arguments, &readers, &result, &story);
-    if (is_whole && !arguments->has_episode && !arguments->is_traced && arguments->record == NULL) {
-        replay_stories_write(&run, &result, arguments, &story);
-    }
-    if (is_judged) {
-        judge_arms(&runner, &arms, cell, &result);
+    if (is_whole) {
+        explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }
     crash_unwatch();
     int status = tell(arguments, opened, &result, is_whole, whole_digest);
@@ -601,6 +622,7 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
         arguments->out = arguments->scenario;
         arguments->command = failure.command;
         arguments->cell_id = failure.cell_id;
+        arguments->threshold = failure.threshold;
     }
     return status;
 }
@@ -661,6 +683,8 @@ static int replay_seed(int argc, char **argv, bool is_bisecting)
     crash_on_death(NULL, NULL);
     text_release(&arguments.disk_cause);
     text_release(&arguments.stacks);
+    text_release(&arguments.crossed);
+    text_release(&arguments.crossed_json);
     if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
         !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {
         failure_suggest(&opened.plan, arguments.out, arguments.seed, arguments.cell);

@@ -19,7 +19,8 @@ static const char doc[] =
     "Reruns one seed and evaluates its checks. The same seed always gives the same run.\v"
     "SCENARIO is a file or the name of an example. RESULTS is a results.sqlite, its directory, or "
     "the name of a scenario that was run. BUNDLE is a file from --pack.\n\n"
-    "Exit status: 0 if the run passes; 1 if a check fails; 3 if the result is unknown; 4 if the "
+    "Exit status: 0 if the run passes its checks, even if it crosses a threshold; "
+    "1 if a check fails; 3 if the result is unknown; 4 if the "
     "digest differs from the stored or expected one.";
 
 enum {

@@ -321,6 +321,8 @@ static int write_json(const struct comparison *comparison, const struct plan *pl
     add_comparison(&out, comparison);
     const char *cause = text_of(&arguments->disk_cause);
     json_add_line(&out, "disk_cause", cause[0] != '\0' ? cause : "null");
+    json_add_line(&out, "crossed_thresholds", "[");
+    text_printf(&out, "%s]", text_of(&arguments->crossed_json));
     json_add_line(&out, "stacks", "[");
     text_printf(&out, "%s]}\n", text_of(&arguments->stacks));
     if (arguments->json_stream != NULL) {

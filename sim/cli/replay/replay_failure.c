@@ -12,6 +12,14 @@ void replay_run_whole(const struct failure_trace *run, struct run_result *result
     runner_finish(run->runner, 0, result);
 }
 
+void replay_rerun(const struct failure_trace *run)
+{
+    struct run_result result;
+    result_init(&result);
+    replay_run_whole(run, &result);
+    result_release(&result);
+}
+
 static bool has_check(const struct run_result *result, const char *check)
 {
     bool is_found = false;

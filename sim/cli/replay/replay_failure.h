@@ -8,6 +8,8 @@
 #include "sim/worker/story/failure_trace.h"
 
 void replay_run_whole(const struct failure_trace *run, struct run_result *result);
+/* Puts the whole run into the world again, after a story or another arm has replaced it. */
+void replay_rerun(const struct failure_trace *run);
 /* Finds the violation of this check, or the first one if `check` is NULL. False: there is none. */
 bool replay_find_failure(const struct failure_trace *run, const char *check,
                          struct result_violation *violation);

@@ -4,6 +4,7 @@
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/replay/replay_failure.h"
 
 #include <string.h>
 
@@ -18,7 +19,10 @@ static void add_story(const struct failure_trace *telling, const struct result_v
     struct story story;
     story_init(&story);
     failure_trace_make(telling, violation, search, &story);
-    text_printf(out, "  events that led to the failure of %s:\n", violation->check);
+    text_printf(out, "  events %s the failure of %s:\n",
+                failure_trace_is_command(telling->spec, violation->check) ? "before"
+                                                                          : "that led to",
+                violation->check);
     story_write_text(&story, out);
     story_release(&story);
     if (violation->other_order != 0) {
@@ -54,6 +58,9 @@ void replay_stories_write(const struct failure_trace *telling, const struct run_
         add_story(telling, seen, search, &later);
     }
     if (first != NULL) {
+        if (later.length > 0 && failure_trace_is_command(telling->spec, first->check)) {
+            replay_rerun(telling);
+        }
         add_story(telling, first, search, out);
     }
     text_add(out, text_of(&later));

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/cli/replay/replay_thresholds.h"
+
+#include "analysis/outcome/crossing.h"
+#include "reports/story/write_story.h"
+#include "sim/base/json_writer.h"
+#include "sim/cli/replay/replay_failure.h"
+#include "sim/worker/story/request_story.h"
+
+#include <math.h>
+#include <string.h>
+
+#define STORIES_MAX 3
+
+void replay_thresholds_list(const struct run_spec *spec, const struct run_result *result,
+                            struct replay_arguments *arguments)
+{
+    static const struct text_escape escapes[] = {{'\n', " "}, {'\t', " "}, {0, NULL}};
+    struct text *json = &arguments->crossed_json;
+    struct text name;
+    text_init(&name);
+    text_clear(&arguments->crossed);
+    text_clear(json);
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *asked = &spec->thresholds[i];
+        double value = NAN;
+        char observed[64];
+        if (!crossing_is_in(asked, result, &value)) {
+            continue;
+        }
+        threshold_format(&asked->limit, value, observed, sizeof(observed));
+        text_clear(&name);
+        text_printf(&name, "%s: %s", asked->text, asked->expression);
+        text_add(&arguments->crossed, "  CROSSED ");
+        text_add_escaped(&arguments->crossed, text_of(&name), escapes);
+        text_printf(&arguments->crossed, ", observed %s in this run\n", observed);
+        text_add(json, json->length > 0 ? ",{" : "{");
+        json_add_string(json, "name", text_of(&name));
+        json_add_string(json, "observed", observed);
+        text_add(json, "}");
+    }
+    text_release(&name);
+}
+
+/* Thresholds that differ only in their limits or aggregations would have the same story. */
+static bool is_told(const struct spec_threshold *const *told, uint32_t count,
+                    const struct spec_threshold *asked)
+{
+    uint32_t i = 0;
+    while (i < count && strcmp(told[i]->text, asked->text) != 0) {
+        i++;
+    }
+    return i < count;
+}
+
+void replay_thresholds_write_stories(const struct failure_trace *run,
+                                     const struct run_result *result,
+                                     const struct replay_arguments *arguments, struct text *out)
+{
+    const struct run_spec *spec = &run->cell->spec;
+    const struct spec_threshold *told[STORIES_MAX] = {
+        crossing_find(spec, result, arguments->threshold)};
+    uint32_t count = told[0] != NULL ? 1 : 0;
+    for (uint32_t i = 0; i < spec->threshold_count && count < STORIES_MAX; i++) {
+        const struct spec_threshold *asked = &spec->thresholds[i];
+        if (!is_told(told, count, asked) && crossing_is_in(asked, result, NULL)) {
+            told[count++] = asked;
+        }
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        struct story story;
+        if (i > 0 || result->arms.count > 0) {
+            replay_rerun(run);
+        }
+        story_init(&story);
+        request_story_of_threshold(run, result, told[i], &story);
+        text_printf(out, "  an example for the threshold on %s:\n", told[i]->metric);
+        story_write_text(&story, out);
+        story_release(&story);
+    }
+}
