@@ -17,10 +17,14 @@
 
 static const char doc[] =
     "Minimizes a failing run. It searches for the fewest faults, nodes and operations and the "
-    "shortest time with which the same check still fails, and writes them as a scenario.\v"
+    "shortest time with which the same check still fails, and writes them as a scenario. If no "
+    "check fails, it keeps a threshold crossed that the run crosses by itself. --check can name "
+    "the "
+    "metric of that threshold.\v"
     "The result does not depend on the number of workers. Ctrl-C writes the smallest scenario "
     "found so far.\n\n"
-    "Exit status: 0 if a scenario was written; 2 if no check fails in the run; 3 if the time "
+    "Exit status: 0 if a scenario was written; 2 if the run fails no check and crosses no "
+    "threshold; 3 if the time "
     "budget ran out during the first run; 130 if interrupted.";
 
 enum { KEY_RUNS = 256 };
@@ -88,6 +92,7 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     const struct shrink_options asked = {.cell = failure->cell,
                                          .seed = failure->seed,
                                          .check = arguments->failure.check,
+                                         .threshold = failure->threshold,
                                          .jobs = shared_options.jobs,
                                          .runs_max = arguments->runs_max,
                                          .deadline_ns = shared_options.deadline_ns,

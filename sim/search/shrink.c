@@ -16,8 +16,10 @@
 #include "sim/search/ddmin.h"
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
+#include "sim/search/shrink_threshold.h"
 #include "sim/search/tree_edit.h"
 #include "sim/spec/program.h"
+#include "sim/worker/story/failure_trace.h"
 
 #include <string.h>
 
@@ -27,6 +29,25 @@
 #define SEEDS_USUAL 10 /* finally SHRINK_SEEDS_MAX, if runs are short */
 
 /* ---------------------------------------------------------------------------------- one attempt */
+
+/* Also true if the trials end before the answer is known. */
+static bool fails_without_faults(struct shrink *shrink, const struct yaml_node *tree, uint64_t seed)
+{
+    static const char *const keys[] = {"faults", "faultMix", "swarm"};
+    struct trials_run run;
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        tree = tree_edit_drop(&shrink->arena, tree, keys[i]);
+    }
+    const struct trials_question question = {.trees = &tree,
+                                             .tree_count = 1,
+                                             .seeds = &seed,
+                                             .seed_count = 1,
+                                             .operations_max = UINT64_MAX};
+    trials_run_init(&run);
+    const bool fails = trials_find(&shrink->trials, &question, &run);
+    trials_run_release(&run);
+    return fails || shrink->trials.is_over;
+}
 
 bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
                     const struct shrink_effort *effort)
@@ -47,11 +68,18 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
         .seeds = seeds,
         .seed_count = seed_count,
         .operations_max = effort->has_fewer_operations && before > 0 ? before - 1 : before,
+        .needs_success = shrink->is_unspecific && shrink->run.has_success,
     };
-    if (!trials_find(&shrink->trials, &question, &shrink->run)) {
+    struct trials_run run;
+    trials_run_init(&run);
+    if (!trials_find(&shrink->trials, &question, &run) ||
+        (shrink->needs_faults && fails_without_faults(shrink, trees[run.tree], run.seed))) {
+        trials_run_release(&run);
         return false;
     }
-    shrink->tree = trees[shrink->run.tree];
+    trials_run_release(&shrink->run);
+    shrink->run = run;
+    shrink->tree = trees[run.tree];
     return true;
 }
 
@@ -188,6 +216,9 @@ static void leave_settings_out(struct shrink *shrink)
     static const char *const others[] = {"regions", "network", "dns", "disk", "client", "swarm"};
     const struct yaml_node *loads = tree_edit_at(shrink->tree, "load");
     struct vec paths; /* const char * */
+    if (shrink->is_unspecific) {
+        return;
+    }
     vec_init(&paths, sizeof(char *), UINT32_MAX);
     add_paths(shrink, &paths, "system", of_system);
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
@@ -216,7 +247,13 @@ static bool needs_time(const char *name)
     return needs;
 }
 
-/* Keeps only the checks that name the violated check. An implicit check needs none. */
+static bool runs_command(const struct yaml_node *check)
+{
+    return tree_edit_at(check, "always.command") != NULL;
+}
+
+/* Keeps only the checks that name the violated check. An implicit check needs none, but the command
+ * checks then stay: without them, a repaired program might have nothing to pass. */
 static const struct yaml_node *with_one_check(struct shrink *shrink, const struct yaml_node *tree)
 {
     const struct yaml_node *checks = tree_edit_at(tree, "checks");
@@ -227,11 +264,17 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
     for (uint32_t i = 0; checks != NULL && i < checks->count && count < BATCH; i++) {
         text_clear(&text);
         yaml_write_flow(checks->items[i], &text);
-        if (strstr(text_of(&text), shrink->trials.check) != NULL) {
+        if (shrink->threshold == NULL && strstr(text_of(&text), shrink->trials.check) != NULL) {
             kept[count++] = checks->items[i];
         }
     }
     text_release(&text);
+    const bool is_implicit = count == 0 && shrink->threshold == NULL;
+    for (uint32_t i = 0; is_implicit && checks != NULL && i < checks->count && count < BATCH; i++) {
+        if (runs_command(checks->items[i])) {
+            kept[count++] = checks->items[i];
+        }
+    }
     return count == 0 ? tree_edit_drop(&shrink->arena, tree, "checks")
                       : tree_edit_put_node(&shrink->arena, tree, "checks",
                                            tree_edit_list(&shrink->arena, kept, count));
@@ -248,10 +291,16 @@ static void drop_other_checks(struct shrink *shrink)
     const struct yaml_node *trees[3] = {tree, tree, tree};
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {
         trees[2] = i == ARRAY_COUNT(judging) - 2 ? tree : trees[2];
-        tree = tree_edit_drop(&shrink->arena, tree, judging[i]);
+        const bool defines_threshold =
+            strcmp(judging[i], "thresholds") == 0 || strcmp(judging[i], "availability") == 0;
+        if (shrink->threshold == NULL || !defines_threshold) {
+            tree = tree_edit_drop(&shrink->arena, tree, judging[i]);
+        }
     }
     trees[1] = with_one_check(shrink, tree);
-    trees[0] = tree_edit_put(&shrink->arena, trees[1], "time.warmup", "0s");
+    trees[0] = shrink->threshold == NULL
+                   ? tree_edit_put(&shrink->arena, trees[1], "time.warmup", "0s")
+                   : NULL;
     const uint64_t operations = shrink->run.operations;
     shrink->run.operations = UINT64_MAX; /* without a warm-up more of them count */
     if (!shrink_attempt(shrink, trees, ARRAY_COUNT(trees), &(struct shrink_effort){.seeds = 1})) {
@@ -400,6 +449,36 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     }
 }
 
+/* The canonical text has each value of a model's option as a list. */
+static const struct yaml_node *unwrap_values(struct arena *arena, const struct yaml_node *options)
+{
+    const struct yaml_node *plain = options;
+    for (uint32_t i = 0; options->kind == YAML_MAPPING && i < options->count; i++) {
+        const struct yaml_node *value = options->items[i];
+        if (value->kind == YAML_SEQUENCE && value->count == 1 &&
+            value->items[0]->kind == YAML_SCALAR &&
+            strcmp(options->keys[i]->text, "command") != 0) {
+            plain = yaml_with(arena, plain, options->keys[i], value->items[0]);
+        }
+    }
+    return plain;
+}
+
+static void unwrap_options(struct shrink *shrink)
+{
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *groups = tree_edit_at(shrink->tree, "system.groups");
+    for (uint32_t i = 0; i < (groups != NULL ? groups->count : 1); i++) {
+        const char *path =
+            groups != NULL ? arena_printf(arena, "system.groups[%u].options", i) : "system.options";
+        const struct yaml_node *options = tree_edit_at(shrink->tree, path);
+        if (options != NULL) {
+            is_default(shrink, tree_edit_put_node(arena, shrink->tree, path,
+                                                  unwrap_values(arena, options)));
+        }
+    }
+}
+
 /* Adds a comment of any number of lines. */
 static void add_comment(struct text *out, const char *text)
 {
@@ -439,11 +518,38 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
     tree = fault_count(shrink) == 0 ? tree_edit_drop(arena, tree, "faults") : tree;
     const unsigned long long seed = shrink->run.seed;
     tree = tree_edit_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
-    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, still violates %s:\n",
-                spec->name, (unsigned long long)options->seed, shrink->trials.check);
+    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, still %s %s:\n", spec->name,
+                (unsigned long long)options->seed,
+                shrink->threshold != NULL ? "crosses the threshold on" : "violates",
+                shrink->trials.check);
     add_comment(&found->scenario, shrink->run.violation.message);
     add_counts(&found->scenario, found);
     yaml_write(tree, &found->scenario);
+}
+
+/* Makes the original run, and finds out what it fails. */
+static bool find_failure(struct shrink *shrink, const struct shrink_options *options)
+{
+    const char *name = options->check != NULL ? options->check : options->threshold;
+    /* A run that fails a check crosses no threshold here, so the order only saves a run. */
+    if (name != NULL && shrink_threshold_find(shrink, name)) {
+        return true;
+    }
+    return shrink_attempt(shrink, &(const struct yaml_node *){shrink->tree}, 1,
+                          &(struct shrink_effort){.seeds = 1}) ||
+           (options->check == NULL && shrink_threshold_find(shrink, NULL));
+}
+
+static void protect(struct shrink *shrink)
+{
+    shrink->is_unspecific = shrink->threshold != NULL ||
+                            failure_trace_is_command(shrink->original, shrink->trials.check);
+    shrink->needs_faults = shrink->is_unspecific && shrink->original->fault_count > 0 &&
+                           !fails_without_faults(shrink, shrink->tree, shrink->run.seed);
+    shrink->keeps_end = needs_time(shrink->trials.check);
+    if (shrink->threshold != NULL) {
+        shrink_threshold_protect(shrink);
+    }
 }
 
 bool shrink_run(const struct shrink_options *options, struct shrink_found *found, struct diag *diag,
@@ -471,9 +577,8 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
     if (is_valid) {
         trials_close(&opened);
     }
-    if (is_valid && shrink_attempt(&shrink, &(const struct yaml_node *){shrink.tree}, 1,
-                                   &(struct shrink_effort){.seeds = 1})) {
-        shrink.keeps_end = needs_time(shrink.trials.check);
+    if (is_valid && find_failure(&shrink, options)) {
+        protect(&shrink);
         unmix(&shrink);
         drop_other_checks(&shrink);
         found->before = size_of(&shrink);
@@ -484,6 +589,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
         found->runs = shrink.trials.runs;
         found->seed = shrink.run.seed;
         leave_defaults_out(&shrink);
+        unwrap_options(&shrink);
         write_scenario(&shrink, options, found);
         snprintf(found->check, sizeof(found->check), "%s", shrink.trials.check);
     }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Shrinks a run that violates a check to the smallest scenario found that still violates it: fewest
- * faults, then nodes, then operations, then the shortest run. */
+ * faults, then nodes, then operations, then the shortest run. A crossed threshold is treated like a
+ * check. */
 #ifndef SQUALL_SEARCH_SHRINK_H
 #define SQUALL_SEARCH_SHRINK_H
 
@@ -22,7 +23,8 @@ struct shrink_size {
 struct shrink_options {
     const struct cell *cell;
     uint64_t seed;
-    const char *check; /* NULL: the first that the run violates */
+    const char *check; /* or a threshold. NULL: the first that the run violates, or else crosses */
+    const char *threshold; /* without `check`, this one is preferred to others; may be NULL */
     uint32_t jobs;
     uint64_t runs_max;
     int64_t deadline_ns; /* in real_wall_ns; INT64_MAX: none */

@@ -110,10 +110,12 @@ static void lower_copies(struct shrink *shrink, const char *path)
     shrink_lower(shrink, &knob);
 }
 
+/* A threshold is a requirement for a system of this size: fewer replicas would cross it anyway. */
 void shrink_nodes(struct shrink *shrink)
 {
     struct trials_plan opened;
-    if (!trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+    if (shrink->threshold != NULL || (shrink->is_unspecific && !shrink->needs_faults) ||
+        !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
@@ -250,7 +252,7 @@ static void simplify_workload(struct shrink *shrink, const char *path, const str
 void shrink_loads(struct shrink *shrink)
 {
     struct trials_plan opened;
-    if (!trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+    if (shrink->keeps_loads || !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
@@ -261,6 +263,10 @@ void shrink_loads(struct shrink *shrink)
         const bool is_single = tree_edit_at(shrink->tree, "load")->count == 1;
         if (!is_single &&
             shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds})) {
+            continue;
+        }
+        if (shrink->threshold != NULL) { /* other requests or a burst would have other figures */
+            thin_load(shrink, path, load);
             continue;
         }
         simplify_workload(shrink, path, load);
@@ -392,9 +398,10 @@ static void shorten_faults(struct shrink *shrink)
 void shrink_times(struct shrink *shrink)
 {
     shorten_faults(shrink);
-    int64_t before_ns = 0;
-    int64_t next_ns = next_instant(shrink, 0);
-    while (next_ns != INT64_MAX && !shrink->trials.is_over) {
+    /* A threshold keeps its warm-up, and no fault moves into it. */
+    int64_t before_ns = shrink->threshold != NULL ? shrink->original->warmup_ns : 0;
+    int64_t next_ns = next_instant(shrink, before_ns);
+    while (next_ns != INT64_MAX && !shrink->trials.is_over && !shrink->keeps_times) {
         before_ns = shrink_gap(shrink, before_ns, next_ns, shrink->seeds);
         next_ns = next_instant(shrink, before_ns);
     }

@@ -17,7 +17,15 @@ struct shrink {
     struct trials_run run;        /* ... and its run that violates the check */
     const char *canonical;        /* its text while defaults are left out */
     bool keeps_end;               /* the check needs time after the last fault */
-    uint32_t seeds;               /* seeds to try after a change that shifts random choices */
+    bool keeps_loads;
+    bool keeps_times;
+    const struct spec_threshold
+        *threshold; /* of `original`: the crossed one; NULL: a check fails */
+    /* A threshold or a command check can fail for a new reason, such as a missing setting, under
+     * the same name. The settings then stay, and a request must still succeed if one did. */
+    bool is_unspecific;
+    bool needs_faults; /* such a failure is absent without the faults, and must remain so */
+    uint32_t seeds;    /* seeds to try after a change that shifts random choices */
 };
 
 struct shrink_effort {

@@ -4,6 +4,7 @@
  * Runs beyond the first hit are discarded and not counted. */
 #include "sim/search/trials.h"
 
+#include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
 #include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
@@ -97,6 +98,25 @@ const struct result_violation *trials_violation(const char *check, const struct 
     return NULL;
 }
 
+/* Describes the crossing as a violation. Returns NULL if there is none. */
+static const struct result_violation *find_crossing(const struct run_spec *spec,
+                                                    const struct run_result *result,
+                                                    struct result_violation *crossing)
+{
+    double value = 0;
+    char observed[64];
+    if (spec->threshold_count != 1 || result_first_violation(result) != NULL ||
+        !crossing_is_in(spec->thresholds, result, &value)) {
+        return NULL;
+    }
+    *crossing = (struct result_violation){.event = RESULT_EVENT_NONE};
+    result_copy_text(crossing->check, sizeof(crossing->check), spec->thresholds->metric);
+    (void)snprintf(crossing->message, sizeof(crossing->message), "%s: %s, observed %s",
+                   spec->thresholds->text, spec->thresholds->expression,
+                   threshold_format(&spec->thresholds->limit, value, observed, sizeof(observed)));
+    return crossing;
+}
+
 static void on_delivery(void *context, const struct delivery *delivery)
 {
     struct batch *batch = context;
@@ -109,18 +129,23 @@ static void on_delivery(void *context, const struct delivery *delivery)
     if (limit_note_lacking(result) != NULL) {
         result_copy_text(trials->lacking, sizeof(trials->lacking), limit_note_lacking(result));
     }
-    const struct result_violation *violation = trials_violation(trials->check, result);
-    const bool is_dead = violation == NULL && result->verdict == VERDICT_ERROR &&
+    const struct run_spec *spec = &batch->cells[delivery->order.cell].spec;
+    struct result_violation crossing;
+    const struct result_violation *violation = trials->wants_crossing
+                                                   ? find_crossing(spec, result, &crossing)
+                                                   : trials_violation(trials->check, result);
+    const bool is_dead = violation == NULL && !trials->wants_crossing &&
+                         result->verdict == VERDICT_ERROR &&
                          (trials->check[0] == '\0' || strcmp(trials->check, result->reason) == 0);
     if (batch->breaks != NULL) {
         batch->breaks[delivery->order.cell] = violation != NULL || is_dead;
         return;
     }
     const uint64_t operations = result->offered + result->cut_off;
-    if ((violation == NULL && !is_dead) || operations > batch->question->operations_max) {
+    if ((violation == NULL && !is_dead) || operations > batch->question->operations_max ||
+        (batch->question->needs_success && result->ok == 0)) {
         return;
     }
-    const struct run_spec *spec = &batch->cells[delivery->order.cell].spec;
     struct trials_run *run = batch->run;
     batch->is_found = true;
     run->tree = batch->origins[delivery->order.cell];
@@ -128,6 +153,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     run->node_count = spec->node_count;
     run->limit_ns = spec->limit_ns;
     run->operations = operations;
+    run->has_success = result->ok > 0;
     run->violation = is_dead ? (struct result_violation){.event = RESULT_EVENT_NONE} : *violation;
     if (is_dead) {
         snprintf(run->violation.check, sizeof(run->violation.check), "%s", result->reason);

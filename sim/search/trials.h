@@ -13,6 +13,8 @@ struct trials {
     char
         /* the check to violate; "": any, and the first one violated is stored here */
         check[RESULT_NAME_SIZE];
+    /* Instead, the run must fail no check, and cross the only threshold of its scenario. */
+    bool wants_crossing;
     uint32_t jobs;
     uint64_t runs;       /* runs used so far */
     uint64_t runs_max;   /* the run budget */
@@ -30,6 +32,7 @@ struct trials_question {
     const uint64_t *seeds;
     uint32_t seed_count;
     uint64_t operations_max; /* runs with more operations do not count; UINT64_MAX: any */
+    bool needs_success;      /* nor do runs without a successful operation */
 };
 
 struct trials_run {
@@ -38,7 +41,8 @@ struct trials_run {
     uint32_t node_count;
     int64_t limit_ns;
     uint64_t operations; /* operations that clients requested */
-    struct vec faults;   /* struct result_fault */
+    bool has_success;
+    struct vec faults; /* struct result_fault */
     struct result_violation violation;
 };
 
