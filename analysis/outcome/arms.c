@@ -6,6 +6,7 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/check/evidence.h"
+#include "analysis/outcome/points.h"
 #include "analysis/recovery/metastability.h"
 #include "analysis/recovery/tally.h"
 
@@ -110,6 +111,16 @@ static void judge_gate(struct judging *judging, uint32_t index)
     arms->gate_needed = gate->more;
 }
 
+/* A ramp reports the loads that the system sustains, so whatever puts `stable` in doubt applies. */
+static void take_ramps(struct judging *judging)
+{
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        struct outcome_arms *arms = &judging->outcome->cells[i].arms;
+        arms->verdicts[OUTCOME_STABLE] = judging->ramps[i].measured;
+        arms->stuck = judging->ramps[i].collapsed;
+    }
+}
+
 void judge_arms(struct judging *judging)
 {
     const struct asked *asked = judging->asked;
@@ -122,6 +133,10 @@ void judge_arms(struct judging *judging)
                                                                 .censored_s = NAN,
                                                                 .gate = "-"};
         is_asked |= asked->cells[i].spec->metastability.is_asked;
+    }
+    if (judging->ramps != NULL) {
+        take_ramps(judging);
+        return;
     }
     if (!is_asked) {
         return;

@@ -166,8 +166,9 @@ static void find_free_programs(struct judging *judging, uint32_t cell)
             has_costs = has_costs || spec->groups[i].host.per_message_ns >= COSTLY_MESSAGE_NS;
         }
     }
+    const struct outcome_cell *counts = &judging->outcome->cells[cell];
     if (programs == 0 || has_costs || !depends_on_cpu(spec) ||
-        judging->outcome->cells[cell].pass == 0) {
+        counts->pass + counts->arms.verdicts[OUTCOME_STABLE] == 0) {
         return;
     }
     judging_interference(

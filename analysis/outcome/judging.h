@@ -79,7 +79,11 @@ struct judging {
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *unfinished; /* per cell: the shortest run without a verdict */
     const char *obstacles;            /* to the comparison with a baseline; NULL: none */
+    const struct point_ramp *ramps;   /* one per cell (points.h); NULL: the runs are no ramps */
 };
+
+/* The body of outcome_judge. The caller sets the members up to `is_fine`, and `ramps`. */
+bool judging_evaluate(struct judging *judging);
 
 /* In SQL: had a process died in the run before it violated `v`? */
 #define JUDGING_IS_LATE                                                                            \

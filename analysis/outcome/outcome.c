@@ -710,56 +710,61 @@ static void load_tables(struct judging *judging)
     }
 }
 
+bool judging_evaluate(struct judging *judging)
+{
+    begin(judging);
+    load_cells(judging);
+    load_tables(judging);
+    count_seeds(judging);
+    judge_checks(judging);
+    judge_arms(judging);
+    judge_expectations(judging);
+    judge_decompositions(judging);
+    judge_limits(judging);
+    judge_downtime(judging);
+    judge_downtime_interference(judging);
+    judge_faults(judging);
+    judge_calls(judging);
+    judge_unmet(judging);
+    judge_interference(judging);
+    judge_notes(judging);
+    judge_baseline(judging);
+    judge_explored(judging);
+    judge_findings(judging);
+    judge_reach(judging);
+    judge_software(judging);
+    judge_filesystems(judging);
+    claim_seeds(judging);
+    claim_determinism(judging);
+    claim_current(judging);
+    load_failures(judging);
+    excuse_idle(judging);
+    judge_tested(judging);
+    conclude(judging);
+    judge_weak_pass(judging);
+    judge_answer(judging);
+    discount_passes(judging);
+    map_release(&judging->effective);
+    vec_release(&judging->claims);
+    vec_release(&judging->rows);
+    vec_release(&judging->thresholds);
+    vec_release(&judging->decompositions);
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        vec_release(&judging->sums[i].digests);
+    }
+    if (!judging->is_fine) {
+        outcome_release(judging->outcome);
+    }
+    return judging->is_fine;
+}
+
 bool outcome_judge(struct results *results, const struct asked *asked, struct outcome *outcome,
                    struct err *err)
 {
     ASSERT(asked->cell_count > 0);
     struct judging judging = {
         .results = results, .asked = asked, .outcome = outcome, .err = err, .is_fine = true};
-    begin(&judging);
-    load_cells(&judging);
-    load_tables(&judging);
-    count_seeds(&judging);
-    judge_checks(&judging);
-    judge_arms(&judging);
-    judge_expectations(&judging);
-    judge_decompositions(&judging);
-    judge_limits(&judging);
-    judge_downtime(&judging);
-    judge_downtime_interference(&judging);
-    judge_faults(&judging);
-    judge_calls(&judging);
-    judge_unmet(&judging);
-    judge_interference(&judging);
-    judge_notes(&judging);
-    judge_baseline(&judging);
-    judge_explored(&judging);
-    judge_findings(&judging);
-    judge_reach(&judging);
-    judge_software(&judging);
-    judge_filesystems(&judging);
-    claim_seeds(&judging);
-    claim_determinism(&judging);
-    claim_current(&judging);
-    load_failures(&judging);
-    excuse_idle(&judging);
-    judge_tested(&judging);
-    conclude(&judging);
-    judge_weak_pass(&judging);
-    judge_answer(&judging);
-    discount_passes(&judging);
-    map_release(&judging.effective);
-    vec_release(&judging.claims);
-    vec_release(&judging.rows);
-    vec_release(&judging.thresholds);
-    vec_release(&judging.decompositions);
-    for (uint32_t i = 0; i < asked->cell_count; i++) {
-        vec_release(&judging.sums[i].digests);
-    }
-    if (!judging.is_fine) {
-        outcome_release(outcome);
-    }
-    return judging.is_fine;
+    return judging_evaluate(&judging);
 }
 
 static bool load_story(struct outcome *outcome, struct results *results, int64_t run_id,

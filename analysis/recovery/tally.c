@@ -45,6 +45,11 @@ void tally_add(struct tally *tally, const char *verdict, const char *doubled, ui
     UNREACHABLE();
 }
 
+void tally_doubt(struct tally *tally)
+{
+    *tally = (struct tally){.undecided = tally_told(tally) + tally->unstable + tally->undecided};
+}
+
 uint64_t tally_told(const struct tally *tally)
 {
     return tally->stable + tally->stuck;

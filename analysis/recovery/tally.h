@@ -36,6 +36,8 @@ void tally_add(struct tally *tally, const char *verdict, const char *doubled, ui
 /* The doubled-arm outcome to assume for runs known only by their verdict and known to be decided.
  * Without a probe, a run that is neither stable nor unstable is stuck. */
 #define TALLY_ALIKE "stuck"
+/* Counts all runs as undecided. */
+void tally_doubt(struct tally *tally);
 
 /* The number of conclusive runs: stable and stuck ones. */
 uint64_t tally_told(const struct tally *tally);

@@ -4,9 +4,17 @@
  * not recover are not failures here. */
 #include "reports/html/page.h"
 
+static bool on_doubt(void *context, const struct results_row *row)
+{
+    struct page *page = context;
+    text_add(&page->text, "<p><b>");
+    html_escape(&page->text, row->values[0].text);
+    text_add(&page->text, "</b></p>\n");
+    return true;
+}
+
 bool section_experiment(struct page *page, struct err *err)
 {
-    (void)err;
     const struct report_data *data = page->data;
     int64_t runs = 0;
     int64_t errors = 0;
@@ -32,6 +40,12 @@ bool section_experiment(struct page *page, struct err *err)
                     "before you rely on the report; <code>squall doctor</code> helps to find the "
                     "cause.</p></div>\n",
                     number_grouped(page->arena, data->nondeterministic));
+    }
+    if (!results_query(data->results,
+                       "SELECT note FROM experiment_value WHERE series IN ('doubt', "
+                       "'doubt-warning') ORDER BY series, ord",
+                       NULL, 0, on_doubt, page, err)) {
+        return false;
     }
     page_figures(page, PLOT_OF_EXPERIMENT);
     text_add(&page->text, "<details><summary>All configurations and replay commands</summary>\n");

@@ -199,6 +199,12 @@ static bool on_cell(void *context, const struct results_row *row)
         &counting->runs[(uint64_t)first * experiment->axes[1].count + (uint64_t)second];
     counting->is_fine =
         tally_load(experiment->data->results, row->values[2].integer, runs, counting->err);
+    for (uint32_t i = 0; i < experiment->point_count; i++) {
+        const struct report_point *point = &experiment->points[i];
+        if (point->x == row->values[2].real && strcmp(point->series, "doubted-cell") == 0) {
+            tally_doubt(runs);
+        }
+    }
     return counting->is_fine;
 }
 

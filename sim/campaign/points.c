@@ -21,6 +21,7 @@
 #include "sim/base/mistakes.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
+#include "sim/campaign/question.h"
 #include "sim/worker/runner.h"
 
 #include <stdlib.h>
@@ -503,6 +504,19 @@ double experiment_tipping_duration(const struct experiment *experiment, uint32_t
 
 /* ------------------------------------------------------------------------------------ verdicts */
 
+bool experiment_judge(struct experiment *experiment, const struct point_ramp *ramps,
+                      struct err *err)
+{
+    const struct experiment_options *options = experiment->options;
+    const struct question_options question = {experiment->outcome.cell_ids, options->sets,
+                                              options->set_count, experiment->folder.name};
+    struct results *results = experiment->folder.results;
+    struct asked asked;
+    experiment->doubts.arena = &experiment->arena;
+    return question_of_plan(&experiment->opened.plan, &question, results, &asked, err) &&
+           points_judge(results, &asked, ramps, &experiment->doubts, err);
+}
+
 bool experiment_tally(struct experiment *experiment, struct tally *tallies, struct err *err)
 {
     const struct plan *plan = &experiment->opened.plan;
@@ -512,6 +526,9 @@ bool experiment_tally(struct experiment *experiment, struct tally *tallies, stru
         is_fine = experiment->outcome.cell_ids[i] == 0 ||
                   tally_load(experiment->folder.results, experiment->outcome.cell_ids[i],
                              &tallies[i], err);
+        if (experiment->doubts.is_doubted[i]) {
+            tally_doubt(&tallies[i]);
+        }
     }
     return is_fine;
 }
@@ -563,11 +580,37 @@ static void print_example(const struct experiment *experiment)
     printf("\n");
 }
 
+/* Prints the causes, and keeps them and the ids of the doubted cells for the report. */
+static void report_doubts(struct experiment *experiment)
+{
+    const struct point_doubts *doubts = &experiment->doubts;
+    const double nothing = __builtin_nan("");
+    const struct interval none = {nothing, nothing};
+    ASSERT(doubts->is_doubted != NULL);
+    for (uint32_t i = 0; i < experiment->opened.plan.cell_count; i++) {
+        if (doubts->is_doubted[i]) {
+            experiment_point(experiment, "doubted-cell", (double)experiment->outcome.cell_ids[i],
+                             nothing, none, "");
+        }
+    }
+    for (uint32_t i = 0; i < doubts->cause_count; i++) {
+        const struct point_cause *cause = &doubts->causes[i];
+        const char *text = arena_printf(&experiment->arena, "%s at %u %s (%s): %s",
+                                        cause->is_warning ? "warning" : "UNKNOWN", cause->points,
+                                        cause->points == 1 ? "point" : "points", cause->name,
+                                        cause->text);
+        printf("  %s\n\n", text);
+        experiment_point(experiment, cause->is_warning ? "doubt-warning" : "doubt", cause->points,
+                         nothing, none, text);
+    }
+}
+
 int experiment_report(struct experiment *experiment)
 {
     struct err err = {0};
     char digest[17];
     char folder[4096];
+    report_doubts(experiment);
     if (!store(experiment, &err) || !results_digest(experiment->folder.results, digest, &err)) {
         return fail(&err);
     }
@@ -579,5 +622,8 @@ int experiment_report(struct experiment *experiment)
         print_example(experiment);
     }
     printf("  report    %s/index.html\n", folder);
-    return is_drawn ? EXIT_HELD : fail(&err);
+    if (!is_drawn) {
+        return fail(&err);
+    }
+    return experiment->doubts.doubted > 0 ? EXIT_UNKNOWN : EXIT_HELD;
 }

@@ -7,6 +7,7 @@
  *     experiment_add_axis(e, "load", text, &otherwise, &err)       as often as there are axes
  *     status = experiment_open(e);                                 cells, results file
  *     status = experiment_run(e, NULL);                            the campaign
+ *     experiment_judge(e, NULL, &err);                             which cells are in doubt
  *     experiment_tally(e, tallies, &err);                          verdicts of each cell
  *     experiment_point(e, "half", x, y, interval, note);           what the report will draw
  *     status = experiment_report(e);                               stores, draws, says where
@@ -17,6 +18,7 @@
 #ifndef SQUALL_CAMPAIGN_POINTS_H
 #define SQUALL_CAMPAIGN_POINTS_H
 
+#include "analysis/outcome/points.h"
 #include "analysis/results/results.h"
 #include "analysis/theory/experiment.h"
 #include "analysis/theory/predict_text.h"
@@ -85,6 +87,7 @@ struct experiment {
     struct text theory; /* how it was read, or why there is none; lines */
     struct folder folder;
     struct campaign_outcome outcome;
+    struct point_doubts doubts; /* after experiment_judge */
     struct vec points; /* struct results_point */
 };
 
@@ -123,14 +126,19 @@ bool experiment_request(const struct experiment *experiment, uint32_t cell,
 double experiment_tipping_duration(const struct experiment *experiment, uint32_t cell,
                                    double *with_service);
 
-/* How the runs of each cell came out, of all seeds in the file. `tallies` has one for each cell. */
+/* Finds the cells whose result is in doubt. No figure may depend on them. `ramps` is as for
+ * points_judge. */
+bool experiment_judge(struct experiment *experiment, const struct point_ramp *ramps,
+                      struct err *err);
+/* How the runs of each cell came out, of all seeds in the file. `tallies` has one for each cell.
+ * All runs of a cell in doubt are undecided. */
 bool experiment_tally(struct experiment *experiment, struct tally *tallies, struct err *err);
 /* Adds a point of a series for the report; texts must live as long as the experiment (its arena).
  */
 void experiment_point(struct experiment *experiment, const char *series, double x, double y,
                       struct interval interval, const char *note);
 /* Stores axes and points, writes FOLDER/report, and prints where all is, and a command that does
- * one of the runs again. */
+ * one of the runs again. It first prints the causes of doubts, which give EXIT_UNKNOWN. */
 int experiment_report(struct experiment *experiment);
 
 #endif

@@ -21,6 +21,7 @@
 #include <errno.h>
 #include <libgen.h>
 #include <limits.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -46,7 +47,7 @@ static const char doc[] =
     "  squall hysteresis hysteresis --load 50/s..310/s/27\n"
     "  squall hysteresis mine.yaml --load load.web.rate=10/s..90/s/17 --dwell 60s\n\n"
     "The results and the report are written to out/NAME-hysteresis.\n\n"
-    "Exit status: 0 done, 2 usage or scenario error, 3 a run was incomplete, 4 nondeterminism, 5 "
+    "Exit status: 0 done, 2 usage or scenario error, 3 a result is unknown, 4 nondeterminism, 5 "
     "internal error, 130 interrupted.";
 
 enum { KEY_DWELL = EXPERIMENT_KEY_OWN, KEY_RATIO, KEY_TABLE };
@@ -297,6 +298,29 @@ static bool measure(struct staircase *stairs, struct err *err)
     return is_fine;
 }
 
+/* Discards the measurements of the configurations that are in doubt. */
+static bool judge(struct staircase *stairs, struct err *err)
+{
+    struct experiment *experiment = stairs->experiment;
+    struct point_ramp *ramps =
+        arena_alloc_array(&experiment->arena, stairs->branch_count, sizeof(*ramps));
+    for (uint32_t i = 0; i < stairs->branch_count; i++) {
+        const struct hysteresis_branch *loop = &stairs->branches[i].loop;
+        const bool has_collapsed = loop->seeds > 0 && isfinite(loop->tipping_median);
+        ramps[i] = (struct point_ramp){loop->seeds, has_collapsed ? loop->seeds : 0};
+    }
+    if (!experiment_judge(experiment, ramps, err)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < stairs->branch_count; i++) {
+        if (experiment->doubts.is_doubted[i]) {
+            stairs->branches[i].loop.seeds = 0;
+            stairs->branches[i].loop.left = 0;
+        }
+    }
+    return true;
+}
+
 /* ----------------------------------------------------------------------------------- the report */
 
 static void add_figure(struct staircase *stairs, const struct branch *branch, const char *series,
@@ -415,7 +439,7 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
 static int conclude(struct staircase *stairs, int status)
 {
     struct err err = {0};
-    if (!measure(stairs, &err)) {
+    if (!measure(stairs, &err) || !judge(stairs, &err)) {
         return fail(&err);
     }
     struct text text;
@@ -423,7 +447,9 @@ static int conclude(struct staircase *stairs, int status)
     for (uint32_t i = 0; i < stairs->branch_count; i++) {
         struct branch *branch = &stairs->branches[i];
         hysteresis_add_branch(&text, &branch->loop, branch->has_theory ? &branch->request : NULL);
-        if (stairs->arguments->has_table) {
+        if (stairs->experiment->doubts.is_doubted[i]) {
+            text_add(&text, "    unknown\n");
+        } else if (stairs->arguments->has_table) {
             hysteresis_add_table(&text, &branch->loop);
         }
         add_points(stairs, branch);

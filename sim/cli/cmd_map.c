@@ -34,7 +34,7 @@ static const char doc[] =
     "                       --trigger faults.slow.factor=2..20/10\n\n"
     "The results and the report are written to out/NAME-map. `squall report out/NAME-map` "
     "regenerates the report.\n\n"
-    "Exit status: 0 done, 2 usage or scenario error, 3 some points have no result, 4 "
+    "Exit status: 0 done, 2 usage or scenario error, 3 some points are unknown, 4 "
     "nondeterminism, 5 internal error, 130 interrupted.";
 
 enum { KEY_POINTS = EXPERIMENT_KEY_OWN };
@@ -137,12 +137,18 @@ static const struct tally *row_of(const struct map_view *map, uint32_t load)
     return &map->tallies[load * map->sizes->count];
 }
 
+static bool has_doubt(const struct map_view *map, uint32_t load)
+{
+    const bool *row = &map->experiment->doubts.is_doubted[(size_t)load * map->sizes->count];
+    return memchr(row, true, map->sizes->count) != NULL;
+}
+
 static void judge_rows(struct map_view *map)
 {
     for (uint32_t i = 0; i < map->loads->count; i++) {
         struct row *row = &map->rows[i];
         row->region = region_of(row_of(map, i), map->sizes->count);
-        if (row->region == REGION_UNSTABLE) { /* it tips by itself */
+        if (row->region == REGION_UNSTABLE /* it tips by itself */ || has_doubt(map, i)) {
             row->tipping = tipping_of(NULL, NULL, 0);
         } else {
             row->tipping = tipping_of(map->sizes->numbers, row_of(map, i), map->sizes->count);
@@ -421,7 +427,8 @@ static int judge_map(const struct map_view *map)
     uint32_t silent = 0;
     for (uint32_t i = 0; i < map->loads->count * map->sizes->count; i++) {
         const struct tally *tally = &map->tallies[i];
-        silent += tally_told(tally) + tally->unstable == 0 ? 1 : 0;
+        const bool is_explained = has_doubt(map, i / map->sizes->count);
+        silent += tally_told(tally) + tally->unstable == 0 && !is_explained ? 1 : 0;
     }
     if (silent > 0) {
         printf("  %u points have no result: none of their runs reached a verdict\n", silent);
@@ -438,7 +445,7 @@ static void add_alike(struct map_view *map, const struct edge *edge)
     edge_alike(edge, seeds);
     for (uint32_t i = 0; i < cells; i++) {
         for (uint32_t verdict = 0; verdict < METASTABILITY_COUNT; verdict++) {
-            if (seeds[i][verdict] > 0) {
+            if (seeds[i][verdict] > 0 && !has_doubt(map, i / map->sizes->count)) {
                 const char *name = metastability_name(verdict);
                 const struct interval runs = {(double)seeds[i][verdict], __builtin_nan("")};
                 tally_add(&map->tallies[i], name, TALLY_ALIKE, seeds[i][verdict]);
@@ -464,7 +471,7 @@ static int show(struct experiment *experiment, const struct edge *edge)
         .regions = arena_alloc_array(&experiment->arena, loads, sizeof(enum region)),
     };
     struct err err = {0};
-    if (!experiment_tally(experiment, map.tallies, &err)) {
+    if (!experiment_judge(experiment, NULL, &err) || !experiment_tally(experiment, map.tallies, &err)) {
         return fail(&err);
     }
     if (edge != NULL) {

@@ -37,7 +37,7 @@ static const char doc[] =
     "                  --load 20/s..145/s/26 --trigger 10s\n"
     "  squall recovery mm30-retries --trigger 2s,5s,10s --set time.limit=200s\n\n"
     "The results and the report are written to out/NAME-recovery.\n\n"
-    "Exit status: 0 done, 2 usage or scenario error, 3 a run had no result, 4 nondeterminism, 5 "
+    "Exit status: 0 done, 2 usage or scenario error, 3 some points are unknown, 4 nondeterminism, 5 "
     "internal error, 130 interrupted.";
 
 static const struct argp_option options[] = {
@@ -88,7 +88,7 @@ static bool measure_point(struct recovery *recovery, uint32_t cell, struct err *
     struct predict_request request;
     *point = (struct recovery_point){.predicted_s = __builtin_nan("")};
     vec_init(&reading.times, sizeof(struct lifetime), UINT32_MAX);
-    bool is_fine = results_query_id(experiment->folder.results, sql,
+    bool is_fine = experiment->doubts.is_doubted[cell] || results_query_id(experiment->folder.results, sql,
                                     experiment->outcome.cell_ids[cell], on_run, &reading, err);
     struct survival *steps =
         arena_alloc_array(&experiment->arena, reading.times.count + 1, sizeof(struct survival));
@@ -105,7 +105,7 @@ static bool measure(struct recovery *recovery, struct err *err)
     struct experiment *experiment = recovery->experiment;
     uint32_t cells = experiment->opened.plan.cell_count;
     recovery->points = arena_alloc_array(&experiment->arena, cells, sizeof(*recovery->points));
-    bool is_fine = true;
+    bool is_fine = experiment_judge(experiment, NULL, err);
     for (uint32_t i = 0; i < cells && is_fine; i++) {
         is_fine = measure_point(recovery, i, err);
     }
@@ -145,6 +145,10 @@ static void print_all(const struct recovery *recovery)
         const struct recovery_point *point =
             &recovery->points[load * recovery->trigger_count + trigger];
         add_place(&text, recovery, loads->values[load], label_of(recovery, trigger));
+        if (experiment->doubts.is_doubted[point - recovery->points]) {
+            text_printf(&text, "  %12s\n", "unknown");
+            continue;
+        }
         recovery_add_point(&text, point);
         double difference = recovery_difference(point);
         worst = difference > worst ? difference : worst;

@@ -17,6 +17,7 @@
 
 #define STEPS     100 /* 1 % of the range */
 #define STEPS_MAX 4999
+#define SEARCH_RUNS_MAX 36 /* bisection_runs_max of any count */
 #define SHOWN_MAX 40 /* seeds in a list */
 
 static const char doc[] =
@@ -67,6 +68,8 @@ struct search {
     uint32_t load;
     bool is_running;
     bool is_unstable; /* its control arm fails */
+    bool is_doubted;  /* it depends on a point that is in doubt */
+    uint32_t cells[SEARCH_RUNS_MAX]; /* the points that it has used: bisection.told of them */
 };
 
 struct tip {
@@ -135,6 +138,8 @@ static void on_verdict(void *context, uint32_t cell, uint64_t seed_index,
     uint32_t load = cell / tip->sizes->count;
     struct search *search = &tip->searches[(uint64_t)load * tip->seed_count + seed_index];
     ASSERT(search->is_running);
+    ASSERT(search->bisection.told < SEARCH_RUNS_MAX);
+    search->cells[search->bisection.told] = cell;
     search->is_running = false;
     search->is_unstable |= !tip->is_load_search && verdict == METASTABILITY_UNSTABLE;
     enum bisection_answer answer = BISECTION_TELLS_NOTHING;
@@ -149,6 +154,21 @@ static void on_verdict(void *context, uint32_t cell, uint64_t seed_index,
 }
 
 /* ------------------------------------------------------------------------------------- results */
+
+static void discard_doubted(struct tip *tip)
+{
+    for (uint64_t i = 0; i < tip->search_count; i++) {
+        struct search *search = &tip->searches[i];
+        for (uint32_t k = 0; k < search->bisection.told; k++) {
+            search->is_doubted |= tip->experiment->doubts.is_doubted[search->cells[k]];
+        }
+        if (search->is_doubted) {
+            search->bisection.end = BISECTION_FAILED;
+            search->bisection.is_contradicted = false;
+            search->is_unstable = false;
+        }
+    }
+}
 
 /* The tipping size; infinite beyond the ends of the range; NaN: not found. */
 static double size_of(const struct tip *tip, const struct search *search)
@@ -196,7 +216,7 @@ static const char *explanation_of(const struct tip *tip, const struct search *se
         return tip->is_load_search ? "recovers even at the highest load"
                                    : "recovers even from the largest trigger";
     }
-    return note_of(search);
+    return search->is_doubted ? "unknown" : note_of(search);
 }
 
 /* What all seeds of a load say. */
@@ -553,6 +573,10 @@ static int run(struct experiment *experiment, void *context)
     if (status == EXIT_INTERNAL || status == EXIT_USAGE) {
         return status;
     }
+    if (!experiment_judge(experiment, NULL, &err)) {
+        return fail(&err);
+    }
+    discard_doubted(&tip);
     status = exit_worse(status, show(&tip));
     return exit_worse(status, experiment_report(experiment));
 }
