@@ -134,18 +134,21 @@ bool report_write_systems(const struct report_campaign *campaigns, uint32_t coun
 }
 
 /* The interval of a decomposition needs the scenario, so only an outcome has it. Without one, the
- * charts show no error bar. */
+ * charts show no error bar. They leave out an estimate that the outcome withholds. */
 static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
                        const struct outcome *outcome, struct err *err)
 {
     if (!report_fleet_load(fleet, data, err)) {
         return false;
     }
+    uint32_t kept = 0;
     for (uint32_t i = 0; i < fleet->point_count; i++) {
-        struct fleet_point *point = &fleet->points[i];
+        struct fleet_point *point = &fleet->points[kept++];
+        *point = fleet->points[i];
         if (!point->has_estimate || point->method != ESTIMATE_DECOMPOSE) {
             continue;
         }
+        bool is_withheld = outcome != NULL;
         const double value = point->estimate.unavailability;
         point->estimate.interval = (struct interval){value, value};
         for (uint32_t k = 0; outcome != NULL && k < outcome->downtime_count; k++) {
@@ -153,9 +156,12 @@ static bool load_fleet(struct report_fleet *fleet, struct report_data *data,
             if (outcome->cells[row->cell].id == point->cell->cell_id) {
                 point->estimate = row->estimate;
                 point->is_reached = row->estimate.half_width <= point->theory.half_width;
+                is_withheld = false;
             }
         }
+        kept -= is_withheld ? 1 : 0;
     }
+    fleet->point_count = kept;
     return true;
 }
 

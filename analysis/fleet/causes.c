@@ -25,6 +25,7 @@ static const struct {
     {"failover", "failover"},
     {"rejoin", "rejoining nodes"},
     {"steady-state", "steady-state errors"},
+    {"outage-until-repair", "waiting for repair"},
 };
 static_assert(ARRAY_COUNT(kinds) == CAUSE_KIND_COUNT, "one row for each kind");
 
@@ -214,10 +215,13 @@ struct causes causes_of_episodes(const struct spec_fleet *fleet,
     for (uint32_t i = 0; i < causes.count; i++) {
         causes.items[i].share *= fmax(0, no_quorum);
     }
-    add(&causes, CAUSE_FAILOVER, NULL, failover);
+    add(&causes, CAUSE_FAILOVER, NULL, failover - report->lasting_share);
     add(&causes, CAUSE_REJOIN, NULL, rejoin);
     if (report->estimate.steady > 0) {
         add(&causes, CAUSE_STEADY, NULL, report->estimate.steady);
+    }
+    if (report->lasting_share > 0) {
+        add(&causes, CAUSE_LASTING, NULL, report->lasting_share);
     }
     return normalized(causes);
 }

@@ -20,7 +20,8 @@ enum cause_kind {
     CAUSE_NO_QUORUM,  /* the four above and maintenance, where they cannot be separated */
     CAUSE_FAILOVER,
     CAUSE_REJOIN,
-    CAUSE_STEADY, /* requests fail while all machines are up */
+    CAUSE_STEADY,  /* requests fail while all machines are up */
+    CAUSE_LASTING, /* requests fail until a node is repaired, although a quorum is up */
     CAUSE_KIND_COUNT
 };
 

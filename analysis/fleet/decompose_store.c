@@ -31,6 +31,12 @@ struct loader {
     uint32_t seed_count;
     uint64_t rows;
     struct vec samples[DECOMPOSE_CLASSES_MAX]; /* struct stratum_sample, of each class */
+    struct {
+        struct decompose_stuck worst;
+        double worst_h;
+        double lasting_h;     /* sum of the outages that last until a repair */
+        double lasting_h_max; /* the time until that repair */
+    } classes[DECOMPOSE_CLASSES_MAX];
 };
 
 static bool look_for_leader(void *context, const struct results_row *row)
@@ -60,6 +66,13 @@ static struct decompose_sums *sums_of(struct decompose_report *report, const cha
     return NULL;
 }
 
+static void name_episode(const struct results_value *values, struct decompose_stuck *finding)
+{
+    snprintf(finding->label, sizeof(finding->label), "%.31s#%lld", values[0].text,
+             (long long)values[1].integer);
+    finding->seed = strtoull(values[8].text, NULL, 16);
+}
+
 static bool on_row(void *context, const struct results_row *row)
 {
     struct loader *loader = context;
@@ -68,7 +81,9 @@ static bool on_row(void *context, const struct results_row *row)
     struct decompose_sums *sums = sums_of(report, values[0].text);
     const bool has_struck = values[2].integer != 0;
     const bool is_settled = values[3].type != RESULTS_NULL;
-    const bool is_recovered = !is_settled || values[3].integer != 0; /* unsettled: not stored */
+    const bool is_lasting = is_settled && values[3].integer == 0 && values[9].type != RESULTS_NULL;
+    /* unsettled: not stored */
+    const bool is_recovered = !is_settled || values[3].integer != 0 || is_lasting;
     report->idle += has_struck ? 0 : 1;
     if (sums == NULL) {
         return true;
@@ -90,6 +105,15 @@ static bool on_row(void *context, const struct results_row *row)
         .is_recovered = is_recovered,
     };
     decompose_add(sums, &episode);
+    if (is_lasting) {
+        report->lasting++;
+        loader->classes[index].lasting_h += episode.outage_h;
+        loader->classes[index].lasting_h_max = episode.recovery_h;
+    }
+    if (is_settled && (sums->count == 1 || episode.outage_h > loader->classes[index].worst_h)) {
+        loader->classes[index].worst_h = episode.outage_h;
+        name_episode(values, &loader->classes[index].worst);
+    }
     report->longest_h = fmax(report->longest_h, fmax(episode.outage_h, episode.recovery_h));
     decompose_add_steady(&report->steady, (double)values[6].integer / 3.6e12,
                          (double)values[7].integer / 3.6e12);
@@ -100,9 +124,7 @@ static bool on_row(void *context, const struct results_row *row)
         finding = &report->stuck[report->stuck_count++];
     }
     if (finding != NULL) {
-        snprintf(finding->label, sizeof(finding->label), "%.31s#%lld", values[0].text,
-                 (long long)values[1].integer);
-        finding->seed = strtoull(values[8].text, NULL, 16);
+        name_episode(values, finding);
     }
     return true;
 }
@@ -151,13 +173,39 @@ static bool load_episodes(struct results *results, int64_t cell_id, const struct
         report->strata[i] = (struct stratum){
             .weight = report->fleet.classes[i].rate,
             .min = (double)limits.outage_ns_min / 3.6e12,
-            .max = (double)limits.outage_ns_max / 3.6e12,
+            .max = (double)limits.outage_ns_max / 3.6e12 + loader->classes[i].lasting_h_max,
             .samples =
                 arena_memdup(arena, samples->items, samples->count * sizeof(struct stratum_sample)),
             .count = samples->count};
         vec_release(samples);
     }
     return is_fine;
+}
+
+/* The time without a quorum is charged to the classes that lose it. */
+static void find_costs(const struct loader *loader)
+{
+    struct decompose_report *report = loader->report;
+    const struct decompose_fleet *fleet = &report->fleet;
+    double most = 0;
+    for (uint32_t i = 0; i < fleet->class_count; i++) {
+        const struct decompose_class *class_ = &fleet->classes[i];
+        if (report->sums[i].count == 0) {
+            continue;
+        }
+        double cost = report->estimate.terms[i].share;
+        if (!decompose_is_up(class_, fleet->needed)) {
+            cost += fleet->down * class_->rate / fleet->outages_per_h;
+        }
+        if (cost > most || report->worst.label[0] == '\0') {
+            most = cost;
+            report->worst = loader->classes[i].worst;
+        }
+        if (class_->after < class_->before) {
+            report->lasting_share +=
+                class_->rate * loader->classes[i].lasting_h / (double)report->sums[i].count;
+        }
+    }
 }
 
 bool decompose_load(struct results *results, int64_t cell_id, const struct run_spec *spec,
@@ -189,6 +237,7 @@ bool decompose_load(struct results *results, int64_t cell_id, const struct run_s
     decompose_combine(&report->fleet, report->sums, &report->steady,
                       (double)fleet->episodes.window_ns / 3.6e12, &report->estimate);
     sum_up(report);
+    find_costs(&loader);
     return true;
 }
 

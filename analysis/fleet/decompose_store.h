@@ -39,6 +39,9 @@ struct decompose_report {
     struct decompose_stuck stuck[DECOMPOSE_STUCK_MAX]; /* the first of estimate.stuck */
     uint32_t stuck_count;
     struct decompose_stuck unsettled; /* the first of estimate.unsettled */
+    struct decompose_stuck worst;     /* of the class that costs most; its label may be "" */
+    uint64_t lasting;                 /* episodes whose outage lasts until a repair */
+    double lasting_share;             /* of the time, that these outages cost */
     uint64_t idle; /* episodes that had nobody to strike */
     bool has_leader;
 };

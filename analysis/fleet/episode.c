@@ -241,16 +241,32 @@ static void add_loss(struct run_spec *derived, const char *name, struct node_set
     };
 }
 
+int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode)
+{
+    const struct spec_episodes *asked = &spec->fleet.episodes;
+    if (episode->repair_ns == 0) {
+        return episode->at_ns + asked->window_ns;
+    }
+    return episode->repair_ns + asked->settle_ns + asked->window_ns +
+           (episode->repair_ns - episode->at_ns) / 2;
+}
+
+static int64_t until_repair(const struct episode *episode, int64_t from_ns)
+{
+    return episode->repair_ns > 0 ? episode->repair_ns - from_ns : INT64_MAX;
+}
+
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived)
 {
-    const struct spec_episodes *asked = &spec->fleet.episodes;
     const struct spec_group *group = &spec->groups[episode->class_.group];
-    derive(spec, episode->at_ns + asked->window_ns + patience(spec), arena, derived);
-    add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns, INT64_MAX);
+    derive(spec, episode_end_ns(spec, episode) + patience(spec), arena, derived);
+    add_loss(derived, "episode.down", nodes_of(group, episode->down), spec->warmup_ns,
+             until_repair(episode, spec->warmup_ns));
     add_loss(derived, TRANSITION_BACK, nodes_of(group, episode->back), spec->warmup_ns,
              episode->at_ns - spec->warmup_ns);
-    add_loss(derived, TRANSITION_LOST, nodes_of(group, episode->lost), episode->at_ns, INT64_MAX);
+    add_loss(derived, TRANSITION_LOST, nodes_of(group, episode->lost), episode->at_ns,
+             until_repair(episode, episode->at_ns));
     if (episode->lost == 0) {
         return;
     }
@@ -288,9 +304,8 @@ static bool find_transition(const struct run_result *run, int64_t *at_ns)
     return false;
 }
 
-/* Is what is asked in a span answered, as far as a window counts as up? */
-static bool is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
-                      int64_t until_ns)
+bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
+                       int64_t until_ns)
 {
     const struct client_span last = client_view_span(view, from_ns, until_ns);
     return last.asked > 0 && (unsigned __int128)last.ok << 32 >=
@@ -337,10 +352,11 @@ void episode_judge(const struct run_spec *spec, const struct episode *episode,
     row->up_ns = (was_up ? before_ns : 0) + (is_up ? until_ns - row->at_ns : 0);
     row->outage_ns = span.down_ns - (until_ns - from_ns - row->up_ns);
     row->is_settled =
-        !was_up || is_served(spec, view, from_ns - (from_ns - spec->warmup_ns) / 4, from_ns);
+        !was_up ||
+        episode_is_served(spec, view, from_ns - (from_ns - spec->warmup_ns) / 4, from_ns);
     row->is_recovered =
         !run->is_cut &&
-        (!is_up || is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
+        (!is_up || episode_is_served(spec, view, until_ns - asked->window_ns / 4, until_ns));
     if (is_up && row->is_settled && row->is_recovered) {
         row->recovery_ns = span.last_down_ns > row->at_ns ? span.last_down_ns - row->at_ns : 0;
     }

@@ -27,6 +27,11 @@
 
 /* Check that an episode violates that did not recover. */
 #define EPISODE_CHECK "metastable-candidate"
+/* The check that it violates instead if a repair ends its outage (sim/worker/episode_review.h). */
+#define EPISODE_CHECK_LASTING "outage-until-repair"
+/* The quorum that a seed's episodes support, if it differs from the assumed one. The name ends with
+ * 0 for the first group, or with the position in `nodeGroups`. */
+#define EPISODE_METRIC_NEEDED "episodes.needed."
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
 enum episode_stage { EPISODE_PILOT, EPISODE_MAIN };
@@ -43,7 +48,14 @@ struct episode {
     uint64_t lost;
     uint32_t lost_count;
     uint64_t preferred; /* the one to lose, unless it lacks the role; 0: any */
+    int64_t repair_ns;  /* all machines that are down come back at this time; 0: never */
 };
+
+/* True for an outage that lasts until a repair. Its `recovery_ns` is the mean time until then. */
+static inline bool episode_is_lasting(const struct result_episode *row)
+{
+    return !row->is_recovered && row->recovery_ns >= 0;
+}
 
 /* Seed of the worlds of the pilot is the same for all seeds of the campaign. The class must be
  * possible for the fleet (episode_is_possible). */
@@ -54,6 +66,11 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
  * what the code must never do is the business of the scenario's own run. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
+/* The end of the window. A repair is followed by `settle`, a window, and half of the time that the repair took. */
+int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
+/* Is what is asked in a span answered, as far as a window counts as up? */
+bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
+                       int64_t until_ns);
 /* The range of `outage_ns` in the episodes of a class. */
 struct episode_limits {
     int64_t outage_ns_min;

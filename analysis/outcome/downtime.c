@@ -396,9 +396,13 @@ static void add_row(struct judging *judging, struct vec *rows, struct outcome_do
     if (sums->method == ESTIMATE_DECOMPOSE) {
         /* The cell's own run has no machine failures, so it says nothing about availability. */
         const double year_s = downtime_s_per_year(1);
-        judging->outcome->cells[row.cell].availability = (struct outcome_range){
-            1 - row.seconds.value / year_s, fmax(0, 1 - row.seconds.high / year_s),
-            1 - row.seconds.low / year_s, false};
+        struct outcome_cell *cell = &judging->outcome->cells[row.cell];
+        cell->availability = (struct outcome_range){1 - row.seconds.value / year_s,
+                                                    fmax(0, 1 - row.seconds.high / year_s),
+                                                    1 - row.seconds.low / year_s, false};
+        if (cell->struck == 0 && cell->ok == cell->offered) {
+            cell->success = cell->availability;
+        }
     }
     vec_append(rows, &row);
 }
@@ -483,7 +487,9 @@ void judge_downtime(struct judging *judging)
     vec_init(&rows, sizeof(struct outcome_downtime),
              asked->cell_count * FLEET_SERVICES * ESTIMATE_METHOD_COUNT);
     for (uint32_t i = 0; i < asked->cell_count && judging->is_fine; i++) {
-        if (asked->cells[i].spec->fleet.is_asked) {
+        if (judging->sums[i].is_estimate_withheld) {
+            outcome->cells[i].availability = (struct outcome_range){NAN, NAN, NAN, false};
+        } else if (asked->cells[i].spec->fleet.is_asked) {
             add_cell(judging, &rows, i, is_variant, sums);
         }
     }

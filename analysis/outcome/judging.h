@@ -56,6 +56,7 @@ struct cell_sums {
     double observed_s;    /* the shortest observation of a run that failed the recovery test */
     struct vec digests;   /* uint64_t, of runs that ended by themselves */
     int64_t boots_ended;  /* the boots of those runs */
+    bool is_estimate_withheld; /* its episodes contradict its quorum */
 };
 
 struct judging {
@@ -146,6 +147,8 @@ bool expects_violations(const struct asked_cell *cell);
 bool expects_violation(const struct run_spec *spec, const char *check);
 /* threshold_claims.c: thresholds. */
 void judge_limits(struct judging *judging);
+/* quorum.c: contradicted quorums. All parts that read estimates need it. */
+void judge_quorums(struct judging *judging);
 /* parts.c: where the downtime of decomposed cells comes from, and whether it was validated. */
 void judge_decompositions(struct judging *judging);
 /* The episodes behind this estimate of the cell; NULL: it has another method. */

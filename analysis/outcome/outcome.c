@@ -719,6 +719,7 @@ bool judging_evaluate(struct judging *judging)
     judge_checks(judging);
     judge_arms(judging);
     judge_expectations(judging);
+    judge_quorums(judging);
     judge_decompositions(judging);
     judge_limits(judging);
     judge_downtime(judging);

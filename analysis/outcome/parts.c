@@ -84,7 +84,8 @@ void judge_decompositions(struct judging *judging)
         comparisons += is_decomposed(spec) && spec->fleet.episodes.validate_ns > 0 ? 2 : 0;
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {
-        if (is_decomposed(asked->cells[i].spec) && judging->is_fine) {
+        if (is_decomposed(asked->cells[i].spec) && judging->is_fine &&
+            !judging->sums[i].is_estimate_withheld) {
             judge_part(judging, i, comparisons > 0 ? 1.0 / comparisons : 1);
         }
     }

@@ -156,6 +156,19 @@ static void doubt_if_cut(const struct judging *judging, const struct limit *limi
     }
 }
 
+static void doubt_if_withheld(const struct judging *judging, const struct limit *limit,
+                              struct threshold_outcome *judged)
+{
+    const struct spec_threshold *spec = limit->spec;
+    if (spec->estimate.service != NULL &&
+        (judging->sums[limit->cell].is_estimate_withheld ||
+         (spec->than != NULL && judging->sums[spec->than_cell].is_estimate_withheld))) {
+        *judged = (struct threshold_outcome){.verdict = THRESHOLD_UNDECIDED,
+                                             .observed = NAN,
+                                             .reason = "the episodes contradict the quorum"};
+    }
+}
+
 /* `is_judged`: of the scenario's thresholds, by number; set where one is about this cell. */
 static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
 {
@@ -185,6 +198,7 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
         if (load(judging, &limit)) {
             struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
             doubt_if_cut(judging, &limit, &judged);
+            doubt_if_withheld(judging, &limit, &judged);
             claim_limit(judging, &limit, &judged);
             is_judged[i] = true;
         }

@@ -94,6 +94,12 @@ static void print_findings(const struct printer *printer, const struct asked_cel
         fprintf(printer->out, "%s --seed 0x%016llx --episode %s\n", cell->replay,
                 (unsigned long long)report->stuck[i].seed, report->stuck[i].label);
     }
+    if (report->lasting > 0) {
+        fprintf(printer->out,
+                "      ! In %llu of %llu episodes, requests failed until a node was repaired. The "
+                "downtime includes that time. Check the failover and the health checks.\n",
+                (unsigned long long)report->lasting, (unsigned long long)report->estimate.episodes);
+    }
     if (report->estimate.unsettled > 0) {
         units_format_duration(cell->spec->fleet.episodes.settle_ns, window, sizeof(window));
         fprintf(printer->out,

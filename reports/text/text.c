@@ -164,6 +164,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
         strncmp(check->name, "crash:", strlen("crash:")) == 0 ||
         strncmp(check->name, "exit:", strlen("exit:")) == 0 ||
         strcmp(check->name, EPISODE_CHECK) == 0 ||
+        strcmp(check->name, EPISODE_CHECK_LASTING) == 0 ||
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);
     if (check->missing != NULL && !is_bad) {

@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
+#include "sim/worker/episode_review.h"
 #include "sim/worker/machine.h"
 
 #include <stdlib.h>
@@ -26,6 +27,7 @@ struct session {
     const struct cell *cell;
     episodes_run_fn *run;
     void *context;
+    struct episode_review *review; /* of the seed in progress */
 };
 
 void episodes_init(struct episodes *episodes, struct runner *runner)
@@ -94,6 +96,14 @@ static void run_one(struct session *session, const struct episode *episode, uint
     episodes->runner->episode = NULL;
 }
 
+static const struct client_view *run_for_review(void *context, const struct episode *episode)
+{
+    struct session *session = context;
+    struct result_episode row;
+    run_one(session, episode, session->review->seed, &row);
+    return row.has_struck && !session->episodes->result.is_cut ? &session->episodes->view : NULL;
+}
+
 static void add(struct decompose_sums *sums, const struct result_episode *row)
 {
     if (row->has_struck) {
@@ -102,7 +112,7 @@ static void add(struct decompose_sums *sums, const struct result_episode *row)
             .up_h = (double)row->up_ns / 3.6e12,
             .recovery_h = row->recovery_ns > 0 ? (double)row->recovery_ns / 3.6e12 : 0,
             .is_settled = row->is_settled,
-            .is_recovered = row->is_recovered,
+            .is_recovered = row->is_recovered || episode_is_lasting(row),
         };
         decompose_add(sums, &episode);
     } else {
@@ -201,21 +211,30 @@ static bool prepare(struct session *session, struct err *err)
 static void violate(const struct result_episode *row, const struct spec_fleet *fleet,
                     struct run_result *result)
 {
+    const bool is_lasting = episode_is_lasting(row);
+    const char *check = is_lasting ? EPISODE_CHECK_LASTING : EPISODE_CHECK;
     char window[32];
     units_format_duration(fleet->episodes.window_ns, window, sizeof(window));
     if (result->violations.count < RESULT_VIOLATIONS_MAX) {
         struct result_violation *violation = vec_push(&result->violations);
         *violation = (struct result_violation){
             .time_ns = row->at_ns, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
-        result_copy_text(violation->check, sizeof(violation->check), EPISODE_CHECK);
-        snprintf(
-            violation->message, sizeof(violation->message),
-            "service did not recover within %s of a transition; replay it with --episode %s#%u",
-            window, row->class_, (unsigned)row->number);
+        result_copy_text(violation->check, sizeof(violation->check), check);
+        if (is_lasting) {
+            snprintf(violation->message, sizeof(violation->message),
+                     "requests kept failing until a node was repaired; replay it with --episode "
+                     "%s#%u",
+                     row->class_, (unsigned)row->number);
+        } else {
+            snprintf(
+                violation->message, sizeof(violation->message),
+                "service did not recover within %s of a transition; replay it with --episode %s#%u",
+                window, row->class_, (unsigned)row->number);
+        }
     }
     if (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN) {
         result->verdict = VERDICT_FAIL;
-        result_copy_text(result->reason, sizeof(result->reason), EPISODE_CHECK);
+        result_copy_text(result->reason, sizeof(result->reason), check);
     }
 }
 
@@ -282,6 +301,26 @@ static void doubt_missed(const struct episodes *episodes, struct run_result *res
     }
 }
 
+/* An outage that shows the assumed quorum to be too small is no fault of the system. */
+static void judge_lasting(const struct episode_review *review, struct run_result *result)
+{
+    bool is_violated = false;
+    for (uint32_t i = 0; i < result->episodes.count; i++) {
+        const struct result_episode *row = vec_at(&result->episodes, i);
+        struct decompose_class class_;
+        if (episode_is_lasting(row) && decompose_class_parse(row->class_, &class_) &&
+            !episode_review_lacks_quorum(review, &class_)) {
+            violate(row, &review->spec->fleet, result);
+            is_violated = true;
+        }
+    }
+    if (is_violated && result->checks.count < RESULT_CHECKS_MAX) {
+        struct result_check *row = vec_push(&result->checks);
+        *row = (struct result_check){.comparisons = result->episodes.count, .is_violated = true};
+        result_copy_text(row->name, sizeof(row->name), EPISODE_CHECK_LASTING);
+    }
+}
+
 static void judge_all(const struct episodes *episodes, const struct spec_fleet *fleet,
                       struct run_result *result)
 {
@@ -290,7 +329,7 @@ static void judge_all(const struct episodes *episodes, const struct spec_fleet *
     uint32_t unsettled = 0;
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
-        const bool is_lost = row->has_struck && !row->is_recovered;
+        const bool is_lost = row->has_struck && !row->is_recovered && !episode_is_lasting(row);
         unsettled += is_lost && !row->is_settled ? 1 : 0;
         if (is_lost && row->is_settled && can_tell) {
             stuck++;
@@ -439,6 +478,7 @@ static void run_main(struct session *session, uint64_t seed, struct decompose_st
             run_one(session, &episode, seed, &row);
             adopt_violations(&episodes->result, &row, result);
             adopt_notes(&episodes->result, result);
+            episode_review_add(session->review, &episode, &episodes->view, &row);
             add(&episodes->sums[i], &row);
             decompose_add_steady(steady, (double)row.steady_ns / 3.6e12,
                                  (double)row.steady_down_ns / 3.6e12);
@@ -455,7 +495,13 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         result->verdict == VERDICT_ERROR) {
         return;
     }
-    struct session session = {episodes, cell, run, context};
+    struct session session = {episodes, cell, run, context, NULL};
+    struct episode_review review = {.spec = spec,
+                                    .fleet = &episodes->fleet,
+                                    .seed = seed,
+                                    .run = run_for_review,
+                                    .context = &session};
+    session.review = &review;
     struct decompose_steady steady = {0};
     struct err err = {0};
     const int64_t started_ns = real_cpu_ns();
@@ -470,6 +516,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         return;
     }
     run_main(&session, seed, &steady, result);
+    episode_review_finish(&review, result);
     struct estimate_sums *sums = sum_up(&session, fleet, &steady, "", result);
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
@@ -481,6 +528,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         return;
     }
     judge_all(episodes, &spec->fleet, result);
+    judge_lasting(&review, result);
     result->cpu_ns += real_cpu_ns() - started_ns;
 }
 

@@ -46,8 +46,11 @@ expect_outcome 99 "$downtime.value / 3600 | between(16.2; 16.21)" 'all(.claims[]
 expect_replay 0 .identical -- squall replay failover.yaml "$@" --set "$(limit 1h)" --out front --episode quorum-back:0-1@2#1
 expect 2 @no-match -- squall replay failover.yaml --episode quorum-back:0-1@2
 # A group that the service needs does not pass as optional.
-expect 1 'metastable-candidate' 'machine-lost:1-0@2' -- \
-    run --set 'availability.nodeGroups=[{name: front, mttf: 90d, mttr: 4h, needed: 0}]'
+expect_outcome 3 '.claims[.answer.claim] | .name == "wrong-quorum: front" and (.observed | contains("needed: any"))' -- \
+    run --set accept=null --set 'availability.nodeGroups=[{name: front, mttf: 90d, mttr: 4h, needed: 0}]'
+# Episodes in which no failure matters test nothing.
+expect_outcome 3 '.claims[.answer.claim].name == "wrong-quorum: db"' '.downtime == []' -- \
+    run --set 'accept=[never-fails]' --set system.groups.db.options.vital=9 --set availability.episodes.count=2
 
 # The exact estimator multiplies the groups' availabilities: 1 - 0.99 * (1 - 0.1 * 0.1) of 8766 h.
 scenario tiers.yaml <<'END'

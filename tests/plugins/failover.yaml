@@ -17,5 +17,5 @@ availability:
   estimator: decompose
   precision: {halfWidth: 20%}
   episodes: {settle: 1s, phase: 200ms, window: 17s, pilot: 0, count: 40}
-accept: [never-fails]
+accept: [never-fails, wrong-quorum]  # the front end serves requests even without any db node
 seeds: 1

@@ -322,7 +322,8 @@ static const struct schema_key episode_keys[] = {
      .max = DAY,
      .description = "Time for which clients are observed after the measured failure or repair. A "
                     "system that has not recovered by the end of the observation window fails the "
-                    "check named 'metastable-candidate'. The confidence interval allows for rare "
+                    "check named 'metastable-candidate', or 'outage-until-repair' if a repair "
+                    "ends the outage. The confidence interval allows for rare "
                     "outages as long as this window, so a shorter window narrows it",
      .example = "20s"},
     {.name = "pilot",

@@ -1,0 +1,48 @@
+#!/bin/bash
+# Episodes that do not fit the model of an availability estimate: another quorum, and outages that last until a repair.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+cp "$root/tests/cli/interference/wrong-quorum.yaml" web.yaml
+run()
+{
+    squall run web.yaml --jobs 1 --recheck 0% "$@"
+}
+needs() { echo "availability.services=[{name: web, needed: $1}]"; }
+limit='thresholds={"downtime{service:web}": ["value < 1h"]}'
+downtime='.downtime[0].seconds_per_year'
+supports()
+{
+    echo "claims(\"interference\") | select(.topic == \"wrong-quorum\") | .status == 3 and (.observed | contains(\"$1\"))"
+}
+
+# ---------------------------------------------------------------------------------------------- quorums
+# The wrong figure of 24 hours must neither be shown nor cross the threshold.
+expect_outcome 3 "$(supports 'needed: any')" '.downtime == []' 'claims("threshold").result == "UNKNOWN"' -- \
+    run --set "$(needs majority)" --set "$limit" --out wrong
+expect 0 -- squall report wrong
+holds 'the report has a chart of the withheld estimate' [ -z "$(find wrong/report -name 'fleet*' -o -name 'parts*')" ]
+expect 3 -- squall gate wrong
+# Both nodes are down for 8766 h / 721^2, which is 60.7 s.
+expect_outcome 0 "$downtime.value | between(55; 70)" -- run --set "$(needs any)" --set "$limit"
+expect_outcome 3 "$(supports 'needed: any')" -- run --set system.nodes=5 --set availability.mttr=1d
+{ cat web.yaml; echo 'sweep: {system.nodes: [1, 2]}'; } >swept.yaml
+expect_outcome 3 '[.downtime[].replicas] == [1]' -- squall run swept.yaml
+expect 0 -- squall report wrong-quorum
+expect_outcome 3 "$(supports 'needed: majority')" '.downtime == []' -- run --set system.model=raft --set system.nodes=3 \
+    --set "$(needs any)" --set availability.episodes.settle=10s --set availability.episodes.window=15s --set client=null --set time=null
+# No request succeeds.
+expect_outcome 3 -- run --set "$(needs any)" --set 'system.options={serviceTime: 2s}'
+
+# ---------------------------------------------------------------------------------------------- lasting outages
+# Without retries, half of the requests go to the failed node. One of the two is down for 24.3 h per year.
+set -- --set "$(needs any)" --set "$limit" --set client.retry.maxAttempts=1 --set client.route=random
+expect_outcome 1 "$downtime | (.value / 3600 | between(11; 13.3)) and .high / 3600 < 30" \
+    '[claims("check") | select(.status == 1).name] == ["outage-until-repair"]' 'claims("threshold").status == 99' \
+    '.downtime[0].causes | max_by(.share) | .cause == "outage-until-repair"' '.cells[0].success.value < 0.999' -- \
+    run "$@" --out half --recheck 100%
+# A third of the requests fail for 36.4 h per year, or for 4 times as long with a slower repair.
+expect_outcome 1 "$downtime.value / 3600 | between(42; 55)" -- run "$@" --set system.nodes=3 --set availability.mttr=4h
+expect_outcome 0 -- run "$@" --set 'expect={violated: [outage-until-repair]}'
+
+finish
