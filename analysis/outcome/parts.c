@@ -75,6 +75,25 @@ const struct decompose_report *judging_episodes(const struct judging *judging, u
     return NULL;
 }
 
+static void observe_episodes(struct judging *judging)
+{
+    unsigned long long episodes = 0;
+    unsigned long long outages = 0;
+    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
+        const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+        episodes += part->report->estimate.episodes - part->report->estimate.unsettled;
+        outages += part->report->estimate.hits;
+    }
+    if (episodes > 0) {
+        judging_observation(
+            judging, "episodes",
+            arena_printf(&judging->outcome->arena,
+                         "%llu failures and repairs of nodes; %llu caused an outage "
+                         "while a quorum was up",
+                         episodes, outages));
+    }
+}
+
 void judge_decompositions(struct judging *judging)
 {
     const struct asked *asked = judging->asked;
@@ -89,4 +108,5 @@ void judge_decompositions(struct judging *judging)
             judge_part(judging, i, comparisons > 0 ? 1.0 / comparisons : 1);
         }
     }
+    observe_episodes(judging);
 }

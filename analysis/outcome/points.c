@@ -15,7 +15,8 @@ static const struct run_spec *recovery_question(const struct run_spec *spec, str
     copy->check_count = 0;
     copy->threshold_count = 0;
     copy->expect = SPEC_EXPECT_PASS;
-    copy->verdicts_expected = 0;
+    /* Runs that missed the expected verdict were stored as failures, which must not hide doubts. */
+    copy->verdicts_expected = spec->verdicts_expected != 0 ? 1U << OUTCOME_STABLE : 0;
     copy->metastability.is_asked = true;
     return copy;
 }
@@ -24,7 +25,7 @@ static const struct run_spec *recovery_question(const struct run_spec *spec, str
 static bool is_about_points(const struct outcome_claim *claim)
 {
     return claim->kind != OUTCOME_SEEDS && claim->kind != OUTCOME_RUNS &&
-           claim->kind != OUTCOME_CHECK;
+           claim->kind != OUTCOME_EXPECTATION && claim->kind != OUTCOME_CHECK;
 }
 
 /* As in `squall run`, a doubt does not overturn a failure. */

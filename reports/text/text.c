@@ -256,7 +256,12 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
         layout_value(layout, "-");
         layout_value(layout, "-");
     } else {
-        layout_value(layout, "%s", percent_of_count(cell->ok, cell->offered).text);
+        /* An estimate replaces the rate of runs that had no failures (outcome/downtime.c). */
+        const bool is_estimated = cell->ok == cell->offered && !cell->success.is_bound;
+        layout_value(layout, "%s",
+                     is_estimated && cell->success.value < 1
+                         ? percent_of_share(cell->success.value).text
+                         : percent_of_count(cell->ok, cell->offered).text);
         layout_value(layout, "%.2f", (double)cell->attempts / (double)cell->offered);
     }
     add_recovery(layout, cell);
