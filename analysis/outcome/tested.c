@@ -194,13 +194,19 @@ static bool could_pass(const struct judging *judging, uint32_t index)
 static void offer_acceptance(struct testing *testing, const struct part *part)
 {
     struct outcome_claim *claim = part->claim;
-    const char *word = interference_row_of(part_interference(part->kind))->word;
-    if (claim->status == EXIT_UNKNOWN &&
-        spec_accepts(testing->judging->asked->cells[part->cell].spec, word, part->name)) {
+    const struct interference_row *row = interference_row_of(part_interference(part->kind));
+    if (claim->status != EXIT_UNKNOWN) {
+        return;
+    }
+    if (spec_accepts(testing->judging->asked->cells[part->cell].spec, row->word, part->name)) {
         claim->status = EXIT_HELD;
         claim->is_expected = claim->kind != OUTCOME_CHECK; /* that would mean a violation */
         claim->is_open = true;
         claim->observed = arena_printf(testing->arena, "%s (accepted)", claim->observed);
+    } else if (claim->message[0] == '\0') {
+        claim->message =
+            arena_printf(testing->arena, "%s. To tolerate this, add `accept: [%s]`", row->remedy,
+                         judging_accept_entry(testing->judging, row->word, part->name));
     }
 }
 

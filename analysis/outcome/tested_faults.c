@@ -148,7 +148,9 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
         part->state = PART_EXCUSED;
         return;
     }
-    testing_adopt(part, claim, claim->gap == NULL);
+    /* A power loss that kept all unsynced data has still stopped its nodes. */
+    const char *survived = interference_row_of(INTERFERENCE_UNSYNCED_DATA_SURVIVED)->word;
+    testing_adopt(part, claim, claim->gap == NULL || strcmp(claim->gap, survived) == 0);
     if (part->state != PART_CLEARED || is_checked_after(testing, part, spec, spec->limit_ns)) {
         return;
     }

@@ -27,6 +27,7 @@ kinds=$(${CC:-cc} -E -P -xc '-DINTERFERENCE(kind, word, key, rule, ...)=word key
 holds 'the table has no kinds' [ -n "$kinds" ]
 while read -r word key rule <&3; do
     [ "$word" != incomplete-bundle ] || continue # programs_bundle_runs.sh tests it
+    [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
     if [ "$rule" = RULE_NEVER ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"
         shows "^  warning: .*$key"

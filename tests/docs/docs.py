@@ -194,6 +194,7 @@ def check_accept_kinds(page: Path) -> Iterator[Result]:
     if page != ROOT / "docs" / "reference" / "unknown.md":
         return
     source = read(ROOT / "sim/spec/unmet.def") + read(ROOT / "sim/spec/interference.def")
+    source += re.sub(r"^PART\((\w+), \w+,", r"INTERFERENCE(\1,", read(ROOT / "sim/spec/part.def"), flags=re.M)
     kinds = re.findall(r'^UNMET\(\w+,\s+"(.*?)"|^INTERFERENCE\(\w+,\s+"(.*?)",\s+"(.*?)"', source, re.M)
     wanted = {(unmet or word, key) for unmet, word, key in kinds}
     rows = set(re.findall(r"^\| `([\w-]+)` \|[^|\n]*\|[^|\n]*\| (?:`(.*?)`|–) \|", read(page), re.M))

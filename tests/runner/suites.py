@@ -31,6 +31,8 @@ TOO_LONG = {
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
     'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
     'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
+# CI breaks these, and the templates without programs. `make soak` breaks all templates and passing scenarios with programs.
+BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SLOW_TIDY = {'headers', 'lints'}
 # The readers of images, Compose files, bundles and HTTP. These items also run as sanitized/NAME.
@@ -74,6 +76,20 @@ def scenario_items(squall):
             has_sweep = re.search(r'^(sweep|extends):', text, re.M)
             if has_sweep and group != 'process' and stem != 'downtime-by-replica-count':
                 yield script(f'replay/{name}', 'tests/scenarios/replays.py', squall, path, tier='extra', source='')
+
+
+def break_items(squall):
+    table = (ROOT / 'sim/cli/new/templates.def').read_text()
+    built_in = re.findall(r'^TEMPLATE\(.*?\.name = "(.*?)"', table, re.M)
+    subjects = {name: name for name in built_in + re.findall(r'^RECIPE\("(.*?)"', table, re.M)}
+    for path, stem in files('scenarios/*/*.yaml', 'tests/scenarios/*.yaml'):
+        text = (ROOT / path).read_text()
+        if (path.startswith('scenarios/servers/') or 'model: process' in text) and not re.search('^expect:', text, re.M):
+            subjects.setdefault(stem, path)
+    for name, subject in subjects.items():
+        is_light = name in built_in or name in BROKEN_IN_CI
+        yield script(f'{"" if is_light else "soak/"}breaks/{name}', 'tests/scenarios/breaks.py', squall, subject,
+                     tier='extra' if is_light else 'soak', is_too_long=f'servers/{name}' in TOO_LONG)
 
 
 def tidy_items(build):
@@ -170,7 +186,7 @@ def items(build):
     seconds = {name: float(value) for value, name in rows(TIMES)}
     extra |= {name for name, value in seconds.items() if name.startswith('scenario/') and value >= LONG_SCENARIO_S}
     tiers = {
-        '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall),
+        '': [*units.release_items(build, extra), *tidy_items(build), *scenario_items(squall), *break_items(squall),
              *check_items(build, squall)],
         'extra': extra_items(build, squall, extra),
         'soak': soak_items(build, squall),

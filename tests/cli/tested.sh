@@ -1,0 +1,113 @@
+#!/bin/bash
+# Untested parts: every kind of sim/spec/part.def, and the observations that clear them.
+# shellcheck disable=SC2016 # the programs expand their variables on the nodes
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+cp -r "$root"/tests/cli/tested/* "$root"/tests/cli/interference/*.yaml .
+sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
+
+# run WORD [OPTION...]
+run()
+{
+    squall run "$1.yaml" --allow-processes --jobs 1 --recheck 0% "${@:2}"
+}
+untested()
+{
+    echo "[.parts[] | select(.tested | not) | .kind] | index(\"$1\") != null"
+}
+doubts()
+{
+    echo "[claims(\"untested\") | select(.status == 3) | .name] == [$1]"
+}
+all_tested='all(.parts[]; .tested)'
+
+# ---------------------------------------------------------------------------------------------- every kind
+# The scenario of each kind names the one setting that clears its part.
+kinds=$(${CC:-cc} -E -P -xc '-DPART(kind, noun, word, ...)=noun word' "$root/sim/spec/part.def" | xargs -n 2)
+holds 'the table has no kinds' [ -n "$kinds" ]
+while read -r noun word <&3; do
+    expect_outcome 3 "$(untested "$noun")" -- run "$word"
+    expect_outcome 0 "$(untested "$noun")" -- run "$word" --set "accept=[$word]"
+    expect_outcome 0 "$(untested "$noun") | not" -- run "$word" --set "$(sed -n 's/^# control: //p' "$word.yaml")" --out control --restart
+done 3<<<"$kinds"
+
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- run untested-load
+snapshot load answer
+expect 3 -- squall gate out/untested-load
+expect 3 @no-effect=users -- run untested-load --set 'accept=["untested-load: user"]'
+expect_outcome 0 "$(doubts '')" -- run untested-request --set 'accept=["untested-request: users/cart"]'
+
+# ---------------------------------------------------------------------------------------------- loads
+load()
+{
+    run untested-load --out other --restart "$@"
+}
+good='{rate: 20/s, requests: [{path: /}]}'
+bad='{rate: 1/s, requests: [{path: /missing}]}'
+expect_outcome 0 "$(doubts '')" -- load --set 'thresholds={success: ["rate < 1%"]}'
+expect_outcome 99 "$(doubts '')" -- load --set 'thresholds={success: ["rate > 1%"]}'
+# These thresholds cannot see the failures.
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- load --set 'thresholds={"failures{status:timeout}": ["rate < 1%"]}'
+expect_outcome 3 "$(doubts '"untested-load: rare"')" -- load --set "load={users: $good, rare: $bad}" --set 'thresholds={success: ["rate > 80%"]}'
+# A command check examines what the load has left.
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- load --set 'checks=[always: {name: fine, command: "true"}]'
+expect_outcome 1 "$(doubts '')" -- load --set 'checks=[always: {name: fine, command: "false"}]'
+
+# The server listens again after its restart, but has lost its page.
+crash='faults=[{name: crash, kind: NodeChaos, action: kill, at: 500ms, duration: 500ms}]'
+restarted()
+{
+    load --set 'load.users.requests=[{path: /}]' --set time.limit=5s --set "$crash" "$@"
+}
+forgets='system.options.command=[sh, -c, "echo up >index.html; mkdir once || rm index.html; exec busybox httpd -f"]'
+expect_outcome 0 "$all_tested" '[.tested[].topic] | index("faults") != null' -- restarted
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets"
+expect_outcome 0 "$(doubts '')" -- restarted --set "$forgets" --set 'thresholds={success: ["rate > 1%"]}'
+
+# ---------------------------------------------------------------------------------------------- services
+# service COMMAND [OPTION...]: the worker runs this command.
+service()
+{
+    run untested-service --out other --restart --set "system.groups.worker.options.command=[sh, -c, '$1']" "${@:2}"
+}
+worker=system.groups.worker
+broken='"untested-service: worker"'
+kill_worker=(--set 'faults.crash.selector={group: worker}')
+probe="$worker.options.healthcheck={test: [CMD, ls, well], interval: 200ms, retries: 1}"
+expect_outcome 3 "$(doubts "$broken")" -- service 'touch well; sleep 1; rm well; sleep 999' --set "$probe" --set "$worker.options.readyTimeout=2s"
+expect 3 -- typed "$(jq -r '.outcomes[0].claims[] | select(.kind == "untested") | .replay' "$json")"
+# A node that recovers late gets its readyTimeout.
+expect_outcome 0 "$all_tested" -- service 'touch well; sleep 1; rm well; sleep 3; touch well; sleep 999' --set "$probe"
+expect_outcome 3 "$(doubts "$broken")" -- service 'touch well; sleep 0.7' --set "$probe"
+expect_outcome 0 "$all_tested" -- service 'sleep 0.7'
+expect_outcome 0 "$all_tested" -- service 'sleep 2' --set "$worker.options.oneShot=true"
+# The job completes before the fault in some runs.
+random='faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: web}, every: {mean: 1s}, duration: 100ms}]'
+expect_outcome 0 "$all_tested" -- service 'sleep 1' --set "$random" --seed 1..8
+expect_outcome 3 "$(doubts "$broken")" -- service 'mkdir once && exec busybox httpd -f; sleep 999' "${kill_worker[@]}"
+expect_outcome 0 "$all_tested" -- service 'mkdir once || sleep 5; exec busybox httpd -f' "${kill_worker[@]}"
+expect_outcome 3 "$(doubts "$broken")" -- service 'mkdir once && sleep 999; exit 1' "${kill_worker[@]}" \
+    --set "$worker.options.expectedExit={status: 1}" --set "$worker.host.restart={policy: always}" --set "$worker.options.readyTimeout=3s"
+expect_outcome 0 "$all_tested" -- service 'sleep 999' "${kill_worker[@]}" --set faults.crash.duration=forever --set "$worker.host.restart={policy: never}"
+
+# ---------------------------------------------------------------------------------------------- faults
+fault()
+{
+    run untested-fault --out other --restart "$@"
+}
+missed='"untested-fault: crash"'
+expect_outcome 3 "$(doubts "$missed")" -- fault --set faults.crash.at=3s --set load.users.duration=2500ms
+expect_outcome 99 "$(doubts '')" -- fault --set faults.crash.duration=forever
+expect_outcome 0 "$(doubts '')" -- fault --set system.model=sqlite-single --set 'checks=[always: {invariant: no-lost-acked-write}]'
+# No choice of squall's makes a fault as rare as this.
+expect_outcome 3 'claim("crash") | is({gap: "not-injected", status: 3})' -- \
+    fault --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {mean: 1h}, duration: 10ms}]'
+
+# ---------------------------------------------------------------------------------------------- policies and logs
+expect_outcome 3 "$(doubts '"untested-policy: users"')" -- run untested-policy --out other --restart \
+    --set 'client.retry={maxAttempts: 1}' --set 'client.hedging={enabled: true, maxAttempts: 2, hedgingDelay: 50ms}'
+expect_outcome 0 'claim("split-brain") | is({kind: "check", status: 0})' -- run nothing-checked --out other --restart \
+    --set 'system.options.forbiddenLog={split-brain: two primaries}'
+
+finish
