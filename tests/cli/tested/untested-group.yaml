@@ -1,6 +1,6 @@
 squall: 2
 name: untested-group
-# control: load.more={rate: 20/s, target: api}
+# control: load={users: {rate: 20/s, target: other}, more: {rate: 20/s, target: api}}
 time: {warmup: 0s, limit: 1s}
 system:
   groups:
