@@ -32,7 +32,7 @@ simulated 1 o3
 expect 0 -- squall run tiny --quick --seed 1..500 --out o4
 simulated 10 o4
 expect 0 '^tiny: PASS \(exit 0\)$' '!linearizable' '!results.sqlite' -- squall run tiny -q --out o4 --seed 1
-expect 0 'ok   always' '!✓' -- env LC_ALL=C squall run tiny --out o4
+expect 0 'ok   always' '!✓' -- env LC_ALL=C squall run tiny --out o4 --details
 sed 's/name: tiny/name: second/' tiny.yaml >second.yaml
 expect 0 '^2 [^0-9]+ 2 .*: PASS \(exit 0\)' -- squall run tiny.yaml second.yaml -q
 # expect.library: only another version of the same library skips a scenario.

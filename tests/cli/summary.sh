@@ -65,7 +65,7 @@ shows '\(exit 3\)' '\? .* late-1 ' '^ +requests: '
 fits 'a failure among many thresholds' squall run crowded.yaml --set "$thresholds" --set "$kill" --out failed
 shows '\(exit 1\)' '✗ always +no-lost-acked-write' '^ +requests: '
 expect 1 -- typed "$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | tail -n 1)"
-fits 'an expected failure' squall run crowded.yaml --set "$kill" --set 'expect={violated: [no-lost-acked-write]}' --out expected
+fits 'a declared violation' squall run crowded.yaml --set "$kill" --set 'expect={violated: [no-lost-acked-write]}' --out expected
 shows '\(exit 0\)' '^ +squall replay ' '^ +requests: '
 
 # An untested part names the key that tolerates it, and stays in the summary once it is accepted.
