@@ -92,18 +92,18 @@ static void add_latency(struct harm *harm, const struct sample *run, double serv
 {
     const double start_ns = run->has_retries ? run->values[COMPUTATION_START_MAX][0] : 0;
     const double down = fmin(run->values[COMPUTATION_DOWN][0] / run->measured_ns, 1);
-    const double delay_ns =
+    const double most_ns =
         fmax(run->values[COMPUTATION_DELAY_MAX][0], run->values[COMPUTATION_JOB_MAX][0]);
     for (uint32_t i = 0; i < COMPUTATION_LEVELS; i++) {
         const double level_ns = (double)computation_level_ns(i);
-        const double middle_ns = (level_ns + fmin(2 * level_ns, delay_ns)) / 2;
+        const double middle_ns = (level_ns + fmin(2 * level_ns, most_ns)) / 2;
         harm->delayed[i] += delayed_share(run, level_ns) + (level_ns < start_ns ? down : 0);
         harm->wait_ns += fmax(2 * (middle_ns - level_ns), 0) / run->measured_ns *
-                         beyond(run->values[COMPUTATION_LATE], delay_ns, middle_ns);
+                         beyond(run->values[COMPUTATION_LATE], most_ns, middle_ns);
     }
     harm->wait_ns += down * start_ns / 2;
     harm->service_ns += service_ns;
-    harm->delay_ns = fmax(harm->delay_ns, delay_ns);
+    harm->delay_ns = fmax(harm->delay_ns, most_ns);
     harm->retried_start_ns = fmax(harm->retried_start_ns, start_ns);
 }
 

@@ -54,8 +54,8 @@ static void drain(const struct world *world, struct backlog *backlog, int64_t un
             max_i64(min_i64(below_ns, until_ns) - from_ns, 0);
     }
     if (from_ns < until_ns) {
-        const int64_t left_ns = backlog->total_ns - (from_ns - backlog->at_ns);
-        raise_to(&backlog->figures, COMPUTATION_DELAY_MAX, min_i64(delay_ns, left_ns));
+        const int64_t queued_ns = backlog->total_ns - (from_ns - backlog->at_ns);
+        raise_to(&backlog->figures, COMPUTATION_DELAY_MAX, min_i64(delay_ns, queued_ns));
     }
     backlog->total_ns = max_i64(backlog->total_ns - (until_ns - backlog->at_ns), 0);
     backlog->charged_ns = max_i64(backlog->charged_ns - (until_ns - backlog->at_ns), 0);
