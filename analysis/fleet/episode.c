@@ -20,7 +20,7 @@
 #include <string.h>
 
 #define TRANSITION_LOST "episode.lost"
-#define TRANSITION_BACK "episode.back"
+#define TRANSITION_BACK EPISODE_FAULT_BACK
 #define FAULTS          3
 #define PATIENCE_MAX_NS (60 * NS_PER_S)
 
@@ -310,6 +310,15 @@ bool episode_is_served(const struct run_spec *spec, const struct client_view *vi
     const struct client_span last = client_view_span(view, from_ns, until_ns);
     return last.asked > 0 && (unsigned __int128)last.ok << 32 >=
                                  (unsigned __int128)spec->availability.success_min * last.asked;
+}
+
+int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
+                                 const struct client_view *view)
+{
+    const int64_t end_ns = episode_end_ns(spec, episode);
+    const int64_t late_ns = end_ns - spec->fleet.episodes.window_ns / 2;
+    const struct client_span late = client_view_span(view, late_ns, end_ns);
+    return late.ok < late.asked ? late_ns : episode->at_ns - (episode->back ? 0 : lead_of(spec));
 }
 
 struct episode_limits episode_limits_of(const struct run_spec *spec,

@@ -32,6 +32,9 @@
 /* The quorum that a seed's episodes support, if it differs from the assumed one. The name ends with
  * 0 for the first group, or with the position in `nodeGroups`. */
 #define EPISODE_METRIC_NEEDED "episodes.needed."
+/* The names of the faults that an episode adds. */
+#define EPISODE_FAULT_PREFIX "episode."
+#define EPISODE_FAULT_BACK   EPISODE_FAULT_PREFIX "back"
 
 /* Stages have different episodes: those of the pilot decide how many of the others there are. */
 enum episode_stage { EPISODE_PILOT, EPISODE_MAIN };
@@ -71,6 +74,10 @@ int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episod
 /* Is what is asked in a span answered, as far as a window counts as up? */
 bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,
                        int64_t until_ns);
+/* The start of the requests that show the outage best. That is the second half of the window if
+ * requests still fail there, and else the time from which the transition can affect a request. */
+int64_t episode_evidence_from_ns(const struct run_spec *spec, const struct episode *episode,
+                                 const struct client_view *view);
 /* The range of `outage_ns` in the episodes of a class. */
 struct episode_limits {
     int64_t outage_ns_min;

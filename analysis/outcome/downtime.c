@@ -362,10 +362,12 @@ static void add_precision(struct judging *judging, const struct decompose_report
                                               : arena_printf(arena, " and run %llu seeds",
                                                              (unsigned long long)advice->seeds));
     char window[32];
+    const char *longest = report->lasting > 0 ? "the time to repair"
+                                              : units_format_duration(fleet->episodes.window_ns,
+                                                                      window, sizeof(window));
     row->precision_note =
-        arena_printf(arena, "The CI allows for rare outages of up to %s. %s +/-%g%%.",
-                     units_format_duration(fleet->episodes.window_ns, window, sizeof(window)), step,
-                     100 * target);
+        arena_printf(arena, "The CI allows for rare outages of up to %s. %s +/-%g%%.", longest,
+                     step, 100 * target);
     if (advice->window_ns > 0) {
         row->precision_note = arena_printf(
             arena,

@@ -114,6 +114,9 @@ const char *judging_text(struct judging *judging, const char *text);
 /* The command that repeats a run of a cell and checks its digest; `seed` as the results file has
  * it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
+/* The same for an episode; "": there is none. `label` is as for episode_choose. */
+const char *judging_replay_episode(struct judging *judging, uint32_t cell, uint64_t seed,
+                                   const char *label);
 
 /* The faults that a failing run's seed chose, as in `outcome_failure.struck`. */
 const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed);

@@ -14,8 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DIGEST_SIZE 17
-
 const char *outcome_kind_name(enum outcome_kind kind)
 {
     static const char *const names[] = {"check",         "probe",        "threshold", "expectation",
@@ -49,30 +47,6 @@ const char *outcome_verdict_name(uint32_t verdict)
 const char *judging_text(struct judging *judging, const char *text)
 {
     return arena_strdup(&judging->outcome->arena, text);
-}
-
-static bool take_digest(void *context, const struct results_row *row)
-{
-    (void)snprintf(context, DIGEST_SIZE, "%s", row->values[0].text);
-    return false;
-}
-
-/* A run that has crashed or exceeded its CPU limit has no digest to expect. */
-const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed)
-{
-    static const char sql[] = "SELECT trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) AND "
-                              "seed=?2 AND verdict<>'error' AND trace_hash<>printf('%016x', 0)";
-    const struct asked_cell *asked = &judging->asked->cells[cell];
-    struct arena *arena = &judging->outcome->arena;
-    char digest[DIGEST_SIZE] = "";
-    if (seed == NULL || asked->replay == NULL) {
-        return "";
-    }
-    const char *const parameters[] = {arena_printf(arena, "%lld", (long long)asked->id), seed};
-    judging->is_fine = judging->is_fine && results_query(judging->results, sql, parameters, 2,
-                                                         take_digest, digest, judging->err);
-    return arena_printf(arena, "%s --seed %s%s%s", asked->replay, seed,
-                        digest[0] != '\0' ? " --expect-hash " : "", digest);
 }
 
 void judging_claim(struct judging *judging, struct outcome_claim claim)

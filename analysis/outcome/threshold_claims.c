@@ -4,6 +4,7 @@
  * only reported. A threshold that was evaluated in no cell proves nothing. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/fleet/decompose_store.h"
 #include "analysis/outcome/compare.h"
 #include "analysis/outcome/crossing.h"
 #include "sim/base/base.h"
@@ -83,6 +84,14 @@ static void name_worst_run(struct judging *judging, const struct limit *limit,
                            struct outcome_claim *claim)
 {
     struct crossing_run worst = {.is_found = false};
+    const struct decompose_report *episodes = limit->data->episodes;
+    if (limit->spec->estimate.service != NULL && episodes != NULL &&
+        episodes->worst.label[0] != '\0') {
+        claim->seed = episodes->worst.seed;
+        claim->replay =
+            judging_replay_episode(judging, limit->cell, claim->seed, episodes->worst.label);
+        return;
+    }
     judging->is_fine =
         judging->is_fine &&
         crossing_find_worst(limit->spec, limit->data, judging->results,

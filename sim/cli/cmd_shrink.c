@@ -7,11 +7,16 @@
 #include "sim/cli/failure.h"
 #include "sim/cli/open_bundle.h"
 
+#include "analysis/outcome/crossing.h"
 #include "sim/base/units.h"
+#include "sim/search/episode_scenario.h"
 #include "sim/search/shrink.h"
+#include "sim/worker/episodes.h"
 #include "sim/worker/interrupt.h"
 
 #include <argp.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define RUNS_USUAL 10000
 
@@ -27,16 +32,21 @@ static const char doc[] =
     "threshold; 3 if the time "
     "budget ran out during the first run; 130 if interrupted.";
 
-enum { KEY_RUNS = 256 };
+enum { KEY_RUNS = 256, KEY_EPISODE };
 
 static const struct argp_option options[] = {
     {"max-runs", KEY_RUNS, "N", 0, "stop after this many runs (default 10000)", 0},
+    {"episode", KEY_EPISODE, "CLASS[#N]", 0,
+     "minimize this episode of the estimator 'decompose' (default: the one that the results name)",
+     0},
     {"quiet", 'q', NULL, 0, "do not print progress", 0},
     {0},
 };
 
 struct arguments {
     struct failure_options failure;
+    const char *episode;
+    const char *expected; /* --expect-hash of that episode */
     uint64_t runs_max;
     bool is_quiet;
 };
@@ -50,6 +60,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_RUNS:
         arguments->runs_max = parse_count(state, argument, UINT32_MAX);
+        return 0;
+    case KEY_EPISODE:
+        arguments->episode = argument;
         return 0;
     case 'q':
         arguments->is_quiet = true;
@@ -133,6 +146,68 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
     return status;
 }
 
+static bool plan_episode(const struct failure *failure, const char *label, struct episode *episode)
+{
+    const struct run_spec *spec = &failure->cell->spec;
+    struct decompose_class class_;
+    uint32_t number = 0;
+    if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
+        !episodes_parse(label, &class_, &number) || !episode_is_possible(spec, &class_)) {
+        diagnostics_error(MISTAKE_NO_MATCH, "'%s' has no episode '%s'", spec->name, label);
+        return false;
+    }
+    episode_plan(spec, EPISODE_MAIN, failure->seed, &class_, number, episode);
+    return true;
+}
+
+/* The threshold of an episode's scenario stands for the checks and thresholds of the estimate. */
+static const char *check_in_episode(const struct run_spec *spec, const char *name)
+{
+    if (name == NULL || strcmp(name, EPISODE_CHECK) == 0 ||
+        strcmp(name, EPISODE_CHECK_LASTING) == 0) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        if (crossing_is_named(&spec->thresholds[i], name)) {
+            return NULL;
+        }
+    }
+    return name;
+}
+
+static int shrink_episode(const struct arguments *arguments, const struct failure *failure,
+                          const char *label)
+{
+    struct episode episode;
+    struct episode_scenario scenario;
+    struct diag diag;
+    if (!plan_episode(failure, label, &episode)) {
+        return EXIT_USAGE;
+    }
+    diag_init(&diag);
+    int status = EXIT_USAGE;
+    if (episode_scenario_open(&scenario, failure->cell, &episode, &diag)) {
+        struct arguments own = *arguments;
+        own.failure.check = check_in_episode(&failure->cell->spec, own.failure.check);
+        const struct failure rewritten = {.cell = &scenario.opened.plan.cells[0],
+                                          .seed = episode.seed};
+        if (own.expected == NULL || strtoull(own.expected, NULL, 16) == scenario.digest) {
+            status = shrink(&own, &rewritten);
+        } else {
+            diagnostics_error(MISTAKE_DIFFERENT_DIGEST,
+                              "the episode has the digest %016llx instead of %s. To use it anyway, "
+                              "omit --expect-hash",
+                              (unsigned long long)scenario.digest, own.expected);
+            status = EXIT_NONDETERMINISM;
+        }
+        episode_scenario_close(&scenario);
+    } else {
+        diag_print(&diag, stderr);
+    }
+    diag_release(&diag);
+    return status;
+}
+
 int cmd_shrink(int argc, char **argv)
 {
     static const struct argp_child children[] = {
@@ -147,10 +222,16 @@ int cmd_shrink(int argc, char **argv)
          file_starts_with(output, BUNDLE_LINE))) {
         arguments.failure.output_kind = OUTFILE_SCENARIO; /* an earlier result of this command */
     }
+    if (arguments.episode != NULL) {
+        arguments.expected = arguments.failure.expected;
+        arguments.failure.expected = NULL;
+    }
     struct failure failure;
     int status = failure_open(&failure, &arguments.failure);
     if (status == EXIT_HELD) {
-        status = shrink(&arguments, &failure);
+        const char *episode = arguments.episode != NULL ? arguments.episode : failure.episode;
+        status = episode != NULL ? shrink_episode(&arguments, &failure, episode)
+                                 : shrink(&arguments, &failure);
         failure_close(&failure);
     }
     return status;

@@ -5,6 +5,7 @@
 #include "sim/cli/failure.h"
 
 #include "analysis/recovery/metastability.h"
+#include "analysis/fleet/episode_choice.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
 #include "models/models.h"
@@ -141,7 +142,9 @@ struct choice {
     const char *command;   /* replays the cell from the scenario file; "": not stored */
     const char *settings;  /* PATH=VALUE of each axis, one per line */
     const char *threshold; /* the crossed threshold that names the run; "": none */
-    bool has_overrides;    /* the campaign was run with --set */
+    int64_t run_id;
+    struct episode_choice episode;
+    bool has_overrides; /* the campaign was run with --set */
     bool is_failing;
     bool is_experiment;
     bool is_other_build;
@@ -197,6 +200,10 @@ static bool take_run(void *context, const struct results_row *row)
     choice->is_other_build = strcmp(row->values[9].text, build_version()) != 0;
     choice->cell_id = row->values[10].integer;
     choice->threshold = arena_strdup(&choice->arena, row->values[11].text);
+    const char *episode = episode_label_in(row->values[12].text);
+    choice->run_id = row->values[13].integer;
+    (void)snprintf(choice->episode.label, sizeof(choice->episode.label), "%s",
+                   episode != NULL ? episode : "");
     /* The command has one --set for each axis, and one for each override. */
     choice->has_overrides =
         count_parts(choice->command, " --set ") > count_parts(choice->settings, "\n");
@@ -210,13 +217,14 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
                        struct err *err)
 {
     static const char sql[] =
-        "WITH crossed AS MATERIALIZED (SELECT cell_id, ord, name, iif(replay='', '', "
+        "WITH crossed AS MATERIALIZED (SELECT cell_id, ord, name, replay, iif(replay='', '', "
         "substr(replay, "
         "instr(replay, ' --seed 0x')+8, 18)) AS seed, ?4<>'' AND (name=?4 OR instr(name, "
         "?4||':')=1 "
         "OR instr(name, ?4||'{')=1) AS is_asked FROM claim WHERE kind='threshold' AND status=99), "
         "best AS (SELECT r.seed, r.cell_id, r.verdict IN ('fail','error') AS violates, "
-        "r.cell_id IN (SELECT cell_id FROM crossed) AS crosses, k.name AS threshold FROM run r "
+        "r.cell_id IN (SELECT cell_id FROM crossed) AS crosses, k.name AS threshold, iif(r.verdict "
+        "IN ('fail','error') AND k.is_asked IS NOT 1, '', k.replay) AS replay, r.run_id FROM run r "
         "JOIN "
         "cell c USING(cell_id) LEFT JOIN crossed k ON k.cell_id=r.cell_id AND k.seed=r.seed "
         "WHERE (r.cell_id IN (SELECT cell_id FROM outcome_cell) OR "
@@ -226,7 +234,8 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
         "r.events, r.run_id LIMIT 1) "
         "SELECT b.seed, c.label, o.file, coalesce(o.yaml, s.yaml), c.params, p.command, (SELECT "
         "group_concat(name||'='||value||char(10), '') FROM cell_param WHERE cell_id=c.cell_id), "
-        "b.violates OR b.crosses, o.yaml IS NULL, d.version, c.cell_id, b.threshold FROM best b "
+        "b.violates OR b.crosses, o.yaml IS NULL, d.version, c.cell_id, b.threshold, b.replay, "
+        "b.run_id FROM best b "
         "JOIN cell c USING(cell_id) JOIN scenario "
         "s USING(scenario_id) JOIN build d USING(build_id) LEFT JOIN cell_replay p USING(cell_id) "
         "LEFT JOIN outcome o";
@@ -239,7 +248,9 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
                                       asked->check != NULL ? asked->check : ""};
     struct results *results = results_open(path, RESULTS_READ, err);
     const bool is_read = results != NULL && results_know_asked(results, err) &&
-                         results_query(results, sql, parameters, 4, take_run, choice, err);
+                         results_query(results, sql, parameters, 4, take_run, choice, err) &&
+                         (choice->episode.label[0] != '\0' ||
+                          episode_choose(results, choice->run_id, NULL, &choice->episode, err));
     struct err later = {0};
     results_close(results, &later);
     return is_read && (choice->label != NULL ||
@@ -509,6 +520,9 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         failure->seed = choice.seed;
         if (status == EXIT_HELD && choice.threshold != NULL && choice.threshold[0] != '\0') {
             failure->threshold = arena_strdup(&failure->opened.plan.arena, choice.threshold);
+        }
+        if (status == EXIT_HELD && choice.episode.label[0] != '\0') {
+            failure->episode = arena_strdup(&failure->opened.plan.arena, choice.episode.label);
         }
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;

@@ -47,6 +47,7 @@ struct failure {
     int64_t cell_id;       /* in the results, if the scenario came from there; else 0 */
     const char *command;   /* replays the stored cell from the scenario file; NULL: not known */
     const char *threshold; /* the crossed threshold that names this run in the results, or NULL */
+    const char *episode;   /* the label of the episode that shows the stored failure, or NULL */
 };
 
 /* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing. */

@@ -41,8 +41,25 @@ expect_outcome 1 "$downtime | (.value / 3600 | between(11; 13.3)) and .high / 36
     '[claims("check") | select(.status == 1).name] == ["outage-until-repair"]' 'claims("threshold").status == 99' \
     '.downtime[0].causes | max_by(.share) | .cause == "outage-until-repair"' '.cells[0].success.value < 0.999' -- \
     run "$@" --out half --recheck 100%
+stored half 'SELECT count(*) > 0 FROM story'
+line=$(jq -r '.outcomes[0].failures[0].replay' "$json")
+expect 0 '"identical":true' 'episode machine-lost:2-1' episode.lost -- typed "$line" --format json
+expect 0 'episode machine-lost:2-1' episode.lost -- squall replay half
+expect 0 -- typed "${line/replay/shrink}" --max-runs 30 -o typed.yaml
+expect 4 @different-digest -- squall shrink half --episode machine-lost:2-1#1 --expect-hash 0123456789abcdef
+expect 2 @no-match -- squall shrink half --episode machine-lost:3-2
+expect 0 -- squall shrink half --max-runs 30 -o small.yaml
+expect_outcome 99 '[claims("fault").name] == ["lost"]' -- squall run small.yaml
+expect_outcome 0 -- squall run small.yaml --set faults=null
 # A third of the requests fail for 36.4 h per year, or for 4 times as long with a slower repair.
 expect_outcome 1 "$downtime.value / 3600 | between(42; 55)" -- run "$@" --set system.nodes=3 --set availability.mttr=4h
 expect_outcome 0 -- run "$@" --set 'expect={violated: [outage-until-repair]}'
+
+# A threshold that no failing episode explains names the episode with the largest cost.
+expect_outcome 99 'claims("threshold").replay | test("--episode quorum-lost:1-0")' -- \
+    run --set "$(needs any)" --set "$limit" --set system.nodes=1 --out single
+expect 0 'episode quorum-lost:1-0' episode.lost -- squall replay single
+expect 0 -- squall shrink single --max-runs 30 -o single.yaml
+expect_outcome 99 -- squall run single.yaml
 
 finish

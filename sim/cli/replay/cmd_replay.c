@@ -19,6 +19,7 @@
 #include "analysis/recovery/metastability.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
+#include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -38,33 +39,43 @@
 #include "sim/worker/story/failure_trace.h"
 #include "sim/worker/limit_note.h"
 #include "sim/worker/runner.h"
+#include "sim/worker/story/episode_story.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* What became of the episode. */
-static void tell_episode(const struct run_spec *spec, const struct episode *episode,
-                         const struct world *world, const struct run_result *result)
+static void tell_episode(const struct failure_trace *run, const struct episode *episode,
+                         const struct run_result *result, bool has_story, struct text *out)
 {
+    const struct world *world = run->runner->world;
     struct client_view view;
     struct result_episode row;
     char at[32];
     client_view_init(&view);
     client_view_read(&view, world->spec, world->history.operations.items,
                      world->history.operations.count, result->sim_ns);
-    episode_judge(spec, episode, result, &view, &row);
+    episode_judge(&run->cell->spec, episode, result, &view, &row);
+    const bool has_outage = client_view_span(&view, 0, result->sim_ns).down_ns > 0;
     client_view_release(&view);
-    printf("  episode %s#%u: ", row.class_, (unsigned)row.number);
+    text_printf(out, "  episode %s#%u: ", row.class_, (unsigned)row.number);
     if (!row.has_struck) {
-        printf("no node matched, so the fault was not injected\n");
+        text_add(out, "no node matched, so the fault was not injected\n");
         return;
     }
-    printf("transition at %s, outage %.6f s, %s\n", units_format_instant(row.at_ns, at, sizeof(at)),
-           (double)row.outage_ns / 1e9,
-           !row.is_settled    ? "but the service was already down before it"
-           : row.is_recovered ? "recovered"
-                              : "NOT RECOVERED");
+    text_printf(out, "transition at %s, outage %.6f s, %s\n",
+                units_format_instant(row.at_ns, at, sizeof(at)), (double)row.outage_ns / 1e9,
+                !row.is_settled    ? "but the service was already down before it"
+                : row.is_recovered ? "recovered"
+                                   : "NOT RECOVERED");
+    if (has_story && (has_outage || result_first_violation(result) != NULL)) {
+        struct story story;
+        story_init(&story);
+        episode_story_make(run, episode, result, &story);
+        story_write_text(&story, out);
+        story_release(&story);
+    }
 }
 
 /* The note that makes `squall run` doubt a pass, because the run has not tested what it should; or
@@ -475,20 +486,24 @@ static void finish_run(struct runner *runner, struct replay_arguments *arguments
     }
 }
 
+static bool has_stories(const struct replay_arguments *arguments)
+{
+    return !arguments->is_traced && arguments->record == NULL;
+}
+
 /* Appends the stories of a whole run. `arms` is NULL unless the other arms are to be run. */
 static void explain_run(const struct failure_trace *run, struct replay_arguments *arguments,
                         struct arms *arms, struct run_result *result, struct text *story)
 {
-    const bool has_stories = !arguments->is_traced && arguments->record == NULL;
-    if (has_stories && !arguments->has_episode) {
+    if (has_stories(arguments)) {
         replay_stories_write(run, result, arguments, story);
     }
     if (arms != NULL) {
         judge_arms(run->runner, arms, run->cell, result);
     }
-    if (!arguments->has_episode && arguments->arm == ARM_TRIGGER) {
+    if (arguments->arm == ARM_TRIGGER) {
         replay_thresholds_list(&run->cell->spec, result, arguments);
-        if (has_stories && result_first_violation(result) == NULL) {
+        if (has_stories(arguments) && result_first_violation(result) == NULL) {
             replay_thresholds_write_stories(run, result, arguments, story);
         }
     }
@@ -542,16 +557,15 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     const uint64_t digest = world_digest(runner.world);
     struct text story;
     finish_run(&runner, arguments, &readers, &result, &story);
-    if (is_whole) {
+    if (is_whole && arguments->has_episode) {
+        tell_episode(&run, &episode, &result, has_stories(arguments), &story);
+    } else if (is_whole) {
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }
     crash_unwatch();
     int status = tell(arguments, opened, &result, is_whole, whole_digest);
     print_and_release(&story);
     print_and_release(&swarm);
-    if (arguments->has_episode && is_whole) {
-        tell_episode(spec, &episode, runner.world, &result);
-    }
     status = end_trace(&readers, status);
     status = is_written ? status : err.code == ERR_NONE ? EXIT_INTERRUPTED : fail(&err);
     status = replay_inspect(&run, arguments, digest, status);
@@ -623,6 +637,11 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
         arguments->command = failure.command;
         arguments->cell_id = failure.cell_id;
         arguments->threshold = failure.threshold;
+        if (failure.episode != NULL && !arguments->has_episode && !arguments->has_arm &&
+            !arguments->is_stopping && arguments->expected == NULL) {
+            arguments->has_episode =
+                episodes_parse(failure.episode, &arguments->episode, &arguments->episode_number);
+        }
     }
     return status;
 }

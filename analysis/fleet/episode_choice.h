@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the episode to debug. A violation in an episode counts for its seed, and its message ends
+ * with the option that replays the episode. */
+#ifndef SQUALL_ANALYSIS_EPISODE_CHOICE_H
+#define SQUALL_ANALYSIS_EPISODE_CHOICE_H
+
+#include "analysis/fleet/decompose.h"
+#include "analysis/results/results.h"
+
+struct episode_choice {
+    char label[DECOMPOSE_NAME_SIZE + 16]; /* "leader-lost:5-4#2"; "": there is none */
+    char digest[17];
+};
+
+/* The label at the end of a violation's message or of a replay command, or NULL. */
+const char *episode_label_in(const char *text);
+/* Finds the stored episode with this label. If `label` is NULL, it finds the episode of the run's
+ * first violation. */
+bool episode_choose(struct results *results, int64_t run_id, const char *label,
+                    struct episode_choice *choice, struct err *err);
+
+#endif

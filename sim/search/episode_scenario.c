@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The run of the episode shows which nodes had a role, so the faults can name them. */
+#include "sim/search/episode_scenario.h"
+
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/search/tree_edit.h"
+#include "sim/worker/crash/crash.h"
+#include "sim/worker/runner.h"
+
+#include <string.h>
+
+static const char *duration_text(struct arena *arena, int64_t ns)
+{
+    char text[32];
+    return arena_strdup(arena, units_format_duration(ns, text, sizeof(text)));
+}
+
+static const struct yaml_node *loss_item(const struct result_fault *loss, struct arena *arena)
+{
+    const struct yaml_node *item =
+        tree_edit_with(arena, NULL, "name", loss->name + strlen(EPISODE_FAULT_PREFIX));
+    item = tree_edit_with(arena, item, "kind", loss->kind);
+    item = tree_edit_with(arena, item, "action", loss->action);
+    item = tree_edit_with(arena, item, "mode", "all");
+    item =
+        tree_edit_with(arena, item, "selector", arena_printf(arena, "{node: [%s]}", loss->target));
+    item = tree_edit_with(arena, item, "at", duration_text(arena, loss->start_ns));
+    const bool returns = strcmp(loss->name, EPISODE_FAULT_BACK) == 0 && loss->end_ns != INT64_MAX;
+    return tree_edit_with(arena, item, "duration",
+                          returns ? duration_text(arena, loss->end_ns - loss->start_ns)
+                                  : "forever");
+}
+
+static bool has_fault(const struct run_spec *spec, const char *name)
+{
+    uint32_t i = 0;
+    while (name != NULL && i < spec->fault_count && strcmp(spec->faults[i].name, name) != 0) {
+        i++;
+    }
+    return name != NULL && i < spec->fault_count;
+}
+
+static const struct yaml_node *list_faults(const struct yaml_node *tree,
+                                           const struct run_spec *derived,
+                                           const struct run_result *result, struct arena *arena)
+{
+    const struct yaml_node *own = tree_edit_at(tree, "faults");
+    const uint32_t own_count = own != NULL ? own->count : 0;
+    const struct yaml_node **items = (const struct yaml_node **)arena_alloc_array(
+        arena, own_count + result->faults.count + 1, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < own_count; i++) {
+        if (has_fault(derived, tree_edit_text(own->items[i], "name"))) {
+            items[count++] = own->items[i];
+        }
+    }
+    for (uint32_t i = 0; i < result->faults.count; i++) {
+        const struct result_fault *fault = vec_at(&result->faults, i);
+        if (strncmp(fault->name, EPISODE_FAULT_PREFIX, strlen(EPISODE_FAULT_PREFIX)) == 0) {
+            items[count++] = loss_item(fault, arena);
+        }
+    }
+    return tree_edit_list(arena, items, count);
+}
+
+static const struct yaml_node *rewrite(const struct run_spec *derived,
+                                       const struct run_result *result, int64_t from_ns,
+                                       struct arena *arena)
+{
+    static const char *const unused[] = {"availability", "checks", "metastability", "expect",
+                                         "faultMix",     "swarm",  "baseline",      "thresholds"};
+    const struct yaml_node *tree = yaml_parse_own(derived->canonical, arena);
+    for (uint32_t i = 0; i < ARRAY_COUNT(unused); i++) {
+        tree = tree_edit_drop(arena, tree, unused[i]);
+    }
+    for (uint32_t i = 0; i < derived->load_count; i++) {
+        if (derived->loads[i].duration_ns == INT64_MAX) {
+            tree = tree_edit_drop(arena, tree,
+                                  arena_printf(arena, "load.%s.duration", derived->loads[i].name));
+        }
+    }
+    tree = tree_edit_put_node(arena, tree, "faults", list_faults(tree, derived, result, arena));
+    tree = tree_edit_put(arena, tree, "time.limit", duration_text(arena, derived->limit_ns));
+    tree = tree_edit_put(arena, tree, "time.warmup", duration_text(arena, from_ns));
+    return tree_edit_put(arena, tree, "thresholds", "{failures: ['count < 1']}");
+}
+
+bool episode_scenario_open(struct episode_scenario *scenario, const struct cell *cell,
+                           const struct episode *episode, struct diag *diag)
+{
+    struct run_spec derived;
+    struct runner runner;
+    struct run_result result;
+    struct client_view view;
+    arena_init(&scenario->arena);
+    episode_derive(&cell->spec, episode, &scenario->arena, &derived);
+    runner_init(&runner, NULL, 0);
+    runner.world->cpu_clock_ns = NULL;
+    result_init(&result);
+    crash_watch(&runner, derived.cpu_limit_ns);
+    runner_begin_spec(&runner, cell, &derived, episode->seed);
+    world_run(runner.world, INT64_MAX, UINT64_MAX);
+    runner_finish(&runner, 0, &result);
+    crash_unwatch();
+    client_view_init(&view);
+    client_view_read(&view, &derived, runner.world->history.operations.items,
+                     runner.world->history.operations.count, result.sim_ns);
+    const struct yaml_node *tree = rewrite(
+        &derived, &result, episode_evidence_from_ns(&cell->spec, episode, &view), &scenario->arena);
+    ASSERT(tree != NULL);
+    scenario->digest = result.digest;
+    client_view_release(&view);
+    result_release(&result);
+    runner_release(&runner);
+    if (!trials_open(cell->spec.file, tree, &scenario->opened, diag)) {
+        arena_release(&scenario->arena);
+        return false;
+    }
+    return true;
+}
+
+void episode_scenario_close(struct episode_scenario *scenario)
+{
+    trials_close(&scenario->opened);
+    arena_release(&scenario->arena);
+}
