@@ -244,6 +244,9 @@ void attempt_note_withheld(const struct stub *stub, const char *verb)
 {
     struct world *world = stub->world;
     const uint32_t caller = stub->caller.endpoint;
+    if (caller >= world->node_count && !is_load(stub)) {
+        return; /* squall's own reads have no policy of the user's */
+    }
     const char *name = is_load(stub) ? world->spec->loads[caller - world->node_count].name
                                      : world->nodes[caller].group->name;
     char text[NOTES_TEXT_SIZE];
