@@ -178,6 +178,33 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
     }
 }
 
+static void take_lost_program(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    *(bool *)judging->context |=
+        !spec_accepts(judging->asked->cells[cell].spec, "fatal-refusal", row->values[0].text);
+}
+
+/* The requests may have failed only because squall made their server fail. */
+static void doubt_if_refused(struct judging *judging, const struct limit *limit,
+                             struct threshold_outcome *judged)
+{
+    if (judged->verdict != THRESHOLD_CROSSED || strstr(limit->spec->text, "lost-writes") != NULL) {
+        return;
+    }
+    void *outer = judging->context;
+    bool has_lost_program = false;
+    judging->context = &has_lost_program;
+    judging_ask_cell(judging,
+                     "SELECT DISTINCT t.subject FROM note t CROSS JOIN run r USING(run_id) WHERE "
+                     "t.kind='fatal-refusal' AND r.cell_id=?1",
+                     limit->cell, take_lost_program);
+    judging->context = outer;
+    if (has_lost_program) {
+        judged->verdict = THRESHOLD_UNDECIDED;
+        judged->reason = "a refusal by squall made a program fail";
+    }
+}
+
 /* `is_judged`: of the scenario's thresholds, by number; set where one is about this cell. */
 static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
 {
@@ -208,6 +235,7 @@ static void judge_cell(struct judging *judging, uint32_t cell, bool *is_judged)
             struct threshold_outcome judged = threshold_judge(&limit.spec->limit, limit.data);
             doubt_if_cut(judging, &limit, &judged);
             doubt_if_withheld(judging, &limit, &judged);
+            doubt_if_refused(judging, &limit, &judged);
             claim_limit(judging, &limit, &judged);
             is_judged[i] = true;
         }

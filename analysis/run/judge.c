@@ -354,7 +354,12 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
     struct text why;
     text_init(&why);
     goodput_recovery_explain(&recovery, &question, judge->run.spec, &why);
-    if (goodput_recovery_is_open(&recovery)) {
+    const bool is_excused = end->has_lost_program && !has_recovered;
+    if (is_excused) {
+        text_clear(&why);
+        text_add(&why, "a refusal by squall made a program fail");
+    }
+    if (is_excused || goodput_recovery_is_open(&recovery)) {
         row->is_unknown = true;
         judge->undecided = judge->undecided != NULL ? judge->undecided : asked->name;
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
@@ -417,7 +422,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
 {
     const struct run_spec *spec = judge->run.spec;
     bool is_complete = !has_limit(end) && judge_first_violation(judge) == NULL;
-    judge->run.end = is_complete ? judge->measures.run.metrics.end_ns : -1;
+    judge->run.end = is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
     const struct sq_look last_look = {end->sim_ns, end->events, end->disks};
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;

@@ -468,13 +468,13 @@ static void bury(struct node *node)
     node->is_doomed = false;
     node->death = (struct node_death){0};
     node->last_words = (struct node_last_words){0};
+    world->signature = death.signature;
     if (death.how != NULL && world->observer->on_always != NULL &&
         !program_excuse_failure(&node->env, death.how)) {
-        world->signature = death.signature;
         world->observer->on_always(world->observer->context, node->index, world_now(world),
                                    world_event(world), death.how, death.text);
-        world->signature = NULL;
     }
+    world->signature = NULL;
     node_crash(node, death.how != NULL ? SQ_LIFE_CRASH : SQ_LIFE_EXIT);
     if (node->has_left) {
         fault_start_again(world->faults, node);

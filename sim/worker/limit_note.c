@@ -102,6 +102,17 @@ void limit_note_add(const struct world *world, struct run_result *result)
     }
 }
 
+bool limit_note_has_lost_program(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->notes.items.count; i++) {
+        const struct notes_item *note = vec_at(&world->notes.items, i);
+        if (note->kind == interference_note(INTERFERENCE_FATAL_REFUSAL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const char *limit_note_lacking(const struct run_result *result)
 {
     for (uint32_t i = 0; i < result->notes.count; i++) {

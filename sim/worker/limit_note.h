@@ -23,5 +23,7 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result);
 /* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.
  */
 void limit_note_set_killed(struct run_result *result, const struct run_spec *spec, uint64_t seed);
+/* True if a refusal by squall has made a program fail. */
+bool limit_note_has_lost_program(const struct world *world);
 
 #endif

@@ -163,12 +163,30 @@ static void read_lifecycle(struct sq_env *env, const char *line)
     }
 }
 
-void assertions_read_line(struct sq_env *env, const char *line)
+/* Python's json.dumps writes these numbers, which JSON lacks, without quotes. */
+static void quote_numbers(const char *line, struct text *quoted)
 {
-    line += strspn(line, " \t\r");
-    if (*line == '\0' || (!is_asked(env) && !has_image(env))) {
-        return;
+    static const char *const numbers[] = {"NaN", "Infinity", "-Infinity"};
+    bool is_in_string = false;
+    while (*line != '\0') {
+        const char *number = NULL;
+        for (size_t i = 0; !is_in_string && i < ARRAY_COUNT(numbers); i++) {
+            number = strncmp(line, numbers[i], strlen(numbers[i])) == 0 ? numbers[i] : number;
+        }
+        if (number != NULL) {
+            text_printf(quoted, "\"%s\"", number);
+            line += strlen(number);
+            continue;
+        }
+        const size_t length = *line == '\\' && line[1] != '\0' ? 2 : 1;
+        is_in_string = is_in_string != (*line == '"');
+        text_add_bytes(quoted, line, length);
+        line += length;
     }
+}
+
+static void read_json(struct sq_env *env, const char *line)
+{
     const bool is_object = *line == '{' && json_is_valid(line);
     const char *assertion = is_object ? json_find(line, "antithesis_assert") : NULL;
     const char *error = !is_object          ? PHRASE_NOT_OBJECT
@@ -183,4 +201,21 @@ void assertions_read_line(struct sq_env *env, const char *line)
     } else if (assertion == NULL) {
         read_lifecycle(env, line);
     }
+}
+
+void assertions_read_line(struct sq_env *env, const char *line)
+{
+    line += strspn(line, " \t\r");
+    if (*line == '\0' || (!is_asked(env) && !has_image(env))) {
+        return;
+    }
+    if (strstr(line, "NaN") == NULL && strstr(line, "Infinity") == NULL) {
+        read_json(env, line);
+        return;
+    }
+    struct text quoted;
+    text_init(&quoted);
+    quote_numbers(line, &quoted);
+    read_json(env, text_of(&quoted));
+    text_release(&quoted);
 }

@@ -3,12 +3,14 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
+#include "sim/host/program/program.h"
 #include "sim/spec/judging.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #define THREAD_LIMIT_SUBJECT "clone (too many threads or processes)"
+#define REFUSAL_SIGNATURE    "(refusal) " /* no check has this name */
 
 const char *program_workload(struct sq_env *env, const struct sq_request *request, uint64_t key)
 {
@@ -88,6 +90,44 @@ void program_reach_file_limit(struct sq_env *env)
                       "a program reached squall's limit on open files and sockets, in the group");
 }
 
+struct signature program_sign_refusal(const char *failure, const char *refusal)
+{
+    struct signature signature = {.text = ""};
+    (void)snprintf(signature.text, sizeof(signature.text), REFUSAL_SIGNATURE "%s after %s", failure,
+                   refusal);
+    return signature;
+}
+
+const char *program_refused_node(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (i != env->self && node->state == NODE_DOWN &&
+            notes_has(&world->notes, interference_note(INTERFERENCE_FATAL_REFUSAL), i,
+                      node->group->name)) {
+            return node->env.name;
+        }
+    }
+    return NULL;
+}
+
+static bool excuse_refusal(struct sq_env *env)
+{
+    const struct signature *signature = node_of(env)->world->signature;
+    char escaped[PROGRAM_ESCAPED_SIZE(SIGNATURE_SIZE)];
+    char text[NOTES_TEXT_SIZE];
+    if (signature == NULL ||
+        strncmp(signature->text, REFUSAL_SIGNATURE, strlen(REFUSAL_SIGNATURE)) != 0) {
+        return false;
+    }
+    const char *cause = signature->text + strlen(REFUSAL_SIGNATURE);
+    program_escape(cause, strlen(cause), escaped);
+    (void)snprintf(text, sizeof(text), "%.64s %.230s, in the group", env->name, escaped);
+    program_interfere(env, INTERFERENCE_FATAL_REFUSAL, text);
+    return true;
+}
+
 bool program_excuse_failure(struct sq_env *env, const char *name)
 {
     const struct world *world = node_of(env)->world;
@@ -95,8 +135,8 @@ bool program_excuse_failure(struct sq_env *env, const char *name)
         strcmp(name, "process.agrees") == 0) { /* a refused call does not justify other data */
         return false;
     }
-    if (notes_has(&world->notes, interference_note(INTERFERENCE_FILE_LIMIT), env->self,
-                  node_of(env)->group->name)) {
+    if (excuse_refusal(env) || notes_has(&world->notes, interference_note(INTERFERENCE_FILE_LIMIT),
+                                         env->self, node_of(env)->group->name)) {
         return true;
     }
     if (!notes_has(&world->notes, SQ_NOTE_REFUSED_CALL, env->self, THREAD_LIMIT_SUBJECT)) {

@@ -4,6 +4,7 @@
 #ifndef SQUALL_SIM_PROGRAM_LOAD_H
 #define SQUALL_SIM_PROGRAM_LOAD_H
 
+#include "sim/base/signature.h"
 #include "sim/spec/http.h"
 #include "sim/spec/interference.h"
 #include "squall.h"
@@ -28,8 +29,15 @@ void program_interfere(struct sq_env *env, enum interference_kind kind, const ch
 void program_reach_thread_limit(struct sq_env *env);
 /* Records that squall's limit on open files or sockets has refused one. */
 void program_reach_file_limit(struct sq_env *env);
-/* True if either has happened to the node in this run. A failure of the check `name` is then
- * recorded as interference, and the caller must not report it. */
+/* The signature for a violation of process.runs whose likely cause is a refusal. It reads as
+ * "NODE `failure` after `refusal`". Unlike a flag, it also stays with a failure that is reported
+ * later, such as that of a cached `setup`. */
+struct signature program_sign_refusal(const char *failure, const char *refusal);
+/* The name of another node that such a failure has put out of service in this run, or NULL. */
+const char *program_refused_node(struct sq_env *env);
+/* True if the node has reached one of those limits in this run, or if the current violation has
+ * that signature. A failure of the check `name` is then recorded as interference, and the caller
+ * must not report it. */
 bool program_excuse_failure(struct sq_env *env, const char *name);
 /* env->state of the index-th node of the group; NULL: it is not running. */
 void *program_peer_state(struct sq_env *env, uint32_t index);

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS, KIND_OUTSIDE };
+enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS, KIND_OUTSIDE, KIND_DEVICE };
 
 struct compose_mount {
     uint32_t service;
@@ -79,6 +79,17 @@ static bool is_host_interface(const char *path)
     return is_one && !is_within(path, "/dev/shm") && !is_within(path, "/run/media");
 }
 
+static bool is_simulated_device(const char *path)
+{
+    static const char *const devices[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random",
+                                          "/dev/urandom"};
+    bool is_one = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(devices); i++) {
+        is_one = is_one || strcmp(path, devices[i]) == 0;
+    }
+    return is_one;
+}
+
 /* False: the item is refused or ignored. */
 static bool read_mount(struct compose_map *map, uint32_t index, const struct yaml_node *item,
                        struct compose_mount *mount)
@@ -109,7 +120,10 @@ static bool read_mount(struct compose_map *map, uint32_t index, const struct yam
         }
         mount->source = name;
     }
-    if (mount->kind == KIND_BIND && is_host_interface(mount->source)) {
+    if (mount->kind == KIND_BIND && is_simulated_device(mount->source)) {
+        mount->kind = KIND_DEVICE;
+        mount->is_read_only = false; /* Linux allows writes to a device on a read-only mount */
+    } else if (mount->kind == KIND_BIND && is_host_interface(mount->source)) {
         mount->kind = KIND_OUTSIDE;
         mount->is_read_only = false;
         compose_warn(map, item, "volumes.source",
@@ -202,6 +216,9 @@ static const char *source_of(struct compose_map *map, const struct compose_mount
 {
     uint64_t users = 0;
     bool is_written = false;
+    if (mount->kind == KIND_DEVICE) {
+        return mount->source;
+    }
     if (mount->kind == KIND_TMPFS || mount->kind == KIND_OUTSIDE) {
         return mount->kind == KIND_TMPFS ? "tmpfs" : "outside";
     }

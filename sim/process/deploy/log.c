@@ -9,6 +9,7 @@
 #include "sim/host/program/assertions.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
+#include "sim/process/host/blame.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -164,6 +165,7 @@ static void on_line(struct process *process, void *context, const char *line)
     program_print(process->env, line);
     if (line[0] != '\0') {
         keep_line(process->log, line);
+        blame_on_line(process, line);
         fatal_line_read(&process->log->fatal, line, program_now(process->env));
         uncaught_line_read(&process->log->uncaught, line, program_now(process->env));
     }

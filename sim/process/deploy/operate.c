@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/operate.h"
+#include "sim/host/program/program_load.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/pattern.h"
@@ -7,6 +8,7 @@
 #include "sim/process/deploy/session.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
@@ -63,7 +65,10 @@ static void on_job_done(struct process *process, void *context, const struct she
     print_event(process, label_of(job), result->failure != NULL ? result->failure : "succeeded");
     job->has_timed_out = result->has_timed_out;
     job->is_unstarted = result->is_unstarted;
-    if (job->check != NULL && result->failure != NULL && !result->is_unstarted) {
+    if (job->check != NULL && result->excuse != NULL) {
+        job->is_unstarted = true; /* the check is then reported as not done */
+        operator_job_done(job, result->excuse, result->tail, strlen(result->tail));
+    } else if (job->check != NULL && result->failure != NULL && !result->is_unstarted) {
         operator_job_done(job, result->ending, result->tail, strlen(result->tail));
     } else {
         operator_job_done(job, result->failure, result->output, result->size);
@@ -143,8 +148,12 @@ static bool is_expected(const struct process *process, int status)
     return listed != 0 && matched == listed;
 }
 
-static struct signature sign_exit(const struct process *process)
+static struct signature sign_exit(struct process *process)
 {
+    const char *refusal = process->has_status ? blame_exit(process) : NULL;
+    if (refusal != NULL) {
+        return program_sign_refusal(process->end, refusal);
+    }
     char phrase[sizeof(process->end) + sizeof(PHRASE_STOPPING)];
     struct signature_program program = process->has_status
                                            ? spawn_sign_status(process->end_status, process->end)

@@ -9,6 +9,7 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
 #include "sim/process/deploy/health.h"
 #include "sim/process/deploy/log.h"
@@ -16,6 +17,7 @@
 #include "sim/process/deploy/pattern.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/deploy/trial.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/spec/readiness.h"
 
@@ -71,7 +73,8 @@ void ready_name_waiter(struct sq_env *env, char *text, size_t size)
                    waiter != NULL ? waiter : "", waiter != NULL ? " waits for," : "");
 }
 
-void ready_fail(struct process *process, const char *what, struct signature_program cause)
+void ready_fail(struct process *process, const char *what, struct signature_program cause,
+                const char *refusal)
 {
     SHM_ASSERT(cause.phrase != NULL);
     char lines[VIOLATION_BYTES];
@@ -93,10 +96,16 @@ void ready_fail(struct process *process, const char *what, struct signature_prog
         length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
                                    (int)strcspn(line, "\n"), line);
     }
+    const struct signature signature =
+        refusal == NULL
+            ? signature_of_program(&cause)
+            : program_sign_refusal(startup_is_setup(process->env) ? "failed in its setup"
+                                                                  : "did not become ready",
+                                   refusal);
     if (process->ready != NULL && process->ready->is_restart) {
-        program_violate(process->env, text, signature_of_program(&cause));
+        program_violate(process->env, text, signature);
     } else {
-        startup_fail(process->env, text, signature_of_program(&cause));
+        startup_fail(process->env, text, signature);
     }
 }
 
@@ -107,7 +116,9 @@ static void report(struct process *process, const char *phrase)
     ready_name_waiter(process->env, name, sizeof(name));
     (void)snprintf(text, sizeof(text), "%s %.420s", name, phrase);
     inspect_unready(process);
-    ready_fail(process, text, (struct signature_program){.phrase = phrase});
+    log_flush(process, 0);
+    ready_fail(process, text, (struct signature_program){.phrase = phrase},
+               blame_wait(process, lifecycle_ready_timeout_ns(process->env)));
 }
 
 static void report_late(struct process *process, const char *reason)
@@ -283,6 +294,7 @@ static void test_conditions(struct sq_env *env, void *unused)
     } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns &&
                (process->prepare == NULL || process->prepare(process))) {
         env->trace->log(env, "is ready");
+        blame_on_progress(process);
         startup_ready(env);
     }
 }

@@ -18,8 +18,9 @@ void ready_see_line(struct process *process, const char *line);
 /* Writes the node's name as the subject of a sentence, with a group that waits for it, if any. */
 void ready_name_waiter(struct sq_env *env, char *text, size_t size);
 /* Reports a violation that consists of `what` and the node's last lines of output. In the startup
- * phase, it also ends the run. */
-void ready_fail(struct process *process, const char *what, struct signature_program cause);
+ * phase, it also ends the run. `refusal` is a verdict of blame.h. */
+void ready_fail(struct process *process, const char *what, struct signature_program cause,
+                const char *refusal);
 
 /* The members of struct operator_ops. */
 struct operator_readiness ready_observe(struct sq_env *env);

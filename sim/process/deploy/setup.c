@@ -13,6 +13,7 @@
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/startup.h"
 #include "sim/process/deploy/ready.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/requires.h"
 #include "sim/process/host/root.h"
 #include "sim/process/host/spawn.h"
@@ -46,7 +47,7 @@ static void on_exit_of_command(struct process *process, void *context, int statu
     }
     spawn_describe_status(status, how, sizeof(how));
     (void)snprintf(text, sizeof(text), "setup %s", how);
-    ready_fail(process, text, spawn_sign_status(status, how));
+    ready_fail(process, text, spawn_sign_status(status, how), blame_command(process, 0));
 }
 
 static void await_limit(struct sq_env *env, void *unused)
@@ -58,7 +59,8 @@ static void await_limit(struct sq_env *env, void *unused)
     (void)snprintf(phrase, sizeof(phrase), PHRASE_SETUP_LATE,
                    (int)(startup_limit_ns(env) / NS_PER_MINUTE));
     (void)snprintf(text, sizeof(text), "setup %s", phrase);
-    ready_fail(process_of(env), text, (struct signature_program){.phrase = phrase});
+    ready_fail(process_of(env), text, (struct signature_program){.phrase = phrase},
+               blame_wait(process_of(env), startup_limit_ns(env)));
 }
 
 void setup_start(struct process *process)

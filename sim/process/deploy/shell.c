@@ -5,6 +5,7 @@
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/scripts.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program/program.h"
 
@@ -22,6 +23,7 @@ struct shell {
     struct shell *next;
     struct shell_options options;
     int32_t pid;
+    uint32_t connects; /* of the node, at its start */
     sq_timer timer;
     sq_time deadline;
     bool has_timed_out;
@@ -68,6 +70,7 @@ static void on_line(struct process *process, void *context, const char *line)
     struct shell *shell = context;
     if (line[0] != '\0') {
         keep_line(shell, line);
+        blame_on_line(process, line);
         fatal_line_read(&shell->fatal, line, program_now(process->env));
     }
     if (shell->options.label != NULL) {
@@ -134,6 +137,9 @@ static void on_exit_status(struct process *process, void *context, int status)
     char error[FATAL_LINE_SIZE];
     fatal_line_explain(&shell->fatal, shell->last_line, program_now(env), error);
     const bool has_failed = status != 0 || shell->has_timed_out || shell->has_overflowed;
+    const char *refusal = has_failed ? blame_command(process, shell->connects) : NULL;
+    char excuse[384];
+    (void)snprintf(excuse, sizeof(excuse), "%s after %s", how, refusal != NULL ? refusal : "");
     const struct shell_result result = {.failure = has_failed ? failure : NULL,
                                         .output = shell->output,
                                         .size = shell->size,
@@ -143,7 +149,8 @@ static void on_exit_status(struct process *process, void *context, int status)
                                                         status == W_EXITCODE(NOT_FOUND, 0),
                                         .ending = how,
                                         .tail = shell->tail,
-                                        .error = error};
+                                        .error = error,
+                                        .excuse = refusal != NULL ? excuse : NULL};
     shell->options.on_done(process, shell->options.context, &result);
     env->mem->free(env, shell->output);
     env->mem->free(env, shell);
@@ -166,6 +173,7 @@ int32_t shell_start(struct process *process, const struct shell_options *options
     *shell = (struct shell){
         .next = process->shells,
         .options = *options,
+        .connects = process->connects,
         .out = {.on_line = on_line, .context = shell, .is_checked = options->label != NULL}};
     shell->errors = shell->out;
     shell->pid = launch_spawn(

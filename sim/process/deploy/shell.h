@@ -19,6 +19,7 @@ struct shell_result {
     const char *ending; /* unless is_unstarted: `failure` without the last line */
     const char *tail;   /* likewise: the last uncollected lines, each after a line break */
     const char *error;  /* likewise: the panic or exception among those lines, or "" */
+    const char *excuse; /* `ending` and its likely cause, if that is a refusal (blame.h); or NULL */
 };
 
 struct shell_options {

@@ -34,6 +34,8 @@ static void on_done(struct process *process, void *context, const struct shell_r
         end = (struct template_result){TEMPLATE_UNSTARTED, result->failure, "", ""};
     } else if (memory_explains_exit(process, result->status)) {
         end.end = TEMPLATE_INTERRUPTED;
+    } else if (result->excuse != NULL) {
+        end = (struct template_result){TEMPLATE_UNSTARTED, result->excuse, "", ""};
     }
     job->pid = 0;
     print_event(process, job, result->failure == NULL ? "succeeded" : end.ending);

@@ -4,6 +4,7 @@
  * runs on its own fiber, so one thread can block while the others run. */
 #include "sim/host/fs/fs.h"
 #include "sim/host/program/program.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
 
 #include <fcntl.h>
@@ -67,6 +68,15 @@ static void note_outside(struct sq_env *env, const char *point)
     env->trace->log(env, PROGRAM_REFUSED "to use the mount %s", point);
     env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
     env->trace->note(env, SQ_NOTE_REFUSED_CONNECTION, point, text);
+    struct process *process = process_of(env);
+    const struct shm *shm = process->shm;
+    const struct shm_process *caller = &shm->process[shm->thread[process->disk_thread].process];
+    (void)snprintf(text, sizeof(text), "the mount %.200s", point);
+    blame_on_refusal(process, &(struct blame_refusal){.what = text,
+                                                      .path = strrchr(point, '/'),
+                                                      .pid = caller->pid,
+                                                      .group = caller->group,
+                                                      .calls = (uint32_t)shm->calls});
 }
 
 void disk_mount(struct process *process)
@@ -134,6 +144,7 @@ static void serve(struct process *process, uint32_t thread)
         call.privileges = &real;
     }
     call.data = is_staged ? process->staged[thread] : disk->data;
+    process->disk_thread = thread;
     disk->result = fs_call(process->env, &call);
     drop_stage(process, thread);
 }

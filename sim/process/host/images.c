@@ -8,6 +8,7 @@
 #include "sim/base/hash.h"
 #include "sim/image/store.h"
 #include "sim/process/host/process.h"
+#include "sim/process/shm/shm_device.h"
 
 #include <string.h>
 
@@ -39,9 +40,22 @@ static const struct pack *require_image(const struct spec_program *options, cons
     return pack;
 }
 
+uint32_t images_device(const char *source)
+{
+    for (size_t i = 0; i < sizeof(shm_devices) / sizeof(shm_devices[0]); i++) {
+        if (strcmp(shm_devices[i].path, source) == 0) {
+            return shm_devices[i].number;
+        }
+    }
+    return 0;
+}
+
 /* NULL: the value in `mounts` names no host path. */
 static const char *host_path(const char *source)
 {
+    if (images_device(source) != 0) {
+        return NULL;
+    }
     source += strncmp(source, SHARED, strlen(SHARED)) == 0 ? strlen(SHARED) : 0;
     return store_is_path(source) ? source : NULL;
 }

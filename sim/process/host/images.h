@@ -15,6 +15,8 @@ const struct pack *images_root(const struct spec_program *options);
 const struct pack *images_upgrade(const struct spec_program *options);
 /* True if a value in `mounts` names a path of the host. */
 bool images_is_host_path(const char *source);
+/* The number of the simulated device that a value of `mounts` names, such as /dev/null; 0: none. */
+uint32_t images_device(const char *source);
 /* The pack for a value in `mounts`, such as "/host/path" or "shared:/host/path". NULL: the value
  * names no host path. The pack's files belong to 0:0 and have one fixed time. Directories and
  * executable files have the mode 0755, and other files 0644. */

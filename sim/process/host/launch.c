@@ -180,6 +180,21 @@ static void add_host_variables(struct process *process, struct start *start)
     add_variable(process, start, "TZ", "UTC");
 }
 
+/* With the scenario's own values, the program would write its assertions to an unread file. */
+static void keep_assertions(struct process *process, struct start *start)
+{
+    struct sq_env *env = process->env;
+    for (const char *const *at = assertions_variables(env); *at != NULL; at += 2) {
+        const char *own = spec_find_entry(program_options(env)->environment, at[0]);
+        if (own != NULL && strcmp(own, at[1]) != 0) {
+            add_variable(process, start, at[0], at[1]);
+            env->trace->note(env, SQ_NOTE_REFUSED_CALL, at[0],
+                             "squall replaced this variable's value, so that it can read the "
+                             "program's assertions");
+        }
+    }
+}
+
 static void add_variables(struct process *process, struct start *start, const char *const *further)
 {
     const struct spec_entries variables = program_options(process->env)->environment;
@@ -190,6 +205,7 @@ static void add_variables(struct process *process, struct start *start, const ch
     for (uint32_t i = 0; i < variables.count; i++) {
         add_variable(process, start, variables.items[i].name, variables.items[i].text);
     }
+    keep_assertions(process, start);
     for (; further != NULL && *further != NULL; further++) {
         add_variable(process, start, *further, "");
     }

@@ -68,23 +68,27 @@ struct process {
     struct health *health;          /* NULL: the node has no health check */
     struct ready *ready;            /* NULL: this start need not become ready */
     struct crash *crash;            /* NULL: no process has crashed (inspect.c) */
+    struct blame *blame;            /* NULL until the first refusal */
     struct operator_stalls *stalls;
     struct program_memory *memory;
-    sq_time exhausted_at;    /* when a memory fault last failed an allocation or killed */
-    bool is_exhausted;       /* that has happened since the start */
-    bool is_oom_killed;      /* the main program was the victim */
-    char probe_result[256];  /* the latest log line about `roleCommand` */
-    bool has_announced_exit; /* a log line has matched the option `expectedExit` */
-    bool has_ended_log;      /* the node goes down or the run ends, so no fault may follow */
-    int stop_signal;         /* that an orderly stop has sent; 0: none */
-    int end_status;          /* as from wait(2) */
-    bool has_status;         /* false: a protocol has ended the program, or it is running */
-    bool has_sent;           /* data to another node or a client */
-    bool is_killed;          /* on the host, because the run was cut */
+    struct shm_record_ended ended; /* the latest RECORD_ENDED */
+    sq_time exhausted_at;          /* when a memory fault last failed an allocation or killed */
+    bool is_exhausted;             /* that has happened since the start */
+    bool is_oom_killed;            /* the main program was the victim */
+    char probe_result[256];        /* the latest log line about `roleCommand` */
+    bool has_announced_exit;       /* a log line has matched the option `expectedExit` */
+    bool has_ended_log;            /* the node goes down or the run ends, so no fault may follow */
+    int stop_signal;               /* that an orderly stop has sent; 0: none */
+    int end_status;                /* as from wait(2) */
+    bool has_status;               /* false: a protocol has ended the program, or it is running */
+    bool has_sent;                 /* data to another node or a client */
+    bool is_killed;                /* on the host, because the run was cut */
     bool is_running;
     bool awaits_input; /* it was paused, and its queued input is being delivered */
     uint32_t pauses;   /* program_pauses() when it last ran */
     uint32_t turns;
+    uint32_t connects;     /* that its programs have attempted */
+    uint32_t disk_thread;  /* whose request the file system has taken last */
     uint32_t outbox_read;  /* bytes that were read, if the program has run ahead; else 0 */
     uint64_t calls_seen;   /* system calls that the digest covers */
     uint32_t computed;     /* slot + 1 of the thread that has just spent its CPU costs */

@@ -4,6 +4,7 @@
  * files. Also reports host errors and failed assertions. */
 #include "sim/base/bug.h"
 #include "sim/process/arch/arch.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
 #include "sim/host/program/dns_zone.h"
 #include "sim/host/program/program.h"
@@ -31,6 +32,7 @@ static const struct {
          "instruction. If the program executes it, runs are not repeatable",
          false},
     [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
+    [REFUSAL_DEVICE] = {"the device", NULL, false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
@@ -91,6 +93,39 @@ static bool is_injected(struct sq_env *env, const char *target)
            dns_zone_is_random(env, ntohl(address.s_addr));
 }
 
+/* Calls that newer runtimes try before older ones, and calls that copy optional metadata. */
+static bool is_probe(const char *call, const char *argument)
+{
+    return strcmp(call, "openat2") == 0 || strncmp(call, "pidfd_", strlen("pidfd_")) == 0 ||
+           strstr(call, "xattr") != NULL || strcmp(argument, "CLONE_PIDFD") == 0;
+}
+
+static void suspect(struct process *process, const struct shm_record_refused *refused,
+                    const char *call, const char *argument)
+{
+    const enum shm_refusal reason = refused->reason;
+    const bool is_call = reason == REFUSAL_UNSUPPORTED;
+    const bool has_detail = argument[0] != '\0';
+    char what[SHM_NAME + 96];
+    if (is_call) {
+        (void)snprintf(what, sizeof(what), "the call %s%s%s%s", call, has_detail ? " (" : "",
+                       argument, has_detail ? ")" : "");
+    } else if (reason == REFUSAL_PROGRAM || reason == REFUSAL_WRITE || reason == REFUSAL_CHANGE ||
+               reason == REFUSAL_HIDDEN || reason == REFUSAL_DEVICE) {
+        (void)snprintf(what, sizeof(what), "%s %s", refusals[reason].action, argument);
+    } else {
+        return;
+    }
+    blame_on_refusal(process, &(struct blame_refusal){.what = what,
+                                                      .path = is_call ? NULL : argument,
+                                                      .error = refused->error,
+                                                      .is_probe = reason == REFUSAL_HIDDEN ||
+                                                                  is_probe(call, argument),
+                                                      .pid = refused->pid,
+                                                      .group = refused->group,
+                                                      .calls = refused->calls});
+}
+
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
@@ -102,7 +137,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
-    if (reason == REFUSAL_CONNECT && is_injected(env, argument)) {
+    suspect(process, &record->refused, call, argument);
+    if (reason == REFUSAL_DEVICE || (reason == REFUSAL_CONNECT && is_injected(env, argument))) {
         return;
     }
     if (reason == REFUSAL_THREAD_LIMIT) {

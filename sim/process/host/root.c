@@ -214,7 +214,8 @@ const char *root_refuse(const struct spec_program *options)
             is_nested(mounts, path) || strcmp(mounts.items[i].text, "outside") == 0
                 ? PACK_NONE
                 : pack_resolve(image, path);
-        const bool is_directory = source == NULL || S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
+        const bool is_directory = source == NULL ? images_device(mounts.items[i].text) == 0
+                                                 : S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
         if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
             wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
                                            "is a directory or does not exist; mount a file"
@@ -253,7 +254,9 @@ static void add_system(struct table *table)
                                         "/etc/resolv.conf"};
     add(table, (struct fs_point){.path = "/proc", .source = FS_SOURCE_SYSTEM});
     add(table, (struct fs_point){.path = "/sys", .source = FS_SOURCE_SYSTEM});
-    add_default(table, (struct fs_point){.path = "/dev", .source = FS_SOURCE_MEMORY, .mode = 0755});
+    /* It is also $ANTITHESIS_OUTPUT_DIR, in which every user may create files. */
+    add_default(table,
+                (struct fs_point){.path = "/dev", .source = FS_SOURCE_MEMORY, .mode = 01777});
     /* System V segments need it, even if another mount covers it. */
     add(table, (struct fs_point){.path = "/dev/shm", .source = FS_SOURCE_SHM, .mode = 01777});
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
@@ -307,6 +310,21 @@ static void describe_shared(struct sq_env *env, const char *source, struct fs_po
     }
 }
 
+/* The device that takes the place of the file at a mount point; 0: none. In a shared volume it
+ * would also replace the file for other nodes, so such a mount counts as `outside`. */
+static uint32_t device_of(struct spec_entries mounts, uint32_t index)
+{
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        const char *other = mounts.items[i].name;
+        if (is_shared(mounts.items[i].text) &&
+            strncmp(mounts.items[index].name, other, strlen(other)) == 0 &&
+            mounts.items[index].name[strlen(other)] == '/') {
+            return 0;
+        }
+    }
+    return images_device(mounts.items[index].text);
+}
+
 static void add_mounts(struct table *table, const struct pack *image)
 {
     const struct spec_program *options = program_options(table->process->env);
@@ -327,13 +345,13 @@ static void add_mounts(struct table *table, const struct pack *image)
             point.pack = image;
         } else if (is_shared(source)) {
             describe_shared(table->process->env, source, &point);
-        } else if (strcmp(source, "outside") == 0) {
+        } else if (strcmp(source, "outside") == 0 || images_device(source) != 0) {
             point.source = FS_SOURCE_OUTSIDE;
         } else {
             point.source = FS_SOURCE_BIND;
             point.pack = images_mount(source);
         }
-        if (!is_dropped(path, source)) {
+        if (!is_dropped(path, source) && device_of(options->mounts, i) == 0) {
             add(table, point);
         }
     }
@@ -376,6 +394,15 @@ static void fill_devices(struct process *process)
                                              .mode = S_IFLNK | 0777,
                                              .data = links[i][1],
                                              .size = strlen(links[i][1])});
+    }
+    const struct spec_entries mounts = program_options(process->env)->mounts;
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        if (device_of(mounts, i) != 0) {
+            install(process, (struct fs_content){.path = mounts.items[i].name,
+                                                 .mode = S_IFCHR | 0666,
+                                                 .device = device_of(mounts, i),
+                                                 .replaces = true});
+        }
     }
 }
 

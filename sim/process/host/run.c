@@ -4,6 +4,7 @@
  * watches for a dead or stuck process, and processes the outbox. */
 #include "sim/base/host_view.h"
 #include "sim/host/env_notes.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
@@ -261,6 +262,11 @@ static void read_record(struct process *process, const struct shm_record *record
         disk_record(process, record, data);
         return;
     }
+    if (record->kind == RECORD_CONNECT) {
+        blame_on_connect(process);
+    } else if (record->kind == RECORD_LISTEN) {
+        blame_on_progress(process);
+    }
     if (record->kind >= SHM_RECORDS_NET) {
         if (!dns_take_record(process, record, data)) {
             tcp_record(process, record, data);
@@ -308,6 +314,7 @@ static void read_record(struct process *process, const struct shm_record *record
         return;
     case RECORD_ENDED:
         process->hooks->on_process_end(process, record->ended.pid);
+        blame_on_end(process, &record->ended);
         spawn_record_exit(process, record);
         return;
     case RECORD_EXIT:

@@ -17,6 +17,7 @@
  * as after a rollout of new configuration. A pinned copy does not, because it would lose state that
  * the checks rely on. */
 #include "sim/host/program/program.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/protocol/client_operations.h"
 #include "sim/base/json.h"
 #include "sim/process/protocol/protocol.h"
@@ -553,12 +554,14 @@ static bool is_proven(struct process *process)
 }
 
 /* Crashes the node. The message is `subject` and `phrase`. */
-static _Noreturn void fail_client(struct process *process, const char *subject, const char *phrase)
+static _Noreturn void fail_client(struct process *process, const char *subject, const char *phrase,
+                                  const char *refusal)
 {
     char text[704];
     (void)snprintf(text, sizeof(text), "%s %s", subject, phrase);
     const struct signature signature =
-        signature_of_program(&(struct signature_program){.phrase = phrase});
+        refusal != NULL ? program_sign_refusal("lost its clients", refusal)
+                        : signature_of_program(&(struct signature_program){.phrase = phrase});
     while (startup_awaits(process->env)) { /* a crash would add a second failure */
         startup_fail(process->env, text, signature);
         process->env->fiber->park(process->env);
@@ -576,7 +579,7 @@ static void report_exit(struct process *process, const struct copy *copy, int st
     if (copy->exits >= START_ATTEMPTS && !is_proven(process)) {
         (void)snprintf(text, sizeof(text), PHRASE_CLIENT_ENDED, process->env->name, how,
                        copy->exits, errors);
-        fail_client(process, "the", text);
+        fail_client(process, "the", text, blame_command(process, 0));
     }
     (void)snprintf(text, sizeof(text), "the client %s and was restarted; %s", how, errors);
     process->env->trace->log(process->env, "copy %u %s", copy->number, how);
@@ -627,7 +630,7 @@ static void start_copy(struct process *process, struct copy *copy)
         char text[256];
         (void)snprintf(text, sizeof(text), PHRASE_NO_CLIENT, copy->number, process->env->name,
                        strerror(-copy->pid));
-        fail_client(process, "copy", text);
+        fail_client(process, "copy", text, NULL);
     }
     copy->state = COPY_FREE;
     copy->options = program_options(process->env);

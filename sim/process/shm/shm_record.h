@@ -59,6 +59,7 @@ enum shm_refusal {
     REFUSAL_ENTROPY,   /* no call has failed: a file has a random number instruction */
     REFUSAL_NO_EFFECT, /* the call has succeeded, but a part of it is not simulated */
     REFUSAL_THREAD_LIMIT,
+    REFUSAL_DEVICE, /* a name in /dev that does not exist */
     REFUSAL_COUNT,
 };
 
@@ -81,8 +82,12 @@ struct shm_record_output {
 };
 
 struct shm_record_refused {
-    uint32_t number; /* of the system call */
-    uint32_t reason; /* enum shm_refusal */
+    uint16_t number; /* of the system call */
+    uint8_t reason;  /* enum shm_refusal */
+    uint8_t error;
+    int32_t pid;
+    int32_t group;
+    uint32_t calls; /* the low bits of shm.calls */
 };
 
 struct shm_record_input {
@@ -101,6 +106,7 @@ struct shm_record_ended {
     int32_t pid;
     int32_t real_pid;
     int32_t status; /* as in wait(2) */
+    uint32_t calls; /* the low bits of shm.calls */
 };
 
 /* Every record of enum shm_net_record begins with its socket. */

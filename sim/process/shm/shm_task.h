@@ -165,7 +165,7 @@ struct shm_process {
     uint32_t is_stopped;
     uint32_t is_launched; /* squall has started it, with `streams` */
     struct shm_streams streams;
-    uint32_t has_executed; /* it has called execve(2) since its fork */
+    uint32_t exec_calls;   /* shm.calls plus 1 at its latest execve(2); 0: none since its fork */
     uint32_t signals_sent; /* count of the signals that were queued for it */
     int32_t next_timer_id;
     int64_t start_ns; /* the node's CLOCK_MONOTONIC at its creation */

@@ -76,7 +76,7 @@ long sys_setpgid(const long *arg)
         return -ESRCH;
     }
     struct shm_process *process = &shm->process[index];
-    if (index != process_self() && process->has_executed != 0 &&
+    if (index != process_self() && process->exec_calls != 0 &&
         process->session == own_process()->session) {
         return -EACCES;
     }

@@ -19,7 +19,7 @@ int64_t meter_clock(void)
 /* A process that executes another program is a command, and not a part of the server. */
 static bool is_starting(const struct shm_process *process)
 {
-    return process->start.is_starting && !process->has_executed;
+    return process->start.is_starting && process->exec_calls == 0;
 }
 
 bool meter_stop(void)

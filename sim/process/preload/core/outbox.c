@@ -40,9 +40,16 @@ void outbox_add(const struct shm_record *record, const void *data)
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
 {
     SHM_ASSERT(reason < REFUSAL_COUNT && error >= 0);
+    const struct shm_record_refused refused = {
+        .number = (uint16_t)(shm->call < UINT16_MAX ? shm->call : UINT16_MAX),
+        .reason = (uint8_t)reason,
+        .error = (uint8_t)error,
+        .pid = own_process()->pid,
+        .group = own_process()->group,
+        .calls = (uint32_t)shm->calls};
     outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
                                     .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
-                                    .refused = {.number = shm->call, .reason = (uint32_t)reason}},
+                                    .refused = refused},
                argument);
     return -error;
 }

@@ -92,7 +92,7 @@ void task_finish_exec(void)
                                   .counted_ns = thread->counted_ns};
     signal_clear_handlers(process);
     process->exit_signal = SIGCHLD;
-    process->has_executed = 1;
+    process->exec_calls = (uint32_t)(shm->calls % UINT32_MAX) + 1;
     shm->events++; /* the parent may wait in vfork(2) */
     timer_exec(process_self());
     fd_exec();
@@ -194,7 +194,7 @@ static void await_release(const struct shm_process *child, int32_t pid)
     const uint64_t mask = thread_self()->blocked;
     long error = 0;
     signal_set_mask(UINT64_MAX);
-    while (child->state == PROCESS_LIVE && child->pid == pid && !child->has_executed &&
+    while (child->state == PROCESS_LIVE && child->pid == pid && child->exec_calls == 0 &&
            error == 0) {
         thread_self()->was_woken = 0;
         error = scheduler_wait(SHM_NEVER, shm->events);
@@ -391,7 +391,8 @@ void task_end(int event, int status)
     process->event_status = status;
     const struct shm_record_ended ended = {.pid = process->pid,
                                            .real_pid = process->real_pid,
-                                           .status = status << (event == CLD_EXITED ? 8 : 0)};
+                                           .status = status << (event == CLD_EXITED ? 8 : 0),
+                                           .calls = (uint32_t)shm->calls};
     outbox_add(&(struct shm_record){.kind = is_first ? RECORD_EXIT : RECORD_ENDED, .ended = ended},
                NULL);
     shm->unreaped++;

@@ -325,6 +325,19 @@ static long call_mount(struct path *path, enum mount_op op, const struct fs_call
     return handler != NULL ? handler(path, call) : path_call_below(path, op, call);
 }
 
+/* True for a name in /dev that a real host may have, other than those of terminals and of /dev/log,
+ * without which programs run as usual. */
+static bool is_device(const char *name)
+{
+    static const char *const others[] = {"shm", "fd",  "std",     "log",
+                                         "tty", "pts", "console", "mqueue"};
+    bool is_one = name != NULL && path_begins(name, "/dev/") && strchr(name, '.') == NULL;
+    for (size_t i = 0; is_one && i < sizeof(others) / sizeof(others[0]); i++) {
+        is_one = !path_begins(name + strlen("/dev/"), others[i]);
+    }
+    return is_one;
+}
+
 long path_call(struct path *path, enum mount_op op, const struct fs_call *call)
 {
     for (uint32_t hop = 0; hop < HOPS_MAX; hop++) {
@@ -333,6 +346,9 @@ long path_call(struct path *path, enum mount_op op, const struct fs_call *call)
         }
         const long result = call_mount(path, op, call);
         const long error = result == FS_OUTSIDE ? leave_mount(path) : 0;
+        if (result == -ENOENT && is_device(path->given)) {
+            return outbox_refuse(REFUSAL_DEVICE, path->given, ENOENT);
+        }
         if (result != FS_OUTSIDE || error != 0) {
             return error != 0 ? error : result;
         }
