@@ -25,6 +25,7 @@
 #include "sim/core/net.h"
 #include "sim/core/world.h"
 #include "sim/host/node.h"
+#include "sim/spec/http_aws.h"
 #include "sim/spec/interference.h"
 
 #include <stdio.h>
@@ -236,8 +237,12 @@ void attempt_refuse(struct call *call, enum sq_status status)
 bool attempt_is_retried(const struct call *call, enum sq_status status)
 {
     const struct spec_client *policy = call->stub->policy;
-    return call->http_status != 0 ? spec_http_has(&policy->retry_on_http, call->http_status)
-                                  : has_status(policy->retry_on, status);
+    if (call->http_status == 0) {
+        return has_status(policy->retry_on, status);
+    }
+    return spec_http_has(&policy->retry_on_http, call->http_status) ||
+           (spec_http_has(&policy->retry_on_http, SPEC_HTTP_AWS_RETRIES) &&
+            (status == SQ_E_OVERLOADED || status == SQ_E_UNAVAILABLE));
 }
 
 void attempt_note_withheld(const struct stub *stub, const char *verb)

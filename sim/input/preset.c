@@ -322,11 +322,11 @@ const struct preset *preset_find(const char *name)
 const char *preset_http_statuses(const struct preset *preset)
 {
     /* The first row whose prefix matches applies. gRPC maps its four statuses to UNAVAILABLE
-     * (doc/http-grpc-status-mapping.md). The AWS SDKs also retry throttling errors. Finagle retries
+     * (doc/http-grpc-status-mapping.md). The AWS SDKs also retry some error codes. Finagle retries
      * only responses with its own nack header. */
     static const char *const rows[][2] = {
         {"grpc", "429 502 503 504"},
-        {"aws", "429 500 502 503 504"},
+        {"aws", "500 502 503 504"},
         {"envoy", "5xx"},
         {"istio-503", "503"},
         {"istio", ""},

@@ -30,6 +30,7 @@ expect_outcome 0 "$all" -- counted connections/1 '{path: /chunked}, {path: /earl
     {method: POST, path: "/echo/{key}?v={value}", headers: {X-Key: "{key}"}, body: "{\"v\":{value}}"}' --recheck 100%
 expect_outcome 0 "$all" -- counted connections/41 '{path: /close}, {path: /eof}'
 expect_outcome 1 'claim("process.replies").status == 1' -- send '{path: /garbage}'
+expect_outcome 99 '.cells[0].ok == 0' -- send '{path: /reset}' --set 'thresholds={success: [rate > 1%]}'
 
 # ---------------------------------------------------------------------------------------------- errors
 expect_outcome 99 '.cells[0].unanswered | keys == ["http-404", "http-503"] and .["http-503"] > 3 * .["http-404"]' -- \
@@ -65,6 +66,21 @@ done 3<<'END'
 END
 # With Retry-After: 1, the deadline allows 3 attempts.
 expect_outcome 0 '.cells[0].attempts == 3' -- attempts 503 '{maxAttempts: 9, pushback: exact}' --set client.deadline=2500ms
+# A request gets the same response until its deadline, so the attempts show what is retried, and after which delay.
+while IFS='|' read -r count preset deadline status header body <&3; do
+    expect_outcome 99 ".cells[0].attempts == $count" -- run --set 'load.api={operations: 1, requests: [{path: /answer}]}' \
+        --set "client={deadline: $deadline, retry: {preset: $preset, jitter: none}}" --set 'thresholds={success: [rate > 1%]}' \
+        --set "system.options.environment={ANSWER: \"HTTP/1.0 $status X\\r\\n${header:-A: b}\\r\\n\\r\\n$body\"}"
+done 3<<'END'
+1|aws-standard|3500ms|429
+3|aws-standard|3500ms|429|x-amzn-ErrorType: ThrottlingException:http://internal
+3|aws-standard|3500ms|400||{\"__type\": \"com.amazonaws#ProvisionedThroughputExceededException\"}
+3|aws-standard|500ms|503|Retry-After: 3
+1|aws-standard|500ms|503||<Error><Code>SlowDown</Code></Error>
+2|aws-standard|500ms|503|x-amz-retry-after: 300
+2|dotnet|1500ms|503|Retry-After: Thu, 01 Jan 2026 00:00:01 GMT
+1|dotnet|2500ms|503|Retry-After: Thursday, 01-Jan-26 00:00:09 GMT
+END
 
 # ---------------------------------------------------------------------------------------------- reads and writes
 write='{method: PUT, path: "/kv/{key}", body: "{value}", operation: write}'

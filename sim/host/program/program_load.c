@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program.h"
+#include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
 
 #include <stdio.h>
@@ -36,6 +37,12 @@ const struct spec_http_request *program_http_request(struct sq_env *env,
     const bool is_valid = wire->magic == SPEC_HTTP_MAGIC && wire->load < spec->load_count &&
                           wire->request < spec->loads[wire->load].request_count;
     return is_valid ? &spec->loads[wire->load].requests[wire->request] : NULL;
+}
+
+bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire)
+{
+    const struct spec_load *load = &node_of(env)->world->spec->loads[wire->load];
+    return spec_http_has(&load->client.retry_on_http, SPEC_HTTP_AWS_ERRORS);
 }
 
 bool program_needs_sessions(struct sq_env *env)

@@ -15,6 +15,8 @@ const char *program_workload(struct sq_env *env, const struct sq_request *reques
 const struct spec_http_request *program_http_request(struct sq_env *env,
                                                      const struct sq_request *request,
                                                      struct spec_http_wire *wire);
+/* True if the load of a valid request has the client of an AWS SDK (sim/spec/http_aws.h). */
+bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire);
 /* True if a check of the run depends on the order of each client's own operations. */
 bool program_needs_sessions(struct sq_env *env);
 /* True for a request of squall's own, such as a final read, which is repeated until it succeeds. */

@@ -10,6 +10,7 @@
 #include "sim/input/preset.h"
 #include "sim/input/table/access_log.h"
 #include "sim/spec/client_group.h"
+#include "sim/spec/http_aws.h"
 
 #include <string.h>
 
@@ -128,11 +129,22 @@ static const char *preset_statuses(struct build *build, struct view retry)
 void build_http_retries(struct build *build, struct view retry, struct spec_client *client)
 {
     client->retry_on_http = (struct spec_http_statuses){{0}};
+    const char *name = view_text(retry, "preset");
+    const struct preset *preset = name != NULL ? preset_find(name) : NULL;
+    const bool is_aws = preset != NULL && strncmp(preset->name, "aws", strlen("aws")) == 0;
     if (view_has(retry, "retryOnStatus")) {
         read_statuses(build, retry, "retryOnStatus", &client->retry_on_http);
+    }
+    if (is_aws) {
+        spec_http_add(&client->retry_on_http, SPEC_HTTP_AWS_ERRORS, SPEC_HTTP_AWS_ERRORS);
+    }
+    if (view_has(retry, "retryOnStatus")) {
         return;
     }
     const char *list = preset_statuses(build, retry);
+    if (is_aws && list != NULL) {
+        spec_http_add(&client->retry_on_http, SPEC_HTTP_AWS_RETRIES, SPEC_HTTP_AWS_RETRIES);
+    }
     for (size_t at = 0; list != NULL && at < strlen(list); at += sizeof("5xx")) {
         const bool is_valid = add_statuses(&client->retry_on_http, list + at);
         ASSERT(is_valid);

@@ -41,7 +41,7 @@ struct process_hooks {
     /* The program has written to a connection of tcp_open, or has closed it. */
     void (*on_client_data)(struct process *process, struct connection *client, const void *data,
                            size_t size);
-    void (*on_client_close)(struct process *process, struct connection *client);
+    void (*on_client_close)(struct process *process, struct connection *client, bool is_reset);
 };
 
 struct process {

@@ -127,11 +127,12 @@ void connection_received(struct process *process, struct connection *connection,
     connection->size -= used;
 }
 
-void connection_closed(struct process *process, struct connection *connection)
+void connection_closed(struct process *process, struct connection *connection, bool is_reset)
 {
     SHM_ASSERT(connection->socket < SHM_SOCKETS);
     struct sq_env *env = process->env;
     connection->socket = SHM_SOCKETS;
+    connection->was_reset = is_reset;
     connection->size = 0;
     while (connection->first != NULL) {
         struct pending *pending = connection_pop(connection);

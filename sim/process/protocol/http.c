@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parser's callbacks only collect the body and Retry-After. Events are raised after the parser
- * has returned, because their handlers may reuse the connection. */
+ * The parser's callbacks only collect the body and the headers about retries. Events are raised
+ * after the parser has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
 #include "sim/process/host/net/tcp.h"
+#include "sim/process/protocol/http_errors.h"
 
 #include <http_parser.h>
 #include <stdio.h>
@@ -20,7 +21,7 @@ struct http_link {
     struct http_call *call; /* NULL: the link is idle or closed */
     http_parser parser;
     struct http_buffer body;
-    char header[32]; /* the start of the current header, as "name:value" in lower case */
+    char header[96]; /* the start of the current header, as "name:value" in lower case */
     uint32_t header_size;
     bool is_in_value;
     bool is_generic; /* as its client */
@@ -185,6 +186,7 @@ static void begin_call(struct http_link *link, struct http_call *call)
     link->call = call;
     call->link = link;
     call->retry_after = -1;
+    call->error_type[0] = '\0';
     link->header_size = 0;
     link->is_in_value = false;
 }
@@ -291,16 +293,26 @@ static void add_to_header(struct http_link *link, const char *data, size_t size)
     }
 }
 
+/* The value of the current header if it has this name, which ends with its colon; else NULL. */
+static const char *value_of(const struct http_link *link, const char *name)
+{
+    return strncmp(link->header, name, strlen(name)) == 0 ? link->header + strlen(name) : NULL;
+}
+
 static void end_header(struct http_link *link)
 {
-    static const char name[] = "retry-after:";
+    struct http_call *call = link->call;
+    struct sq_env *env = link->process->env;
     link->header[link->header_size] = '\0';
-    if (strncmp(link->header, name, strlen(name)) == 0) {
-        const char *value = link->header + strlen(name);
-        const size_t digits = strspn(value, "0123456789");
-        if (digits > 0 && digits < 10 && (value[digits] == '\0' || value[digits] == ' ')) {
-            link->call->retry_after = strtoll(value, NULL, 10) * 1000000000;
-        }
+    const char *delay = value_of(link, call->is_aws ? "x-amz-retry-after:" : "retry-after:");
+    const char *type = value_of(link, "x-amzn-errortype:");
+    if (delay != NULL) {
+        call->retry_after = call->is_aws
+                                ? http_errors_aws_retry_after(delay)
+                                : http_errors_retry_after(delay, env->clock->realtime(env));
+    }
+    if (type != NULL) {
+        (void)snprintf(call->error_type, sizeof(call->error_type), "%s", type);
     }
     link->header_size = 0;
     link->is_in_value = false;
@@ -413,14 +425,16 @@ size_t http_receive(struct process *process, struct connection *connection, cons
     return size;
 }
 
-/* A response without a length ends with its connection. */
+/* A response without a length ends with its connection, unless that is reset (RFC 9112, 8). */
 void http_closed(struct process *process, struct connection *connection)
 {
     SHM_ASSERT(connection->socket == SHM_SOCKETS);
     struct http_link *link = (struct http_link *)connection;
     (void)process;
     if (link->call != NULL) {
-        http_parser_execute(&link->parser, &settings, NULL, 0);
+        if (!connection->was_reset) {
+            http_parser_execute(&link->parser, &settings, NULL, 0);
+        }
         end_call(link, link->is_complete ? HTTP_EVENT_RESPONSE : HTTP_EVENT_CLOSED);
     }
 }

@@ -45,8 +45,10 @@ struct http_call {
     /* After this monotonic time, the call is closed if another one needs its connection. */
     sq_time deadline;
     bool is_head;           /* the response has no body */
+    bool is_aws;            /* the client is an AWS SDK, which has its own header for Retry-After */
     uint32_t body_max;      /* with http_send: further bytes of the response body are discarded */
-    sq_time retry_after;    /* the response's Retry-After, if it gives seconds; otherwise -1 */
+    sq_time retry_after;    /* the delay that the response asks for; -1: none */
+    char error_type[80];    /* its header x-amzn-ErrorType, in lower case; "": none */
     uint32_t status;        /* the status code of the response */
     struct http_link *link; /* NULL: the call is not in flight */
 };

@@ -9,6 +9,7 @@
 #include "sim/base/json.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/protocol/http.h"
+#include "sim/process/protocol/http_errors.h"
 #include "sim/spec/http.h"
 
 #include <inttypes.h>
@@ -187,8 +188,11 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     }
     const struct spec_http_failure failure = {SPEC_HTTP_MAGIC, call->status};
     const bool is_unknown = is_write && call->status / 100 != 4;
+    const enum sq_status error = call->is_aws
+                                     ? http_errors_aws(call->status, call->error_type, text)
+                                     : spec_http_error(call->status);
     finish(slot, (struct sq_reply_options){
-                     .status = is_unknown ? SQ_E_CRASH : spec_http_error(call->status),
+                     .status = is_unknown ? SQ_E_CRASH : error,
                      .data = &failure,
                      .size = sizeof(failure),
                      .has_retry_after = call->retry_after >= 0,
@@ -280,11 +284,15 @@ static void service_request(struct process *process, const struct sq_request *re
         return;
     }
     struct slot *slot = take_slot(process);
+    const bool is_aws = program_http_is_aws(env, &wire);
     slot->call = (struct http_call){
         .on_event = on_response,
         .deadline = request->deadline,
         .is_head = strcmp(asked->method, "HEAD") == 0,
-        .body_max = asked->operation == SPEC_HTTP_READ ? READ_BYTES_MAX : 0,
+        .is_aws = is_aws,
+        .body_max = asked->operation == SPEC_HTTP_READ ? READ_BYTES_MAX
+                    : is_aws                           ? HTTP_ERRORS_BODY_MAX
+                                                       : 0,
     };
     slot->reply_to = request->reply_to;
     slot->request = asked;

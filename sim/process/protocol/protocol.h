@@ -75,6 +75,7 @@ struct pending {
 struct connection {
     const struct protocol_ops *protocol;
     uint32_t socket;       /* SHM_SOCKETS: not connected */
+    bool was_reset;        /* the program ended it last with a reset, and not with a FIN */
     struct pending *first; /* oldest first */
     struct pending *last;
     char *data; /* received and not consumed */
@@ -107,6 +108,6 @@ struct pending *connection_pop(struct connection *connection);
 /* The hooks for when the program writes to the connection or closes it. */
 void connection_received(struct process *process, struct connection *connection, const void *data,
                          size_t size);
-void connection_closed(struct process *process, struct connection *connection);
+void connection_closed(struct process *process, struct connection *connection, bool is_reset);
 
 #endif

@@ -4,6 +4,8 @@
  *
  *   /status/N        responds with the status N and "Retry-After: 1"
  *   /chunked, /early, /close, /eof, /garbage   respond with that framing
+ *   /reset           resets the connection in a response without a length
+ *   /answer          responds with $ANSWER
  *   /hang            never responds
  *   /echo/KEY?v=N    200 if the header X-Key and the body repeat the numbers, else 400
  *   /kv/KEY          stores and returns values. $MODE is lossy, json, text or unsure (503 after a
@@ -81,6 +83,14 @@ static void serve(int client, const char *request)
         put(client, OK "Connection: close\r\nContent-Length: 0\r\n\r\n");
     } else if (strstr(request, " /eof") != NULL) {
         put(client, "HTTP/1.0 200 OK\r\n\r\nbody");
+        shutdown(client, SHUT_WR);
+    } else if (strstr(request, " /reset") != NULL) {
+        put(client, "HTTP/1.0 200 OK\r\n\r\nbo");
+        setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = 1},
+                   sizeof(struct linger));
+        close(client);
+    } else if (strstr(request, " /answer") != NULL && getenv("ANSWER") != NULL) {
+        put(client, getenv("ANSWER"));
         shutdown(client, SHUT_WR);
     } else if (strstr(request, " /garbage") != NULL) {
         put(client, "-ERR unknown command\r\n");

@@ -573,7 +573,7 @@ static void close_stream(struct process *process, uint32_t socket, uint32_t stat
     }
     stream->kind = STREAM_NONE;
     if (old.kind == STREAM_CLIENT && old.client != NULL) {
-        process->hooks->on_client_close(process, old.client);
+        process->hooks->on_client_close(process, old.client, resets);
     }
 }
 
@@ -670,7 +670,7 @@ void tcp_record(struct process *process, const struct shm_record *record, const 
             struct connection *client = stream->client;
             traffic_receive_end(stream->traffic);
             tcp_close_client(process, socket);
-            process->hooks->on_client_close(process, client);
+            process->hooks->on_client_close(process, client, false);
         }
         break;
     case RECORD_OPTIONS:
