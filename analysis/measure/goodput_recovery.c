@@ -18,6 +18,7 @@
 #include "sim/base/order.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define MILLION           1000000
 #define PER_1000S         INT64_C(1000000000000) /* ns */
@@ -205,6 +206,8 @@ struct fault_span {
     int64_t first_start;
     int64_t last_end;
     bool is_over;
+    const char *first_name;
+    const char *last_name; /* of one that is still active, if there is any */
 };
 
 static struct fault_span span_of_faults(const struct metrics *metrics)
@@ -214,12 +217,30 @@ static struct fault_span span_of_faults(const struct metrics *metrics)
         const struct result_fault *fault = vec_at(&metrics->faults, i);
         const bool is_endless = *(const bool *)vec_at(&metrics->endless, i);
         const bool is_active = fault->end_ns == INT64_MAX;
+        const int64_t end_ns = is_active || is_endless ? fault->start_ns : fault->end_ns;
+        span.first_name = fault->start_ns < span.first_start ? fault->name : span.first_name;
+        if ((is_active && !is_endless) || (span.is_over && end_ns >= span.last_end)) {
+            span.last_name = fault->name;
+        }
         span.is_over = span.is_over && (!is_active || is_endless);
         span.first_start = min_i64(span.first_start, fault->start_ns);
-        span.last_end =
-            max_i64(span.last_end, is_active || is_endless ? fault->start_ns : fault->end_ns);
+        span.last_end = max_i64(span.last_end, end_ns);
     }
     return span;
+}
+
+/* True if the seed chooses when the fault starts, or with `or_ends` when it ends. */
+static bool is_random(const struct run_spec *spec, const char *name, bool or_ends)
+{
+    for (uint32_t i = 0; name != NULL && i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (strcmp(fault->name, name) == 0) {
+            return (!fault->has_at && (fault->is_swarm || fault->mixed != NULL ||
+                                       fault->every.kind != DIST_CONSTANT)) ||
+                   (or_ends && fault->duration.kind != DIST_CONSTANT);
+        }
+    }
+    return false;
 }
 
 static uint32_t per_mille(uint64_t part, uint64_t whole)
@@ -357,18 +378,16 @@ struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *s
                                               .baseline_min = BASELINE_USUAL};
 }
 
-struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
-                                               const struct goodput_recovery_question *question)
+/* The baseline is the time from `from_ns` to `quiet_ns`. */
+static struct goodput_recovery judge_against(const struct metrics *metrics,
+                                             const struct goodput_recovery_question *question,
+                                             int64_t from_ns, int64_t quiet_ns)
 {
-    ASSERT(question->ratio_millionths >= 0);
-    ASSERT(question->within_ns >= 0);
-    ASSERT(question->hold_ns >= 0);
     struct goodput_recovery recovery = {
         .state = GOODPUT_RECOVERY_NO_FAULT, .baseline_per_1000s = -1, .back_after_ns = -1};
     const int64_t window_ns = metrics->window_ns;
     const struct fault_span faults = span_of_faults(metrics);
-    const int64_t first = (metrics->spec->warmup_ns + window_ns - 1) / window_ns;
-    const int64_t quiet_ns = metrics->fault_total == 0 ? metrics->end_ns : faults.first_start;
+    const int64_t first = (from_ns + window_ns - 1) / window_ns;
     const int64_t quiet = quiet_ns / window_ns;
     const int64_t hold_ns = question->hold_ns > 0 ? question->hold_ns : metrics->availability_ns;
     struct span before = {.from = first, .until = first};
@@ -400,6 +419,49 @@ struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
     } else {
         judge_return(&search, &recovery);
     }
+    return recovery;
+}
+
+static bool lacks_baseline(const struct goodput_recovery *recovery)
+{
+    return recovery->state == GOODPUT_RECOVERY_NO_BASELINE ||
+           recovery->state == GOODPUT_RECOVERY_ILL || recovery->state == GOODPUT_RECOVERY_NOISY;
+}
+
+/* Requests that start less than this before a fault may fail because of it. */
+static int64_t longest_timeout_ns(const struct run_spec *spec)
+{
+    int64_t timeout_ns = 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        timeout_ns = max_i64(timeout_ns, min_i64(spec->loads[i].client.timeout_ns, NS_PER_S));
+    }
+    return timeout_ns;
+}
+
+struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
+                                               const struct goodput_recovery_question *question)
+{
+    ASSERT(question->ratio_millionths >= 0);
+    ASSERT(question->within_ns >= 0);
+    ASSERT(question->hold_ns >= 0);
+    const struct run_spec *spec = metrics->spec;
+    const struct fault_span faults = span_of_faults(metrics);
+    const int64_t quiet_ns = metrics->fault_total == 0 ? metrics->end_ns : faults.first_start;
+    struct goodput_recovery recovery = judge_against(metrics, question, spec->warmup_ns, quiet_ns);
+    if (lacks_baseline(&recovery) && is_random(spec, faults.first_name, false)) {
+        const int64_t safe_ns = quiet_ns - longest_timeout_ns(spec);
+        const bool is_scant = safe_ns <= spec->warmup_ns || recovery.before.asked < EVIDENCE_MIN;
+        const struct goodput_recovery wider =
+            judge_against(metrics, question, spec->warmup_ns / 2,
+                          max_i64(safe_ns, min_i64(spec->warmup_ns, quiet_ns)));
+        recovery.is_early_by_chance = is_scant;
+        recovery = lacks_baseline(&wider) ? recovery : wider;
+    }
+    recovery.is_late_by_chance =
+        (!faults.is_over ||
+         load_end(metrics) - faults.last_end <
+             max_i64(question->within_ns, question->hold_ns + metrics->availability_ns)) &&
+        is_random(spec, faults.last_name, true);
     return recovery;
 }
 

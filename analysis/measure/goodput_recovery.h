@@ -16,7 +16,10 @@
  * Goodput has recovered if it is back and not lost again before the load ends. After a loss, it is
  * permanently back only if it stays back longer than it did before. A fault that the scenario never
  * ends counts as over once it is injected. Each kind of operation must recover as well
- * (kind_recovery.h). */
+ * (kind_recovery.h).
+ *
+ * A fault at a random time may leave too few requests for a baseline. The second half of the
+ * warm-up then belongs to the baseline, and the last timeout before the fault does not. */
 #ifndef SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 #define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 
@@ -25,6 +28,10 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+
+/* A metric of the runs whose last fault ended, at a random time, too late for the whole `within`.
+ * It counts the checks that are undecided for that reason. */
+#define GOODPUT_RECOVERY_METRIC_LATE "recovery.late_fault"
 
 enum goodput_recovery_state {
     GOODPUT_RECOVERY_NO_FAULT, /* no fault was injected */
@@ -59,6 +66,8 @@ struct goodput_recovery {
     uint32_t best_per_mille;    /* highest success rate of any tested span */
     struct metrics_sum before;  /* totals before the first fault */
     bool is_by_kind;            /* total goodput has recovered, and `kind` decided the result */
+    bool is_early_by_chance;    /* undecided, because a random fault left no baseline */
+    bool is_late_by_chance;     /* a random fault ended less than within_ns before the load */
     struct kind_recovery kind;
 };
 

@@ -15,6 +15,7 @@
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
+#include "analysis/outcome/late_faults.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
@@ -480,6 +481,7 @@ void judge_checks(struct judging *judging)
     add_pooled_rows(judging);
     count_log_checks(judging);
     judge_cut_runs(judging);
+    judge_late_faults(judging);
     judging_ask(judging,
                 "SELECT r.cell_id, d.invariant, r.seed, d.message, "
                 "min(printf('%020d%s', r.events, r.seed)) FROM doubt d CROSS JOIN run r "

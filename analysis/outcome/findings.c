@@ -9,6 +9,7 @@
 
 #include "analysis/check/signature.h"
 #include "analysis/outcome/judging.h"
+#include "analysis/outcome/late_faults.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/judging.h"
@@ -315,6 +316,7 @@ void judge_findings(struct judging *judging)
         finding->counts = counts_of(judging, finding);
         finding->example.struck =
             judging_drawn(judging, finding->example.cell, finding->example.seed);
+        finding->example.struck = judging_with_reset(judging, &finding->example);
         claim_finding(judging, finding);
         causes += finding->first_in > 0;
         findings->is_informative |= causes > 1 || finding->is_accepted ||

@@ -4,6 +4,7 @@
  * Each query covers all cells together, because a sweep may have ten thousand. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/outcome/late_faults.h"
 #include "analysis/story/story.h"
 #include "sim/base/base.h"
 #include "sim/spec/mix.h"
@@ -515,6 +516,8 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
         .events = values[6].integer,
         .is_expected = expects_violations(asked) && expects_violation(asked->spec, values[7].text),
     };
+    struct outcome_failure *failure = &outcome->failures[outcome->failure_count - 1];
+    failure->struck = judging_with_reset(judging, failure);
     judging->has_enough = outcome->failure_count == OUTCOME_FAILURES_MAX;
 }
 

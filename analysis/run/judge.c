@@ -341,15 +341,15 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 
 /* --------------------------------------------------------------------------------------- finish */
 
-static void judge_recovery(struct judge *judge, const struct spec_check *asked,
+static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
                            const struct judge_end *end, struct result_check *row)
 {
     const struct goodput_recovery_question question = goodput_recovery_asked(asked);
     const struct goodput_recovery recovery =
         goodput_recovery_judge(&judge->measures.run.metrics, &question);
     const bool has_recovered = recovery.state == GOODPUT_RECOVERY_REACHED;
-    if (recovery.state == GOODPUT_RECOVERY_NO_FAULT) {
-        return;
+    if (recovery.state == GOODPUT_RECOVERY_NO_FAULT || recovery.is_early_by_chance) {
+        return recovery; /* it has compared nothing, so another run must */
     }
     struct text why;
     text_init(&why);
@@ -376,6 +376,7 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
         judge_add_violation(judge, &finding, judge_is_accepted(judge, &finding, NULL));
     }
     text_release(&why);
+    return recovery;
 }
 
 static bool has_limit(const struct judge_end *end)
@@ -436,13 +437,18 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         judge->observer.on_look(judge, judge->run.last_look);
     }
     is_complete = is_complete && judge_first_violation(judge) == NULL;
+    bool is_late = false;
+    uint32_t late_count = 0;
     for (uint32_t i = 0; i < spec->check_count && i < ROWS_MAX; i++) {
         const struct spec_check *asked = &spec->checks[i];
         if (asked->word == SPEC_SOMETIMES) {
             continue;
         }
         if (asked->word == SPEC_EVENTUALLY) {
+            const struct goodput_recovery recovery =
             judge_recovery(judge, asked, end, result_check_row(result, asked->name));
+            is_late = is_late || recovery.is_late_by_chance;
+            late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT || recovery.state == GOODPUT_RECOVERY_FAULTY);
             continue;
         }
         const struct check *check = active_named(judge, asked->name);
@@ -450,6 +456,9 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         if (check->comparisons > 0 || check->is_violated || check->is_unknown || is_complete) {
             add_row(judge, check, result);
         }
+    }
+    if (is_late && !has_limit(end)) {
+        result_add_metric(result, GOODPUT_RECOVERY_METRIC_LATE, late_count);
     }
     if (counts_lost_writes(spec)) {
         add_row(judge, &(struct check){.name = FRESHNESS_LOST, .evidence = EVIDENCE_DURABILITY},
