@@ -5,6 +5,7 @@
 
 #include "sim/base/units.h"
 #include "sim/spec/fault_power.h"
+#include "sim/spec/first_boot.h"
 #include "sim/spec/part.h"
 #include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
@@ -234,6 +235,19 @@ static void find_lucky_power_losses(struct judging *judging, uint32_t cell)
         cell, take_power);
 }
 
+/* the most nodes in a run */
+static void take_first_boots(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const long long count = row->values[1].integer;
+    (void)cell;
+    judging_observation(
+        judging, "first-boot",
+        arena_printf(
+            &judging->outcome->arena,
+            "%lld %s started from a cached first boot, with all data synced (cacheFirstBoot)",
+            count, count == 1 ? "node" : "nodes"));
+}
+
 /* The first unknown claim of a cell gives the answer, so causes come before their consequences. */
 void judge_interference(struct judging *judging)
 {
@@ -243,10 +257,20 @@ void judge_interference(struct judging *judging)
                 "min(r.seed), t.text, sum(r.verdict='unknown') FROM note t CROSS JOIN run r "
                 "USING(run_id) GROUP BY 1, 2, 3 ORDER BY 1, t.kind NOT GLOB '*-limit', 2, 3",
                 take_note);
+    bool has_programs = false;
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
         find_uncounted(judging, i);
         find_free_programs(judging, i);
         find_lucky_power_losses(judging, i);
+        for (struct spec_parts at = {.spec = judging->asked->cells[i].spec}; spec_next_part(&at);) {
+            has_programs = has_programs || spec_runs_programs(at.part);
+        }
+    }
+    if (has_programs) {
+        judging_ask(judging,
+                    "SELECT r.cell_id, CAST(m.value AS INTEGER) FROM run r CROSS JOIN metric m ON "
+                    "m.run_id=r.run_id AND m.name='" FIRST_BOOT_METRIC "' ORDER BY 2 DESC LIMIT 1",
+                    take_first_boots);
     }
     judge_computation(judging);
 }

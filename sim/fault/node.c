@@ -10,6 +10,7 @@
 
 #include "sim/fault/membership.h"
 #include "sim/host/fs/fs_shared.h"
+#include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
@@ -308,6 +309,7 @@ void strike_power_loss(struct fault_process *process, struct node *node)
     struct fs_shared_outage outage = {
         .nodes = &process->struck, .survival = process->fault->survival, .state = process->state};
     power_off(node, &outage);
+    first_boot_on_power_loss(node, process->fault);
     /* An injection counts once, however many disks it affects. */
     const uint64_t injection = process->count->began + 1;
     struct power_count *count = &process->set->powers[process->index];

@@ -2,8 +2,10 @@
 #include "sim/host/program/first_boot.h"
 
 #include "sim/host/disk/disk_image.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
 #include "sim/spec/program.h"
 
@@ -62,4 +64,34 @@ bool first_boot_install(struct sq_env *env)
         }
     }
     return true;
+}
+
+bool first_boot_is_cached(const struct node *node)
+{
+    if (!spec_runs_programs(node->group) || !first_boot_is_wanted(node)) {
+        return false;
+    }
+    const struct startup_image *image = node->world->images[node->index];
+    return image != NULL && image->failure == NULL;
+}
+
+/* Nearly every first boot leaves a log or a lock file unsynced. Random power losses therefore count
+ * only if the node cannot start without the data. */
+void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
+{
+    if (!first_boot_is_cached(node) || fault->survival == SPEC_SURVIVAL_EVERYTHING) {
+        return;
+    }
+    const enum startup_unsynced unsynced = node->world->images[node->index]->unsynced;
+    const struct spec_disk *disk = node->disk->spec;
+    const int64_t now_ns = world_now(node->world);
+    const bool is_at_risk = disk_written_until(node->disk, now_ns) < 0 || disk->name_age_ns == 0 ||
+                            now_ns < disk->name_age_ns;
+    const bool is_random = fault->mixed != NULL || fault->is_swarm;
+    if (is_at_risk &&
+        (unsynced == STARTUP_UNSYNCED_VITAL || (unsynced == STARTUP_UNSYNCED_SOME && !is_random))) {
+        program_interfere(&node->env, INTERFERENCE_CACHED_FIRST_BOOT,
+                          "a power loss spared data that the first boot had not synced, because "
+                          "squall had cached that boot, in the group");
+    }
 }

@@ -14,6 +14,7 @@
 #define FIRST_BOOT_LIMIT_NS INT64_C(180000000000) /* of virtual time, for one boot of a trial */
 
 struct node;
+struct spec_fault;
 
 /* ------------------------------------------------------------------------------- for the model */
 
@@ -30,5 +31,9 @@ bool first_boot_install(struct sq_env *env);
 
 /* True if the node's options ask for a trial. */
 bool first_boot_is_wanted(const struct node *node);
+/* True if the node starts the run from a cached disk. */
+bool first_boot_is_cached(const struct node *node);
+/* Records interference if a real first boot would still have had data at risk that matters. */
+void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault);
 
 #endif

@@ -17,12 +17,20 @@
 struct node;
 struct world;
 
+/* What a first boot has left unsynced. Its image has it all. */
+enum startup_unsynced {
+    STARTUP_UNSYNCED_NOTHING,
+    STARTUP_UNSYNCED_SOME,
+    STARTUP_UNSYNCED_VITAL, /* the node does not start without it */
+};
+
 /* The result of a group's `setup` command, or of a node's first boot. */
 struct startup_image {
     const char *failure;        /* NULL: the command succeeded */
     struct signature signature; /* of the failure */
     const void *data;           /* see disk_image.h */
     size_t size;
+    enum startup_unsynced unsynced;
 };
 
 /* ------------------------------------------------------------------------------- for the model */

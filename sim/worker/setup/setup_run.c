@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/host/disk/disk.h"
 #include "sim/host/program/assertions.h"
 #include "sim/host/disk/disk_image.h"
 #include "sim/host/program/first_boot.h"
@@ -51,6 +52,7 @@ struct trailer {
     uint64_t input_count;
     uint64_t failure_size; /* with its NUL; 0: the command succeeded */
     uint64_t draft_error;
+    uint64_t unsynced; /* enum startup_unsynced */
     uint64_t checksum; /* checksum of all bytes before it */
 };
 
@@ -283,7 +285,8 @@ static void encode(const struct content *content, FILE *out)
     struct trailer trailer = {
         .note_count = notes->items.count,
         .failure_size = failure->length > 0 ? sizeof(failed->signature) + failure->length + 1 : 0,
-        .draft_error = (uint64_t)content->draft_error};
+        .draft_error = (uint64_t)content->draft_error,
+        .unsynced = captured.unsynced};
     if (failure->length == 0) {
         trailer.image_size = captured.data != NULL ? fwrite(captured.data, 1, captured.size, out)
                                                    : disk_image_write(&content->node->env, out);
@@ -364,15 +367,16 @@ static void run_node(struct node *node, const struct run_spec *spec, struct fail
 }
 
 /* Saves the node's disk, which a second boot would change. */
-static void capture(struct node *node, const struct failure *first)
+static struct startup_image capture(struct node *node, const struct failure *first)
 {
+    ASSERT(captured.data == NULL);
     const struct content content = {.node = node, .notes = &node->world->notes, .failure = first};
     const int memory = memfd_create("squall-setup", MFD_CLOEXEC);
     struct setup_result result;
     if (!setup_result_open(&result, store(content, setup_cache_scratch(), memory))) {
         machine_refused("out of memory for the disk image");
     }
-    captured = result.image;
+    return result.image;
 }
 
 static const struct startup_image *find_captured(struct world *world, sq_node node)
@@ -390,13 +394,22 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
         text_add(&first->text, "it writes little data");
         return;
     }
-    capture(node, first);
+    const struct startup_image whole = capture(node, first);
+    disk_lose_unsynced(node->disk, SPEC_SURVIVAL_NOTHING, 0);
+    const struct startup_image synced =
+        disk_had_unsynced(node->disk) ? capture(node, first) : (struct startup_image){0};
+    captured = whole;
     node->world->find_image = find_captured;
     run_node(node, spec, &second);
     if (second.text.length > 0) {
         text_printf(&first->text, "in a second boot, %s", text_of(&second.text));
     } else if (!is_demanded && first->calls < TRIAL_CALLS_FACTOR * second.calls) {
         text_add(&first->text, "a second boot is not much faster");
+    } else if (synced.data != NULL) { /* a third boot shows whether the node needs that data */
+        captured = synced;
+        run_node(node, spec, &second);
+        captured = whole;
+        captured.unsynced = second.text.length > 0 ? STARTUP_UNSYNCED_VITAL : STARTUP_UNSYNCED_SOME;
     }
 }
 
@@ -500,7 +513,9 @@ bool setup_result_open(struct setup_result *result, int file)
     *result = (struct setup_result){
         .mapping = data,
         .size = size,
-        .image = {.data = data, .size = trailer.image_size},
+        .image = {.data = data,
+                  .size = trailer.image_size,
+                  .unsynced = (enum startup_unsynced)trailer.unsynced},
         .notes = notes,
         .note_count = trailer.note_count,
         .inputs = (const char *)inputs,
