@@ -54,6 +54,24 @@ expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/app/old"))
 scenario "oneShot: true, command: [sh, -c, '! stat /run/host.sock'], $outside"
 expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/var/run/host.sock"))] != []' -- run
 
+scenario "oneShot: true, command: [cat, /app/old/file], $outside"
+expect_outcome 3 'claim("fatal-refusal: default").observed | contains("/app/old")' -- run
+# A device hides a file, also in a read-only root. Every user can write to the directory for Antithesis logs.
+scenario "oneShot: true, user: '1000', readOnly: [/], mounts: {/app/conf: /dev/null},
+    command: [sh, -ec, 'echo lost >/app/conf; test ! -s /app/conf; echo log >\$ANTITHESIS_OUTPUT_DIR/log']"
+expect 0 -- run
+# asserts CONDITION: the scenario's own value of the variable does not hide an assertion, whose details are not strictly JSON.
+asserts()
+{
+    echo '{"antithesis_assert": {"hit": true, "must_hit": true, "assert_type": "always", "message": "NaN", "condition": '"$1"',' \
+        '"details": {"a": NaN, "b": -Infinity}}}' >line
+    scenario "oneShot: true, environment: {ANTITHESIS_SDK_LOCAL_OUTPUT: /own}, mounts: {/line: ./line},
+        command: [sh, -c, 'cat /line >>\$ANTITHESIS_SDK_LOCAL_OUTPUT']"
+    run
+}
+expect_outcome 0 'claim("antithesis").status == 0' -- asserts true
+expect_outcome 1 'claim("antithesis").status == 1' -- asserts false
+
 # ---------------------------------------------------------------------------------------------- what survives
 # survives FAULT EXPECTED [OPTIONS]: what the second start finds of the first one's changes.
 survives()

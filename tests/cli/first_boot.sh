@@ -48,6 +48,18 @@ expect 0 '^ *2\.0.* db-1 +initializing' -- \
 boots 'echo again >config'
 expect 0 'db-1 +again' -- replay
 
+# A cached disk is synced. That matters if a power loss comes before the writeback of what the first boot has left unsynced.
+power()
+{
+    run --set "faults=[{name: power, kind: NodeChaos, action: power-loss, selector: {group: db}, duration: 1s, $1}]" "${@:2}"
+}
+cached='claims("interference") | select(.topic == "cached-first-boot")'
+boots true
+expect_outcome 3 "$cached | .status == 3" -- power 'at: 1s'
+expect_outcome 0 "none($cached)" -- power 'at: 40s' --set time.limit=60s --set 'system.groups.test.options.command=[sleep, "50"]'
+boots sync
+expect_outcome 0 "none($cached)" '.tested | any(.topic == "first-boot")' -- power 'at: 1s'
+
 # The smaller cache has no room for the disk. The larger one has room only for its scratch copy.
 mkdir tight
 if unshare -rm mount -t tmpfs none tight 2>/dev/null; then

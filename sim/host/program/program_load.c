@@ -123,7 +123,7 @@ static bool excuse_refusal(struct sq_env *env)
 {
     const struct signature *signature = node_of(env)->world->signature;
     char escaped[PROGRAM_ESCAPED_SIZE(SIGNATURE_SIZE)];
-    char text[NOTES_TEXT_SIZE];
+    char text[312];
     if (signature == NULL ||
         strncmp(signature->text, REFUSAL_SIGNATURE, strlen(REFUSAL_SIGNATURE)) != 0) {
         return false;
