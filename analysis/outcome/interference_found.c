@@ -4,6 +4,7 @@
 #include "analysis/outcome/interference.h"
 
 #include "sim/base/units.h"
+#include "sim/spec/cluster.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/first_boot.h"
 #include "sim/spec/part.h"

@@ -6,6 +6,7 @@
 #include "analysis/outcome/late_faults.h"
 
 #include "analysis/measure/goodput_recovery.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/mix.h"
 
 /* The runs whose only undecided checks lacked time. */

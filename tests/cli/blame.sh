@@ -3,13 +3,14 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-${CC:-cc} -o steps "$root/tests/process/blame.c" || exit 2
+mkdir programs
+${CC:-cc} -o programs/steps "$root/tests/process/blame.c" || exit 2
 
 # program COMMAND [OPTION...]: runs a node with this shell command.
 program()
 {
     printf '%s\n' 'squall: 2' 'name: s' 'seeds: 1' 'time: {warmup: 0s, limit: 5s}' 'checks: [always: process.runs]' \
-        "system: {model: process, nodes: 1, programPath: [.], options: {protocol: none, requires: {steps: tests}, command: [sh, -c, '$1']}}" >s.yaml
+        "system: {model: process, nodes: 1, programPath: [./programs], options: {protocol: none, requires: {steps: tests}, command: [sh, -c, '$1']}}" >s.yaml
     run "${@:2}"
 }
 # refused TEXT: the answer is a refusal that contains the text.
@@ -24,30 +25,31 @@ expect_outcome 3 "$(refused io_setup)" -- program 'exec steps call'
 expect_outcome 3 "$(refused io_setup)" -- program 'steps listen sleep call error work abort; exit 4'
 expect_outcome 3 "$(refused /dev/absent)" -- program 'steps /dev/absent'
 expect_outcome 3 "$(refused /proc/kcore)" -- program 'steps /proc/kcore no-/proc/kcore'
-expect_outcome 3 "$(refused io_setup)" -- program 'steps hang' --set 'system.options.setup=[./steps, call]'
+expect_outcome 3 "$(refused io_setup)" -- program 'steps hang' --set 'system.options.setup=[./programs/steps, call]'
 for command in 'steps call work' 'steps call error sleep' 'steps call error listen abort' 'steps call warning' 'steps /proc/kcore' \
     'steps call succeed; exit 1' 'steps call error; exec steps'; do
     expect_outcome 1 "$failed" -- program "$command"
 done
 
 # ---------------------------------------------------------------------------------------------- readiness
+# waits COMMAND CONDITION
 waits()
 {
-    program "$1" --set "system.options.ready=${2:-"{port: 80}"}" --set system.options.readyTimeout=5s
+    program "$1" --set "system.options.ready={$2}" --set system.options.readyTimeout=5s "${@:3}"
 }
-expect_outcome 3 "$(refused io_setup)" -- waits 'steps call error hang'
-expect_outcome 3 "$(refused /dev/absent)" -- waits 'steps /dev/absent warning sleep again'
-expect_outcome 3 "$(refused io_setup)" -- waits 'steps hang' '{command: steps call}'
-expect_outcome 1 "$failed" -- waits 'steps call hang'
-expect_outcome 1 "$failed" -- waits 'steps /proc/kcore sleep again'
-expect_outcome 1 "$failed" -- waits 'steps hang' '{command: steps call work}'
+expect_outcome 3 "$(refused io_setup)" -- waits 'steps call error hang' 'port: 80'
+expect_outcome 3 "$(refused /dev/absent)" -- waits 'steps /dev/absent warning sleep again' 'port: 80'
+expect_outcome 3 "$(refused io_setup)" -- waits 'steps hang' 'command: steps call'
+expect_outcome 1 "$failed" -- waits 'steps call hang' 'port: 80'
+expect_outcome 1 "$failed" -- waits 'steps /proc/kcore sleep again' 'port: 80'
+expect_outcome 1 "$failed" -- waits 'steps hang' 'command: steps call work'
 
 # ---------------------------------------------------------------------------------------------- checks and consequences
 # checks COMMAND CHECK: the second node runs the check.
 checks()
 {
     program "case \$(uname -n) in n1) $1;; *) steps hang;; esac" --set system.nodes=2 \
-        --set "checks=[always: {name: data, command: $2, selector: {node: n2}, at: 2s}]"
+        --set "checks=[always: {name: data, command: $2, selector: {node: n2}, at: 2s}]" "${@:3}"
 }
 expect_outcome 3 'claim("failed-command: data").observed | contains("io_setup")' -- checks 'steps hang' 'steps call'
 expect_outcome 1 'claim("data").status == 1' -- checks 'steps hang' 'steps call work'
@@ -74,7 +76,7 @@ random()
 expect 0 -- random
 expect 0 -- random --set time.warmup=0s --set 'faults.pause.between=[0s, 15s]'
 expect 0 -- random --set 'faults.pause.between=[2s, 30s]'
-expect 1 -- random --set 'faults.pause={name: pause, kind: NodeChaos, action: kill, mode: all, every: {mean: 3s}, between: [2s, 15s]}'
+expect 1 -- random --set 'faults=[{name: kill, kind: NodeChaos, action: kill, mode: all, every: {mean: 3s}, duration: forever}]'
 # The user has chosen this time.
 expect 3 -- random --set 'faults=[{name: pause, kind: NodeChaos, action: pause, mode: all, at: 2s, duration: 1s}]'
 

@@ -55,7 +55,7 @@ scenario "oneShot: true, command: [sh, -c, '! stat /run/host.sock'], $outside"
 expect_outcome 3 '[.claims[].name | select(test("refused-connection.*/var/run/host.sock"))] != []' -- run
 
 scenario "oneShot: true, command: [cat, /app/old/file], $outside"
-expect_outcome 3 'claim("fatal-refusal: default").observed | contains("/app/old")' -- run
+expect_outcome 3 'claim("fatal-refusal: main").observed | contains("/app/old")' -- run
 # A device hides a file, also in a read-only root. Every user can write to the directory for Antithesis logs.
 scenario "oneShot: true, user: '1000', readOnly: [/], mounts: {/app/conf: /dev/null},
     command: [sh, -ec, 'echo lost >/app/conf; test ! -s /app/conf; echo log >\$ANTITHESIS_OUTPUT_DIR/log']"
@@ -67,7 +67,7 @@ asserts()
         '"details": {"a": NaN, "b": -Infinity}}}' >line
     scenario "oneShot: true, environment: {ANTITHESIS_SDK_LOCAL_OUTPUT: /own}, mounts: {/line: ./line},
         command: [sh, -c, 'cat /line >>\$ANTITHESIS_SDK_LOCAL_OUTPUT']"
-    run
+    run "${@:2}"
 }
 expect_outcome 0 'claim("antithesis").status == 0' -- asserts true
 expect_outcome 1 'claim("antithesis").status == 1' -- asserts false

@@ -91,7 +91,7 @@ void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
     if (is_at_risk &&
         (unsynced == STARTUP_UNSYNCED_VITAL || (unsynced == STARTUP_UNSYNCED_SOME && !is_random))) {
         program_interfere(&node->env, INTERFERENCE_CACHED_FIRST_BOOT,
-                          "a power loss spared data that the first boot had not synced, because "
-                          "squall had cached that boot, in the group");
+                          "an early power loss could not discard the unsynced data of a cached "
+                          "first boot, in the group");
     }
 }
