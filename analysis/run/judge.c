@@ -342,7 +342,8 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 /* --------------------------------------------------------------------------------------- finish */
 
 static struct goodput_recovery judge_recovery(struct judge *judge, const struct spec_check *asked,
-                           const struct judge_end *end, struct result_check *row)
+                                              const struct judge_end *end,
+                                              struct result_check *row)
 {
     const struct goodput_recovery_question question = goodput_recovery_asked(asked);
     const struct goodput_recovery recovery =
@@ -423,7 +424,8 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
 {
     const struct run_spec *spec = judge->run.spec;
     bool is_complete = !has_limit(end) && judge_first_violation(judge) == NULL;
-    judge->run.end = is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
+    judge->run.end =
+        is_complete && !end->has_lost_program ? judge->measures.run.metrics.end_ns : -1;
     const struct sq_look last_look = {end->sim_ns, end->events, end->disks};
     judge->run.last_look = has_limit(end) || end->disks == NULL ? NULL : &last_look;
     judge->run.again = has_limit(end) ? NULL : end->again;
@@ -446,9 +448,10 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         }
         if (asked->word == SPEC_EVENTUALLY) {
             const struct goodput_recovery recovery =
-            judge_recovery(judge, asked, end, result_check_row(result, asked->name));
+                judge_recovery(judge, asked, end, result_check_row(result, asked->name));
             is_late = is_late || recovery.is_late_by_chance;
-            late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT || recovery.state == GOODPUT_RECOVERY_FAULTY);
+            late_count += recovery.is_late_by_chance && (recovery.state == GOODPUT_RECOVERY_SHORT ||
+                                                         recovery.state == GOODPUT_RECOVERY_FAULTY);
             continue;
         }
         const struct check *check = active_named(judge, asked->name);

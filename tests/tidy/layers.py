@@ -16,7 +16,7 @@ LAYERS = {
     'sim/spec/status.h': ['sim/base/', 'sim/spec/', 'sim/include/squall_check.h'],  # likewise
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/include/squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
-             'sim/spec/http.h',
+             'sim/spec/http.h', 'sim/spec/http_aws.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/cluster.h', 'sim/spec/node_names.h', 'sim/spec/lifecycle.h', 'sim/spec/traffic.h',
              'sim/spec/readiness.h', 'sim/spec/computation.h',
@@ -29,7 +29,7 @@ LAYERS = {
     'sim/image/': ['sim/base/', 'sim/cache/', 'sim/image/'],
     'sim/process/': [],  # see PARTS
     'sim/process/host/images.c': ['sim/base/', 'sim/image/', 'sim/process/host/', 'models/models.h',
-                                  'sim/spec/program.h'],
+                                  'sim/spec/program.h', 'sim/process/shm/shm_device.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
