@@ -10,6 +10,7 @@
 #include "reports/text/text.h"
 
 #include "analysis/outcome/tested.h"
+#include "analysis/outcome/findings.h"
 #include "analysis/story/moments.h"
 
 #include <inttypes.h>
@@ -155,8 +156,12 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
 static void add_stories(struct text *out, const struct outcome *outcome, size_t end)
 {
     struct table table = {.out = out, .end = end};
-    for (uint32_t i = 0; i < outcome->failure_count; i++) {
-        const struct outcome_failure *failure = &outcome->failures[i];
+    for (uint32_t i = 0; i < outcome->failure_count + outcome->claim_count; i++) {
+        const struct outcome_failure shown =
+            i < outcome->failure_count
+                ? outcome->failures[i]
+                : outcome_example_of(&outcome->claims[i - outcome->failure_count]);
+        const struct outcome_failure *failure = &shown;
         struct story story;
         if (failure->moments == NULL || failure->is_expected) {
             continue;

@@ -31,4 +31,16 @@ struct outcome_findings {
     bool is_informative;
 };
 
+/* The run that a crossed threshold names, for the writers of stories. Other claims have no story.
+ */
+static inline struct outcome_failure outcome_example_of(const struct outcome_claim *claim)
+{
+    return (struct outcome_failure){.cell = claim->cell,
+                                    .seed = claim->seed,
+                                    .reason = claim->name,
+                                    .message = "the run with the worst value",
+                                    .replay = claim->replay,
+                                    .moments = claim->moments};
+}
+
 #endif

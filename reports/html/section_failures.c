@@ -66,7 +66,7 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     }
     story_init(&story);
     moments_read(failure->moments, &story);
-    text_add(text, "<figure><figcaption><b>Events leading to the failure of ");
+    text_add(text, "<figure><figcaption><b>Events before the failure of ");
     html_escape(text, failure->reason);
     text_add(text, "</b>, ");
     if (has_cells(page)) {
@@ -203,6 +203,34 @@ static void add_findings(struct page *page, bool is_accepted, const char *before
     }
 }
 
+/* The run with the worst value of each crossed threshold. */
+static void add_crossings(struct page *page)
+{
+    const struct outcome *outcome = page->outcome;
+    uint32_t count = 0;
+    table_begin(page, "<h2 id=\"crossings\">Worst runs of the crossed thresholds</h2>\n",
+                has_cells(page) ? "threshold|configuration|replay command"
+                                : "threshold|replay command");
+    for (uint32_t i = 0; i < outcome->claim_count && count < OUTCOME_FAILURES_MAX; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (outcome_is_crossing(claim)) {
+            table_row_begin(page);
+            table_field(page, "no", claim->name);
+            if (has_cells(page)) {
+                table_field(page, "", page_name(page, &outcome->cells[claim->cell]));
+            }
+            add_command(page, "", claim->replay);
+            table_row_end(page);
+            count++;
+        }
+    }
+    table_end(page);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_failure example = outcome_example_of(&outcome->claims[i]);
+        add_story(page, &example);
+    }
+}
+
 bool section_failures(struct page *page, struct err *err)
 {
     if (page->outcome == NULL) {
@@ -217,6 +245,7 @@ bool section_failures(struct page *page, struct err *err)
     for (uint32_t i = 0; i < page->outcome->failure_count; i++) {
         add_story(page, &page->outcome->failures[i]);
     }
+    add_crossings(page);
     add_findings(page, true, known_heading);
     return true;
 }
