@@ -57,7 +57,9 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
     /* The failure may need its boot, so the seeds that share it come first. */
     const uint64_t first =
         spec_shares_boots(shrink->original) ? spec_boot_seed(shrink->original, seeds[0]) : 1;
-    for (uint64_t seed = first; seed_count < effort->seeds; seed++) {
+    /* Among many seeds, one would cross a threshold by chance. */
+    const uint32_t seeds_max = shrink->threshold != NULL ? 1 : effort->seeds;
+    for (uint64_t seed = first; seed_count < seeds_max; seed++) {
         seeds[seed_count] = seed;
         seed_count += seed != shrink->run.seed ? 1 : 0;
     }
@@ -152,6 +154,18 @@ static bool prepares_program(const char *path)
            strcmp(path, "system.options.readyTimeout") == 0;
 }
 
+static void add_children(struct shrink *shrink, struct vec *paths, const char *path,
+                         const struct yaml_node *node)
+{
+    for (uint32_t child = 0; node->kind != YAML_SCALAR && child < node->count; child++) {
+        const char *below = node->kind == YAML_SEQUENCE
+                                ? arena_printf(&shrink->arena, "%s[%u]", path, child)
+                                : arena_printf(&shrink->arena, "%s%s%s", path,
+                                               path[0] != '\0' ? "." : "", node->keys[child]->text);
+        vec_append(paths, &below);
+    }
+}
+
 /* Removes each key below the paths for which `is_out` is true. A mapping is tried before its
  * contents. */
 static void remove_keys(struct shrink *shrink, struct vec *paths,
@@ -166,13 +180,7 @@ static void remove_keys(struct shrink *shrink, struct vec *paths,
             (is_key && is_out(shrink, tree_edit_drop(&shrink->arena, shrink->tree, path)))) {
             continue;
         }
-        for (uint32_t child = 0; node->kind != YAML_SCALAR && child < node->count; child++) {
-            const char *below = node->kind == YAML_SEQUENCE
-                                    ? arena_printf(&shrink->arena, "%s[%u]", path, child)
-                                    : arena_printf(&shrink->arena, "%s%s%s", path,
-                                                   length > 0 ? "." : "", node->keys[child]->text);
-            vec_append(paths, &below);
-        }
+        add_children(shrink, paths, path, node);
     }
 }
 
@@ -188,6 +196,31 @@ static void leave_defaults_out(struct shrink *shrink)
     shrink->canonical = canonical_of(shrink, shrink->tree);
     remove_keys(shrink, &paths, is_default);
     shrink->trials.is_over = was_over;
+    vec_release(&paths);
+}
+
+/* The canonical text has a list wherever one is allowed. Users write a single value plainly, except
+ * in commands and thresholds. Call it after leave_defaults_out. */
+static void unwrap_single_values(struct shrink *shrink)
+{
+    static const char *const root = "";
+    struct vec paths; /* const char * */
+    vec_init(&paths, sizeof(char *), UINT32_MAX);
+    vec_append(&paths, &root);
+    for (uint32_t i = 0; i < paths.count; i++) {
+        const char *path = *(const char **)vec_at(&paths, i);
+        const struct yaml_node *node = tree_edit_at(shrink->tree, path);
+        if (node == NULL || strcmp(path, "thresholds") == 0 || text_glob("*.command", path)) {
+            continue;
+        }
+        if (node->kind == YAML_SEQUENCE && node->count == 1 &&
+            node->items[0]->kind == YAML_SCALAR) {
+            is_default(shrink,
+                       tree_edit_put_node(&shrink->arena, shrink->tree, path, node->items[0]));
+        } else {
+            add_children(shrink, &paths, path, node);
+        }
+    }
     vec_release(&paths);
 }
 
@@ -434,7 +467,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         drop_faults(shrink, shrink->seeds);
         report_progress(shrink, options, &last);
         const bool is_same = memcmp(&before, &last, sizeof(before)) == 0;
-        if (is_same && shrink->seeds == SHRINK_SEEDS_MAX) {
+        if (is_same && (shrink->seeds == SHRINK_SEEDS_MAX || shrink->threshold != NULL)) {
             break;
         }
         if (is_same) { /* the remaining steps are slow, and may be cut short */
@@ -446,36 +479,6 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     if (tree_edit_at(shrink->tree, "seedsPerBoot") !=
         NULL) { /* last, because it speeds up trials */
         is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
-    }
-}
-
-/* The canonical text has each value of a model's option as a list. */
-static const struct yaml_node *unwrap_values(struct arena *arena, const struct yaml_node *options)
-{
-    const struct yaml_node *plain = options;
-    for (uint32_t i = 0; options->kind == YAML_MAPPING && i < options->count; i++) {
-        const struct yaml_node *value = options->items[i];
-        if (value->kind == YAML_SEQUENCE && value->count == 1 &&
-            value->items[0]->kind == YAML_SCALAR &&
-            strcmp(options->keys[i]->text, "command") != 0) {
-            plain = yaml_with(arena, plain, options->keys[i], value->items[0]);
-        }
-    }
-    return plain;
-}
-
-static void unwrap_options(struct shrink *shrink)
-{
-    struct arena *arena = &shrink->arena;
-    const struct yaml_node *groups = tree_edit_at(shrink->tree, "system.groups");
-    for (uint32_t i = 0; i < (groups != NULL ? groups->count : 1); i++) {
-        const char *path =
-            groups != NULL ? arena_printf(arena, "system.groups[%u].options", i) : "system.options";
-        const struct yaml_node *options = tree_edit_at(shrink->tree, path);
-        if (options != NULL) {
-            is_default(shrink, tree_edit_put_node(arena, shrink->tree, path,
-                                                  unwrap_values(arena, options)));
-        }
     }
 }
 
@@ -573,6 +576,8 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
     snprintf(shrink.trials.check, sizeof(shrink.trials.check), "%s",
              options->check != NULL ? options->check : "");
     shrink.tree = yaml_parse_own(options->cell->spec.canonical, &shrink.arena);
+    /* Their tags may name other cells. shrink_threshold_find adds one again. */
+    shrink.tree = tree_edit_drop(&shrink.arena, shrink.tree, "thresholds");
     const bool is_valid = trials_open(shrink.trials.file, shrink.tree, &opened, diag);
     if (is_valid) {
         trials_close(&opened);
@@ -589,7 +594,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
         found->runs = shrink.trials.runs;
         found->seed = shrink.run.seed;
         leave_defaults_out(&shrink);
-        unwrap_options(&shrink);
+        unwrap_single_values(&shrink);
         write_scenario(&shrink, options, found);
         snprintf(found->check, sizeof(found->check), "%s", shrink.trials.check);
     }

@@ -364,7 +364,7 @@ static int64_t shrink_gap(struct shrink *shrink, int64_t from_ns, int64_t until_
     if (!shrink->keeps_end || until_ns < shrink->run.limit_ns) {
         const bool is_end = until_ns == shrink->run.limit_ns;
         add_values(&knob, NS_PER_MS, knob.gap_ns);
-        raise_values(&knob, is_end ? last_end(shrink) + SETTLE_NS - from_ns : 0);
+        raise_values(&knob, is_end ? last_end(shrink) + SETTLE_NS + shrink->tail_ns - from_ns : 0);
         shrink_lower(shrink, &knob);
     }
     return next_instant(shrink, from_ns);
@@ -397,11 +397,14 @@ static void shorten_faults(struct shrink *shrink)
 
 void shrink_times(struct shrink *shrink)
 {
+    if (shrink->keeps_times) {
+        return;
+    }
     shorten_faults(shrink);
     /* A threshold keeps its warm-up, and no fault moves into it. */
     int64_t before_ns = shrink->threshold != NULL ? shrink->original->warmup_ns : 0;
     int64_t next_ns = next_instant(shrink, before_ns);
-    while (next_ns != INT64_MAX && !shrink->trials.is_over && !shrink->keeps_times) {
+    while (next_ns != INT64_MAX && !shrink->trials.is_over) {
         before_ns = shrink_gap(shrink, before_ns, next_ns, shrink->seeds);
         next_ns = next_instant(shrink, before_ns);
     }

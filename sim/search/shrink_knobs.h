@@ -17,6 +17,7 @@ struct shrink {
     struct trials_run run;        /* ... and its run that violates the check */
     const char *canonical;        /* its text while defaults are left out */
     bool keeps_end;               /* the check needs time after the last fault */
+    int64_t tail_ns;              /* further time that the run keeps after its last fault */
     bool keeps_loads;
     bool keeps_times;
     const struct spec_threshold

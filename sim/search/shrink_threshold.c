@@ -1,30 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The smaller scenario has one configuration and one seed. Its threshold therefore loses the tag
- * `cell` and the confidence level, which a single run could never reach. */
+ * `cell`, which `text` omits, and the confidence level, which a single run could never reach. */
 #include "sim/search/shrink_threshold.h"
 
 #include "analysis/outcome/crossing.h"
+#include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
 
 #include <string.h>
 
-static const char *without_cell(struct arena *arena, const struct spec_threshold *asked)
-{
-    const char *at = strchr(asked->text, '{');
-    const char *tags = "";
-    if (asked->cell == NULL || at == NULL) {
-        return asked->text;
-    }
-    for (; *at == '{' || *at == ','; at += strcspn(at, ",}")) {
-        at += 1 + strspn(at + 1, " ");
-        if (strcspn(at, ": ") != strlen("cell") || strncmp(at, "cell", strlen("cell")) != 0) {
-            tags = arena_printf(arena, "%s%s%.*s", tags, tags[0] != '\0' ? "," : "",
-                                (int)strcspn(at, ",}"), at);
-        }
-    }
-    return tags[0] != '\0' ? arena_printf(arena, "%s{%s}", asked->metric, tags) : asked->metric;
-}
+#define TAIL_NS_MIN NS_PER_S
 
 static const struct yaml_node *with_only(struct shrink *shrink, const struct spec_threshold *asked)
 {
@@ -34,7 +20,7 @@ static const struct yaml_node *with_only(struct shrink *shrink, const struct spe
     while (length > 0 && asked->expression[length - 1] == ' ') {
         length--;
     }
-    const struct yaml_node *key = yaml_scalar_new(arena, nowhere, without_cell(arena, asked));
+    const struct yaml_node *key = yaml_scalar_new(arena, nowhere, asked->text);
     const struct yaml_node *condition =
         yaml_scalar_new(arena, nowhere, arena_strndup(arena, asked->expression, length));
     const struct yaml_node *conditions = tree_edit_list(arena, &condition, 1);
@@ -74,5 +60,14 @@ void shrink_threshold_protect(struct shrink *shrink)
                                  limit->metric == THRESHOLD_METASTABLE;
     shrink->keeps_loads = needs_volume || measures_return;
     shrink->keeps_end = needs_volume || measures_return;
-    shrink->keeps_times = needs_volume;
+    /* A recovery time needs its baseline and its trigger, and has no value without faults. */
+    shrink->keeps_times = needs_volume || (measures_return && limit->metric != THRESHOLD_OUTAGE);
+    /* Requests that still wait at the end can count as failures, even in a repaired system. */
+    shrink->tail_ns = TAIL_NS_MIN;
+    for (uint32_t i = 0; i < shrink->original->load_count; i++) {
+        const int64_t timeout_ns = shrink->original->loads[i].client.timeout_ns;
+        if (timeout_ns > shrink->tail_ns && timeout_ns < shrink->original->limit_ns) {
+            shrink->tail_ns = timeout_ns;
+        }
+    }
 }
