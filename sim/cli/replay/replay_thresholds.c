@@ -42,12 +42,11 @@ void replay_thresholds_list(const struct run_spec *spec, const struct run_result
     text_release(&name);
 }
 
-/* Thresholds that differ only in their limits or aggregations would have the same story. */
 static bool is_told(const struct spec_threshold *const *told, uint32_t count,
                     const struct spec_threshold *asked)
 {
     uint32_t i = 0;
-    while (i < count && strcmp(told[i]->text, asked->text) != 0) {
+    while (i < count && !request_story_is_shared(told[i], asked)) {
         i++;
     }
     return i < count;
@@ -67,6 +66,8 @@ void replay_thresholds_write_stories(const struct failure_trace *run,
             told[count++] = asked;
         }
     }
+    struct text explained; /* different thresholds may select the same request */
+    text_init(&explained);
     for (uint32_t i = 0; i < count; i++) {
         struct story story;
         if (i > 0 || result->arms.count > 0) {
@@ -74,8 +75,12 @@ void replay_thresholds_write_stories(const struct failure_trace *run,
         }
         story_init(&story);
         request_story_of_threshold(run, result, told[i], &story);
-        text_printf(out, "  an example for the threshold on %s:\n", told[i]->metric);
-        story_write_text(&story, out);
+        if (strstr(text_of(&explained), text_of(&story.explanation)) == NULL) {
+            text_printf(out, "  an example for the threshold on %s:\n", told[i]->metric);
+            story_write_text(&story, out);
+            text_add(&explained, text_of(&story.explanation));
+        }
         story_release(&story);
     }
+    text_release(&explained);
 }

@@ -353,6 +353,8 @@ static void on_client(struct exchanges *exchanges, struct stream *stream,
         describe_request(note, stream->sent, attempt->request);
     } else if (note->event == DIALOGUE_SUCCESS || note->event == DIALOGUE_ERROR) {
         describe_response(note, &stream->received, attempt->response);
+    } else if (note->event == DIALOGUE_BROKEN) {
+        (void)snprintf(attempt->response, sizeof(attempt->response), EXCHANGE_BROKEN_TEXT);
     }
 }
 

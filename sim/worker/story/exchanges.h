@@ -10,9 +10,10 @@
 #include "sim/core/world.h"
 #include "sim/host/traffic/listener.h"
 
-#define EXCHANGES_MAX      (UINT32_C(1) << 19)
-#define EXCHANGE_NONE      UINT32_MAX
-#define EXCHANGE_TEXT_SIZE 64
+#define EXCHANGES_MAX        (UINT32_C(1) << 19)
+#define EXCHANGE_NONE        UINT32_MAX
+#define EXCHANGE_TEXT_SIZE   64
+#define EXCHANGE_BROKEN_TEXT "connection lost without a response"
 
 enum exchange_result {
     EXCHANGE_OPEN,

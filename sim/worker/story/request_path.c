@@ -126,6 +126,14 @@ static uint32_t find_failed_call(const struct request_path *path, uint32_t paren
     return found;
 }
 
+/* Only the connection of the first call is followed beyond the end of the request. */
+static bool is_foreign(const struct exchange *call, const struct exchange *request,
+                       const struct exchange *first)
+{
+    return call->end_ns > request->end_ns &&
+           (call->connection == 0 || call->connection != first->connection);
+}
+
 static void add_calls_of(struct request_path *path, uint32_t parent)
 {
     const struct exchange *request = at(path, parent);
@@ -138,6 +146,10 @@ static void add_calls_of(struct request_path *path, uint32_t parent)
     for (uint32_t i = 0; i < CALLS_MAX && add(path, call); i++) {
         has_failure = has_failure || exchange_has_failed(at(path, call));
         call = find_next_call(path, request, call);
+        if (call != EXCHANGE_NONE &&
+            is_foreign(at(path, call), request, at(path, path->items[before]))) {
+            break;
+        }
     }
     if (!has_failure && request->result == EXCHANGE_ERROR) {
         add(path, find_failed_call(path, parent));
@@ -201,7 +213,7 @@ static void add_result(struct text *out, const struct exchange *exchange)
         [EXCHANGE_OPEN] = "no response",
         [EXCHANGE_OK] = "ok",
         [EXCHANGE_ERROR] = "error",
-        [EXCHANGE_BROKEN] = "connection lost without a response",
+        [EXCHANGE_BROKEN] = EXCHANGE_BROKEN_TEXT,
         [EXCHANGE_ABANDONED] = "the caller closed the connection",
         [EXCHANGE_UNOPENED] = "not established",
         [EXCHANGE_LOST] = "dropped",

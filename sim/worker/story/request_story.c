@@ -454,8 +454,23 @@ void request_story_of_threshold(const struct failure_trace *run, const struct ru
     const struct request_question question = {.from_ns = last != NULL ? last->start_ns
                                                                       : run->spec->warmup_ns,
                                               .finding = text_of(&name),
-                                              .finding_ns = world_now(run->runner->world),
+                                              .finding_ns = result->sim_ns,
                                               .threshold = threshold};
     request_story_make(run, &question, story);
     text_release(&name);
+}
+
+/* True if the story is that of the first failed request of all loads. */
+static bool is_general(const struct spec_threshold *threshold)
+{
+    const enum threshold_metric metric = threshold->limit.metric;
+    return threshold->hop.to == NULL && threshold->region == NULL && threshold->status == NULL &&
+           metric != THRESHOLD_LATENCY && metric != THRESHOLD_OUTAGE &&
+           metric != THRESHOLD_AMPLIFICATION && metric != THRESHOLD_RECOVERY &&
+           metric != THRESHOLD_GAUGE && metric != THRESHOLD_COUNTER;
+}
+
+bool request_story_is_shared(const struct spec_threshold *one, const struct spec_threshold *other)
+{
+    return strcmp(one->text, other->text) == 0 || (is_general(one) && is_general(other));
 }

@@ -26,5 +26,7 @@ void request_story_make(const struct failure_trace *run, const struct request_qu
 /* The same for a threshold that the run crosses. */
 void request_story_of_threshold(const struct failure_trace *run, const struct run_result *result,
                                 const struct spec_threshold *threshold, struct story *story);
+/* True if both thresholds select the same request in any run. */
+bool request_story_is_shared(const struct spec_threshold *one, const struct spec_threshold *other);
 
 #endif
