@@ -110,7 +110,7 @@ expect 0 'n1 +hello \(again\)$' 'n1 +write\(1, ' -- squall replay greets.yaml --
 expect 0 'n1 +hello \(again\)$' '!\) = ' -- squall replay greets.yaml --allow-processes --log all --no-syscalls
 expect 2 @invalid-value "--log.*'n1'" -- squall replay prints.yaml --log n1
 expect 0 '!puts|printf|unended' -- squall run prints.yaml
-expect 0 @default-configuration "'rate=40/s'" ': pass$' -- squall replay thresholds.yaml
+expect 0 @default-configuration "'rate=40/s'" ': pass' 'CROSSED latency' -- squall replay thresholds.yaml
 expect 0 '"identical":true' -- squall replay --format json thresholds.yaml --cell rate=60/s
 expect 2 @unknown-configuration "'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s
 
