@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Relates thresholds to single runs, which the debugging commands need. A threshold judges all runs
+ * Relates thresholds to single runs, which the debugging commands need. A threshold covers all runs
  * of a cell together. A run crosses it "by itself" if a campaign of only this run would. */
 #ifndef SQUALL_ANALYSIS_CROSSING_H
 #define SQUALL_ANALYSIS_CROSSING_H
@@ -27,7 +27,7 @@ struct crossing_run {
 };
 
 /* Finds the run whose own value is furthest on the wrong side; the lowest seed wins a tie. `data`
- * is what the threshold was judged on. */
+ * is what the threshold was evaluated on. */
 bool crossing_find_worst(const struct spec_threshold *asked, const struct threshold_data *data,
                          struct results *results, int64_t cell_id, struct crossing_run *worst,
                          struct err *err);

@@ -57,7 +57,7 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
     /* The failure may need its boot, so the seeds that share it come first. */
     const uint64_t first =
         spec_shares_boots(shrink->original) ? spec_boot_seed(shrink->original, seeds[0]) : 1;
-    /* Among many seeds, one would cross a threshold by chance. */
+    /* Among many seeds, one would cross a threshold at random. */
     const uint32_t seeds_max = shrink->threshold != NULL ? 1 : effort->seeds;
     for (uint64_t seed = first; seed_count < seeds_max; seed++) {
         seeds[seed_count] = seed;

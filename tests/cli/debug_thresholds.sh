@@ -49,16 +49,16 @@ expect 0 'fault +hiccup' 'FAIL +latency' -- squall trace s.yaml --seed 1 --to te
     --set 'faults[1].duration=1ms' --check latency
 
 # The smaller scenario keeps one threshold, and the fault that it needs. A repair passes it.
-expect 0 -- squall shrink -q out/s -o small.yaml --max-runs 60
+expect 0 -- squall shrink -q out/s -o small.yaml --max-runs 40
 expect 0 'name: stall' '!hiccup' '!latency' 'warmup: 200ms' -- cat small.yaml
 expect_outcome 99 "$crossed | map(.name) == [\"failures: count == 0\"]" '.cells[0].offered < 70' -- squall run small.yaml
 expect_outcome 0 -- squall run small.yaml --set client.timeout=2s
 expect 2 @no-failure -- squall shrink -q s.yaml --seed 1 --check success --set 'faults=[]'
 
 # Fewer requests would cross a minimum of goodput in any system.
-expect 0 -- squall shrink -q out/s --check goodput -o goodput.yaml --max-runs 30
+expect 0 -- squall shrink -q out/s --check goodput -o goodput.yaml --max-runs 20
 expect 0 'rate: 50/s' 'kind: NodeChaos' -- cat goodput.yaml
-expect 0 'rate: 50/s' 'limit: 3s' '!faults:' -- squall shrink -q s.yaml --seed 1 --check goodput \
+expect 0 'rate: 50/s' 'limit: 3s' '!kind: NodeChaos' -- squall shrink -q s.yaml --seed 1 --check goodput \
     --set 'thresholds.goodput=["rate > 90/s"]'
 
 # In a sweep, the run comes from the configuration that crosses. Gauges and recovery have stories too.

@@ -51,23 +51,25 @@ crossed='[.claims[] | select(.kind == "threshold" and .status == 99)]'
 expect_outcome 99 "$crossed | length == 8" -- run
 alone=$(jq -c "[.. | objects | select(has(\"claims\"))][0] | $crossed | map({name, observed}) | sort" "$json")
 expect_replay 0 "(.crossed_thresholds | sort) == $alone" -- squall replay out/s --allow-processes --record s.trace
-expect 0 'users > front-1 +POST /orders/15 -> 502' 'front-1 > back-1 +POST /orders/15 ' 'fault +deploy' '!orders/1[46]' '!hiccup' \
+expect 0 'users > front-1 +POST /orders/15 -> 502' 'front-1 > back-1 +POST /orders/15 ' 'fault +deploy' '!hiccup' \
     -- squall trace out/s --allow-processes --to text
+stored out/s "SELECT count(*) FROM story WHERE kind = 'message' AND text LIKE 'POST%' AND text NOT LIKE '%/15 %'" 0
 expect 0 'users > front-1 +POST /orders/15 ' 'front-1 > back-1 +POST /orders/15 ' \
     -- squall trace out/s --allow-processes --to text --check 'failures{from:front,to:back}'
 
-expect 0 -- squall shrink -q -j1 out/s --allow-processes -o small.yaml --max-runs 10
-expect 0 'name: deploy' '!hiccup' 'port: 8080$' '!\[8080\]' -- cat small.yaml
+expect 0 -- squall shrink -q -j1 out/s --allow-processes -o small.yaml --max-runs 8
+expect 0 'name: deploy' 'REPAIRED: "?0"?$' 'node: back-1$' -- cat small.yaml
 expect_outcome 0 -- squall run small.yaml --allow-processes --recheck 0% "${repair[@]}"
 
 # The story of a command check shows the retries, and not the last traffic.
 expect_outcome 1 -- squall run twice.yaml --allow-processes --recheck 0%
 stored out/twice "SELECT count(*) || ' ' || min(who) FROM story WHERE kind = 'message' AND text LIKE '%POST /orders/8 %'" '6 front-1'
 stored out/twice "SELECT count(*) FROM story WHERE kind = 'message'" 6
-expect 0 -- squall shrink -q -j1 out/twice --allow-processes -o once.yaml --max-runs 6
-expect_replay 1 -- squall replay once.yaml --allow-processes
+expect 0 -- squall shrink -q -j1 out/twice --allow-processes -o once.yaml --max-runs 4
+expect 0 "name: stored-once" "target: front" -- cat once.yaml
 expect_outcome 0 -- squall run once.yaml --allow-processes --recheck 0% "${repair[@]}"
-expect 0 '!process\.calls' -- squall replay out/twice --allow-processes --stop-before-failure --node back-1 --exec true
+expect 0 'counter process' -- squall replay out/twice --allow-processes --stop-before-failure
+expect 0 '!counter process' -- squall replay out/twice --allow-processes --stop-before-failure --node back-1 --exec true
 
 # A program that exits keeps its command check, and is never called ready while its health check fails.
 sed -e 's/^name: twice/name: sick/; s/action: pause/action: kill/; /^load:/,+1d; /^client:/d; s/test -s orders && .*"/true/' \

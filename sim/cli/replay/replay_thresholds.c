@@ -7,7 +7,6 @@
 #include "sim/cli/replay/replay_failure.h"
 #include "sim/worker/story/request_story.h"
 
-#include <math.h>
 #include <string.h>
 
 #define STORIES_MAX 3
@@ -23,7 +22,7 @@ void replay_thresholds_list(const struct run_spec *spec, const struct run_result
     text_clear(json);
     for (uint32_t i = 0; i < spec->threshold_count; i++) {
         const struct spec_threshold *asked = &spec->thresholds[i];
-        double value = NAN;
+        double value = 0;
         char observed[64];
         if (!crossing_is_in(asked, result, &value)) {
             continue;

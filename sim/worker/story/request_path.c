@@ -83,7 +83,7 @@ static uint32_t find_first_call(const struct request_path *path, uint32_t parent
     return EXCHANGE_NONE;
 }
 
-/* A server may go on using its connection after the caller has given up. */
+/* A server may continue to use its connection after the caller has given up. */
 static uint32_t find_next_call(const struct request_path *path, const struct exchange *request,
                                uint32_t previous)
 {
