@@ -69,7 +69,8 @@ bool episode_is_possible(const struct run_spec *spec, const struct decompose_cla
  * what the code must never do is the business of the scenario's own run. */
 void episode_derive(const struct run_spec *spec, const struct episode *episode, struct arena *arena,
                     struct run_spec *derived);
-/* The end of the window. A repair is followed by `settle`, a window, and half of the time that the repair took. */
+/* The end of the window. A repair is followed by `settle`, a window, and half of the time that
+ * the repair took. */
 int64_t episode_end_ns(const struct run_spec *spec, const struct episode *episode);
 /* Is what is asked in a span answered, as far as a window counts as up? */
 bool episode_is_served(const struct run_spec *spec, const struct client_view *view, int64_t from_ns,

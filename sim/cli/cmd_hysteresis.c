@@ -21,7 +21,6 @@
 #include <errno.h>
 #include <libgen.h>
 #include <limits.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -306,7 +305,7 @@ static bool judge(struct staircase *stairs, struct err *err)
         arena_alloc_array(&experiment->arena, stairs->branch_count, sizeof(*ramps));
     for (uint32_t i = 0; i < stairs->branch_count; i++) {
         const struct hysteresis_branch *loop = &stairs->branches[i].loop;
-        const bool has_collapsed = loop->seeds > 0 && isfinite(loop->tipping_median);
+        const bool has_collapsed = loop->seeds > 0 && __builtin_isfinite(loop->tipping_median);
         ramps[i] = (struct point_ramp){loop->seeds, has_collapsed ? loop->seeds : 0};
     }
     if (!experiment_judge(experiment, ramps, err)) {

@@ -471,7 +471,8 @@ static int show(struct experiment *experiment, const struct edge *edge)
         .regions = arena_alloc_array(&experiment->arena, loads, sizeof(enum region)),
     };
     struct err err = {0};
-    if (!experiment_judge(experiment, NULL, &err) || !experiment_tally(experiment, map.tallies, &err)) {
+    if (!experiment_judge(experiment, NULL, &err) ||
+        !experiment_tally(experiment, map.tallies, &err)) {
         return fail(&err);
     }
     if (edge != NULL) {

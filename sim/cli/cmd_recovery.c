@@ -37,8 +37,8 @@ static const char doc[] =
     "                  --load 20/s..145/s/26 --trigger 10s\n"
     "  squall recovery mm30-retries --trigger 2s,5s,10s --set time.limit=200s\n\n"
     "The results and the report are written to out/NAME-recovery.\n\n"
-    "Exit status: 0 done, 2 usage or scenario error, 3 some points are unknown, 4 nondeterminism, 5 "
-    "internal error, 130 interrupted.";
+    "Exit status: 0 done, 2 usage or scenario error, 3 some points are unknown, 4 nondeterminism, "
+    "5 internal error, 130 interrupted.";
 
 static const struct argp_option options[] = {
     EXPERIMENT_LOAD("loads, such as 20/s..145/s/26"),
@@ -88,7 +88,8 @@ static bool measure_point(struct recovery *recovery, uint32_t cell, struct err *
     struct predict_request request;
     *point = (struct recovery_point){.predicted_s = __builtin_nan("")};
     vec_init(&reading.times, sizeof(struct lifetime), UINT32_MAX);
-    bool is_fine = experiment->doubts.is_doubted[cell] || results_query_id(experiment->folder.results, sql,
+    bool is_fine = experiment->doubts.is_doubted[cell] ||
+                   results_query_id(experiment->folder.results, sql,
                                     experiment->outcome.cell_ids[cell], on_run, &reading, err);
     struct survival *steps =
         arena_alloc_array(&experiment->arena, reading.times.count + 1, sizeof(struct survival));

@@ -13,7 +13,7 @@
 #define WAIT_WINDOWS 4
 #define WAIT_NS_MIN  (120 * NS_PER_S)
 #define ERRORS_MIN   3.5 /* standard errors, by which a lasting outage must stand out */
-#define RUNS_MIN     2 /* longer runs of a class, before their result applies to its other episodes */
+#define RUNS_MIN     2   /* longer runs, before their result applies to the rest of the class */
 
 /* 0 for the first group, then in the order of `nodeGroups`. */
 static uint32_t slot_of(const struct spec_fleet *fleet, uint32_t group)
@@ -135,7 +135,7 @@ static double run_until_repair(struct episode_review *review, const struct episo
     return before.ok == 0 ? 1 : failed_in(before) - failed_in(after);
 }
 
-/* The same, but it reuses the result of a class whose nodes all behaved alike. */
+/* The same, but it reuses the result of a class whose nodes all gave the same one. */
 static double failed_until_repair(struct episode_review *review, const struct episode *episode)
 {
     struct review_class *known = &review->class_;
@@ -219,7 +219,7 @@ bool episode_review_lacks_quorum(const struct episode_review *review,
     return is_never_served(&review->groups[slot].states[class_->after]);
 }
 
-/* Runs an episode in which only so many of the group's nodes remain. */
+/* Runs an episode in which this number of the group's nodes remain. */
 static bool is_served_by(struct episode_review *review, uint32_t slot, uint32_t nodes)
 {
     const struct spec_fleet *fleet = &review->spec->fleet;
