@@ -185,9 +185,10 @@ static bool could_pass(const struct judging *judging, uint32_t index)
 {
     const struct asked_cell *asked = &judging->asked->cells[index];
     const struct outcome_cell *cell = &judging->outcome->cells[index];
-    const bool tolerates_failures = asked->spec->verdicts_expected != 0;
-    return cell->pass + cell->arms.verdicts[OUTCOME_STABLE] > 0 && !expects_violations(asked) &&
-           (cell->fail + cell->error == 0 || tolerates_failures);
+    if (asked->spec->verdicts_expected != 0) {
+        return cell->arms.verdicts[OUTCOME_STABLE] > 0;
+    }
+    return cell->pass > 0 && cell->fail + cell->error == 0 && !expects_violations(asked);
 }
 
 /* Lets `accept` tolerate a claim that another module has made. */

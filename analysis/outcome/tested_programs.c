@@ -84,12 +84,28 @@ void list_command(struct testing *testing, uint32_t cell, const struct run_spec 
     }
 }
 
+/* The runs report some reasons themselves (sim/host/program/templates.c). */
+static bool has_failed_command(const struct testing *testing, const struct part *part)
+{
+    const char *const subjects[] = {part->name, "setup_complete", "testTemplates"};
+    const char *word = spec_unmet_word(SPEC_UNMET_FAILED_COMMAND);
+    for (uint32_t i = 0; i < ARRAY_COUNT(subjects); i++) {
+        const char *name = judging_accept_entry(testing->judging, word, subjects[i]);
+        if (testing_claim(testing, OUTCOME_UNMET, part->cell, name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void observe_command(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct reach_command *command = &testing->judging->outcome->reach->commands[part->index];
     const bool is_finally = strstr(part->name, "/finally_") != NULL;
     if (testing_observation(testing, part)->sum > 0) {
         part->state = PART_CLEARED;
+    } else if (has_failed_command(testing, part)) {
+        part->state = PART_EXCUSED;
     } else if (command->runs > 0) {
         part->gap = arena_printf(
             testing->arena, "the test command '%s' started, but never ran to its end", part->name);

@@ -111,7 +111,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = outage == NULL || outage->passes == 0 ? PART_CLEARED : PART_UNTESTED;
         part->remedy = "see why with --program-log. If the system needs longer, raise time.limit. "
-                       "To judge the outage, add a threshold on 'success' or 'outage'";
+                       "To tolerate an outage, add a threshold on 'success' or 'outage'";
     } else if ((calls.sent == 0 && seen == NULL) || load->is_trigger ||
                spec_load_is_surge(spec, part->index) ||
                measures_failures(spec, load, cell->ok > 0)) {

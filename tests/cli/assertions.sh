@@ -20,6 +20,7 @@ run() {
 program() {
     echo "system={model: process, nodes: 1, host: {restart: {policy: never}}, options: {protocol: none, $1}}"
 }
+tolerant='accept=[untested-assertion]'
 all='checks=[{always: {invariant: antithesis}}, {sometimes: {probe: antithesis.all}}]'
 
 for kind in plugin program; do
@@ -27,8 +28,9 @@ for kind in plugin program; do
     good=system.model=./good.so bad=system.model=./bad.so
     [ $kind = plugin ] || good=$(program 'command: [./good]') bad=$(program 'command: [./bad]')
     expect_outcome 0 'check("antithesis") | is({runs: 2, fail: 0, unknown: 0})' 'probe("antithesis:balances add up") == 2' \
-        'probe("antithesis:a transfer is refused") == 0' -- run --set "$good"
+        'probe("antithesis:a transfer is refused") == 0' -- run --set "$good" --set "$tolerant"
     shows "'antithesis:a transfer is refused'"
+    expect_outcome 3 '[claims("untested").name] == ["untested-assertion: \"a transfer is refused\""]' -- run --set "$good"
     expect_outcome 3 'check("antithesis.all").runs == 2' '[claims("probe") | select(.status == 3).name] == ["antithesis:a transfer is refused"]' -- \
         run --set "$good" --set "$all"
     snapshot "required-$kind" grep 'a transfer is refused'
@@ -38,7 +40,7 @@ for kind in plugin program; do
 done
 
 expect_outcome 0 '.coverage | .functions > (.functions_missed | length)' \
-    '.coverage.functions_missed | any(. == "never_called (asserts.c)") and all(contains("work") | not)' -- run
+    '.coverage.functions_missed | any(. == "never_called (asserts.c)") and all(contains("work") | not)' -- run --set "$tolerant"
 expect 0 index.html -- squall report bank
 expect 0 'id="coverage"' 'never_called' 'antithesis:a transfer is refused' -- cat out/bank/report/index.html
 

@@ -26,9 +26,9 @@ snapshot cas-without-error about ' cas '
 
 # A retry or a hedge would append an element twice.
 expect 0 '✓ always +linearizable' -- workload append linearizable 'if op["id"] % 5 == 0: response.update(type="info")' \
-    --set 'client.retry={maxAttempts: 3}'
+    --set 'client.retry={maxAttempts: 3}' --set 'accept=[untested-policy]'
 expect 0 '✓ always +linearizable' -- workload append linearizable 'if op["id"] % 25 == 0: time.sleep(0.1)' \
-    --set 'client.hedging={enabled: true, hedgingDelay: 20ms}'
+    --set 'client.hedging={enabled: true, hedgingDelay: 20ms}' --set 'accept=[untested-policy]'
 expect_outcome 0 'claim("linearizable").status == 0' 'fault("twice").changed > 0' -- workload append linearizable pass --set network.default.transport=datagram \
     --set 'faults=[{name: twice, kind: NetworkChaos, action: duplicate, duplicate: {duplicate: 50%}, direction: both, clients: true, at: 0s, duration: 1s}]'
 expect 0 '✓ always +queue' -- workload 'queue, readProportion: 10%, updateProportion: 90%' queue \
@@ -45,6 +45,7 @@ system:
 load: {ops: {rate: 20/s}}
 client: {retry: {maxAttempts: 3}}
 checks: [always: process.runs]
+accept: [untested-policy, untested-request]
 seeds: 1
 END
 expect_outcome 0 '[claims("unmet").name] | length == 1 and (.[0] | test("^server-error: .*info"))' -- squall run proxy.yaml --allow-processes --recheck 0% --out proxied

@@ -38,7 +38,8 @@ expect_outcome 99 '.cells[0].unanswered | keys == ["http-404", "http-503"] and .
     --set 'thresholds={"failures{status:http-503}": [count < 1]}'
 shows '[0-9]+ http-503'
 # Each timeout closes its connection with a FIN.
-expect_outcome 0 '.cells[0] | .ok == 1 and .unanswered == {timeout: 40}' -- counted closed/40 '{path: /hang}'
+expect_outcome 0 '.cells[0] | .ok == 1 and .unanswered == {timeout: 40}' -- counted closed/40 '{path: /hang}' \
+    --set 'accept=[untested-load: api]'
 # The accept queue holds 2 connections. The others connect a second later.
 expect_outcome 0 '.cells[0] | .ok == 2 and .unanswered == {timeout: 8}' -- \
     run --set 'load.api={operations: 10}' --set 'system.options.environment={BACKLOG: "1"}'
@@ -49,7 +50,8 @@ expect_outcome 0 '.cells[0].ok == 10' -- \
 # attempts STATUS RETRY [OPTION...]: sends one request.
 attempts()
 {
-    run --set "load.api={operations: 1, requests: [{path: /status/$1}]}" --set "client={retry: $2}" "${@:3}"
+    run --set "load.api={operations: 1, requests: [{path: /status/$1}]}" --set "client={retry: $2}" \
+        --set 'accept=[untested-load]' "${@:3}"
 }
 while read -r status count retry <&3; do
     expect_outcome 0 ".cells[0] | .attempts == $count and .unanswered == {\"http-$status\": 1}" -- attempts "$status" "$retry"
@@ -96,7 +98,7 @@ expect_outcome 0 "$all" -- store json ', valueField: item.value'
 expect_outcome 1 'claim("no-lost-acked-write").status == 1' 'claim("linearizable").status == 1' -- store lossy ', weight: 0'
 # The server applies the writes that it reports as 503. They are not retried.
 expect_outcome 0 '.cells[0] | .unanswered["http-503"] > 0 and .attempts == .offered' -- \
-    store unsure ', weight: 3' --set client.retry.maxAttempts=3
+    store unsure ', weight: 3' --set client.retry.maxAttempts=3 --set 'accept=[untested-policy]'
 expect_outcome 1 'claim("process.replies").status == 1' -- store text ''
 for check in no-lost-acked-write linearizable read-your-writes; do
     expect_outcome 3 "claim(\"$check\").status == 3" -- \

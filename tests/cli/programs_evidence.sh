@@ -101,6 +101,7 @@ time: {warmup: 0s, limit: 1s}
 system: {model: process, nodes: 1, options: {command: [python3, -S, ./node.py], protocol: none}}
 load: {app: {rate: 5/s}}
 checks: [{always: process.runs}]
+accept: [untested-load]  # the load only keeps the run going
 seeds: 1
 END
 
@@ -117,7 +118,7 @@ expect 3 'refused-lookup: primary' "n1: .*primary.*\(1 " -- node "$lookup"
 snapshot refused-lookup grep -A2 '? refused-lookup: '
 expect 3 'refused-lookup: primary' -- squall gate out/node
 expect 3 'refused-lookup: primary' -- node "$lookup" --set 'accept=[refused-lookup: other]'
-expect_outcome 0 'claim("refused-lookup: primary").expected' -- node "$lookup" --set 'accept=[refused-lookup: primary]'
+expect_outcome 0 'claim("refused-lookup: primary").expected' -- node "$lookup" --set 'accept=[refused-lookup: primary, untested-load]'
 expect 0 '!refused-lookup' -- node "net.getaddrinfo(b'primary', 1, flags=net.AI_NUMERICHOST)"
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 1/2 --out lookups >/dev/null 2>&1
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 2/2 --out lookups >/dev/null 2>&1
@@ -162,7 +163,7 @@ expect 0 '!rejected-tell' -- tell +OK
 expect 3 'rejected-tell: promote' "n1: .*FAILOVER NOW.*ERR syntax error" -- \
     tell '-ERR syntax error'
 expect_outcome 0 'claim("rejected-tell: promote") | .expected and (.observed | contains("ERR syntax error"))' -- \
-    tell '-ERR syntax error' --set 'accept=[rejected-tell: promote]'
+    tell '-ERR syntax error' --set 'accept=[rejected-tell: promote, untested-load]'
 node "reply = b'-DENIED protected mode' + bytes([13, 10])" --set system.options.protocol=redis \
     --set system.options.connections=1 >denied.txt 2>&1
 holds "the server's first error is shown" grep -q 'n1: .*DENIED protected mode' denied.txt

@@ -117,7 +117,7 @@ fails 'exited with status 0'
 system 'db: oneShot: auto, command: [sleep, "1"], ready: {port: 7000}' 'test: oneShot: true, forbiddenLog: {p: PANIC}, command: [sleep, "4"]'
 fails 'exited with status 0'
 system 'db: oneShot: auto, command: [sleep, "2"], healthcheck: {test: "true", interval: 1s}' "$waits"
-expect 0 -- run
+expect_outcome 0 'probe("process.completed") == 1' 'claim("untested-service: db").expected' -- run --set 'accept=[untested-service]'
 
 # The program succeeds at its third start.
 third='oneShot: true, command: [sh, -c, "echo try; mkdir 1 || mkdir 2 || exit 0; exit 4"]'

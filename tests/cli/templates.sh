@@ -82,7 +82,7 @@ expect_outcome 0 'check("antithesis.commands") | is({runs: 3, fail: 0})' \
     '.coverage.commands | map({(.name): .}) | add |
         .["mix/first_one"].starts + .["mix/first_two"].starts == 1 and .["mix/serial_driver_backup"].runs == 1 and
         (.["mix/parallel_driver_write"] | .runs == 1 and .starts > 3) and .["late/eventually_check"].starts == 1 and
-        (.["mix/paralel_driver_typo"] | is({ignored: true, starts: 0})) and (has("mix/helper_library") | not)' -- run --seeds 1..3
+        (.["mix/paralel_driver_typo"] | is({ignored: true, starts: 0})) and (has("mix/helper_library") | not)' -- run --seeds 1..3 --set 'accept=[untested-command]'
 shows 'mix/finally_count +1 +1$' 'mix/paralel_driver_typo '
 stored out/shop "SELECT max(n) FROM (SELECT count(DISTINCT substr(name, 1, instr(name, '/'))) AS n FROM metric
     WHERE name GLOB 'command:*' AND value > 0 GROUP BY run_id)"
@@ -111,7 +111,8 @@ in_events 'times(""; "boot") | length == 7 and (.[-1] | between(2.6; 2.61))' 'ti
 
 # A fault that kills a command is no failure, but it rules out finally_.
 expect_outcome 0 '.coverage.commands[] | select(.name == "mix/finally_count").starts == 0' '.coverage.weakness == "unused-command"' -- \
-    run --set testTemplates.name=mix --set "$kill"
+    run --set testTemplates.name=mix --set "$kill" --set 'accept=[untested-command]'
+expect_outcome 3 'claim("untested-command: mix/finally_count").status == 3' -- run --set testTemplates.name=mix --set "$kill"
 
 # The request ends the active kill at 0.5 s. A fault with `at` waits for the end of the pause, and the other is skipped.
 add client pause/singleton_driver_quiet 'sleep 0.5; ! "$ANTITHESIS_STOP_FAULTS" soon && "$ANTITHESIS_STOP_FAULTS" 1.5 || exit 1'
