@@ -26,6 +26,7 @@ system:
 load:
   clients: {rate: 10/s}
 client: {timeout: 300ms, retry: {maxAttempts: 3}}
+accept: [untested-policy]  # like etcd's own client, squall does not repeat a write that may have been applied
 faults:
   - {name: failure, kind: NodeChaos, action: kill, selector: {node: n3}, at: 500ms, duration: forever}
   - {name: add, kind: NodeChaos, action: join, command: add, at: 2500ms}
