@@ -37,7 +37,7 @@ static bool precedes_loads(const struct run_spec *spec, const struct spec_comman
     return precedes;
 }
 
-/* A check of the initial state is fine beside one that sees the load. */
+/* A check of the initial state is fine if another one sees the load. */
 static bool all_checks_precede_loads(const struct run_spec *spec)
 {
     uint32_t i = 0;

@@ -128,7 +128,7 @@ static void explain_timing(struct testing *testing, struct part *part, const str
                        : "move its entry in 'faults' into the time of the load";
 }
 
-/* squall chooses the times of a repeated fault. They may miss the measured time by chance. */
+/* squall chooses the times of a repeated fault. They may miss the measured time at random. */
 static bool may_be_measured(const struct spec_fault *fault, const struct timing *timing)
 {
     return !fault->has_at && fault->when.kind == SPEC_EVENT_NONE &&

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-/* Faults that squall chose can make fewer requests of one kind fail by chance. */
+/* Faults that squall chose can make fewer requests of one kind fail at random. */
 #define REQUEST_FAILURES_MIN 5
 
 /* --------------------------------------------------------------------------------------- loads */

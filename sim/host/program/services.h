@@ -3,7 +3,7 @@
  * Observes whether each program is running and healthy at the end of a run (sim/spec/part.h).
  * Workloads and client programs have observations of their own.
  *
- * A node is broken if it has exited and not come back, if its health check fails, or if it has not
+ * A node is broken if it has exited and not restarted, if its health check fails, or if it has not
  * listened again since a restart. A late fault can leave a correct node in such a state, so the run
  * continues for up to the node's `readyTimeout`. A run without such a node gets no event. */
 #ifndef SQUALL_SIM_SERVICES_H

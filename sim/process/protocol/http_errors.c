@@ -27,8 +27,7 @@ static sq_time read_number(const char *value, sq_time unit)
 sq_time http_errors_retry_after(const char *value, sq_time now)
 {
     /* A recipient must also accept the two obsolete formats (RFC 9110, 5.6.7). */
-    static const char *const formats[] = {"%a, %d %b %Y %T", "%a, %d-%b-%y %T",
-                                          "%a %b %d %T %Y"};
+    static const char *const formats[] = {"%a, %d %b %Y %T", "%a, %d-%b-%y %T", "%a %b %d %T %Y"};
     for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
         struct tm date = {0};
         if (strptime(value, formats[i], &date) != NULL) {
