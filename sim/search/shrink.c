@@ -70,6 +70,8 @@ bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees,
         .seeds = seeds,
         .seed_count = seed_count,
         .operations_max = effort->has_fewer_operations && before > 0 ? before - 1 : before,
+        /* A repaired system would be UNKNOWN, for example if a rolling fault no longer fits. */
+        .like = shrink->is_unspecific ? shrink->original : NULL,
         .needs_success = shrink->is_unspecific && shrink->run.has_success,
     };
     struct trials_run run;

@@ -339,6 +339,13 @@ static int64_t last_end(const struct shrink *shrink)
             duration_at(faults->items[i], "at", 0) + duration_at(faults->items[i], "duration", 0);
         last_ns = end_ns > last_ns ? end_ns : last_ns;
     }
+    for (uint32_t i = 0; shrink->tail_ns > 0 && i < shrink->run.faults.count; i++) {
+        const struct result_fault *fault =
+            vec_at(&shrink->run.faults, i); /* such as a rolling one */
+        if (fault->end_ns < shrink->run.limit_ns && fault->end_ns > last_ns) {
+            last_ns = fault->end_ns;
+        }
+    }
     return last_ns;
 }
 

@@ -229,8 +229,14 @@ bool trials_find(struct trials *trials, const struct trials_question *question,
                           .run = run};
     for (uint32_t i = 0; i < question->tree_count; i++) {
         struct trials_plan *one = &opened[batch.cell_count];
-        if (question->trees[i] != NULL &&
-            trials_open(trials->file, question->trees[i], one, NULL)) {
+        if (question->trees[i] == NULL ||
+            !trials_open(trials->file, question->trees[i], one, NULL)) {
+            continue;
+        }
+        if (question->like != NULL &&
+            one->plan.cells[0].spec.unmet_count > question->like->unmet_count) {
+            trials_close(one);
+        } else {
             origins[batch.cell_count] = i;
             cells[batch.cell_count++] = one->plan.cells[0];
         }

@@ -31,8 +31,9 @@ struct trials_question {
     uint32_t tree_count;
     const uint64_t *seeds;
     uint32_t seed_count;
-    uint64_t operations_max; /* runs with more operations do not count; UINT64_MAX: any */
-    bool needs_success;      /* nor do runs without a successful operation */
+    uint64_t operations_max;     /* runs with more operations do not count; UINT64_MAX: any */
+    const struct run_spec *like; /* scenarios with more unmet requests are skipped; NULL: none */
+    bool needs_success;          /* nor do runs without a successful operation */
 };
 
 struct trials_run {

@@ -55,6 +55,11 @@ expect_outcome 99 "$crossed | map(.name) == [\"failures: count == 0\"]" '.cells[
 expect_outcome 0 -- squall run small.yaml --set client.timeout=2s
 expect 2 @no-failure -- squall shrink -q s.yaml --seed 1 --check success --set 'faults=[]'
 
+# The smaller run has room for all batches of a rolling fault. Otherwise a repair would be UNKNOWN.
+rolling='faults=[{name: roll, kind: NodeChaos, action: pause, mode: rolling, at: 500ms, interval: 2s, duration: 600ms}]'
+expect 0 -- squall shrink -q s.yaml --seed 1 --set system.nodes=3 --set time.limit=9s --set "$rolling" -o rolling.yaml --max-runs 12
+expect_outcome 0 -- squall run rolling.yaml --set client.timeout=2s
+
 # Fewer requests would cross a minimum of goodput in any system.
 expect 0 -- squall shrink -q out/s --check goodput -o goodput.yaml --max-runs 20
 expect 0 'rate: 50/s' 'kind: NodeChaos' -- cat goodput.yaml
