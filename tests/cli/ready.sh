@@ -78,7 +78,7 @@ expect 1 'no-lost-acked-write' -- run kill.yaml
 expect 1 ' 7\.0[0-9]*s' '^ *0\.0+ +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
     squall replay kill.yaml --allow-processes --seed 1 --program-log
 expect 0 '\(boot 2\)' '! 7\.0[0-9]*s' -- squall trace kill.yaml --allow-processes --seed 1
-expect 0 'action: kill' 'port: \[6379' '!name: nap' -- \
+expect 0 'action: kill' 'port: 6379' '!name: nap' -- \
     squall shrink kill.yaml --allow-processes --seed 1 -j1 --max-runs 12 # not squall's wording
 
 # Setting the time back to 0 is invisible to programs. Messages, retransmissions, syncs and timers are pending then.
