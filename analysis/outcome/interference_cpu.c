@@ -177,10 +177,8 @@ static void take_figure(struct judging *judging, uint32_t cell, const struct res
             .measured_ns = fmax((double)measured_ns, 1),
             .recovery_ns = values[6].type == RESULTS_NULL ? (double)NAN : (double)values[6].integer,
             .latency_ns = (double)values[7].integer,
-            .has_failures = values[3]
-                                .integer<values[2].integer, .has_retries = values[4].integer>
-                                    values[2]
-                                .integer};
+            .has_failures = (values[3].integer < values[2].integer),
+            .has_retries = (values[4].integer > values[2].integer)};
     }
     if (group == NULL || figure == COMPUTATION_FIGURES || level >= COMPUTATION_LEVELS ||
         (is_accepted && !harm->has_accepted) ||
