@@ -37,8 +37,8 @@ static const char *describe(struct arena *arena, const struct run_spec *spec,
                            service->name, value);
     return arena_printf(
         arena,
-        "the estimate assumes that the service needs %u of the %u nodes of '%s', but %s with %u. "
-        "The episodes support %s",
+        "the estimate assumes that the service needs %u of the %u nodes of '%s', but %s with %u, "
+        "which supports %s",
         assumed, nodes, spec->groups[group != NULL ? group->group : 0].name,
         needed < assumed ? "requests succeeded" : "no request succeeded",
         needed < assumed ? needed : needed - 1, setting);

@@ -299,17 +299,26 @@ static void describe(struct testing *testing, struct outcome_tested *tested)
     }
 }
 
-/* An availability estimate runs episodes of its own instead of the scenario's loads and faults. */
+/* An availability estimate replaces the scenario's faults and checks by its episodes, and reviews
+ * the requests itself (sim/worker/episode_review.h). */
+static bool is_part_of_estimate(enum part_kind kind)
+{
+    return kind == PART_UNTESTED_SERVICE || kind == PART_UNFINISHED_WORKLOAD ||
+           kind == PART_NOTHING_CHECKED;
+}
+
 static void observe_cell(struct testing *testing, uint32_t cell)
 {
     const struct run_spec *spec = testing->judging->asked->cells[cell].spec;
     const struct outcome_cell *counts = &testing->judging->outcome->cells[cell];
-    if (spec->fleet.is_asked || counts->runs == counts->error) {
+    if (asked_is_estimate(spec) || counts->runs == counts->error) {
         return;
     }
     for (enum part_kind kind = 0; kind < PART_KIND_COUNT; kind++) {
         const uint32_t first = testing->parts.count;
-        kinds[kind].list(testing, cell, spec);
+        if (!spec->fleet.is_asked || is_part_of_estimate(kind)) {
+            kinds[kind].list(testing, cell, spec);
+        }
         for (uint32_t i = first; i < testing->parts.count; i++) {
             struct part *part = vec_at(&testing->parts, i);
             part->kind = kind;

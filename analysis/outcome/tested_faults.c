@@ -44,11 +44,21 @@ static bool judges_whole_run(const struct spec_check *check)
     return check->word != SPEC_SOMETIMES && strcmp(check->name, "process.runs") != 0;
 }
 
+static bool has_commands(const struct run_spec *spec)
+{
+    uint32_t i = 0;
+    while (i < spec->check_count && spec->checks[i].command == NULL) {
+        i++;
+    }
+    return i < spec->check_count;
+}
+
 /* True if something other than the measurement of requests judges the run from this time on. */
 static bool is_checked_after(const struct testing *testing, const struct part *part,
                              const struct run_spec *spec, int64_t start_ns)
 {
-    bool is_checked = spec->metastability.is_asked || spec->load_count == 0;
+    bool is_checked =
+        spec->metastability.is_asked || (spec->load_count == 0 && !has_commands(spec));
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
         is_checked = is_checked || judges_whole_run(check) ||
@@ -90,25 +100,66 @@ static void take_timing(struct judging *judging, uint32_t cell, const struct res
     timing->start_ns = row->values[2].integer;
 }
 
+static void take_count(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(int64_t *)judging->context = row->values[0].integer;
+}
+
+/* The group of programs that has all of the fault's nodes, if only its own loads reach it. */
+static const struct spec_group *isolated_group(struct judging *judging, const struct part *part,
+                                               const struct run_spec *spec)
+{
+    const struct spec_fault *fault = &spec->faults[part->index];
+    const struct spec_group *found = NULL;
+    for (uint32_t i = 0; i < spec->load_count && spec_runs_only_programs(spec); i++) {
+        const struct spec_group *group = &spec->groups[spec->loads[i].client.target_group];
+        const struct node_set nodes = node_set_range(group->first, group->count);
+        found = node_set_is_within(&fault->selector.nodes, &nodes) ? group : found;
+    }
+    int64_t hops = 1;
+    if (found != NULL && found->part_count == 0 && spec->load_count > 1 && fault->loads == NULL) {
+        const char *name = judging_sql_text(judging, found->name);
+        judging->context = &hops;
+        judging_ask_cell(judging,
+                         arena_printf(&judging->outcome->arena,
+                                      "SELECT count(*) FROM run r CROSS JOIN hop h USING(run_id) "
+                                      "WHERE r.cell_id=CAST(?1 AS INTEGER) AND NOT h.is_load AND "
+                                      "(h.callee=%s)<>(h.caller=%s)",
+                                      name, name),
+                         part->cell, take_count);
+        judging->context = NULL;
+    }
+    return hops == 0 ? found : NULL;
+}
+
+/* An injection that starts early counts if it lasts to the end, or if four fifths of it are
+ * measured. */
 static struct timing timing_of(struct judging *judging, const struct part *part,
                                const struct run_spec *spec)
 {
-    struct timing timing = {.from_ns = INT64_MAX};
+    const struct spec_group *only = isolated_group(judging, part, spec);
+    struct timing timing = {.from_ns = spec->limit_ns};
     for (uint32_t i = 0; i < spec->load_count; i++) {
-        timing.from_ns = min_i64(timing.from_ns, spec->loads[i].start_ns);
-        timing.until_ns = max_i64(timing.until_ns, spec_load_end(&spec->loads[i]));
+        const struct spec_load *load = &spec->loads[i];
+        if (only == NULL || only == &spec->groups[load->client.target_group]) {
+            timing.from_ns = min_i64(timing.from_ns, load->start_ns);
+            timing.until_ns =
+                max_i64(timing.until_ns, min_i64(spec_load_end(load), spec->limit_ns));
+        }
     }
     timing.from_ns = max_i64(timing.from_ns, spec->warmup_ns);
     judging->context = &timing;
     judging_ask_cell(
         judging,
         arena_printf(&judging->outcome->arena,
-                     "SELECT count(*), coalesce(sum(f.start_ns<%lld AND (f.start_ns>=%lld OR "
-                     "coalesce(f.end_ns>%lld, 1))), 0), coalesce(min(f.start_ns), 0) FROM run r "
-                     "CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) AND "
-                     "f.name=%s",
-                     (long long)timing.until_ns, (long long)timing.from_ns,
-                     (long long)timing.from_ns, judging_sql_text(judging, part->name)),
+                     "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
+                     "f.end_ns>=b OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
+                     "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
+                     "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
+                     "AND f.name=%s",
+                     (long long)timing.from_ns, (long long)timing.until_ns,
+                     judging_sql_text(judging, part->name)),
         part->cell, take_timing);
     judging->context = NULL;
     return timing;
@@ -119,10 +170,15 @@ static void explain_timing(struct testing *testing, struct part *part, const str
 {
     const bool is_early = timing->start_ns < timing->until_ns;
     char bound[32];
+    if (spec->load_count == 0) {
+        part->gap = arena_printf(testing->arena, "no check ran after the fault '%s'", part->name);
+        part->remedy = "move its entry in 'faults' to an earlier time, or add a later check";
+        return;
+    }
     units_format_duration(is_early ? timing->from_ns : timing->until_ns, bound, sizeof(bound));
     part->gap = arena_printf(
         testing->arena, "the fault '%s' %s the measurement of requests %s at %s", part->name,
-        is_early ? "was over before" : "began after", is_early ? "began" : "had ended", bound);
+        is_early ? "began before" : "began after", is_early ? "began" : "had ended", bound);
     part->remedy = is_early && timing->from_ns == spec->warmup_ns
                        ? "lower time.warmup, or move its entry in 'faults' to a later time"
                        : "move its entry in 'faults' into the time of the load";

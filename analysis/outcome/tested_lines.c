@@ -76,10 +76,25 @@ static int64_t count_keys_read_back(struct judging *judging)
     return keys;
 }
 
+const char *testing_commonest_error(const struct outcome_cell *cells, uint32_t count)
+{
+    int64_t sums[STATUS_FAILURE_COUNT] = {0};
+    uint32_t most = 0;
+    for (uint32_t i = 0; i < STATUS_FAILURE_COUNT; i++) {
+        for (uint32_t k = 0; k < count; k++) {
+            sums[i] += cells[k].unanswered[i];
+        }
+        most = sums[i] > sums[most] ? i : most;
+    }
+    return sums[most] > 0 ? status_failure_label(most) : "no response";
+}
+
 static void describe_requests(struct testing *testing)
 {
     const struct outcome *outcome = testing->judging->outcome;
     const int64_t keys = count_keys_read_back(testing->judging);
+    const int64_t warmup_ns = testing->judging->asked->cells[0].spec->warmup_ns;
+    char warmup[32];
     long long offered = 0;
     long long succeeded = 0;
     long long attempts = 0;
@@ -92,8 +107,16 @@ static void describe_requests(struct testing *testing)
         return;
     }
     const char *text = arena_printf(testing->arena, "%lld of %lld succeeded", succeeded, offered);
+    if (warmup_ns > 0) {
+        text = arena_printf(testing->arena, "%s after a warm-up of %s", text,
+                            units_format_duration(warmup_ns, warmup, sizeof(warmup)));
+    }
     if (attempts > offered) {
         text = arena_printf(testing->arena, "%s, in %lld attempts", text, attempts);
+    }
+    if (succeeded < offered) {
+        text = arena_printf(testing->arena, "%s (most frequent error: %s)", text,
+                            testing_commonest_error(outcome->cells, outcome->cell_count));
     }
     if (keys > 0) {
         text = arena_printf(testing->arena, "%s; %lld key%s read back at the end", text,
@@ -263,12 +286,14 @@ static void describe_programs(struct testing *testing)
     const uint32_t commands = list_tested(testing, PART_UNTESTED_COMMAND).count;
     const uint32_t assertions = list_tested(testing, PART_UNTESTED_ASSERTION).count;
     struct listing tests = {.arena = testing->arena};
+    const char *where = testing->judging->outcome->failing > 0 ? "each passing run" : "each run";
     if (services.count > 0) {
-        judging_observation(testing->judging, "services",
-                            arena_printf(testing->arena,
-                                         "%s ran to the end of each passing run, "
-                                         "or completed",
-                                         text_of_listing(&services)));
+        const bool has_names =
+            testing->judging->asked->cells[0].spec->group_count > 1 || services.count > 1;
+        judging_observation(
+            testing->judging, "services",
+            arena_printf(testing->arena, "%s: running or completed at the end of %s",
+                         has_names ? text_of_listing(&services) : "all nodes", where));
     }
     if (workloads.count > 0) {
         add_item(&tests, arena_printf(testing->arena, "the workload%s %s completed",

@@ -20,12 +20,10 @@ static int64_t lowest_of(const struct testing *testing, const struct part *part)
 
 /* ------------------------------------------------------------------------------------ services */
 
-/* A recovery test judges for itself whether service returns. */
 void list_service(struct testing *testing, uint32_t cell, const struct run_spec *spec)
 {
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-        if (spec_is_service_part(spec, at.part) && !spec->metastability.is_asked &&
-            testing_has_observations(testing, cell)) {
+        if (spec_is_service_part(spec, at.part) && testing_has_observations(testing, cell)) {
             testing_add(testing, (struct part){.name = at.part->name});
         }
     }
@@ -36,8 +34,11 @@ void observe_service(struct testing *testing, struct part *part, const struct ru
 {
     const int64_t lowest = lowest_of(testing, part);
     (void)spec;
-    if (lowest >= SERVICE_RUNNING ||
-        (lowest == SERVICE_QUIT && testing_observation(testing, part)->max == SERVICE_COMPLETED)) {
+    if (testing->judging->outcome->cells[part->cell].pass == 0) {
+        part->state = PART_EXCUSED;
+    } else if (lowest >= SERVICE_RUNNING ||
+               (lowest == SERVICE_QUIT &&
+                testing_observation(testing, part)->max == SERVICE_COMPLETED)) {
         part->state = PART_CLEARED;
     } else {
         testing_explain(testing, part);

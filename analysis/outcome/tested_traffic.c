@@ -4,12 +4,14 @@
  * policies. The claims for those that sent or received nothing come from calls.c. */
 #include "analysis/outcome/tested_part.h"
 
-#include "sim/spec/threshold.h"
-
 #include <string.h>
 
 /* Faults that squall chose can make fewer requests of one kind fail at random. */
 #define REQUEST_FAILURES_MIN 5
+
+#define OUTAGE_REMEDY                                                                              \
+    "see why with --program-log. If the system needs longer, raise time.limit. To tolerate an "    \
+    "outage, add a threshold on 'success' or 'outage'"
 
 /* --------------------------------------------------------------------------------------- loads */
 
@@ -60,44 +62,6 @@ static struct calls calls_of(struct judging *judging, const struct part *part,
     return calls;
 }
 
-/* True for a threshold that holds only if requests fail. */
-static bool demands_failures(const struct threshold *limit)
-{
-    const bool is_upper_limit =
-        limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL;
-    const bool is_lower_limit =
-        limit->comparison == THRESHOLD_GREATER || limit->comparison == THRESHOLD_GREATER_EQUAL;
-    const bool rises_with_failures =
-        limit->metric == THRESHOLD_FAILURES || limit->metric == THRESHOLD_OUTAGE ||
-        limit->metric == THRESHOLD_SHARDS_OUT || limit->metric == THRESHOLD_GRAY;
-    return limit->metric != THRESHOLD_RECOVERY &&
-           (rises_with_failures ? is_lower_limit : is_upper_limit);
-}
-
-/* The successes of other loads can hide a load's failures from a threshold on all requests. */
-static bool measures_failures(const struct run_spec *spec, const struct spec_load *load,
-                              bool has_other_successes)
-{
-    for (uint32_t i = 0; i < spec->threshold_count; i++) {
-        const struct spec_threshold *threshold = &spec->thresholds[i];
-        const bool is_own = threshold->region != NULL || threshold->hop.to != NULL;
-        if (part_counts_failures(spec, threshold, load) &&
-            (!has_other_successes || is_own || demands_failures(&threshold->limit))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static const char *commonest_error(const struct outcome_cell *cell)
-{
-    uint32_t most = 0;
-    for (uint32_t i = 1; i < STATUS_FAILURE_COUNT; i++) {
-        most = cell->unanswered[i] > cell->unanswered[most] ? i : most;
-    }
-    return cell->unanswered[most] > 0 ? status_failure_label(most) : "no response";
-}
-
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct spec_load *load = &spec->loads[part->index];
@@ -110,11 +74,10 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
         testing_adopt(part, silent, false);
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
         part->state = outage == NULL || outage->passes == 0 ? PART_CLEARED : PART_UNTESTED;
-        part->remedy = "see why with --program-log. If the system needs longer, raise time.limit. "
-                       "To tolerate an outage, add a threshold on 'success' or 'outage'";
+        part->remedy = OUTAGE_REMEDY;
     } else if ((calls.sent == 0 && seen == NULL) || load->is_trigger ||
                spec_load_is_surge(spec, part->index) ||
-               measures_failures(spec, load, cell->ok > 0)) {
+               part_measures_failures(spec, load, cell->ok > 0)) {
         part->state = PART_EXCUSED; /* it ended in the warm-up, or it is meant to overload */
     } else {
         part->gap =
@@ -122,7 +85,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
                          seen != NULL && seen->sum > 0 ? " after the warm-up" : "");
         if (cell->ok == 0) {
             part->gap = arena_printf(testing->arena, "%s (most frequent error: %s)", part->gap,
-                                     commonest_error(cell));
+                                     testing_commonest_error(cell, 1));
         }
     }
 }
@@ -152,14 +115,16 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
         testing,
         &(struct part){.kind = PART_UNTESTED_LOAD, .cell = part->cell, .name = load->name});
     const bool has_faults = testing->judging->outcome->cells[part->cell].struck > 0;
+    const struct part_note *outage = testing_explain(testing, part);
+    const bool has_stopped = outage != NULL && outage->passes > 0;
     if (seen->max > 0) {
-        part->state = PART_CLEARED;
-    } else if (whole == NULL || whole->sum == 0 || measures_failures(spec, load, true) ||
-               (has_faults && -seen->sum < REQUEST_FAILURES_MIN)) {
+        part->state = has_stopped ? PART_UNTESTED : PART_CLEARED;
+        part->remedy = OUTAGE_REMEDY;
+    } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
+               (!has_stopped && -seen->sum < (has_faults ? REQUEST_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
-        part->gap = arena_printf(testing->arena, "the request '%s' never succeeded (%lld failed)",
-                                 part->name, (long long)-seen->sum);
+        part->gap = arena_printf(testing->arena, "the request '%s' never succeeded", part->name);
     }
 }
 

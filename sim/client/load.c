@@ -221,6 +221,9 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
                                           .http = &load->workload.http};
     const size_t size = request_write(load->payload, operation, &sender);
     const uint64_t place = history_invoke(&load->world->history, operation, now);
+    if (load->tally != NULL) {
+        load_tally_start(load->tally, operation, identity->request);
+    }
     stub_call(stub, &(struct stub_call_options){
                         .data = load->payload,
                         .size = size,
@@ -281,7 +284,7 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     }
     const struct identity *sender = vec_at(&load->identities, identity);
     if (load->tally != NULL) {
-        load_tally_add(load->tally, operation, sender->request);
+        load_tally_end(load->tally, operation, sender->request);
     }
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which requests of a load to programs succeeded, and when the last one did. These are the
- * observations for the parts `load` and `request` (sim/spec/part.h). */
+ * Which requests of a load to programs succeeded, and whether they still did at the end. These are
+ * the observations for the parts `load` and `request` (sim/spec/part.h). */
 #ifndef SQUALL_SIM_LOAD_TALLY_H
 #define SQUALL_SIM_LOAD_TALLY_H
 
@@ -11,14 +11,26 @@
 struct load_tally;
 struct world;
 
+/* What a tally needs to know about the rest of its run. */
+struct load_context {
+    int64_t success_ns; /* the latest success of any load */
+    /* The part of this time in which no fault could have made the load's requests fail. */
+    int64_t (*calm_ns)(const void *faults, const struct spec_load *load, int64_t from_ns,
+                       int64_t until_ns);
+    const void *faults;
+};
+
 /* NULL: the run has no programs. The tally belongs to the world's arena. */
 struct load_tally *load_tally_new(struct world *world, uint32_t load);
 /* `request`: the index of an HTTP request in the load's `requests`. */
-void load_tally_add(struct load_tally *tally, const struct sq_operation *operation,
+void load_tally_start(struct load_tally *tally, const struct sq_operation *operation,
+                      uint32_t request);
+void load_tally_end(struct load_tally *tally, const struct sq_operation *operation,
                     uint32_t request);
-/* Call at the end of the run. `quiet_ns` is when the last fault ended. A request's value is its
- * number of successes or, if there are none, minus its number of failures. */
-void load_tally_observe(const struct load_tally *tally, int64_t quiet_ns,
+int64_t load_tally_success_ns(const struct load_tally *tally);
+/* Call at the end of the run. A request's value is its number of successes or, if there are none,
+ * minus its number of failures. */
+void load_tally_observe(const struct load_tally *tally, const struct load_context *context,
                         const struct part_observer *observer);
 
 #endif

@@ -100,8 +100,23 @@ void part_request_name(const struct spec_load *load, uint32_t index, char name[P
     }
 }
 
-bool part_counts_failures(const struct run_spec *spec, const struct spec_threshold *threshold,
-                          const struct spec_load *load)
+/* True for a threshold that holds only if requests fail. */
+static bool demands_failures(const struct threshold *limit)
+{
+    const bool is_upper_limit =
+        limit->comparison == THRESHOLD_LESS || limit->comparison == THRESHOLD_LESS_EQUAL;
+    const bool is_lower_limit =
+        limit->comparison == THRESHOLD_GREATER || limit->comparison == THRESHOLD_GREATER_EQUAL;
+    const bool rises_with_failures =
+        limit->metric == THRESHOLD_FAILURES || limit->metric == THRESHOLD_OUTAGE ||
+        limit->metric == THRESHOLD_SHARDS_OUT || limit->metric == THRESHOLD_GRAY;
+    return limit->metric != THRESHOLD_RECOVERY &&
+           (rises_with_failures ? is_lower_limit : is_upper_limit);
+}
+
+/* True if failed requests of the load can change the value that the threshold limits. */
+static bool counts_failures(const struct run_spec *spec, const struct spec_threshold *threshold,
+                            const struct spec_load *load)
 {
     static const bool counts[THRESHOLD_METRIC_COUNT] = {
         [THRESHOLD_RECOVERY] = true,   [THRESHOLD_AVAILABILITY] = true,
@@ -113,7 +128,21 @@ bool part_counts_failures(const struct run_spec *spec, const struct spec_thresho
     const bool is_in_region =
         threshold->region == NULL ||
         (load->region > 0 && strcmp(spec->regions[load->region - 1].name, threshold->region) == 0);
-    return counts[threshold->limit.metric] && threshold->status == NULL && is_in_region &&
-           !threshold->is_elsewhere &&
+    return counts[threshold->limit.metric] && is_in_region && !threshold->is_elsewhere &&
            (threshold->hop.to == NULL || strcmp(threshold->hop.from, load->name) == 0);
+}
+
+bool part_measures_failures(const struct run_spec *spec, const struct spec_load *load,
+                            bool is_hidden)
+{
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct spec_threshold *threshold = &spec->thresholds[i];
+        const bool is_own = threshold->region != NULL || threshold->hop.to != NULL;
+        const bool sees_all = threshold->status == NULL && (is_own || !is_hidden);
+        if (counts_failures(spec, threshold, load) &&
+            (sees_all || demands_failures(&threshold->limit))) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -50,8 +50,9 @@ uint32_t part_request_count(const struct spec_load *load);
 /* "users/GET /cart", "ops/update" */
 void part_request_name(const struct spec_load *load, uint32_t index, char name[PART_NAME_SIZE]);
 
-/* True if failed requests of the load change the value that the threshold limits. */
-bool part_counts_failures(const struct run_spec *spec, const struct spec_threshold *threshold,
-                          const struct spec_load *load);
+/* True if a threshold measures the failures of the load. `is_hidden`: other requests succeed, so a
+ * threshold on all requests counts only if it demands failures. */
+bool part_measures_failures(const struct run_spec *spec, const struct spec_load *load,
+                            bool is_hidden);
 
 #endif

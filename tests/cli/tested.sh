@@ -64,6 +64,23 @@ forgets='system.options.command=[sh, -c, "echo up >index.html; mkdir once || rm 
 expect_outcome 0 "$all_tested" '[.tested[].topic] | index("faults") != null' -- restarted
 expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets"
 expect_outcome 0 "$(doubts '')" -- restarted --set "$forgets" --set 'thresholds={success: ["rate > 1%"]}'
+# Neither a mild fault that lasts nor repeated faults hide the outage.
+kill='{name: crash, kind: NodeChaos, action: kill, at: 500ms, duration: 500ms}'
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" \
+    --set "faults=[$kill, {name: lag, kind: NetworkChaos, action: delay, delay: {latency: 1ms}, clients: true, at: 0s, duration: forever}]"
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" --set time.limit=12s \
+    --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: 1s, duration: 100ms}]'
+# Other requests hide it from the threshold.
+pages='system.options.command=[sh, -c, "touch a index.html; mkdir once || rm index.html; exec busybox httpd -f"]'
+expect_outcome 3 "$(doubts '"untested-request: \"users/GET /\""')" -- restarted --set "$pages" --set load.users.rate=10/s \
+    --set 'load.users.requests=[{path: /}, {path: /a}]' --set 'thresholds={success: ["rate > 10%"]}'
+# One user waits forever, and so has no failures.
+hangs='system.options.command=[sh, -c, "touch index.html; busybox httpd -f & sleep 1; kill -STOP $!; wait; sleep 99"]'
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$hangs" --set 'faults=[]' \
+    --set 'load.users={vus: 1, thinkTime: 100ms}' --set 'client={timeout: none, deadline: none}'
+# One of two replicas stays broken.
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" --set system.nodes=2 --set time.limit=7s \
+    --set load.users.rate=20/s --set client.route=round-robin --set faults.crash.at=1500ms --set 'faults.crash.selector={node: n1}'
 
 # ---------------------------------------------------------------------------------------------- services
 # service COMMAND [OPTION...]: the worker runs this command.
@@ -84,11 +101,15 @@ expect_outcome 0 "$all_tested" -- service 'sleep 0.7'
 expect_outcome 0 "$all_tested" -- service 'sleep 2' --set "$worker.options.oneShot=true"
 # The job completes before the fault in some runs.
 random='faults=[{name: crash, kind: NodeChaos, action: kill, selector: {group: web}, every: {mean: 1s}, duration: 100ms}]'
-expect_outcome 0 "$all_tested" -- service 'sleep 1' --set "$random" --seed 1..8
+expect_outcome 0 "$all_tested" -- service 'busybox wget -qO- http://web-1; sleep 1' --set "$random" --seed 1..8
 expect_outcome 3 "$(doubts "$broken")" -- service 'mkdir once && exec busybox httpd -f; sleep 999' "${kill_worker[@]}"
 expect_outcome 0 "$all_tested" -- service 'mkdir once || sleep 5; exec busybox httpd -f' "${kill_worker[@]}"
 expect_outcome 3 "$(doubts "$broken")" -- service 'mkdir once && sleep 999; exit 1' "${kill_worker[@]}" \
     --set "$worker.options.expectedExit={status: 1}" --set "$worker.host.restart={policy: always}" --set "$worker.options.readyTimeout=3s"
+expect_outcome 3 "$(doubts "$broken")" -- service 'sleep 2; exit 1' --set "$worker.options.expectedExit={status: 1}"
+expect_outcome 3 "$(doubts "$broken")" -- service 'busybox httpd -f & sleep 2; kill $!; sleep 999'
+expect_outcome 0 "$all_tested" -- service 'if mkdir once; then busybox httpd -f & sleep 0.5; kill $!; fi; sleep 999' "${kill_worker[@]}"
+expect_outcome 0 "$all_tested" -- service 'sleep 2'
 expect_outcome 0 "$all_tested" -- service 'sleep 999' "${kill_worker[@]}" --set faults.crash.duration=forever --set "$worker.host.restart={policy: never}"
 
 # ---------------------------------------------------------------------------------------------- faults
@@ -98,6 +119,8 @@ fault()
 }
 missed='"untested-fault: crash"'
 expect_outcome 3 "$(doubts "$missed")" -- fault --set faults.crash.at=3s --set load.users.duration=2500ms
+expect_outcome 3 "$(doubts "$missed")" -- fault --set faults.crash.duration=1500ms
+expect_outcome 3 "$(doubts "$missed")" -- service 'sleep 999' --set 'checks=[always: {name: early, at: 0s, command: "true"}]'
 expect_outcome 99 "$(doubts '')" -- fault --set faults.crash.duration=forever
 expect_outcome 0 "$(doubts '')" -- fault --set system.model=sqlite-single --set 'checks=[always: {invariant: no-lost-acked-write}]'
 # No choice of squall's makes a fault as rare as this.

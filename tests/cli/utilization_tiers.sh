@@ -12,7 +12,7 @@ expect_outcome 0 '.cells[0] | .arms.stable == .runs' -- \
     squall run api-tier.yaml --set system.groups.api.client.retry.preset=aws-standard --out aws
 # Every attempt fails at once, so each request takes all 4.
 expect 0 'api -> store +[0-9]+ +[0-9]+ +4\.00$' -- squall run api-tier.yaml --out errors --set load.users.rate=5/s \
-    --set system.groups.store.options.errors=100% --set metastability=null --set faults=null
+    --set system.groups.store.options.errors=100% --set metastability=null --set faults=null --set 'accept=[untested-load]'
 expect 0 '^capacity (99\.[0-9]|10[01])/s' ' 1s, 3 ' '^  - .* (99\.[0-9]|10[01])/s ' -- \
     squall predict api-tier.yaml --set load.users.rate=70/s
 expect 0 '^capacity 50/s' '!^  - .* (50|99\.[0-9]|10[01])/s ' -- squall predict api-tier.yaml --set load.users.rate=7/s --capacity 50/s # not squall's wording

@@ -185,7 +185,6 @@ int64_t lifecycle_settle_ns(struct sq_env *env)
 
 void lifecycle_on_listen(struct sq_env *env)
 {
-    services_on_listen(node_of(env));
     if (node_of(env)->world->lifecycle != NULL) {
         state_of(node_of(env))->has_listened = true;
     }
@@ -253,7 +252,7 @@ void lifecycle_complete(struct sq_env *env)
     state_of(node)->has_succeeded = true;
     state_of(node)->is_retrying = false;
     node->world->is_unchecked &= !is_workload(node) || !has_observed_system(node);
-    services_on_completion(node);
+    services_on_completion(node, state_of(node)->has_contacted || lifecycle_has_shared_volume(env));
     startup_release(node);
     operator_expected_exit(env);
 }

@@ -15,11 +15,12 @@
 
 /* The incarnations are those in which the event last occurred; 0: it never did. */
 struct service {
-    uint32_t listening_incarnation;
     uint32_t unhealthy_incarnation;
     uint32_t exited_incarnation;
     uint32_t listeners_max; /* in its group, at one time */
+    bool has_listened;      /* at time 0, or when a fault began */
     bool was_healthy;
+    bool was_abandoned; /* it had exited, and only the end of the run restarted it */
     bool has_quit_late; /* it completed after a fault */
     enum part_service state;
 };
@@ -54,10 +55,20 @@ static const struct spec_group *group_of(const struct node *node)
     return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
 }
 
-static bool is_listening(const struct node *node)
+static bool is_service(const struct node *node)
 {
-    return node->state == NODE_UP &&
-           service_of(node)->listening_incarnation == node->env.incarnation;
+    return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node);
+}
+
+static bool has_exited(const struct node *node)
+{
+    return service_of(node)->exited_incarnation == node->env.incarnation;
+}
+
+static bool is_listening(struct node *node)
+{
+    const struct operator_ops *ops = operator_ops_of(node);
+    return node->state == NODE_UP && ops != NULL && ops->is_listening(&node->env);
 }
 
 static uint32_t count_listeners(const struct node *node)
@@ -72,15 +83,57 @@ static uint32_t count_listeners(const struct node *node)
 
 /* --------------------------------------------------------------------------------------- events */
 
-void services_on_listen(const struct node *node)
+/* A port that is open only while a program initializes itself does not count. */
+static void note_listeners(const struct world *world, bool only_ready)
 {
-    if (service_of(node)->listening_incarnation == node->env.incarnation) {
-        return;
+    for (struct spec_parts at = {.spec = world->spec};
+         world->services != NULL && spec_next_part(&at);) {
+        struct service *first = &world->services->nodes[at.part->first];
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < at.part->count && spec_runs_programs(at.part); i++) {
+            struct node *node = &world->nodes[at.part->first + i];
+            const bool is_ready = spec_program_of(at.part)->ready.count > 0 || first[i].was_healthy;
+            if ((is_ready || !only_ready) && is_listening(node)) {
+                first[i].has_listened = true;
+                count++;
+            }
+        }
+        first->listeners_max = count > first->listeners_max ? count : first->listeners_max;
     }
-    service_of(node)->listening_incarnation = node->env.incarnation;
-    struct service *first = &node->world->services->nodes[group_of(node)->first];
-    const uint32_t listeners = count_listeners(node);
-    first->listeners_max = listeners > first->listeners_max ? listeners : first->listeners_max;
+}
+
+void services_start(const struct world *world)
+{
+    note_listeners(world, true);
+}
+
+void services_on_fault(const struct world *world)
+{
+    note_listeners(world, false);
+}
+
+/* A server may stop when its disk fails or its memory runs out, and wait for an operator. */
+static bool had_resource_fault(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->spec->fault_count; i++) {
+        const enum spec_fault_kind kind = world->spec->faults[i].kind;
+        if ((kind == SPEC_IO_CHAOS || kind == SPEC_STRESS_CHAOS) &&
+            fault_counts(world->faults)[i].began > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void services_on_time_limit(const struct world *world)
+{
+    for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        service_of(node)->was_abandoned =
+            is_service(node) && has_exited(node) && node->state == NODE_DOWN &&
+            !lifecycle_has_completed(node) && !node->supervisor.is_pending &&
+            !had_resource_fault(world);
+    }
 }
 
 void services_on_health(const struct node *node, bool is_healthy)
@@ -94,9 +147,10 @@ void services_on_exit(const struct node *node)
     service_of(node)->exited_incarnation = node->env.incarnation;
 }
 
-void services_on_completion(const struct node *node)
+void services_on_completion(const struct node *node, bool has_peers)
 {
-    service_of(node)->has_quit_late = fault_injections(node->world->faults) > 0;
+    service_of(node)->has_quit_late =
+        node->env.incarnation > 1 || (has_peers && fault_injections(node->world->faults) > 0);
 }
 
 void services_on_violation(const struct world *world)
@@ -106,18 +160,7 @@ void services_on_violation(const struct world *world)
     }
 }
 
-/* --------------------------------------------------------------------------- the state of a node
- */
-
-static bool is_service(const struct node *node)
-{
-    return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node);
-}
-
-static bool has_exited(const struct node *node)
-{
-    return service_of(node)->exited_incarnation == node->env.incarnation;
-}
+/* -------------------------------------------------------------------------- the state of a node */
 
 /* True if a fault has stopped a program permanently. Others cannot be expected to work then. */
 static bool lacks_node(const struct world *world)
@@ -139,17 +182,30 @@ static bool was_held_down(const struct node *node)
 }
 
 /* A standby need not listen, provided that another node has taken over. */
-static bool has_stopped_listening(const struct node *node)
+static bool has_stopped_listening(struct node *node)
 {
     const struct service *first = &node->world->services->nodes[group_of(node)->first];
-    return service_of(node)->listening_incarnation != 0 && !is_listening(node) &&
+    return service_of(node)->has_listened && !is_listening(node) &&
            count_listeners(node) < first->listeners_max;
 }
 
-/* Completes a sentence that starts with the node's name. NULL: the node is not broken. */
+/* A recovery test and an availability estimate need runs of a fixed length. */
+static bool can_wait(const struct world *world)
+{
+    return !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
+}
+
+/* Completes a sentence that starts with the node's name. NULL: the node is not broken, or it might
+ * still recover and the run cannot wait for that. */
 static const char *find_defect(struct node *node)
 {
     const struct service *service = service_of(node);
+    if (service->was_abandoned) {
+        return "had exited, and nothing had restarted it";
+    }
+    if (!can_wait(node->world)) {
+        return NULL;
+    }
     if (node->state == NODE_DOWN) {
         const bool is_expected = !has_exited(node) || lifecycle_has_succeeded(node);
         return is_expected ? NULL : "had exited, and was down";
@@ -164,7 +220,7 @@ static const char *find_defect(struct node *node)
     if (service->unhealthy_incarnation == node->env.incarnation) {
         return "was failing its health check";
     }
-    return has_stopped_listening(node) ? "had not listened again since its restart" : NULL;
+    return has_stopped_listening(node) ? "had stopped listening" : NULL;
 }
 
 /* Compose does not mark its jobs, so a completion with `oneShot: auto` needs further evidence. */
@@ -188,8 +244,8 @@ static enum part_service judge_completion(struct node *node, const char **defect
 
 static bool may_recover(struct node *node)
 {
-    return is_service(node) && (node->state == NODE_UP || node->supervisor.is_pending) &&
-           find_defect(node) != NULL;
+    return is_service(node) && !service_of(node)->was_abandoned &&
+           (node->state == NODE_UP || node->supervisor.is_pending) && find_defect(node) != NULL;
 }
 
 bool services_have_settled(const struct world *world)
@@ -214,16 +270,14 @@ static void poll_services(void *context, struct sched_event *event)
     }
 }
 
-/* A recovery test and an availability estimate judge for themselves whether service returns. */
-static bool is_judged(const struct world *world)
+static bool has_services(const struct world *world)
 {
-    return world->services != NULL && world->setup_group == NULL &&
-           !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
+    return world->services != NULL && world->setup_group == NULL;
 }
 
 bool services_begin_waiting(struct world *world)
 {
-    if (!is_judged(world) || services_have_settled(world)) {
+    if (!has_services(world) || services_have_settled(world)) {
         return false;
     }
     int64_t longest_ns = 2 * SETTLE_NS;
@@ -240,7 +294,7 @@ bool services_begin_waiting(struct world *world)
 
 bool services_record(struct world *world)
 {
-    if (!is_judged(world)) {
+    if (!has_services(world)) {
         return false;
     }
     world->services->is_waiting = false;

@@ -3,9 +3,9 @@
  * Observes whether each program is running and healthy at the end of a run (sim/spec/part.h).
  * Workloads and client programs have observations of their own.
  *
- * A node is broken if it has exited and not restarted, if its health check fails, or if it has not
- * listened again since a restart. A late fault can leave a correct node in such a state, so the run
- * continues for up to the node's `readyTimeout`. A run without such a node gets no event. */
+ * A node is broken if it has exited and not restarted, if its health check fails, or if it has
+ * stopped listening. A late fault can leave a correct node in such a state, so the run continues
+ * for up to the node's `readyTimeout`. A run without such a node gets no event. */
 #ifndef SQUALL_SIM_SERVICES_H
 #define SQUALL_SIM_SERVICES_H
 
@@ -18,12 +18,15 @@ struct world;
 /* NULL: the run has no programs. */
 struct services *services_new(struct world *world);
 
-void services_on_listen(const struct node *node);
+/* Call at time 0, before each injection of a fault, and before the time limit ends the faults. */
+void services_start(const struct world *world);
+void services_on_fault(const struct world *world);
+void services_on_time_limit(const struct world *world);
 void services_on_health(const struct node *node, bool is_healthy);
 /* The program has exited by itself, which is no failure. */
 void services_on_exit(const struct node *node);
-/* The same, with status 0, as a job may. */
-void services_on_completion(const struct node *node);
+/* The same, with status 0, as a job may. `has_peers`: other nodes may have affected it. */
+void services_on_completion(const struct node *node, bool has_peers);
 /* A check has failed, so the run need not wait for its services. */
 void services_on_violation(const struct world *world);
 

@@ -252,6 +252,7 @@ void operate_begin(struct process *process)
                                             .renew_streams = renew_streams,
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
+                                            .is_listening = ready_is_listening,
                                             .test_ready = ready_run_command,
                                             .update_session = session_update,
                                             .session_need = session_need_of,

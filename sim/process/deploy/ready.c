@@ -195,12 +195,13 @@ static void start_command(struct process *process, uint32_t index, const char *c
     }
 }
 
+/* `port` 0: any */
 static bool is_listening(const struct process *process, uint32_t port)
 {
     for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
         const struct shm_socket *socket = &process->shm->net.socket[i];
         if (socket->state == SOCKET_LISTENING && shm_is_tcp(socket) &&
-            socket->inet.own.port == port) {
+            (port == 0 || socket->inet.own.port == port)) {
             return true;
         }
     }
@@ -336,6 +337,13 @@ struct operator_readiness ready_observe(struct sq_env *env)
         .awaits_command = !have_held &&
                           ready->conditions.items[index].kind == SPEC_CONDITION_COMMAND &&
                           is_command_due(process)};
+}
+
+bool ready_is_listening(struct sq_env *env)
+{
+    const struct process *process = process_of(env);
+    return process != NULL && process->shm != NULL &&
+           (process->shm->net.serves_udp || is_listening(process, 0));
 }
 
 void ready_report_timeout(struct sq_env *env)
