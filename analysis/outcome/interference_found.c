@@ -241,12 +241,10 @@ static void take_first_boots(struct judging *judging, uint32_t cell, const struc
 {
     const long long count = row->values[1].integer;
     (void)cell;
-    judging_observation(
-        judging, "first-boot",
-        arena_printf(
-            &judging->outcome->arena,
-            "%lld %s started from a cached first boot, with all data synced (cacheFirstBoot)",
-            count, count == 1 ? "node" : "nodes"));
+    judging_observation(judging, "first-boot",
+                        arena_printf(&judging->outcome->arena,
+                                     "%lld %s started from a cached first boot (cacheFirstBoot)",
+                                     count, count == 1 ? "node" : "nodes"));
 }
 
 /* The first unknown claim of a cell gives the answer, so causes come before their consequences. */

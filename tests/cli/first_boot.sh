@@ -57,6 +57,8 @@ cached='claims("interference") | select(.topic == "cached-first-boot")'
 boots true
 expect_outcome 3 "$cached | .status == 3" -- power 'at: 1s'
 expect_outcome 0 "none($cached)" -- power 'at: 40s' --set time.limit=60s --set 'system.groups.test.options.command=[sleep, "50"]'
+boots 'trap "sync; exit 0" TERM; port serve 999 & wait'
+expect_outcome 3 "$cached | .status == 3" -- power 'at: 1s'
 boots sync
 expect_outcome 0 "none($cached)" '.tested | any(.topic == "first-boot")' -- power 'at: 1s'
 

@@ -14,6 +14,19 @@ bool first_boot_is_trial(struct sq_env *env)
     return node_of(env)->world->setup_group != NULL && !startup_is_setup(env);
 }
 
+/* Only the child process that runs a trial sets it. */
+static bool is_trial_abrupt;
+
+void first_boot_set_abrupt(bool is_abrupt)
+{
+    is_trial_abrupt = is_abrupt;
+}
+
+bool first_boot_is_abrupt(void)
+{
+    return is_trial_abrupt;
+}
+
 bool first_boot_is_demanded(struct sq_env *env)
 {
     return node_of(env)->group->program->cache_first_boot == SPEC_FIRST_BOOT_TRUE;

@@ -19,6 +19,8 @@ struct spec_fault;
 /* ------------------------------------------------------------------------------- for the model */
 
 bool first_boot_is_trial(struct sq_env *env);
+/* True if the trial ends without a stop signal. */
+bool first_boot_is_abrupt(void);
 /* True for `cacheFirstBoot: true`. */
 bool first_boot_is_demanded(struct sq_env *env);
 /* Ends a trial after the current event. It has no effect in other runs. `reason` is a sentence
@@ -29,6 +31,7 @@ bool first_boot_install(struct sq_env *env);
 
 /* ------------------------------------------------------------------------------ for the engine */
 
+void first_boot_set_abrupt(bool is_abrupt);
 /* True if the node's options ask for a trial. */
 bool first_boot_is_wanted(const struct node *node);
 /* True if the node starts the run from a cached disk. */

@@ -77,7 +77,12 @@ bool trial_is_due(struct process *process, sq_time *serving_ns)
         return false;
     }
     *serving_ns = !is_serving(process->shm) ? 0 : *serving_ns != 0 ? *serving_ns : now_ns;
-    return process->stop_signal == 0 && *serving_ns != 0 && now_ns - *serving_ns >= SERVING_NS;
+    const bool is_due =
+        process->stop_signal == 0 && *serving_ns != 0 && now_ns - *serving_ns >= SERVING_NS;
+    if (is_due && first_boot_is_abrupt()) {
+        trial_end(process, true);
+    }
+    return is_due;
 }
 
 void trial_end(struct process *process, bool is_orderly)

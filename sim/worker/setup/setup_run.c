@@ -385,6 +385,29 @@ static const struct startup_image *find_captured(struct world *world, sq_node no
     return &captured;
 }
 
+/* Repeats the first boot, and cuts the power in place of the clean stop, which could sync data that
+ * a running node leaves at risk. A further boot shows whether the node needs the lost data. */
+static enum startup_unsynced find_unsynced(struct node *node, const struct run_spec *spec)
+{
+    static struct failure failure;
+    node->world->find_image = NULL;
+    first_boot_set_abrupt(true);
+    run_node(node, spec, &failure);
+    first_boot_set_abrupt(false);
+    if (failure.text.length > 0) {
+        return STARTUP_UNSYNCED_VITAL;
+    }
+    disk_lose_unsynced(node->disk, SPEC_SURVIVAL_NOTHING, 0);
+    if (!disk_had_unsynced(node->disk)) {
+        return STARTUP_UNSYNCED_NOTHING;
+    }
+    captured = (struct startup_image){0};
+    captured = capture(node, &failure);
+    node->world->find_image = find_captured;
+    run_node(node, spec, &failure);
+    return failure.text.length > 0 ? STARTUP_UNSYNCED_VITAL : STARTUP_UNSYNCED_SOME;
+}
+
 /* Boots the node from the captured disk. Adds a failure unless that works and saves time. */
 static void try_second_boot(struct node *node, const struct run_spec *spec, struct failure *first)
 {
@@ -394,10 +417,7 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
         text_add(&first->text, "it writes little data");
         return;
     }
-    const struct startup_image whole = capture(node, first);
-    disk_lose_unsynced(node->disk, SPEC_SURVIVAL_NOTHING, 0);
-    const struct startup_image synced =
-        disk_had_unsynced(node->disk) ? capture(node, first) : (struct startup_image){0};
+    struct startup_image whole = capture(node, first);
     captured = whole;
     node->world->find_image = find_captured;
     run_node(node, spec, &second);
@@ -405,11 +425,9 @@ static void try_second_boot(struct node *node, const struct run_spec *spec, stru
         text_printf(&first->text, "in a second boot, %s", text_of(&second.text));
     } else if (!is_demanded && first->calls < TRIAL_CALLS_FACTOR * second.calls) {
         text_add(&first->text, "a second boot is not much faster");
-    } else if (synced.data != NULL) { /* a third boot shows whether the node needs that data */
-        captured = synced;
-        run_node(node, spec, &second);
+    } else {
+        whole.unsynced = find_unsynced(node, spec);
         captured = whole;
-        captured.unsynced = second.text.length > 0 ? STARTUP_UNSYNCED_VITAL : STARTUP_UNSYNCED_SOME;
     }
 }
 
