@@ -4,6 +4,7 @@
  * as one of size 0, is therefore excused if it has an effect at another. */
 #include "analysis/outcome/points.h"
 
+#include "analysis/outcome/interference.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 
@@ -67,6 +68,25 @@ static void add_cause(struct point_doubts *doubts, const struct outcome_claim *c
     cause->points++;
 }
 
+/* A system that never serves a request has no capacity and no recovery to measure. */
+static void doubt_all(const struct outcome *outcome, const uint32_t *places,
+                      struct point_doubts *doubts)
+{
+    const struct outcome_claim claim = {
+        .kind = OUTCOME_UNTESTED,
+        .name = interference_row_of(INTERFERENCE_UNTESTED_LOAD)->word,
+        .observed = "no request succeeded at any point",
+        .message = "check the target and the requests in 'load', or start at a lower load",
+        .status = EXIT_UNKNOWN};
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        if (outcome->cells[i].offered > 0 && !doubts->is_doubted[places[i]]) {
+            doubts->doubted++;
+            doubts->is_doubted[places[i]] = true;
+            add_cause(doubts, &claim);
+        }
+    }
+}
+
 /* `places` has the index in `is_doubted` for each cell of the outcome. */
 static void collect(const struct outcome *outcome, const uint32_t *places,
                     struct point_doubts *doubts)
@@ -74,7 +94,7 @@ static void collect(const struct outcome *outcome, const uint32_t *places,
     /* If no request succeeded at any point, the failures need not come from overload. */
     const bool trusts_failures = has_success(outcome);
     doubts->causes =
-        arena_alloc_array(doubts->arena, outcome->claim_count, sizeof(*doubts->causes));
+        arena_alloc_array(doubts->arena, outcome->claim_count + 1, sizeof(*doubts->causes));
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
         const bool is_doubt = claim->status == EXIT_UNKNOWN && is_about_points(claim);
@@ -91,6 +111,9 @@ static void collect(const struct outcome *outcome, const uint32_t *places,
                 add_cause(doubts, claim);
             }
         }
+    }
+    if (!trusts_failures) {
+        doubt_all(outcome, places, doubts);
     }
 }
 

@@ -36,6 +36,13 @@ expect 3 no-cpu-cost -- experiment hysteresis --load 5/s,10/s --dwell 4s
 stored hysteresis "$figures" 0
 expect 0 -- experiment hysteresis --load 5/s,10/s --dwell 4s --set "$accept"
 
+# A system that never serves a request has no capacity.
+set -- --load 10/s --set "$accept" --restart \
+    --set 'system.options={protocol: http, port: 81, command: [./helper, http, 0, 0], ready: {port: 8080}}'
+expect 3 untested-load -- experiment map "$@" --trigger 1s
+expect 3 untested-load -- experiment recovery "$@"
+stored recovery "$figures" 0
+
 # The scenario's `expect` is about its own load, so it excuses no point.
 expect 3 no-cpu-cost -- experiment map --load 10/s --trigger 1s --set 'expect={verdicts: {metastable: all}}'
 
