@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reports the availability estimates whose episodes contradict the assumed quorum. Such an estimate
- * is withheld, unless the scenario accepts the contradiction. */
+ * Reports the availability estimates whose episodes contradict the assumed quorum, or that have a
+ * load without any success. Such an estimate is withheld, unless the scenario accepts the cause. */
 #include "analysis/fleet/episode.h"
 #include "analysis/outcome/interference.h"
 #include "sim/base/base.h"
@@ -63,6 +63,29 @@ static void take_quorum(struct judging *judging, uint32_t cell, const struct res
     judging->sums[cell].is_estimate_withheld |= !claim->is_expected;
 }
 
+/* cell, a load without a success */
+static void take_failing_load(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct outcome_cell *runs = &judging->outcome->cells[cell];
+    const char *name = row->values[1].text;
+    if (!spec->fleet.is_asked || spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE ||
+        runs->pass > 0 ||
+        spec_accepts(spec, interference_row_of(INTERFERENCE_UNTESTED_LOAD)->word, name)) {
+        return;
+    }
+    const char *text =
+        arena_printf(&judging->outcome->arena,
+                     "no request of the load '%s' succeeded, so there is no estimate", name);
+    judging_interference(
+        judging, cell,
+        &(struct interference){.kind = INTERFERENCE_UNTESTED_LOAD,
+                               .subject = name,
+                               .text = text,
+                               .remedy = "check the target and the requests in 'load'"});
+    judging->sums[cell].is_estimate_withheld = true;
+}
+
 void judge_quorums(struct judging *judging)
 {
     bool has_fleet = false;
@@ -70,6 +93,10 @@ void judge_quorums(struct judging *judging)
         has_fleet = has_fleet || judging->asked->cells[i].spec->fleet.is_asked;
     }
     if (has_fleet) {
+        judging_ask(judging,
+                    "SELECT cell_id, caller FROM call_count WHERE is_load=1 GROUP BY 1, 2 HAVING "
+                    "sum(sent)>0 AND sum(ok)=0",
+                    take_failing_load);
         judging_ask(judging,
                     "SELECT r.cell_id, m.name, max(m.value) FROM run r CROSS JOIN metric m "
                     "USING(run_id) WHERE m.name GLOB '" EPISODE_METRIC_NEEDED "*' GROUP BY 1, 2",

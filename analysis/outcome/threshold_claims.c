@@ -172,9 +172,8 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
     if (spec->estimate.service != NULL &&
         (judging->sums[limit->cell].is_estimate_withheld ||
          (spec->than != NULL && judging->sums[spec->than_cell].is_estimate_withheld))) {
-        *judged = (struct threshold_outcome){.verdict = THRESHOLD_UNDECIDED,
-                                             .observed = NAN,
-                                             .reason = "the episodes contradict the quorum"};
+        *judged = (struct threshold_outcome){
+            .verdict = THRESHOLD_UNDECIDED, .observed = NAN, .reason = "the estimate is withheld"};
     }
 }
 

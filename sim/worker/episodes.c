@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
+#include "sim/spec/interference.h"
 #include "sim/worker/episode_review.h"
 #include "sim/worker/machine.h"
 
@@ -256,6 +257,21 @@ static bool is_sound(const struct spec_fleet *fleet, const struct run_result *re
     return 2 * ill <= whole;
 }
 
+/* Such a load fails in every episode, whatever the transition does. */
+static bool has_failing_load(const struct run_spec *spec, const struct run_result *result)
+{
+    const uint64_t attempts_min = 3;
+    const char *word = interference_row_of(INTERFERENCE_UNTESTED_LOAD)->word;
+    for (uint32_t i = 0; i < result->calls.count; i++) {
+        const struct result_call *call = vec_at(&result->calls, i);
+        if (call->is_load && call->sent >= attempts_min && call->ok == 0 &&
+            !spec_accepts(spec, word, call->caller)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void set_unknown(struct run_result *result, struct result_check *row)
 {
     row->is_unknown = true;
@@ -305,6 +321,9 @@ static void doubt_missed(const struct episodes *episodes, struct run_result *res
 static void judge_lasting(const struct episode_review *review, struct run_result *result)
 {
     bool is_violated = false;
+    if (has_failing_load(review->spec, result)) {
+        return;
+    }
     for (uint32_t i = 0; i < result->episodes.count; i++) {
         const struct result_episode *row = vec_at(&result->episodes, i);
         struct decompose_class class_;
@@ -321,10 +340,11 @@ static void judge_lasting(const struct episode_review *review, struct run_result
     }
 }
 
-static void judge_all(const struct episodes *episodes, const struct spec_fleet *fleet,
+static void judge_all(const struct episodes *episodes, const struct run_spec *spec,
                       struct run_result *result)
 {
-    const bool can_tell = is_sound(fleet, result);
+    const struct spec_fleet *fleet = &spec->fleet;
+    const bool can_tell = is_sound(fleet, result) && !has_failing_load(spec, result);
     uint32_t stuck = 0;
     uint32_t unsettled = 0;
     for (uint32_t i = 0; i < result->episodes.count; i++) {
@@ -527,7 +547,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         result_set_error(result, seed, err.text);
         return;
     }
-    judge_all(episodes, &spec->fleet, result);
+    judge_all(episodes, spec, result);
     judge_lasting(&review, result);
     result->cpu_ns += real_cpu_ns() - started_ns;
 }

@@ -16,6 +16,10 @@ supports()
     echo "claims(\"interference\") | select(.topic == \"wrong-quorum\") | .status == 3 and (.observed | contains(\"$1\"))"
 }
 
+# A load that never succeeds gives no figure, and no finding about recovery.
+expect_outcome 3 '.downtime == []' 'any(.claims[]; .name == "untested-load: hasty")' -- run --set "$(needs any)" --out hasty \
+    --set 'load={steady: {rate: 10/s}, hasty: {rate: 5/s, client: {timeout: 1us, retry: {maxAttempts: 1}}}}'
+
 # ---------------------------------------------------------------------------------------------- quorums
 # The wrong figure of 24 hours must neither be shown nor cross the threshold.
 expect_outcome 3 "$(supports 'needed: any')" '.downtime == []' 'claims("threshold").result == "UNKNOWN"' -- \
