@@ -529,6 +529,9 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
                 shrink->trials.check);
     add_comment(&found->scenario, shrink->run.violation.message);
     add_counts(&found->scenario, found);
+    if (shrink->has_shorter_fault && fault_count(shrink) > 0) {
+        add_comment(&found->scenario, "The duration of a fault was shortened.");
+    }
     yaml_write(tree, &found->scenario);
 }
 

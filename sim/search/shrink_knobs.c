@@ -398,7 +398,7 @@ static void shorten_faults(struct shrink *shrink)
             .effort = {.seeds = shrink->seeds},
         };
         add_values(&knob, NS_PER_MS, duration_at(faults->items[i], "duration", 0));
-        shrink_lower(shrink, &knob);
+        shrink->has_shorter_fault |= shrink_lower(shrink, &knob);
     }
 }
 
@@ -408,6 +408,9 @@ void shrink_times(struct shrink *shrink)
         return;
     }
     shorten_faults(shrink);
+    if (shrink->keeps_schedule) {
+        return;
+    }
     /* A threshold keeps its warm-up, and no fault moves into it. */
     int64_t before_ns = shrink->threshold != NULL ? shrink->original->warmup_ns : 0;
     int64_t next_ns = next_instant(shrink, before_ns);

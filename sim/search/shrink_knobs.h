@@ -19,7 +19,9 @@ struct shrink {
     bool keeps_end;               /* the check needs time after the last fault */
     int64_t tail_ns;              /* further time that the run keeps after its last fault */
     bool keeps_loads;
+    bool keeps_schedule; /* faults may get shorter, but nothing moves */
     bool keeps_times;
+    bool has_shorter_fault;
     const struct spec_threshold
         *threshold; /* of `original`: the crossed one; NULL: a check fails */
     /* A threshold or a command check can fail for a new reason, such as a missing setting, under

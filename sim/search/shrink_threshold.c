@@ -58,8 +58,13 @@ void shrink_threshold_protect(struct shrink *shrink)
     const bool measures_return = limit->metric == THRESHOLD_RECOVERY ||
                                  limit->metric == THRESHOLD_OUTAGE ||
                                  limit->metric == THRESHOLD_METASTABLE;
-    shrink->keeps_loads = needs_volume || measures_return;
-    shrink->keeps_end = needs_volume || measures_return;
+    /* A fault weighs more in a shorter run, and a failed request weighs more among fewer. */
+    const bool is_relative = limit->aggregation != THRESHOLD_MAX &&
+                             limit->aggregation != THRESHOLD_MIN &&
+                             limit->aggregation != THRESHOLD_COUNT;
+    shrink->keeps_loads = needs_volume || measures_return || is_relative;
+    shrink->keeps_end = needs_volume || measures_return || is_relative;
+    shrink->keeps_schedule = measures_return || is_relative;
     /* A recovery time needs its baseline and its trigger, and has no value without faults. */
     shrink->keeps_times = needs_volume || (measures_return && limit->metric != THRESHOLD_OUTAGE);
     /* Requests that still wait at the end can count as failures, even in a repaired system. */
