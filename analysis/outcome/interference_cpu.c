@@ -148,8 +148,29 @@ static bool is_missed(const struct harm *harm, const struct spec_group *group, d
     return run->has_failures || (group->count == 1 && (!run->has_retries || ns > harm->timeout_ns));
 }
 
+/* Could a request wait for the group? Without a load, the programs may be their own clients. */
+static bool is_reachable(const struct run_spec *spec, const struct spec_group *group, bool has_hop)
+{
+    bool is_reached = has_hop || spec->load_count == 0;
+    uint32_t index = 0;
+    while (index < spec->group_count && &spec->groups[index] != group) {
+        index++;
+    }
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_client *client = &spec->loads[i].client;
+        is_reached = is_reached || index - client->target_group < spec_copies(client);
+    }
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        for (uint32_t k = 0; k < spec->groups[i].client_count; k++) {
+            const struct spec_client *client = &spec->groups[i].clients[k];
+            is_reached = is_reached || index - client->target_group < spec_copies(client);
+        }
+    }
+    return is_reached || index == spec->group_count; /* it is a part of a cluster */
+}
+
 /* run, seed, offered, ok, attempts, measured_ns, recovery_ns, median latency, group, figure, level,
- * value */
+ * value, whether the group is in a hop */
 static void take_figure(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct results_value *values = row->values;
@@ -181,6 +202,7 @@ static void take_figure(struct judging *judging, uint32_t cell, const struct res
             .has_retries = (values[4].integer > values[2].integer)};
     }
     if (group == NULL || figure == COMPUTATION_FIGURES || level >= COMPUTATION_LEVELS ||
+        !is_reachable(spec, group, values[12].integer != 0) ||
         (is_accepted && !harm->has_accepted) ||
         (figure == COMPUTATION_DOWN && !is_missed(harm, group, value))) {
         return;
@@ -210,7 +232,9 @@ static void load_harm(struct judging *judging, uint32_t cell, struct harm *harm)
                      "SELECT r.run_id, r.seed, r.offered, r.ok, r.attempts, r.measured_ns, "
                      "r.recovery_ns, (SELECT CAST(total(value) AS INTEGER) FROM metric m WHERE "
                      "m.run_id=r.run_id AND m.name='latency_p50_ns'), c.group_name, c.figure, "
-                     "c.level, c.value FROM run r CROSS JOIN computation c USING(run_id) WHERE "
+                     "c.level, c.value, EXISTS (SELECT 1 FROM hop h WHERE h.run_id=r.run_id AND "
+                     "c.group_name IN (h.caller, h.callee)) "
+                     "FROM run r CROSS JOIN computation c USING(run_id) WHERE "
                      "r.cell_id=?1 ORDER BY r.seed",
                      cell, take_figure);
     judging->context = NULL;

@@ -123,6 +123,15 @@ doubted restarted "${slow[@]}" --set "$restart" --set load.ops.rate=500/s --set 
     --set 'thresholds={outage: ["max < 10ms"]}' --seeds 2 --set seedsPerBoot=2
 figure restarted start_ns_max '> 10e6'
 
+# No request can wait for a group that neither a load nor another program calls.
+group='model: process, nodes: 1, options: {protocol: http, port: 8080, command: [./helper, http, 0, 0]}'
+set -- --set "system={groups: [{name: web, $group}, {name: main, $group}]}" --set time.limit=3s --set 'thresholds={latency: ["max < 100ms"]}'
+for case in web:trusted main:doubted; do
+    expect 0 -- web "to-${case%:*}" "$@" --set "load.ops.target=${case%:*}"
+    store "to-${case%:*}" delay_ns_max=400 late_ns=1000
+    "${case#*:}" "to-${case%:*}" "$@" --set "load.ops.target=${case%:*}"
+done
+
 # ---------------------------------------------------------------------------------------------- wasted work
 # An HTTP client closes the connection at its timeout, so it sees no late response.
 expect_outcome 1 '.cells[0].arms | .stable == 0 and .useless == null' -- web wasted --set "$stall" \
