@@ -24,6 +24,8 @@ failed='claim("process.runs").status == 1 and none(claims("interference") | sele
 expect_outcome 3 "$(refused io_setup)" -- program 'exec steps call'
 expect_outcome 3 "$(refused io_setup)" -- program 'steps listen sleep call error work abort; exit 4'
 expect_outcome 3 "$(refused /dev/absent)" -- program 'steps /dev/absent'
+expect_outcome 3 "$(refused /dev/absent)" -- program '[ -e /dev/absent ] || echo no absent device; exit 1'
+expect_outcome 1 "$failed" -- program '[ -e /dev/absent ] || [ -r /dev/absent ] || echo bad configuration; exit 1'
 expect_outcome 3 "$(refused /proc/kcore)" -- program 'steps /proc/kcore no-/proc/kcore'
 expect_outcome 3 "$(refused io_setup)" -- program 'steps hang' --set 'system.options.setup=[./programs/steps, call]'
 for command in 'steps call work' 'steps call error sleep' 'steps call error listen abort' 'steps call warning' 'steps /proc/kcore' \

@@ -100,6 +100,12 @@ static bool is_probe(const char *call, const char *argument)
            strstr(call, "xattr") != NULL || strcmp(argument, "CLONE_PIDFD") == 0;
 }
 
+/* Programs test whether an optional device exists. */
+static bool is_lookup(const char *call)
+{
+    return strstr(call, "stat") != NULL || strstr(call, "access") != NULL;
+}
+
 static void suspect(struct process *process, const struct shm_record_refused *refused,
                     const char *call, const char *argument)
 {
@@ -116,11 +122,12 @@ static void suspect(struct process *process, const struct shm_record_refused *re
     } else {
         return;
     }
+    const bool is_optional = reason == REFUSAL_HIDDEN || is_probe(call, argument) ||
+                             (reason == REFUSAL_DEVICE && is_lookup(call));
     blame_on_refusal(process, &(struct blame_refusal){.what = what,
                                                       .path = is_call ? NULL : argument,
                                                       .error = refused->error,
-                                                      .is_probe = reason == REFUSAL_HIDDEN ||
-                                                                  is_probe(call, argument),
+                                                      .is_probe = is_optional,
                                                       .pid = refused->pid,
                                                       .group = refused->group,
                                                       .calls = refused->calls});
