@@ -136,6 +136,22 @@ static double success_of(const struct outcome_cell *cell)
     return (double)cell->ok / (double)cell->offered;
 }
 
+/* A rate that is rounded to the limit of a threshold would contradict that threshold's verdict. */
+static const char *success_text(struct answering *answering, uint32_t cell)
+{
+    const struct run_spec *spec = answering->judging->asked->cells[cell].spec;
+    const double rate = success_of(&answering->outcome->cells[cell]);
+    const char *text = answer_percent(answering, rate);
+    for (uint32_t i = 0; i < spec->threshold_count; i++) {
+        const struct threshold *limit = &spec->thresholds[i].limit;
+        if (limit->metric == THRESHOLD_SUCCESS &&
+            strcmp(text, answer_percent(answering, limit->value)) == 0) {
+            return arena_printf(answering->arena, "%.6g%%", 100 * rate);
+        }
+    }
+    return text;
+}
+
 static void say_success(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
@@ -152,8 +168,8 @@ static void say_success(struct answering *answering)
     if (worst == OUTCOME_WHOLE) {
         return;
     }
-    const char *least = answer_percent(answering, success_of(&cells[worst]));
-    const char *most = answer_percent(answering, success_of(&cells[best]));
+    const char *least = success_text(answering, worst);
+    const char *most = success_text(answering, best);
     const char *faults = answer_faults(answering);
     if (strcmp(least, most) == 0) {
         answer_say(answering, "the success rate was %s in %s%s%s", least,

@@ -60,8 +60,9 @@ struct story_event {
     uint32_t handling;  /* MESSAGE: the event that handles it, or NOBODY */
     bool
         is_lost; /* MESSAGE: dropped; LIFE: the node is down; OPERATION: cut off by the run's end */
-    bool is_pinned; /* story_choose keeps it, in addition to those that it chooses */
-    size_t text;    /* story_text */
+    bool is_pinned;   /* story_choose keeps it, in addition to those that it chooses */
+    bool is_crossing; /* FINDING: a crossed threshold, and no failed check */
+    size_t text;      /* story_text */
     int64_t value;
 };
 

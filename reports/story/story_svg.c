@@ -203,7 +203,7 @@ static void write_event(const struct layout *layout, uint32_t index, struct text
     if (event->kind == STORY_MESSAGE) {
         text_printf(&what, "to %s: ", story_lane_name(layout->story, event->whom));
     } else if (event->kind == STORY_FINDING) {
-        text_add(&what, "FAIL ");
+        text_add(&what, event->is_crossing ? "CROSSED " : "FAIL ");
     } else if (event->who != STORY_NOBODY && event->kind != STORY_OPERATION) {
         text_printf(&what, "%s ", story_lane_name(layout->story, event->who));
     }

@@ -65,7 +65,7 @@ static void print_who(const struct story *story, const struct story_event *event
 {
     text_clear(who);
     add_plain(who, event->kind == STORY_FAULT     ? "fault"
-                   : event->kind == STORY_FINDING ? "FAIL"
+                   : event->kind == STORY_FINDING ? (event->is_crossing ? "CROSSED" : "FAIL")
                                                   : story_lane_name(story, event->who));
     if (event->kind == STORY_MESSAGE) {
         text_add(who, " > ");
@@ -141,7 +141,9 @@ static void add_note(const struct story *story, const struct story_event *event,
     } else {
         text_printf(out, "    Note over p0,p%u: ", story->lanes.count - 1);
     }
-    add_mermaid(out, event->kind == STORY_FINDING ? "FAIL " : "");
+    if (event->kind == STORY_FINDING) {
+        add_mermaid(out, event->is_crossing ? "CROSSED " : "FAIL ");
+    }
     add_mermaid(out, story_text(story, event));
 }
 

@@ -93,6 +93,17 @@ static bool add_warnings(struct screen *screen, struct results *results, const s
     return text_same(results, asked, outcome, 1, out, err);
 }
 
+static bool can_shrink(const struct outcome *outcome)
+{
+    bool has_run = outcome->status == EXIT_CHECK_FAILED && outcome->failure_count > 0;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        has_run = has_run || (claim->kind == OUTCOME_THRESHOLD && claim->status == EXIT_THRESHOLD &&
+                              claim->replay[0] != '\0');
+    }
+    return has_run;
+}
+
 static bool write_screen(struct results *results, const struct asked *asked,
                          const struct outcome *outcome, FILE *out, struct err *err)
 {
@@ -114,9 +125,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
     const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
     screen_finish(&screen, lines - COMMAND_LINES - HINT_LINES, out);
     fprintf(out, "\n  Add --details for all sections.%s\n",
-            outcome->status == EXIT_CHECK_FAILED && outcome->failure_count > 0
-                ? " To minimize a failure, change `replay` to `shrink`."
-                : "");
+            can_shrink(outcome) ? " To minimize a failure, change `replay` to `shrink`." : "");
     return is_fine;
 }
 

@@ -182,8 +182,11 @@ static void print_check(const struct page *page, const struct outcome_check *che
 
 static void print_checks(const struct page *page)
 {
-    heading(page, "CHECKS");
     const struct run_spec *spec = page->asked->cells[0].spec;
+    if (page->outcome->check_count == 0 && page->is_quiet) {
+        return;
+    }
+    heading(page, "CHECKS");
     bool has_workload = false;
     for (struct spec_parts at = {.spec = spec}; !page->is_quiet && spec_next_part(&at);) {
         if (spec_is_workload(spec, at.part)) {
@@ -198,6 +201,8 @@ static void print_checks(const struct page *page)
                !page->is_quiet) {
         fputs("    No checks are configured. `squall list checks` shows the available ones.\n",
               page->out);
+    } else if (page->outcome->check_count == 0 && !has_workload) {
+        fputs("    No check was evaluated.\n", page->out);
     }
     for (uint32_t i = 0; i < page->outcome->check_count; i++) {
         const struct outcome_check *check = &page->outcome->checks[i];

@@ -4,6 +4,7 @@
  * flight recorder has only its numbers, which are printed raw. */
 #include "sim/worker/trace_format.h"
 
+#include "sim/spec/http.h"
 #include "analysis/history/coordination_write.h"
 #include "analysis/history/record.h"
 #include "analysis/outcome/answer.h"
@@ -76,11 +77,39 @@ static void add_request(struct text *out, const struct sq_kv_request *request)
     }
 }
 
+/* Is it an HTTP request that is recorded as a read of an unused key (sim/spec/http.h)? */
+static bool is_plain_http(const struct run_spec *spec, const struct sq_operation *operation)
+{
+    return operation->load < spec->load_count && spec->loads[operation->load].requests != NULL &&
+           operation->kind == SQ_KV_READ && operation->key > SPEC_HTTP_UNUSED_KEYS / 2;
+}
+
+/* The history does not say which of several such requests it was. */
+static void add_plain_http(struct text *out, const struct spec_load *load)
+{
+    const struct spec_http_request *only = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < load->request_count; i++) {
+        if (load->requests[i].operation == SPEC_HTTP_OTHER) {
+            only = &load->requests[i];
+            count++;
+        }
+    }
+    if (count == 1) {
+        text_printf(out, "%s %s", only->method, only->path);
+    } else {
+        text_add(out, "HTTP request");
+    }
+}
+
 void trace_add_operation(struct text *out, const struct world *world,
                          const struct sq_operation *operation)
 {
+    const bool is_http = is_plain_http(world->spec, operation);
     if (spec_is_coordination(operation)) {
         coordination_print(out, operation);
+    } else if (is_http) {
+        add_plain_http(out, &world->spec->loads[operation->load]);
     } else if (operation->kind == SQ_KV_STEPS) {
         add_steps(out, world, operation);
     } else {
@@ -94,7 +123,7 @@ void trace_add_operation(struct text *out, const struct world *world,
     if (operation->outcome == SQ_OUTCOME_INFO && world->end != WORLD_RUNNING &&
         operation->completed == world_now(world)) {
         text_add(out, " -> cut off by the end of the run"); /* see history_close */
-    } else if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ) {
+    } else if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ || is_http) {
         text_printf(out, " -> %s", status_word(operation->status));
     } else if (operation->result == 0) {
         text_add(out, " -> nothing");

@@ -44,8 +44,8 @@ expect_replay 0 '.crossed_thresholds == []' -- squall replay s.yaml --seed 1 --s
 
 # Each story has the request that fits its threshold.
 expect 0 'fault +stall' 'users > n1 +attempt 2' '!hiccup' -- squall trace out/s --to text
-expect 0 'fault +stall' 'FAIL +outage' '!hiccup' -- squall trace out/s --to text --check outage
-expect 0 'fault +hiccup' 'FAIL +latency' -- squall trace s.yaml --seed 1 --to text --set 'faults[1].at=10ms' \
+expect 0 'fault +stall' 'CROSSED +outage' '!hiccup' -- squall trace out/s --to text --check outage
+expect 0 'fault +hiccup' 'CROSSED +latency' -- squall trace s.yaml --seed 1 --to text --set 'faults[1].at=10ms' \
     --set 'faults[1].duration=1ms' --check latency
 
 # The smaller scenario keeps one threshold, and the fault that it needs. A repair passes it.
@@ -59,6 +59,15 @@ expect 2 @no-failure -- squall shrink -q s.yaml --seed 1 --check success --set '
 rolling='faults=[{name: roll, kind: NodeChaos, action: pause, mode: rolling, at: 500ms, interval: 2s, duration: 600ms}]'
 expect 0 -- squall shrink -q s.yaml --seed 1 --set system.nodes=3 --set time.limit=9s --set "$rolling" -o rolling.yaml --max-runs 12
 expect_outcome 0 -- squall run rolling.yaml --set client.timeout=2s
+
+# A share or an outage keeps its measured time, so a system that passes the original passes the smaller scenario.
+for metric in success outage; do
+    expect 0 -- squall shrink -q out/s --check "$metric" -o "$metric.yaml" --max-runs 25
+    expect 0 'rate: 50/s' 'limit: 3s' 'at: 1s' -- cat "$metric.yaml"
+done
+expect 0 '^# .*shortened' 'limit: 3s' -- \
+    squall shrink -q s.yaml --seed 1 --check success --set 'faults[1].duration=1500ms' --max-runs 25
+expect_outcome 0 -- squall run success.yaml --set client.timeout=2s
 
 # Fewer requests would cross a minimum of goodput in any system.
 expect 0 -- squall shrink -q out/s --check goodput -o goodput.yaml --max-runs 20
@@ -86,7 +95,7 @@ END
 expect_outcome 99 "$crossed | length == 2 and all(.replay | contains(\"rate=100/s\"))" -- squall run sweep.yaml
 expect_replay 0 '.crossed_thresholds[0].name | startswith("gauge")' '.identical' -- squall replay out/sweep
 shows 'n1 +server.queue is [0-9]{2}' 'fault +stall'
-expect 0 'users > n1' 'fault +stall' 'FAIL +recovery' -- squall trace out/sweep --to text --check recovery
+expect 0 'users > n1' 'fault +stall' 'CROSSED +recovery' -- squall trace out/sweep --to text --check recovery
 expect 0 -- squall shrink -q out/sweep -o queue.yaml --max-runs 15
 expect_outcome 99 "$crossed | map(.name) == [\"gauge{name:server.queue}: max < 20\"]" -- squall run queue.yaml
 finish

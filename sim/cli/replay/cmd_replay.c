@@ -117,7 +117,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
            untested != NULL ? verdict_name(VERDICT_UNKNOWN) : verdict, has_reason ? ", " : "",
            has_reason ? reason : "",
            arguments->crossed.length > 0 && result->verdict == VERDICT_PASS && untested == NULL
-               ? ", but it crosses a threshold"
+               ? " (a crossed threshold does not change the exit status of a replay)"
                : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {

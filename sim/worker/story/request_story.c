@@ -4,6 +4,7 @@
  * it. A request between programs is known only from the rerun, which then covers the whole run. */
 #include "sim/worker/story/request_story.h"
 
+#include "sim/spec/fault_ports.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
@@ -175,6 +176,19 @@ static void choose_operation(struct choice *choice)
     }
 }
 
+/* A wrong option `port` looks like a server that is down. */
+static void explain_refusal(const struct choice *choice, struct text *out)
+{
+    const struct run_spec *spec = choice->world->spec;
+    const struct sq_operation *operation = &choice->operation;
+    const struct spec_group *group =
+        &spec->groups[spec->loads[operation->load].client.target_group];
+    const uint16_t port = spec_runs_programs(group) ? spec_client_port(group) : 0;
+    if (port != 0 && operation->status == SQ_E_REFUSED) {
+        text_printf(out, " The client connects to port %u.", port);
+    }
+}
+
 static void explain_operation(const struct choice *choice, struct text *out)
 {
     static const char *const reasons[] = {
@@ -203,6 +217,7 @@ static void explain_operation(const struct choice *choice, struct text *out)
         story_add_span(out, " It first waited ", operation->invoked - operation->intended);
         text_add(out, " in the client.");
     }
+    explain_refusal(choice, out);
     text_add(out, "\n");
 }
 
@@ -283,6 +298,7 @@ static struct story_event *add_line(struct story *story, const struct story_even
     struct story_event *event = story_add(story, model->kind, model->who, model->start_ns);
     ASSERT(event != NULL);
     event->is_pinned = true;
+    event->is_crossing = model->is_crossing;
     event->start_order = model->start_order;
     event->end_order = model->start_order;
     story_set_text(story, event, text);
@@ -430,6 +446,7 @@ void request_story_make(const struct failure_trace *run, const struct request_qu
     if (question->finding != NULL) {
         add_line(&whole,
                  &(struct story_event){.kind = STORY_FINDING,
+                                       .is_crossing = question->threshold != NULL,
                                        .who = STORY_NOBODY,
                                        .start_ns = question->finding_ns,
                                        .start_order = world->trace.count + 1},
