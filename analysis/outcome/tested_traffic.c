@@ -62,24 +62,82 @@ static struct calls calls_of(struct judging *judging, const struct part *part,
     return calls;
 }
 
+static int64_t longest_of(struct testing *testing, const struct part *part,
+                          const struct spec_load *load, const char *suffix)
+{
+    const struct observation *seen = testing_observation(
+        testing, &(struct part){.kind = PART_UNTESTED_LOAD,
+                                .cell = part->cell,
+                                .name = arena_printf(testing->arena, "%s%s", load->name, suffix)});
+    return seen != NULL ? seen->max : 0;
+}
+
+/* True if a passing run ended in an outage of these requests. It proves nothing if it is hardly
+ * longer than one from which the system was seen to recover. */
+static bool has_stopped(struct testing *testing, struct part *part, const struct spec_load *load)
+{
+    const struct part_note *note = testing_explain(testing, part);
+    return note != NULL && note->passes > 0 &&
+           longest_of(testing, part, load, PART_LOAD_STOPPED) / 5 >
+               longest_of(testing, part, load, PART_LOAD_ENDED) / 4;
+}
+
+/* Models and plugins record no outages. Without any criterion, a system must still recover from
+ * faults that end. */
+static bool never_recovers(const struct outcome_cell *cell, const struct run_spec *spec)
+{
+    bool is_unchecked =
+        spec->check_count + spec->threshold_count == 0 && !spec->metastability.is_asked;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_unchecked = is_unchecked && spec->faults[i].has_at && !spec->faults[i].has_no_end;
+    }
+    return is_unchecked && cell->struck > 0 && cell->recovered + cell->unclear == 0;
+}
+
+/* True for a spike on top of another load, which is meant to overload their target. */
+static bool is_spike(const struct run_spec *spec, uint32_t index)
+{
+    bool shares_target = false;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        shares_target = shares_target || (i != index && spec->loads[i].client.target_group ==
+                                                            spec->loads[index].client.target_group);
+    }
+    return spec->loads[index].is_trigger || (shares_target && spec_load_is_surge(spec, index));
+}
+
+/* True if faults at times that squall chose may have met all of these few requests. */
+static bool may_be_unlucky(const struct outcome_cell *cell, const struct run_spec *spec,
+                           int64_t requests)
+{
+    bool is_drawn = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        is_drawn = is_drawn || !spec->faults[i].has_at;
+    }
+    return is_drawn && cell->struck == cell->runs && requests < REQUEST_FAILURES_MIN;
+}
+
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct spec_load *load = &spec->loads[part->index];
     const struct outcome_cell *cell = &testing->judging->outcome->cells[part->cell];
     struct outcome_claim *silent = testing_claim(testing, OUTCOME_LOAD, part->cell, part->name);
     const struct observation *seen = testing_observation(testing, part);
-    const struct part_note *outage = testing_explain(testing, part);
     const struct calls calls = calls_of(testing->judging, part, spec);
     if (silent != NULL && strcmp(silent->topic, "load") == 0) {
         testing_adopt(part, silent, false);
+    } else if (calls.succeeded > 0 && seen == NULL && never_recovers(cell, spec)) {
+        part->gap = arena_printf(testing->arena, "the goodput of the load '%s' never recovered",
+                                 part->name);
+        part->remedy = "raise time.limit, or add a threshold on 'success' or 'recovery'";
     } else if (calls.succeeded > 0 || (calls.sent == 0 && seen != NULL && seen->sum > 0)) {
-        part->state = outage == NULL || outage->passes == 0 ? PART_CLEARED : PART_UNTESTED;
+        part->state = has_stopped(testing, part, load) ? PART_UNTESTED : PART_CLEARED;
         part->remedy = OUTAGE_REMEDY;
-    } else if ((calls.sent == 0 && seen == NULL) || load->is_trigger ||
-               spec_load_is_surge(spec, part->index) ||
+    } else if ((calls.sent == 0 && seen == NULL) || is_spike(spec, part->index) ||
+               may_be_unlucky(cell, spec, calls.sent) ||
                part_measures_failures(spec, load, cell->ok > 0)) {
-        part->state = PART_EXCUSED; /* it ended in the warm-up, or it is meant to overload */
+        part->state = PART_EXCUSED; /* without any attempt, it ended in the warm-up */
     } else {
+        testing_explain(testing, part);
         part->gap =
             arena_printf(testing->arena, "no request of the load '%s' succeeded%s", part->name,
                          seen != NULL && seen->sum > 0 ? " after the warm-up" : "");
@@ -114,14 +172,13 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
     const struct observation *whole = testing_observation(
         testing,
         &(struct part){.kind = PART_UNTESTED_LOAD, .cell = part->cell, .name = load->name});
-    const bool has_faults = testing->judging->outcome->cells[part->cell].struck > 0;
-    const struct part_note *outage = testing_explain(testing, part);
-    const bool has_stopped = outage != NULL && outage->passes > 0;
+    const struct outcome_cell *cell = &testing->judging->outcome->cells[part->cell];
+    const bool is_down = has_stopped(testing, part, load);
     if (seen->max > 0) {
-        part->state = has_stopped ? PART_UNTESTED : PART_CLEARED;
+        part->state = is_down ? PART_UNTESTED : PART_CLEARED;
         part->remedy = OUTAGE_REMEDY;
     } else if (whole == NULL || whole->sum == 0 || part_measures_failures(spec, load, true) ||
-               (!has_stopped && -seen->sum < (has_faults ? REQUEST_FAILURES_MIN : 1))) {
+               (!is_down && -seen->sum < (cell->struck > 0 ? REQUEST_FAILURES_MIN : 1))) {
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
         part->gap = arena_printf(testing->arena, "the request '%s' never succeeded", part->name);

@@ -11,12 +11,17 @@
 struct load_tally;
 struct world;
 
+/* A time in which some requests of a load did not succeed. */
+struct load_gap {
+    int64_t from_ns;
+    int64_t until_ns;
+};
+
 /* What a tally needs to know about the rest of its run. */
 struct load_context {
     int64_t success_ns; /* the latest success of any load */
-    /* The part of this time in which no fault could have made the load's requests fail. */
-    int64_t (*calm_ns)(const void *faults, const struct spec_load *load, int64_t from_ns,
-                       int64_t until_ns);
+    /* The part of the gap in which no fault could have made the load's requests fail. */
+    int64_t (*calm_ns)(const void *faults, const struct spec_load *load, struct load_gap gap);
     const void *faults;
 };
 
@@ -25,8 +30,9 @@ struct load_tally *load_tally_new(struct world *world, uint32_t load);
 /* `request`: the index of an HTTP request in the load's `requests`. */
 void load_tally_start(struct load_tally *tally, const struct sq_operation *operation,
                       uint32_t request);
+/* `node` got the last attempt; it may be SQ_NODE_NONE. */
 void load_tally_end(struct load_tally *tally, const struct sq_operation *operation,
-                    uint32_t request);
+                    uint32_t request, sq_node node);
 int64_t load_tally_success_ns(const struct load_tally *tally);
 /* Call at the end of the run. A request's value is its number of successes or, if there are none,
  * minus its number of failures. */

@@ -230,6 +230,7 @@ static void finish(struct call *call, enum sq_status status, const struct packet
         .attempts = call->attempts,
         .http_status = status == call->status ? call->http_status : 0,
         .replied_by = packet != NULL ? packet->from : SQ_NODE_NONE,
+        .sent_to = call->node,
         .data = packet != NULL ? packet->data : NULL,
         .size = packet != NULL ? packet->size : 0,
     };

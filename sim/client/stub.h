@@ -30,6 +30,7 @@ struct stub_result {
     uint32_t attempts;
     uint32_t http_status; /* that caused `status`; 0: none did */
     sq_node replied_by;   /* or SQ_NODE_NONE */
+    sq_node sent_to;      /* by the last attempt, or SQ_NODE_NONE */
     const void *data;     /* of the answer; good during the call-back only */
     size_t size;
 };

@@ -20,6 +20,11 @@ enum part_kind {
 #define PART_METRIC_SIZE   192
 #define PART_NAME_SIZE     128
 
+/* Suffixes for further observations of a load, in nanoseconds without a fault: the outage with
+ * which the run ended, and the longest one that a success has ended. */
+#define PART_LOAD_STOPPED " stopped"
+#define PART_LOAD_ENDED   " ended"
+
 /* The observation of a service: the lowest value among the group's nodes. */
 enum part_service {
     SERVICE_BROKEN,

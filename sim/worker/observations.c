@@ -9,8 +9,11 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/templates.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/program.h"
 
-#define MILD_ONE_IN 10 /* of the packets, or of the timeout */
+#define MILD_SLOWDOWN_MILLI 2000
+#define MILD_ONE_IN         10 /* of the packets, or of the timeout */
 
 static_assert(PART_METRIC_SIZE == RESULT_METRIC_SIZE, "an observation is a metric");
 static_assert(PART_NAME_SIZE == RESULT_TARGET_SIZE, "the name of a part is the subject of a note");
@@ -32,39 +35,79 @@ static bool can_block(const struct spec_fault *fault, const struct spec_load *lo
     if (action == SPEC_ACTION_LOSS || action == SPEC_ACTION_CORRUPT) {
         return fault->probability > RNG_ALWAYS / MILD_ONE_IN || fault->bursts.loss_bad > 0;
     }
+    if (action == SPEC_ACTION_CPU) {
+        return fault->slowdown_milli > MILD_SLOWDOWN_MILLI;
+    }
     return action != SPEC_ACTION_CLOCK && action != SPEC_ACTION_DUPLICATE;
 }
 
 struct faults {
     const struct run_spec *spec;
     const struct run_result *result;
+    struct node_set reach; /* of the load that is being observed */
 };
 
-static bool is_blocking(const struct run_spec *spec, const char *name, const struct spec_load *load)
+static struct node_set nodes_named(const struct run_spec *spec, const char *name)
+{
+    const struct spec_group *group = spec_find_part(spec, name);
+    return group != NULL ? node_set_range(group->first, group->count) : node_set_all();
+}
+
+/* The load's target, and all nodes that have exchanged traffic with it, even indirectly. */
+static struct node_set reach_of(const struct faults *faults, const struct spec_load *load)
+{
+    const struct spec_group *target = &faults->spec->groups[load->client.target_group];
+    const struct vec *hops = &faults->result->hops;
+    struct node_set reach = node_set_range(target->first, target->count);
+    if (!spec_runs_only_programs(faults->spec) || load->client.copies > 0) {
+        return node_set_all();
+    }
+    for (uint32_t count = 0; count != node_set_count(&reach);) {
+        count = node_set_count(&reach);
+        for (uint32_t i = 0; i < hops->count; i++) {
+            const struct result_hop *hop = vec_at(hops, i);
+            struct node_set ends = nodes_named(faults->spec, hop->callee);
+            const struct node_set caller = nodes_named(faults->spec, hop->caller);
+            node_set_join(&ends, &caller);
+            if (!hop->is_load && node_set_meets(&ends, &reach)) {
+                node_set_join(&reach, &ends);
+            }
+        }
+    }
+    return reach;
+}
+
+static bool is_blocking(const struct run_spec *spec, const char *name, const struct spec_load *load,
+                        const struct node_set *reach)
 {
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (strcmp(spec->faults[i].name, name) == 0) {
-            return can_block(&spec->faults[i], load);
+        const struct spec_fault *fault = &spec->faults[i];
+        if (strcmp(fault->name, name) == 0) {
+            const bool is_local = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_IO_CHAOS ||
+                                  fault->kind == SPEC_STRESS_CHAOS;
+            return can_block(fault, load) &&
+                   (!is_local || node_set_meets(&fault->selector.nodes, reach));
         }
     }
     return true; /* a load spike */
 }
 
 /* struct load_context. The result has the faults in the order of their starts, up to a limit. */
-static int64_t calm_ns(const void *context, const struct spec_load *load, int64_t from_ns,
-                       int64_t until_ns)
+static int64_t calm_ns(const void *context, const struct spec_load *load, struct load_gap gap)
 {
     const struct faults *faults = context;
     const struct vec *list = &faults->result->faults;
     int64_t calm = 0;
-    for (uint32_t i = 0; i < list->count && from_ns < until_ns; i++) {
+    for (uint32_t i = 0; i < list->count && gap.from_ns < gap.until_ns; i++) {
         const struct result_fault *fault = vec_at(list, i);
-        if (fault->end_ns > from_ns && is_blocking(faults->spec, fault->name, load)) {
-            calm += max_i64(min_i64(fault->start_ns, until_ns) - from_ns, 0);
-            from_ns = max_i64(fault->end_ns, fault->start_ns + 1);
+        if (fault->end_ns > gap.from_ns && fault->start_ns < gap.until_ns &&
+            is_blocking(faults->spec, fault->name, load, &faults->reach)) {
+            calm += max_i64(fault->start_ns - gap.from_ns, 0);
+            gap.from_ns = fault->end_ns;
         }
     }
-    return faults->result->fault_total > list->count ? calm : calm + max_i64(until_ns - from_ns, 0);
+    const bool is_complete = faults->result->fault_total == list->count;
+    return calm + (is_complete ? max_i64(gap.until_ns - gap.from_ns, 0) : 0);
 }
 
 void observations_export(struct world *world, struct run_result *result)
@@ -73,13 +116,14 @@ void observations_export(struct world *world, struct run_result *result)
     if (world->services == NULL) {
         return;
     }
-    const struct faults faults = {world->spec, result};
+    struct faults faults = {.spec = world->spec, .result = result};
     struct load_context context = {.calm_ns = calm_ns, .faults = &faults};
     for (uint32_t i = 0; i < world->load_count; i++) {
         const int64_t success_ns = load_tally_success_ns(load_tally(world->loads[i]));
         context.success_ns = max_i64(context.success_ns, success_ns);
     }
     for (uint32_t i = 0; i < world->load_count; i++) {
+        faults.reach = reach_of(&faults, &world->spec->loads[i]);
         load_tally_observe(load_tally(world->loads[i]), &context, &observer);
     }
     services_observe(world, &observer);

@@ -7,7 +7,8 @@
 struct run_result;
 struct world;
 
-/* Adds the observations to the result's metrics. Call it after judge_finish, and before the world's
+/* Adds the observations to the result's metrics. Call it when the result has its faults and hops,
+ * and before the world's
  * notes are copied, because it may add some. */
 void observations_export(struct world *world, struct run_result *result);
 

@@ -165,7 +165,7 @@ expect 3 'rejected-tell: promote' "n1: .*FAILOVER NOW.*ERR syntax error" -- \
 expect_outcome 0 'claim("rejected-tell: promote") | .expected and (.observed | contains("ERR syntax error"))' -- \
     tell '-ERR syntax error' --set 'accept=[rejected-tell: promote, untested-load]'
 node "reply = b'-DENIED protected mode' + bytes([13, 10])" --set system.options.protocol=redis \
-    --set system.options.connections=1 >denied.txt 2>&1
+    --set system.options.connections=1 --details >denied.txt 2>&1
 holds "the server's first error is shown" grep -q 'n1: .*DENIED protected mode' denied.txt
 node "sys.exit(chr(27) + '[31mfatal')" --format text=outcome.txt >/dev/null 2>&1
 holds 'escape sequences are text in a file' grep -qF '\x1b[31mfatal' outcome.txt

@@ -78,6 +78,14 @@ expect_outcome 3 "$(doubts '"untested-request: \"users/GET /\""')" -- restarted 
 hangs='system.options.command=[sh, -c, "touch index.html; busybox httpd -f & sleep 1; kill -STOP $!; wait; sleep 99"]'
 expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$hangs" --set 'faults=[]' \
     --set 'load.users={vus: 1, thinkTime: 100ms}' --set 'client={timeout: none, deadline: none}'
+# Neither does a fault on an unrelated node.
+expect_outcome 3 "$(doubts '"untested-load: users"')" -- run untested-service --out other --restart --set time.limit=5s \
+    --set 'system.groups.web.options={protocol: http, command: [sh, -c, "touch index.html; mkdir once || rm index.html; exec busybox httpd -f"]}' \
+    --set 'system.groups.worker.options={protocol: none, command: [sleep, "99"]}' --set 'checks=[]' --set 'load={users: {target: web, rate: 5/s}}' \
+    --set "faults=[${kill/at:/selector: {group: web\}, at:}, {name: gone, kind: NodeChaos, action: kill, selector: {group: worker}, at: 1s, duration: forever}]"
+# An earlier outage of the same length has ended.
+slow='system.options.command=[sh, -c, "rm -f index.html; (sleep 4; touch index.html) & exec busybox httpd -f"]'
+expect_outcome 0 "$(doubts '')" -- restarted --set "$slow" --set faults.crash.at=5s --set time.limit=9200ms
 # One of two replicas stays broken.
 expect_outcome 3 "$(doubts '"untested-load: users"')" -- restarted --set "$forgets" --set system.nodes=2 --set time.limit=7s \
     --set load.users.rate=20/s --set client.route=round-robin --set faults.crash.at=1500ms --set 'faults.crash.selector={node: n1}'
@@ -123,6 +131,11 @@ expect_outcome 3 "$(doubts "$missed")" -- fault --set faults.crash.duration=1500
 expect_outcome 3 "$(doubts "$missed")" -- service 'sleep 999' --set 'checks=[always: {name: early, at: 0s, command: "true"}]'
 expect_outcome 99 "$(doubts '')" -- fault --set faults.crash.duration=forever
 expect_outcome 0 "$(doubts '')" -- fault --set system.model=sqlite-single --set 'checks=[always: {invariant: no-lost-acked-write}]'
+# Without any criterion, a retry storm does not pass.
+expect 0 -- squall new overload-recovery
+storm=(overload-recovery --set metastability=null --set time.limit=40s --seed 1)
+expect_outcome 3 "$(doubts '"untested-load: requests"')" -- run "${storm[@]}"
+expect_outcome 0 "$all_tested" -- run "${storm[@]}" --set client.retry.maxAttempts=1
 # No choice of squall's makes a fault as rare as this.
 expect_outcome 3 'claim("crash") | is({gap: "not-injected", status: 3})' -- \
     fault --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {mean: 1h}, duration: 10ms}]'

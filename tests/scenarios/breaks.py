@@ -26,6 +26,9 @@ import report  # noqa: E402
 VERDICTS = {1, 3, 99}
 # (subject, form): why that form passes, or that control does not. The form 'any' stands for a subject that cannot be broken.
 EXCEPTIONS = {
+    ('api-tier', 'control'): 'the template shows a system that does not recover',
+    ('overload-recovery', 'control'): 'the template shows a system that does not recover',
+    ('web-stack', 'control'): 'the template shows a system that does not recover',
     ('replicas', 'any'): 'an exact estimate runs no code',
     ('zones', 'any'): 'an exact estimate runs no code',
 }

@@ -62,7 +62,8 @@ struct operator_ops {
     /* These three apply after operator_await_ready. The program does not notice the first two. */
     struct operator_readiness (*readiness)(struct sq_env *env);
     void (*report_unready)(struct sq_env *env);
-    /* True if the node serves a TCP or UDP port. The program does not notice it. */
+    /* True if the node serves a TCP or UDP port, and all ports of `ready`. The
+     * program does not notice it. */
     bool (*is_listening)(struct sq_env *env);
     /* Starts the command of a condition. */
     void (*test_ready)(struct sq_env *env, void *unused);

@@ -17,8 +17,8 @@
 struct service {
     uint32_t unhealthy_incarnation;
     uint32_t exited_incarnation;
-    uint32_t listeners_max; /* in its group, at one time */
-    bool has_listened;      /* at time 0, or when a fault began */
+    bool has_listened; /* at time 0, or when a fault began */
+    bool is_standby;   /* it was running without listening when another node of its group did */
     bool was_healthy;
     bool was_abandoned; /* it had exited, and only the end of the run restarted it */
     bool has_quit_late; /* it completed after a fault */
@@ -71,16 +71,6 @@ static bool is_listening(struct node *node)
     return node->state == NODE_UP && ops != NULL && ops->is_listening(&node->env);
 }
 
-static uint32_t count_listeners(const struct node *node)
-{
-    const struct spec_group *group = group_of(node);
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < group->count; i++) {
-        count += is_listening(&node->world->nodes[group->first + i]) ? 1 : 0;
-    }
-    return count;
-}
-
 /* --------------------------------------------------------------------------------------- events */
 
 /* A port that is open only while a program initializes itself does not count. */
@@ -89,16 +79,17 @@ static void note_listeners(const struct world *world, bool only_ready)
     for (struct spec_parts at = {.spec = world->spec};
          world->services != NULL && spec_next_part(&at);) {
         struct service *first = &world->services->nodes[at.part->first];
-        uint32_t count = 0;
+        bool has_listener = false;
         for (uint32_t i = 0; i < at.part->count && spec_runs_programs(at.part); i++) {
-            struct node *node = &world->nodes[at.part->first + i];
             const bool is_ready = spec_program_of(at.part)->ready.count > 0 || first[i].was_healthy;
-            if ((is_ready || !only_ready) && is_listening(node)) {
-                first[i].has_listened = true;
-                count++;
-            }
+            first[i].has_listened |=
+                (is_ready || !only_ready) && is_listening(&world->nodes[at.part->first + i]);
+            has_listener = has_listener || first[i].has_listened;
         }
-        first->listeners_max = count > first->listeners_max ? count : first->listeners_max;
+        for (uint32_t i = 0; i < at.part->count && has_listener; i++) {
+            first[i].is_standby |=
+                !first[i].has_listened && world->nodes[at.part->first + i].state == NODE_UP;
+        }
     }
 }
 
@@ -113,11 +104,16 @@ void services_on_fault(const struct world *world)
 }
 
 /* A server may stop when its disk fails or its memory runs out, and wait for an operator. */
-static bool had_resource_fault(const struct world *world)
+static bool had_resource_fault(const struct node *node)
 {
+    const struct world *world = node->world;
     for (uint32_t i = 0; i < world->spec->fault_count; i++) {
-        const enum spec_fault_kind kind = world->spec->faults[i].kind;
-        if ((kind == SPEC_IO_CHAOS || kind == SPEC_STRESS_CHAOS) &&
+        const struct spec_fault *fault = &world->spec->faults[i];
+        const bool is_memory = fault->action == SPEC_ACTION_MEMORY ||
+                               fault->action == SPEC_ACTION_MALLOC ||
+                               fault->action == SPEC_ACTION_OOM_KILL;
+        if ((fault->kind == SPEC_IO_CHAOS || is_memory) &&
+            node_set_has(&fault->selector.nodes, node->index) &&
             fault_counts(world->faults)[i].began > 0) {
             return true;
         }
@@ -129,10 +125,10 @@ void services_on_time_limit(const struct world *world)
 {
     for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        service_of(node)->was_abandoned =
-            is_service(node) && has_exited(node) && node->state == NODE_DOWN &&
-            !lifecycle_has_completed(node) && !node->supervisor.is_pending &&
-            !had_resource_fault(world);
+        service_of(node)->was_abandoned = is_service(node) && has_exited(node) &&
+                                          node->state == NODE_DOWN &&
+                                          !lifecycle_has_completed(node) &&
+                                          !node->supervisor.is_pending && !had_resource_fault(node);
     }
 }
 
@@ -181,12 +177,23 @@ static bool was_held_down(const struct node *node)
            service_of(node)->exited_incarnation == 0;
 }
 
-/* A standby need not listen, provided that another node has taken over. */
+/* A node may have changed places with a standby. */
 static bool has_stopped_listening(struct node *node)
 {
-    const struct service *first = &node->world->services->nodes[group_of(node)->first];
-    return service_of(node)->has_listened && !is_listening(node) &&
-           count_listeners(node) < first->listeners_max;
+    const struct spec_group *group = group_of(node);
+    uint32_t standbys = 0;
+    uint32_t silent = 0;
+    if (!service_of(node)->has_listened || is_listening(node)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < group->count; i++) {
+        struct node *other = &node->world->nodes[group->first + i];
+        const struct service *service = service_of(other);
+        standbys += service->is_standby ? 1 : 0;
+        silent += (service->has_listened || service->is_standby) && node_is_member(other) &&
+                  !is_listening(other);
+    }
+    return silent > standbys;
 }
 
 /* A recovery test and an availability estimate need runs of a fixed length. */

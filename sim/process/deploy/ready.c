@@ -342,8 +342,14 @@ struct operator_readiness ready_observe(struct sq_env *env)
 bool ready_is_listening(struct sq_env *env)
 {
     const struct process *process = process_of(env);
-    return process != NULL && process->shm != NULL &&
-           (process->shm->net.serves_udp || is_listening(process, 0));
+    const struct spec_entries conditions = program_options(env)->ready;
+    bool is_open = process != NULL && process->shm != NULL &&
+                   (process->shm->net.serves_udp || is_listening(process, 0));
+    for (uint32_t i = 0; i < conditions.count && is_open; i++) {
+        is_open = conditions.items[i].kind != SPEC_CONDITION_PORT ||
+                  is_listening(process, port_of(&conditions.items[i]));
+    }
+    return is_open;
 }
 
 void ready_report_timeout(struct sq_env *env)
