@@ -56,7 +56,7 @@ expect_outcome 3 'claim("command").result == "UNKNOWN"' -- run
 host='restart: {policy: never}' program='[ ${{index}} = 1 ] || exit 0'
 given '{command: "true", name: intact}' '' 'expectedExit: {status: 0}'
 expect_outcome 3 'claim("failed-command: intact").observed | startswith("n2: ")' -- run
-expect 0 '!@no-effect' -- run --set 'accept=[failed-command: intact, untested-service]'
+expect 0 '!@no-effect' -- run --set 'accept=[failed-command: intact]'
 host='' program=''
 
 # ---------------------------------------------------------------------------------------------- occasions

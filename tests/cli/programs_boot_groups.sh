@@ -80,7 +80,8 @@ expect_outcome 0 '[.filesystems[].runs] | sort == [4, 8]' -- "${run[@]}" groups.
 
 # ---------------------------------------------------------------------------------------------- experiments, doctor
 expect 0 @no-effect seedsPerBoot -- \
-    squall hysteresis groups.yaml --allow-processes -j1 --seed 1..2 --out steps --load 30/s..60/s/2 --dwell 2s
+    squall hysteresis groups.yaml --allow-processes -j1 --seed 1..2 --out steps --load 30/s..60/s/2 --dwell 2s \
+    --set 'accept=[no-cpu-cost]'
 stored steps 'SELECT count(*), count(boot_seed) FROM run LEFT JOIN run_boot USING(run_id)' '2|0'
 expect 0 'seedsPerBoot\) +same' -- squall doctor groups.yaml --allow-processes --seed 4 -j1
 

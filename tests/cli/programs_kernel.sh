@@ -10,6 +10,7 @@ name: kernel
 time: {warmup: 0s, limit: 3s}
 system: {model: process, nodes: 1, options: {command: [./kernel, stay], protocol: none, cpus: 2}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: process.runs}]
 seeds: 1..3
 END

@@ -99,7 +99,7 @@ host='restart: {policy: never}'
 given "[ \${{index}} = 2 ] || exit 0; $join" "$port
     expectedExit: {status: 0}" '{name: crash, kind: NodeChaos, action: restart, mode: all, at: 1s}'
 expect_outcome 3 'claim("failed-command: ready").result == "UNKNOWN"' -- run
-expect 0 '!@no-effect' -- run --set 'accept=[failed-command: ready, untested-service]'
+expect 0 '!@no-effect' -- run --set 'accept=[failed-command: ready]'
 host=''
 
 # ---------------------------------------------------------------------------------------------- conditions of the first start

@@ -60,9 +60,11 @@ static bool is_service(const struct node *node)
     return spec_is_service_part(node->world->spec, group_of(node)) && node_is_member(node);
 }
 
+/* With the restart policy `never`, the scenario wants an expected exit to be final. */
 static bool has_exited(const struct node *node)
 {
-    return service_of(node)->exited_incarnation == node->env.incarnation;
+    return service_of(node)->exited_incarnation == node->env.incarnation &&
+           !node->group->host.restart.is_never;
 }
 
 static bool is_listening(struct node *node)
@@ -158,12 +160,14 @@ void services_on_violation(const struct world *world)
 
 /* -------------------------------------------------------------------------- the state of a node */
 
-/* True if a fault has stopped a program permanently. Others cannot be expected to work then. */
+/* True if the scenario has stopped a program permanently. Others cannot be expected to work then.
+ */
 static bool lacks_node(const struct world *world)
 {
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        if (is_service(node) && node->state == NODE_DOWN && !has_exited(node)) {
+        if (is_service(node) && node->state == NODE_DOWN && !has_exited(node) &&
+            !lifecycle_has_completed(node)) {
             return true;
         }
     }
