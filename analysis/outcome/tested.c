@@ -8,7 +8,6 @@
 #include "analysis/outcome/tested_part.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/spec/program.h"
 
 #include <string.h>
 
@@ -84,23 +83,20 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
     }
 }
 
-static bool has_programs(const struct asked *asked)
+static bool is_observed(const struct asked *asked)
 {
-    for (uint32_t i = 0; i < asked->cell_count; i++) {
-        for (uint32_t k = 0; k < asked->cells[i].spec->group_count; k++) {
-            if (spec_runs_programs(&asked->cells[i].spec->groups[k])) {
-                return true;
-            }
-        }
+    uint32_t i = 0;
+    while (i < asked->cell_count && !part_is_observed(asked->cells[i].spec)) {
+        i++;
     }
-    return false;
+    return i < asked->cell_count;
 }
 
 static void load(struct testing *testing)
 {
     struct judging *judging = testing->judging;
     judging->context = testing;
-    if (has_programs(judging->asked)) {
+    if (is_observed(judging->asked)) {
         judging_ask(judging,
                     "SELECT r.cell_id, m.name, CAST(total(m.value) AS INTEGER), "
                     "CAST(max(m.value) AS INTEGER), sum(r.verdict='pass'), "

@@ -77,7 +77,7 @@ struct outcome_claim *testing_claim(const struct testing *testing, enum outcome_
                                     uint32_t cell, const char *name);
 /* If runs have noted why the part is untested, this also sets its `gap` and `seed`. */
 const struct part_note *testing_explain(struct testing *testing, struct part *part);
-/* False for built-in models, for estimates, and for the results of earlier releases. */
+/* False without programs, and for the results of earlier releases. */
 bool testing_has_observations(const struct testing *testing, uint32_t cell);
 /* Takes the part's state from the claim that another module has made about it. */
 void testing_adopt(struct part *part, struct outcome_claim *claim, bool is_seen);

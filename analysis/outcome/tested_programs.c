@@ -103,7 +103,11 @@ void observe_command(struct testing *testing, struct part *part, const struct ru
 {
     const struct reach_command *command = &testing->judging->outcome->reach->commands[part->index];
     const bool is_finally = strstr(part->name, "/finally_") != NULL;
-    if (testing_observation(testing, part)->sum > 0) {
+    const struct part_note *hang = testing_explain(testing, part);
+    if (hang != NULL && hang->passes > 0) {
+        part->is_shared = false;
+        part->remedy = "see what it waits for with --program-log";
+    } else if (testing_observation(testing, part)->sum > 0) {
         part->state = PART_CLEARED;
     } else if (has_failed_command(testing, part)) {
         part->state = PART_EXCUSED;

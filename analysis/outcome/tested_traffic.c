@@ -82,7 +82,7 @@ static bool has_stopped(struct testing *testing, struct part *part, const struct
                longest_of(testing, part, load, PART_LOAD_ENDED) / 4;
 }
 
-/* Models and plugins record no outages. Without any criterion, a system must still recover from
+/* Built-in models record no outages. Without any criterion, a system must still recover from
  * faults that end. */
 static bool never_recovers(const struct outcome_cell *cell, const struct run_spec *spec)
 {
@@ -152,7 +152,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
 
 void list_request(struct testing *testing, uint32_t cell, const struct run_spec *spec)
 {
-    for (uint32_t i = 0; i < spec->load_count && testing_has_observations(testing, cell); i++) {
+    for (uint32_t i = 0; i < spec->load_count && testing->observations.count > 0; i++) {
         for (uint32_t k = 0; k < part_request_count(&spec->loads[i]); k++) {
             char name[PART_NAME_SIZE];
             part_request_name(&spec->loads[i], k, name);

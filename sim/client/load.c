@@ -114,7 +114,7 @@ struct load {
     struct vec idle;            /* uint32_t, places among them, the last used on top */
     struct vec given_up;        /* the same of those that are never used again */
     unsigned char *payload;
-    struct load_tally *tally; /* NULL: the run has no programs */
+    struct load_tally *tally; /* NULL: the run is not observed */
 };
 
 static void *allocate(size_t count, size_t size)

@@ -56,7 +56,7 @@ uint32_t load_new_process(struct load *load);
 /* NULL unless the workload is `watch`. */
 struct watchers *load_watchers(struct load *load);
 struct workload *load_workload(struct load *load);
-/* NULL: the run has no programs. */
+/* NULL: the run is not observed (sim/spec/part.h). */
 const struct load_tally *load_tally(const struct load *load);
 
 #endif

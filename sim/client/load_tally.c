@@ -51,7 +51,7 @@ struct load_tally {
 
 struct load_tally *load_tally_new(struct world *world, uint32_t load)
 {
-    if (world->services == NULL) {
+    if (!part_is_observed(world->spec)) {
         return NULL;
     }
     struct load_tally *tally = arena_alloc(&world->arena, sizeof(*tally));
@@ -154,25 +154,28 @@ struct review {
     int64_t ended_ns;   /* the longest outage that a success has ended */
 };
 
-static int64_t calm_ns(const struct review *review, struct load_gap gap)
+static int64_t calm_ns(const struct review *review, struct load_gap gap, int64_t success_ns)
 {
     gap.until_ns = min_i64(gap.until_ns, review->tally->world->limit_ns);
-    return review->context->calm_ns(review->context->faults, review->tally->spec, gap);
+    return review->context->calm_ns(review->context->faults, review->tally->spec, gap, success_ns);
 }
 
 /* How long the requests have gone without a success and without a fault at the end of the run. */
 static int64_t final_outage_ns(const struct review *review, const struct counts *counts)
 {
     const int64_t series_ns =
-        calm_ns(review, (struct load_gap){counts->first_start_ns, counts->last.until_ns});
+        calm_ns(review, (struct load_gap){counts->first_start_ns, counts->last.until_ns},
+                counts->success_ns);
     const bool is_series = counts->failures >= OUTAGE_FAILURES_MIN ||
                            (counts->failures >= SPARSE_FAILURES_MIN &&
                             series_ns >= SPARSE_OUTAGE_MULTIPLE * review->least_ns);
-    const int64_t failed_ns = is_series              ? series_ns
-                              : counts->failures > 0 ? calm_ns(review, counts->last)
-                                                     : 0;
+    const int64_t failed_ns = is_series ? series_ns
+                              : counts->failures > 0
+                                  ? calm_ns(review, counts->last, counts->success_ns)
+                                  : 0;
     const struct load_gap waiting = {counts->waiting_ns, INT64_MAX};
-    return max_i64(failed_ns, counts->in_flight > 0 ? calm_ns(review, waiting) : 0);
+    return max_i64(failed_ns,
+                   counts->in_flight > 0 ? calm_ns(review, waiting, counts->success_ns) : 0);
 }
 
 /* The final reads show whether a load's keys can be read again, but not whether writes succeed. */
@@ -217,7 +220,7 @@ static void review_counts(struct review *review, const struct counts *counts, co
     const struct spec_load *load = review->tally->spec;
     const int64_t outage_ns = final_outage_ns(review, counts);
     char since[32];
-    review->ended_ns = max_i64(review->ended_ns, calm_ns(review, counts->longest));
+    review->ended_ns = max_i64(review->ended_ns, calm_ns(review, counts->longest, 0));
     if (review->stopped_ns > 0 || outage_ns < review->least_ns || has_criterion(review, counts)) {
         return;
     }
@@ -242,7 +245,7 @@ static void review_latest(struct review *review)
     for (int64_t i = 0; i < min_i64(tally->all.succeeded + tally->all.failed, SAMPLE_MAX); i++) {
         const struct sample *sample = &tally->latest[i];
         const struct load_gap before = {sample->start_ns - review->least_ns, sample->start_ns};
-        if (before.from_ns >= 0 && calm_ns(review, before) == review->least_ns) {
+        if (before.from_ns >= 0 && calm_ns(review, before, 0) == review->least_ns) {
             count++;
             failures += sample->has_failed ? 1 : 0;
             from_ns = min_i64(from_ns, before.from_ns);
@@ -252,7 +255,7 @@ static void review_latest(struct review *review)
         has_criterion(review, &tally->all)) {
         return;
     }
-    review->stopped_ns = calm_ns(review, (struct load_gap){from_ns, INT64_MAX});
+    review->stopped_ns = calm_ns(review, (struct load_gap){from_ns, INT64_MAX}, 0);
     notes_add(&tally->world->notes, interference_note(INTERFERENCE_UNTESTED_LOAD), SQ_NODE_NONE,
               tally->spec->name,
               arena_printf(&tally->world->arena,
@@ -294,6 +297,10 @@ void load_tally_observe(const struct load_tally *tally, const struct load_contex
     }
     review_latest(&review);
     observe(tally, observer, "", tally->all.succeeded);
-    observe(tally, observer, PART_LOAD_STOPPED, review.stopped_ns);
-    observe(tally, observer, PART_LOAD_ENDED, review.ended_ns);
+    if (review.stopped_ns > 0) {
+        observe(tally, observer, PART_LOAD_STOPPED, review.stopped_ns);
+    }
+    if (review.ended_ns > review.least_ns / 2) { /* a shorter one excuses no outage */
+        observe(tally, observer, PART_LOAD_ENDED, review.ended_ns);
+    }
 }

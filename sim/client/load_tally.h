@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which requests of a load to programs succeeded, and whether they still did at the end. These are
+ * Which requests of a load succeeded, and whether they still did at the end. These are
  * the observations for the parts `load` and `request` (sim/spec/part.h). */
 #ifndef SQUALL_SIM_LOAD_TALLY_H
 #define SQUALL_SIM_LOAD_TALLY_H
@@ -20,12 +20,14 @@ struct load_gap {
 /* What a tally needs to know about the rest of its run. */
 struct load_context {
     int64_t success_ns; /* the latest success of any load */
-    /* The part of the gap in which no fault could have made the load's requests fail. */
-    int64_t (*calm_ns)(const void *faults, const struct spec_load *load, struct load_gap gap);
+    /* The part of the gap in which no fault could have made the load's requests fail. They last
+     * succeeded at `success_ns`, under the faults that were active then. */
+    int64_t (*calm_ns)(const void *faults, const struct spec_load *load, struct load_gap gap,
+                       int64_t success_ns);
     const void *faults;
 };
 
-/* NULL: the run has no programs. The tally belongs to the world's arena. */
+/* NULL: the run is not observed. The tally belongs to the world's arena. */
 struct load_tally *load_tally_new(struct world *world, uint32_t load);
 /* `request`: the index of an HTTP request in the load's `requests`. */
 void load_tally_start(struct load_tally *tally, const struct sq_operation *operation,

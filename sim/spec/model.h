@@ -130,4 +130,11 @@ static inline const char *spec_fault_model(const struct sq_model *model)
     return model->abi_version >= SPEC_MODEL_TOLERATES ? model->fault_model : NULL;
 }
 
+/* True if the value of `model` is the path of a plugin. */
+static inline bool spec_is_plugin(const char *name)
+{
+    const size_t length = strlen(name);
+    return strchr(name, '/') != NULL || (length > 3 && strcmp(name + length - 3, ".so") == 0);
+}
+
 #endif

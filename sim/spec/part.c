@@ -2,6 +2,8 @@
 #include "sim/spec/part.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/model.h"
+#include "sim/spec/program.h"
 #include "sim/spec/threshold.h"
 
 #include <stdio.h>
@@ -52,6 +54,17 @@ bool part_knows_key(const char *key)
     char word[PART_NAME_SIZE];
     (void)snprintf(word, sizeof(word), " %s ", key);
     return strstr(keys, word) != NULL;
+}
+
+bool part_is_observed(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const char *model = spec->groups[i].model_name;
+        if (model != NULL && (spec_is_process_model(model) || spec_is_plugin(model))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool has_listed_requests(const struct spec_load *load)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parts of a scenario (part.def), and how a run of programs records what it saw of them.
+ * The parts of a scenario (part.def), and how a run records what it saw of them.
  *
  * An observation is a metric of the run, named by part_metric. A run that sees why a part stays
  * untested also adds a note of the kind part_interference(kind). Neither enters the digest. */
@@ -48,6 +48,9 @@ enum part_kind part_of_interference(enum interference_kind kind);
 void part_metric(enum part_kind kind, const char *name, char metric[PART_METRIC_SIZE]);
 /* True if part.def accounts for this top-level key. */
 bool part_knows_key(const char *key);
+
+/* True if a group runs programs or a plugin. Only runs of such code record observations. */
+bool part_is_observed(const struct run_spec *spec);
 
 /* A load's requests are counted by their entry in `requests`, or else by the kind of operation.
  * The requests of an access log are not told apart. */

@@ -25,12 +25,6 @@ static bool may_run_programs;
 static bool runs_nothing;
 static bool has_host_failed;
 
-static bool is_path(const char *name)
-{
-    size_t length = strlen(name);
-    return strchr(name, '/') != NULL || (length > 3 && strcmp(name + length - 3, ".so") == 0);
-}
-
 #define PATH_SIZE 4096
 
 /* Resolves a file name of the scenario in the directory `base`. Returns false if the file must not
@@ -91,7 +85,7 @@ static const struct sq_model *find_model(void *context, const char *name, const 
                                          struct err *err)
 {
     (void)context;
-    if (is_path(name)) {
+    if (spec_is_plugin(name)) {
         return load_plugin(name, base, err);
     }
     uint32_t count = 0;
@@ -269,7 +263,8 @@ static const struct sq_model *find_or_absent(void *context, const char *name, co
     if (strcmp(name, model_process.name) == 0) {
         return &model_process; /* is_program must know it even if the build omits it */
     }
-    const struct sq_model *model = is_path(name) ? NULL : find_model(context, name, base, err);
+    const struct sq_model *model =
+        spec_is_plugin(name) ? NULL : find_model(context, name, base, err);
     return model != NULL ? model : &absent;
 }
 

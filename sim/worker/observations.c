@@ -3,6 +3,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/base/order.h"
+#include "sim/base/units.h"
 #include "sim/client/load.h"
 #include "sim/client/load_tally.h"
 #include "sim/core/world.h"
@@ -12,6 +13,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
+#define SERVED_NS_MIN       NS_PER_S
 #define MILD_SLOWDOWN_MILLI 2000
 #define MILD_ONE_IN         10 /* of the packets, or of the timeout */
 
@@ -29,7 +31,7 @@ static void add_metric(void *context, enum part_kind kind, const char *name, int
 static bool can_block(const struct spec_fault *fault, const struct spec_load *load)
 {
     const enum spec_fault_action action = fault->action;
-    if (action == SPEC_ACTION_DELAY) {
+    if (action == SPEC_ACTION_DELAY || action == SPEC_ACTION_IO_LATENCY) {
         return dist_mean(&fault->delay) > load->client.timeout_ns / MILD_ONE_IN;
     }
     if (action == SPEC_ACTION_LOSS || action == SPEC_ACTION_CORRUPT) {
@@ -77,23 +79,43 @@ static struct node_set reach_of(const struct faults *faults, const struct spec_l
     return reach;
 }
 
-static bool is_blocking(const struct run_spec *spec, const char *name, const struct spec_load *load,
-                        const struct node_set *reach)
+/* True for a fault whose effect is constant, so that requests that succeed under it show that it
+ * does not block them. */
+static bool is_steady(const struct spec_fault *fault)
 {
-    for (uint32_t i = 0; i < spec->fault_count; i++) {
-        const struct spec_fault *fault = &spec->faults[i];
-        if (strcmp(fault->name, name) == 0) {
-            const bool is_local = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_IO_CHAOS ||
-                                  fault->kind == SPEC_STRESS_CHAOS;
-            return can_block(fault, load) &&
-                   (!is_local || node_set_meets(&fault->selector.nodes, reach));
+    const enum spec_fault_action action = fault->action;
+    return fault->mode != SPEC_MODE_ROLLING &&
+           (action == SPEC_ACTION_DELAY || action == SPEC_ACTION_IO_LATENCY ||
+            action == SPEC_ACTION_BANDWIDTH || action == SPEC_ACTION_CPU ||
+            action == SPEC_ACTION_PARTITION || action == SPEC_ACTION_SHORT_WRITE ||
+            action == SPEC_ACTION_LOST_FSYNC || fault->kind == SPEC_TIME_CHAOS);
+}
+
+static bool is_elsewhere(const struct spec_fault *fault, const struct node_set *reach)
+{
+    const bool is_local = fault->kind == SPEC_NODE_CHAOS || fault->kind == SPEC_IO_CHAOS ||
+                          fault->kind == SPEC_STRESS_CHAOS ||
+                          (fault->kind == SPEC_NETWORK_CHAOS && fault->selector.regions == 0);
+    return is_local && !node_set_meets(&fault->selector.nodes, reach);
+}
+
+static bool is_blocking(const struct faults *faults, const struct result_fault *injection,
+                        const struct spec_load *load, int64_t success_ns)
+{
+    const bool was_served = success_ns - injection->start_ns >= SERVED_NS_MIN;
+    for (uint32_t i = 0; i < faults->spec->fault_count; i++) {
+        const struct spec_fault *fault = &faults->spec->faults[i];
+        if (strcmp(fault->name, injection->name) == 0) {
+            return can_block(fault, load) && !is_elsewhere(fault, &faults->reach) &&
+                   !(was_served && is_steady(fault));
         }
     }
     return true; /* a load spike */
 }
 
 /* struct load_context. The result has the faults in the order of their starts, up to a limit. */
-static int64_t calm_ns(const void *context, const struct spec_load *load, struct load_gap gap)
+static int64_t calm_ns(const void *context, const struct spec_load *load, struct load_gap gap,
+                       int64_t success_ns)
 {
     const struct faults *faults = context;
     const struct vec *list = &faults->result->faults;
@@ -101,7 +123,7 @@ static int64_t calm_ns(const void *context, const struct spec_load *load, struct
     for (uint32_t i = 0; i < list->count && gap.from_ns < gap.until_ns; i++) {
         const struct result_fault *fault = vec_at(list, i);
         if (fault->end_ns > gap.from_ns && fault->start_ns < gap.until_ns &&
-            is_blocking(faults->spec, fault->name, load, &faults->reach)) {
+            is_blocking(faults, fault, load, success_ns)) {
             calm += max_i64(fault->start_ns - gap.from_ns, 0);
             gap.from_ns = fault->end_ns;
         }
@@ -113,7 +135,7 @@ static int64_t calm_ns(const void *context, const struct spec_load *load, struct
 void observations_export(struct world *world, struct run_result *result)
 {
     const struct part_observer observer = {add_metric, result};
-    if (world->services == NULL) {
+    if (!part_is_observed(world->spec)) {
         return;
     }
     struct faults faults = {.spec = world->spec, .result = result};
@@ -126,7 +148,9 @@ void observations_export(struct world *world, struct run_result *result)
         faults.reach = reach_of(&faults, &world->spec->loads[i]);
         load_tally_observe(load_tally(world->loads[i]), &context, &observer);
     }
-    services_observe(world, &observer);
-    lifecycle_observe(world, &observer);
-    templates_observe(world, &observer);
+    if (world->services != NULL) {
+        services_observe(world, &observer);
+        lifecycle_observe(world, &observer);
+        templates_observe(world, &observer);
+    }
 }

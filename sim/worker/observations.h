@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Collects what a run of programs has seen of its scenario's parts (sim/spec/part.h). */
+ * Collects what a run has seen of its scenario's parts (sim/spec/part.h). */
 #ifndef SQUALL_WORKER_OBSERVATIONS_H
 #define SQUALL_WORKER_OBSERVATIONS_H
 

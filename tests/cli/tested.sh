@@ -140,6 +140,20 @@ expect_outcome 0 "$all_tested" -- run "${storm[@]}" --set client.retry.maxAttemp
 expect_outcome 3 'claim("crash") | is({gap: "not-injected", status: 3})' -- \
     fault --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {mean: 1h}, duration: 10ms}]'
 
+# ---------------------------------------------------------------------------------------------- test commands
+printf '#!/bin/sh\nmkdir /once || sleep 99\n' >command/main/anytime_ok
+expect_outcome 3 "$(doubts '"untested-command: main/anytime_ok"')" -- run untested-command --out other --restart \
+    --set system.options.environment.LENGTH=0 --set time.limit=3s
+
+# ---------------------------------------------------------------------------------------------- plugins
+plugin -o forgetful.so forgetful.c
+stops()
+{
+    fault --set system.model=./forgetful.so --set time.warmup=0s --set time.limit=6s --set 'thresholds={latency: ["p(99) < 1s"]}' "$@"
+}
+expect_outcome 0 "$all_tested" -- stops --set 'faults=[]'
+expect_outcome 3 "$(doubts '"untested-request: users/update"')" -- stops
+
 # ---------------------------------------------------------------------------------------------- policies and logs
 expect_outcome 3 "$(doubts '"untested-policy: users"')" -- run untested-policy --out other --restart \
     --set 'client.retry={maxAttempts: 1}' --set 'client.hedging={enabled: true, maxAttempts: 2, hedgingDelay: 50ms}'

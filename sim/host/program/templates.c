@@ -55,6 +55,12 @@ enum phase {
     PHASE_OVER,
 };
 
+/* The executions of a command that ran to their end. */
+struct runs {
+    int64_t count;
+    int64_t longest_ns;
+};
+
 struct command {
     struct command *next; /* by template, file and node */
     struct node *node;
@@ -62,13 +68,14 @@ struct command {
     const char *name; /* TEMPLATE/FILE, escaped */
     const char *path;
     uint32_t kind;
-    int64_t *ends; /* how often it ran to its end */
+    struct runs *runs;
 };
 
 struct job {
     struct template_job shared;    /* first */
     const struct command *command; /* NULL: the slot is free */
     uint32_t life;
+    int64_t started_ns;
     bool is_killed;
 };
 
@@ -179,7 +186,7 @@ void templates_add(struct sq_env *env, const struct template_file *file)
             link = &(*link)->next;
         }
         struct command *copy = arena_memdup(&world->arena, &command, sizeof(command));
-        copy->ends = arena_alloc(&world->arena, sizeof(*copy->ends));
+        copy->runs = arena_alloc(&world->arena, sizeof(*copy->runs));
         copy->next = *link;
         *link = copy;
         all->command_count++;
@@ -273,7 +280,8 @@ static void start_job(struct templates *all, const struct command *command)
     }
     *job = (struct job){.shared = {.name = command->name, .path = command->path},
                         .command = command,
-                        .life = command->node->life};
+                        .life = command->node->life,
+                        .started_ns = world_now(all->world)};
     all->started |= command->kind;
     probe_name_make(SPEC_TEMPLATES_COMMAND, command->name, probe);
     program_count_probe(&command->node->env, probe);
@@ -322,6 +330,38 @@ static void report_failure(const struct command *command, const struct template_
     node_violate(node, (struct node_death){SPEC_TEMPLATES_CHECK, text, &signature});
 }
 
+static void count_run(const struct job *job, const struct command *command)
+{
+    const int64_t length_ns = world_now(command->node->world) - job->started_ns;
+    command->runs->count++;
+    command->runs->longest_ns = max_i64(command->runs->longest_ns, length_ns);
+}
+
+/* The command's name in the results, which is that of its probe without the prefix. */
+static const char *part_name(const struct command *command, char probe[PROBE_NAME_SIZE])
+{
+    probe_name_make(SPEC_TEMPLATES_COMMAND, command->name, probe);
+    return probe + strlen(SPEC_TEMPLATES_COMMAND);
+}
+
+/* A command that was quick before, and has now outlasted the time without faults, hangs. */
+static void note_hanging_jobs(const struct templates *all)
+{
+    for (const struct job *job = all->jobs; job < all->jobs + JOBS_MAX; job++) {
+        const struct command *command = job->command;
+        char probe[PROBE_NAME_SIZE];
+        if (command != NULL && !job->is_killed && command->runs->count > 0 &&
+            command->runs->longest_ns < DRAIN_NS / 2) {
+            notes_add(
+                &all->world->notes, interference_note(INTERFERENCE_UNTESTED_COMMAND),
+                command->node->index, part_name(command, probe),
+                arena_printf(&all->world->arena,
+                             "the test command '%s' did not finish after the faults had ended",
+                             command->name));
+        }
+    }
+}
+
 void templates_job_done(struct sq_env *env, struct template_job *job,
                         const struct template_result *result)
 {
@@ -339,11 +379,11 @@ void templates_job_done(struct sq_env *env, struct template_job *job,
                      arena_printf(&all->world->arena, "cannot be executed: it %s", result->ending));
     } else if (result->end == TEMPLATE_FAILED) {
         report_failure(command, result);
-        ++*command->ends;
+        count_run(slot, command);
         all->finished |= command->kind == KIND_FIRST ? 0 : command->kind;
     } else {
         env->trace->always(env, true, SPEC_TEMPLATES_CHECK, NULL);
-        ++*command->ends;
+        count_run(slot, command);
         all->finished |= command->kind;
     }
     if (all->phase == PHASE_DRAINING || all->phase == PHASE_LAST) {
@@ -573,6 +613,9 @@ static void step(void *context, struct sched_event *event)
         }
         return;
     case PHASE_DRAINING:
+        if (is_late && (all->ending == NULL || all->ending->kind != KIND_EVENTUALLY)) {
+            note_hanging_jobs(all);
+        }
         if (is_late) {
             kill_jobs(all);
         }
@@ -668,12 +711,11 @@ void templates_observe(const struct world *world, const struct part_observer *ob
     int64_t ends = 0;
     for (const struct command *command = world->templates->commands; command != NULL;
          command = command->next) {
-        ends += *command->ends;
+        ends += command->runs->count;
         if (command->next == NULL || strcmp(command->next->name, command->name) != 0) {
             char probe[PROBE_NAME_SIZE];
-            probe_name_make(SPEC_TEMPLATES_COMMAND, command->name, probe);
-            observer->observe(observer->context, PART_UNTESTED_COMMAND,
-                              probe + strlen(SPEC_TEMPLATES_COMMAND), ends);
+            observer->observe(observer->context, PART_UNTESTED_COMMAND, part_name(command, probe),
+                              ends);
             ends = 0;
         }
     }
