@@ -154,7 +154,7 @@ static struct timing timing_of(struct judging *judging, const struct part *part,
         judging,
         arena_printf(&judging->outcome->arena,
                      "SELECT count(*), coalesce(sum(f.start_ns<b AND (f.start_ns>=a OR coalesce("
-                     "f.end_ns>=b OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
+                     "f.end_ns>=min(b, r.sim_ns) OR f.end_ns-a>=4*(a-f.start_ns), 1))), 0), "
                      "coalesce(min(f.start_ns), 0) FROM (SELECT %lld AS a, %lld AS b) CROSS JOIN "
                      "run r CROSS JOIN fault f USING(run_id) WHERE r.cell_id=CAST(?1 AS INTEGER) "
                      "AND f.name=%s",
@@ -211,7 +211,9 @@ void observe_fault(struct testing *testing, struct part *part, const struct run_
         return;
     }
     const struct timing timing = timing_of(testing->judging, part, spec);
-    if (timing.injections > 0 && timing.measured == 0 &&
+    const bool is_lasting =
+        spec->faults[part->index].has_no_end && timing.start_ns < timing.until_ns;
+    if (timing.injections > 0 && timing.measured == 0 && !is_lasting &&
         !is_checked_after(testing, part, spec, timing.start_ns)) {
         part->state =
             may_be_measured(&spec->faults[part->index], &timing) ? PART_EXCUSED : PART_UNTESTED;

@@ -89,7 +89,10 @@ static bool never_recovers(const struct outcome_cell *cell, const struct run_spe
     bool is_unchecked =
         spec->check_count + spec->threshold_count == 0 && !spec->metastability.is_asked;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        is_unchecked = is_unchecked && spec->faults[i].has_at && !spec->faults[i].has_no_end;
+        const struct spec_fault *fault = &spec->faults[i];
+        is_unchecked =
+            is_unchecked && fault->has_at && !fault->has_no_end &&
+            dist_mean(&fault->duration) <= spec->limit_ns - fault->at_ns - PART_OUTAGE_NS_MIN;
     }
     return is_unchecked && cell->struck > 0 && cell->recovered + cell->unclear == 0;
 }

@@ -8,13 +8,12 @@
 #include "sim/host/node.h"
 #include "sim/spec/judging.h"
 
-/* A system has stopped serving if it fails this many requests, or lets one wait, for this long
- * without a fault. Fewer failures need a longer time. */
+/* A system has stopped serving if it fails this many requests, or lets one wait, for
+ * PART_OUTAGE_NS_MIN without a fault. Fewer failures need a longer time. */
 #define OUTAGE_FAILURES_MIN    5
-#define OUTAGE_NS_MIN          (3 * NS_PER_S)
 #define SPARSE_FAILURES_MIN    3
 #define SPARSE_OUTAGE_MULTIPLE 4
-/* The same if squall chose the times of the faults, which may leave little time for a failover. */
+/* That time if squall chose the times of the faults, which may leave little for a failover. */
 #define OUTAGE_NS_MIN_DRAWN (8 * NS_PER_S)
 /* So has a system that fails three quarters of the last requests. */
 #define SAMPLE_MIN 20
@@ -142,7 +141,7 @@ static int64_t shortest_outage_ns(const struct run_spec *spec)
             return OUTAGE_NS_MIN_DRAWN;
         }
     }
-    return OUTAGE_NS_MIN;
+    return PART_OUTAGE_NS_MIN;
 }
 
 /* The state of load_tally_observe. */
@@ -191,7 +190,7 @@ static bool is_checked(const struct load_tally *tally, const struct counts *coun
         reads = reads || (operation == SPEC_HTTP_READ && i < part_request_count(load) &&
                           counts == &tally->requests[i]);
     }
-    const bool all_stopped = counts->success_ns + OUTAGE_NS_MIN > tally->all.success_ns;
+    const bool all_stopped = counts->success_ns + PART_OUTAGE_NS_MIN > tally->all.success_ns;
     return has_keys && (spec_has_check(spec, "stays-writable") ||
                         (audit_is_wanted(spec) && (reads || all_stopped)));
 }
@@ -202,7 +201,7 @@ static bool has_criterion(const struct review *review, const struct counts *coun
 {
     const struct load_tally *tally = review->tally;
     const struct run_spec *spec = tally->world->spec;
-    const bool is_hidden = review->context->success_ns - counts->success_ns >= OUTAGE_NS_MIN;
+    const bool is_hidden = review->context->success_ns - counts->success_ns >= PART_OUTAGE_NS_MIN;
     bool tests_recovery = spec->metastability.is_asked;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         tests_recovery = tests_recovery || spec->checks[i].word == SPEC_EVENTUALLY;

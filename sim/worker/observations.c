@@ -122,10 +122,12 @@ static int64_t calm_ns(const void *context, const struct spec_load *load, struct
     int64_t calm = 0;
     for (uint32_t i = 0; i < list->count && gap.from_ns < gap.until_ns; i++) {
         const struct result_fault *fault = vec_at(list, i);
-        if (fault->end_ns > gap.from_ns && fault->start_ns < gap.until_ns &&
+        /* Virtual time stops at the last event, so a fault may end before the time limit. */
+        const int64_t end_ns = fault->end_ns < faults->result->sim_ns ? fault->end_ns : INT64_MAX;
+        if (end_ns > gap.from_ns && fault->start_ns < gap.until_ns &&
             is_blocking(faults, fault, load, success_ns)) {
             calm += max_i64(fault->start_ns - gap.from_ns, 0);
-            gap.from_ns = fault->end_ns;
+            gap.from_ns = end_ns;
         }
     }
     const bool is_complete = faults->result->fault_total == list->count;

@@ -58,7 +58,8 @@ expect 0 '^PASS.*: ' -- squall gate meant
 
 # A threshold can be true of a system that serves nothing.
 answers no-success 0 '.cells[0] | .ok == 0 and .offered > 0' '.answer.question == "threshold"' -- tiny.yaml --set 'checks=[]' \
-    --set 'faults=[{name: down, kind: NodeChaos, action: kill, at: 0s, duration: forever}]' --set 'thresholds={amplification: ["value < 99"]}'
+    --set 'faults=[{name: down, kind: NodeChaos, action: kill, at: 0s, duration: forever}]' --set 'thresholds={amplification: ["value < 99"]}' \
+    --set 'accept=[untested-load]'
 
 # Nested values of a sweep are named by what differs.
 sed 's/^name: .*/name: nested/' lossy.yaml >nested.yaml

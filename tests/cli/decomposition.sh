@@ -45,7 +45,7 @@ expect_outcome 3 'claims("decomposition").status == 3' -- \
 expect_outcome 3 '.downtime[0].causes | max_by(.share) | .cause == "steady-state" and .share > 0.98' \
     '.cells[0] | is({fail: 0, unknown: 1})' -- \
     squall run parts.yaml --seed 1 --set system.model=server --set load.steady.rate=40/s \
-    --set 'system.options={serviceTime: 100ms}' --set availability.validate=null --out parts-ill
+    --set 'system.options={serviceTime: 100ms}' --set availability.validate=null --set time.warmup=0s --out parts-ill
 snapshot steady-state about '^  [A-Z][a-z]|metastable-candidate| ! '
 # A disagreement is planted: the sum is that of episodes whose clients wait for 1 s, the clients of the long run wait 300 ms;
 # and the other way round.

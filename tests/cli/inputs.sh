@@ -43,6 +43,7 @@ write()
     scenario "$1" <<END
 time: {warmup: 0s, limit: 1s}
 system: {model: process, nodes: 1, options: {protocol: none, command: [sh, -c, 'cat seen; read -r _'], expectedExit: {status: 1}}}
+accept: [untested-service]
 sweep: {labels.case: [$names], system.options.$2: [$values]}
 zip: {case: [labels.case, system.options.$2]}
 seeds: 1

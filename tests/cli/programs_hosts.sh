@@ -13,6 +13,7 @@ name: node
 time: {warmup: 0s, limit: 1s}
 system: {model: process, nodes: 1, options: {command: [./dynamic], protocol: none, expectedExit: {status: [0]}}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: process.runs}]
 seeds: 1
 END

@@ -115,6 +115,7 @@ expect_outcome 0 "$all_tested" -- service 'mkdir once || sleep 5; exec busybox h
 expect_outcome 3 "$(doubts "$broken")" -- service 'mkdir once && sleep 999; exit 1' "${kill_worker[@]}" \
     --set "$worker.options.expectedExit={status: 1}" --set "$worker.host.restart={policy: always}" --set "$worker.options.readyTimeout=3s"
 expect_outcome 3 "$(doubts "$broken")" -- service 'sleep 2; exit 1' --set "$worker.options.expectedExit={status: 1}"
+expect_outcome 0 "$all_tested" -- service 'sleep 0.5' --set "$worker.options.expectedExit={status: 0}" --set "$worker.options.oneShot=false"
 expect_outcome 3 "$(doubts "$broken")" -- service 'busybox httpd -f & sleep 2; kill $!; sleep 999'
 expect_outcome 0 "$all_tested" -- service 'if mkdir once; then busybox httpd -f & sleep 0.5; kill $!; fi; sleep 999' "${kill_worker[@]}"
 expect_outcome 0 "$all_tested" -- service 'sleep 2'

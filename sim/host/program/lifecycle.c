@@ -252,7 +252,7 @@ void lifecycle_complete(struct sq_env *env)
     state_of(node)->has_succeeded = true;
     state_of(node)->is_retrying = false;
     node->world->is_unchecked &= !is_workload(node) || !has_observed_system(node);
-    services_on_completion(node, state_of(node)->has_contacted || lifecycle_has_shared_volume(env));
+    services_on_completion(env, state_of(node)->has_contacted || lifecycle_has_shared_volume(env));
     startup_release(node);
     operator_expected_exit(env);
 }

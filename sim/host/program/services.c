@@ -17,6 +17,7 @@
 struct service {
     uint32_t unhealthy_incarnation;
     uint32_t exited_incarnation;
+    uint32_t completed_incarnation;
     bool has_listened; /* at time 0, or when a fault began */
     bool is_standby;   /* it was running without listening when another node of its group did */
     bool was_healthy;
@@ -145,8 +146,13 @@ void services_on_exit(const struct node *node)
     service_of(node)->exited_incarnation = node->env.incarnation;
 }
 
-void services_on_completion(const struct node *node, bool has_peers)
+void services_on_completion(struct sq_env *env, bool has_peers)
 {
+    const struct node *node = node_of(env);
+    if (node->world->is_auditing && service_of(node)->was_abandoned) {
+        return; /* the restart at the time limit has run it again */
+    }
+    service_of(node)->completed_incarnation = node->env.incarnation;
     service_of(node)->has_quit_late =
         node->env.incarnation > 1 || (has_peers && fault_injections(node->world->faults) > 0);
 }
@@ -234,6 +240,13 @@ static const char *find_defect(struct node *node)
     return has_stopped_listening(node) ? "had stopped listening" : NULL;
 }
 
+/* True for a program without `oneShot` that is no server, and whose exit with 0 was expected. */
+static bool is_unmarked_job(const struct node *node)
+{
+    const struct service *service = service_of(node);
+    return service->was_abandoned && service->completed_incarnation != 0 && !service->has_listened;
+}
+
 /* Compose does not mark its jobs, so a completion with `oneShot: auto` needs further evidence. */
 static enum part_service judge_completion(struct node *node, const char **defect)
 {
@@ -316,7 +329,7 @@ bool services_record(struct world *world)
         const char *defect = NULL;
         if (!is_service(node) || world->services->has_violation) {
             service->state = SERVICE_RUNNING;
-        } else if (lifecycle_has_completed(node)) {
+        } else if (lifecycle_has_completed(node) || is_unmarked_job(node)) {
             service->state = judge_completion(node, &defect);
         } else {
             defect = find_defect(node);

@@ -26,7 +26,7 @@ void services_on_health(const struct node *node, bool is_healthy);
 /* The program has exited by itself, which is no failure. */
 void services_on_exit(const struct node *node);
 /* The same, with status 0, as a job may. `has_peers`: other nodes may have affected it. */
-void services_on_completion(const struct node *node, bool has_peers);
+void services_on_completion(struct sq_env *env, bool has_peers);
 /* A check has failed, so the run need not wait for its services. */
 void services_on_violation(const struct world *world);
 

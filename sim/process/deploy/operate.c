@@ -17,6 +17,7 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/services.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -211,6 +212,9 @@ void operate_exit(struct process *process)
         lifecycle_complete(env);
     } else if (is_correct) {
         env->trace->sometimes(env, "process.expected-exit");
+        if (process->has_status && status == 0) {
+            services_on_completion(env, true);
+        }
         operator_expected_exit(env);
     } else if (lifecycle_can_retry(env)) {
         lifecycle_retry(env, &(struct lifecycle_failure){text, sign_exit(process)});
