@@ -16,6 +16,7 @@ system: {model: process, nodes: 1, options: {protocol: etcd, command: [/usr/bin/
 load: {all: {rate: 20/s, workload: {recordCount: 1}}}
 client: {retry: {maxAttempts: ${2:-1}}}
 checks: [{always: {invariant: process.replies}}]
+accept: [untested-load, untested-request, untested-policy]
 END
     squall run mock.yaml --allow-processes --seed 1 --recheck 0% --out "mock-$1"
 }

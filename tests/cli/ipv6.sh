@@ -20,6 +20,7 @@ network: {default: {latency: 1ms, jitter: 0s}}
 faults: [${2:+"{name: fault, kind: NetworkChaos, selector: {node: n2}, action: $2, at: 1s, duration: 1s}"}]
 checks:
   - always: {invariant: process.runs}
+accept: [untested-service]  # the program closes its ports when it has passed
 seeds: 1
 END
 }

@@ -14,6 +14,7 @@ name: node
 time: {warmup: 0s, limit: 3s}
 system: {model: process, nodes: 1, options: {command: [sh, ./node.sh], environment: {HOST: $work}, protocol: none}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: process.runs}]
 seeds: 1
 END

@@ -10,6 +10,7 @@ name: threads
 time: {warmup: 0s, limit: 3s}
 system: {model: process, nodes: 1, options: {command: [./threads, stay], protocol: none}}
 load: {app: {rate: 1/s}}
+accept: [untested-load]  # the load only keeps the run going
 checks: [{always: process.runs}]
 seeds: 1..2
 END

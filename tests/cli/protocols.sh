@@ -93,6 +93,7 @@ expect 1 'process.runs: ' -- demoted omitted 0
 expect 1 'linearizable: ' -- demoted timer 0 --set system.options.reads=any
 expect 0 'not-leader' -- demoted timer 0
 expect 0 'not-leader' -- demoted tell 0 --set "$tell"
-expect 0 'not-leader' -- demoted timer 0.6 --set client.timeout=2s # a GET without ROLE waits across the change
+# A GET without ROLE waits across the change.
+expect 0 'not-leader' -- demoted timer 0.6 --set client.timeout=2s --set 'accept=[untested-load]'
 
 finish

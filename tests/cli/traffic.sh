@@ -60,6 +60,7 @@ system:
 load:
   fast: {rate: 10/s, arrivals: uniform, requests: [{path: /ok}]}
   slow: {rate: 5/s, arrivals: uniform, requests: [{path: /slow}], client: {timeout: 100ms, retry: {maxAttempts: 1}}}
+accept: [untested-load: slow]
 END
 expect_outcome 0 '.hops[] | select(.caller == "fast") | is({caller_kind: "load", requests: 20, failures: 0})' \
     '.hops[] | select(.caller == "slow") | is({requests: 10, abandoned: 10, mean_s: null})' -- run load.yaml

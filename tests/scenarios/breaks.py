@@ -4,9 +4,9 @@
 
     breaks.py SQUALL TEMPLATE|FILE
 
-Each form runs twice: with the scenario's checks and thresholds, and without them. Readiness conditions are removed from a
-broken server, because they would end the run before anything else could notice. The control is the
-unbroken system without checks, which must pass."""
+Each form runs twice: with the scenario's checks and thresholds, and without them. Readiness conditions are removed from
+a broken server, because they would end the run before anything else could notice. The control is the unbroken system
+without checks, which must pass."""
 import copy
 import json
 import os
@@ -24,9 +24,9 @@ sys.path.append(str(Path(__file__).resolve().parents[1]))
 import report  # noqa: E402
 
 VERDICTS = {1, 3, 99}
-# (subject, form): why that form passes, or that control does not. The form 'any' stands for a subject that cannot be broken.
+# (subject, form): why that form passes, or that control does not.
+# The form 'any' stands for a subject that cannot be broken.
 EXCEPTIONS = {
-    ('api-tier', 'control'): 'the template shows a system that does not recover',
     ('overload-recovery', 'control'): 'the template shows a system that does not recover',
     ('web-stack', 'control'): 'the template shows a system that does not recover',
     ('replicas', 'any'): 'an exact estimate runs no code',
@@ -59,11 +59,26 @@ def programs_of(scenario):
 
 
 def servers_of(scenario):
-    return [options for options in programs_of(scenario) if options['protocol'] != 'client' and options['oneShot'] != 'true']
+    return [options for options in programs_of(scenario)
+            if options['protocol'] != 'client' and options['oneShot'] != 'true']
 
 
-def without_judges(scenario):
-    return {key: value for key, value in scenario.items() if key not in ('checks', 'thresholds', 'metastability', 'knownDefects')}
+def one_configuration(scenario):
+    """Also replaces `utilization`, which squall refuses for a system without capacity."""
+    for key in ('sweep', 'zip', 'expect'):
+        scenario.pop(key, None)
+    thresholds = scenario.get('thresholds', {})
+    for name in [name for name in thresholds if 'cell:' in name]:
+        del thresholds[name]
+    for load in scenario.get('load', {}).values():
+        if load.pop('utilization', None):
+            load['rate'] = '10/s'
+    return scenario
+
+
+def without_criteria(scenario):
+    criteria = ('checks', 'thresholds', 'metastability', 'knownDefects')
+    return {key: value for key, value in scenario.items() if key not in criteria}
 
 
 # ------------------------------------------------------------------------------------------------ the broken forms
@@ -110,10 +125,14 @@ def workload_never_ends(scenario, _facts):
 
 def faults_in_warm_up(scenario, facts):
     faults = scenario.get('faults', [])
-    if not (scenario.get('thresholds') and faults and facts['quiet_ms']) or any('at' not in fault and 'between' not in fault
-                                                                                for fault in faults):
+    quiet_ms = facts['quiet_ms']
+    if not (scenario.get('thresholds') and quiet_ms and faults and
+            all('at' in fault or 'between' in fault for fault in faults)):
         return False
-    scenario['time'].update(warmup=f'{facts["quiet_ms"] + 200}ms', limit=f'{facts["quiet_ms"] + 3000}ms')
+    scenario['time'].update(warmup=f'{quiet_ms + 200}ms', limit=f'{quiet_ms + 3000}ms')
+    for fault in faults:
+        if 'at' not in fault:
+            fault['between'][1] = f'{quiet_ms}ms'
     for key in ('checks', 'knownDefects'):
         scenario.pop(key, None)
     for options in programs_of(scenario):
@@ -122,7 +141,8 @@ def faults_in_warm_up(scenario, facts):
     return True
 
 
-FORMS = (listens_on_another_port, never_answers, answers_only_errors, stays_down, workload_never_ends, faults_in_warm_up)
+FORMS = (listens_on_another_port, never_answers, answers_only_errors, stays_down, workload_never_ends,
+         faults_in_warm_up)
 
 
 # ------------------------------------------------------------------------------------------------ running
@@ -134,7 +154,7 @@ class Lab:
         self.squall, self.directory, self.seed = squall, Path(directory), 1
 
     def call(self, *arguments):
-        return subprocess.run((self.squall, *arguments), cwd=self.directory, capture_output=True, text=True, check=False)
+        return subprocess.run((self.squall, *arguments), cwd=self.directory, capture_output=True, text=True)
 
     def load(self, subject):
         name = Path(subject).stem
@@ -142,12 +162,12 @@ class Lab:
             shutil.copytree(Path(subject).parent, self.directory, dirs_exist_ok=True)
         else:
             self.call('new', subject).check_returncode()
-        subprocess.run((os.environ.get('CC', 'cc'), '-O1', '-o', self.directory / 'impostor', Path(__file__).with_name('impostor.c')),
-                       check=True)
+        source = Path(__file__).with_name('impostor.c')
+        subprocess.run((os.environ.get('CC', 'cc'), '-O1', '-o', self.directory / 'impostor', source), check=True)
         text = self.call('check', '--normalise', f'{name}.yaml')
         text.check_returncode()
         scenario = yaml.load(text.stdout, Loader)
-        return {key: value for key, value in scenario.items() if key not in ('sweep', 'zip', 'expect')}
+        return one_configuration(scenario)
 
     def run(self, scenario):
         """Returns the exit status and the output."""
@@ -169,7 +189,8 @@ class Lab:
         for options in servers_of(scenario):
             ports.add(int(options['port']) or PROTOCOL_PORTS.get(options['protocol'], OTHER_PORT))
         ends = [end for _, end in faults]
-        return {'ports': sorted(ports), 'has_restart': any(action in RESTARTS and end is not None for action, end in faults),
+        return {'ports': sorted(ports),
+                'has_restart': any(action in RESTARTS and end is not None for action, end in faults),
                 'quiet_ms': max(ends) // 1000000 if ends and None not in ends else 0}
 
 
@@ -182,7 +203,7 @@ def judge(name, title, result, wanted):
 
 def run_control(lab, name, scenario):
     """Returns the facts, or None if a server is missing. Of a fault mix, it takes a seed that restarts a node."""
-    control = without_judges(copy.deepcopy(scenario))
+    control = without_criteria(copy.deepcopy(scenario))
     is_long = bool(servers_of(scenario)) and 'estimator' in scenario.get('availability', {})
     if is_long:  # the episodes of an estimate take minutes, so a broken form gives the facts
         listens_on_another_port(control, None)
@@ -211,8 +232,8 @@ def break_scenario(lab, name, scenario):
             continue
         applied += 1
         variants = {'': broken}
-        if without_judges(broken) != broken and form is not faults_in_warm_up:
-            variants[', unchecked'] = without_judges(broken)
+        if without_criteria(broken) != broken and form is not faults_in_warm_up:
+            variants[', unchecked'] = without_criteria(broken)
         for suffix, variant in variants.items():
             judge(name, form.__name__.replace('_', ' ') + suffix, lab.run(variant), VERDICTS)
     report.check((applied == 0) == ((name, 'any') in EXCEPTIONS), f'{name}: {applied} forms apply')
