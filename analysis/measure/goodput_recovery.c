@@ -234,7 +234,7 @@ static bool is_random(const struct run_spec *spec, const char *name, bool or_end
 {
     for (uint32_t i = 0; name != NULL && i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        if (strcmp(fault->name, name) == 0) {
+        if (fault->name != NULL && strcmp(fault->name, name) == 0) {
             return (!fault->has_at && (fault->is_swarm || fault->mixed != NULL ||
                                        fault->every.kind != DIST_CONSTANT)) ||
                    (or_ends && fault->duration.kind != DIST_CONSTANT);

@@ -15,6 +15,7 @@
 
 #include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/mix.h"
 
@@ -158,13 +159,14 @@ static bool asks_for_change(const struct spec_fault *fault)
 }
 
 /* Its time did not come: did the seeds decide that? They did not if its mean interval is longer
- * than all runs together. */
+ * than its time in all runs together. */
 static bool is_drawn(const struct effect *effect)
 {
     const struct spec_fault *fault = effect->fault;
     const bool is_repeated = !fault->has_at && fault->when.kind == SPEC_EVENT_NONE;
+    const int64_t window_ns = min_i64(fault->until_ns, effect->limit_ns) - fault->from_ns;
     return fault->is_swarm || (is_repeated && fault->every.kind != DIST_CONSTANT &&
-                               dist_mean(&fault->every) / effect->counted <= effect->limit_ns);
+                               dist_mean(&fault->every) / effect->counted <= window_ns);
 }
 
 /* The probability that a correctly configured fault changes nothing. A burst is one trial for all

@@ -140,6 +140,8 @@ expect_outcome 0 "$all_tested" -- run "${storm[@]}" --set client.retry.maxAttemp
 # No choice of squall's makes a fault as rare as this.
 expect_outcome 3 'claim("crash") | is({gap: "not-injected", status: 3})' -- \
     fault --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {mean: 1h}, duration: 10ms}]'
+expect_outcome 0 'claim("crash") | is({gap: "not-injected", status: 0})' -- \
+    fault --set 'faults=[{name: crash, kind: NodeChaos, action: kill, every: {mean: 3s}, duration: 10ms}]' --set time.warmup=0s --seed 2
 
 # ---------------------------------------------------------------------------------------------- test commands
 printf '#!/bin/sh\nmkdir /once || sleep 99\n' >command/main/anytime_ok

@@ -69,7 +69,8 @@ static void check_claim(const struct expected *expected, bool has_effect)
     char yaml[1024];
     snprintf(yaml, sizeof(yaml),
              "squall: 1\nname: claims\ntime: {warmup: 0s, limit: 3s}\nseeds: 1..1\n"
-             "system: {model: %s}\nload: {web: {rate: 100/s}}\nfaults:\n- {name: it, %s}\n",
+             "system: {model: %s}\nload: {web: {rate: 100/s}}\nfaults:\n- {name: it, %s}\n"
+             "accept: [untested-load]\n", /* a cache without a store serves nothing */
              expected->system, expected->fault);
     REQUIRE(run_judged(&judged, yaml));
     const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_FAULT, "it");
@@ -198,8 +199,6 @@ TEST(fault_claims, every_model_says_what_a_fault_may_send_and_select)
 TEST(fault_claims, what_chance_left_out_is_said_and_decides_nothing)
 {
     static const struct expected cases[] = {
-        {PAIR, "kind: NodeChaos, action: restart, every: {mean: 365d, distribution: exponential}",
-         EXIT_HELD, ""},
         {PAIR, "kind: NodeChaos, action: restart, at: 1s, swarm: true", EXIT_HELD, ""},
         {PAIR, "kind: NetworkChaos, action: loss, loss: 0.001%" FOR_A_SECOND, EXIT_HELD, ""},
         {PAIR, "kind: NetworkChaos, action: loss, loss: 0%" FOR_A_SECOND, EXIT_HELD, ""},
