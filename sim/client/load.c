@@ -284,7 +284,8 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     }
     const struct identity *sender = vec_at(&load->identities, identity);
     if (load->tally != NULL) {
-        load_tally_end(load->tally, operation, sender->request, result->replied_by != SQ_NODE_NONE ? result->replied_by : result->sent_to);
+        load_tally_end(load->tally, operation, sender->request,
+                       result->replied_by != SQ_NODE_NONE ? result->replied_by : result->sent_to);
     }
     if (load->watchers != NULL) {
         watchers_complete(load->watchers, sender->actor, operation);

@@ -184,7 +184,7 @@ static bool is_checked(const struct load_tally *tally, const struct counts *coun
     const struct spec_load *load = tally->spec;
     bool reads = load->requests == NULL && counts == &tally->requests[SQ_KV_READ - 1];
     bool has_keys = load->requests == NULL;
-    for (uint32_t i = 0; i < load->request_count; i++) {
+    for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
         const enum spec_http_operation operation = load->requests[i].operation;
         has_keys = has_keys || operation != SPEC_HTTP_OTHER;
         reads = reads || (operation == SPEC_HTTP_READ && i < part_request_count(load) &&

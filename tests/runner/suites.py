@@ -31,7 +31,7 @@ TOO_LONG = {
 FORKED = {name: f'scenarios/servers/{name}.yaml' for name in (
     'consul', 'etcd', 'galera', 'http-service', 'mongodb', 'nats', 'patroni', 'postgres', 'rabbitmq', 'redis-cluster',
     'redis-sentinel', 'storage-server', 'web-stack', 'zookeeper')} | {'shop': 'scenarios/compose/shop/shop.yml'}
-# CI breaks these, and the templates without programs. `make soak` breaks all templates and passing scenarios with programs.
+# CI breaks these, and the templates without programs. `make soak` also breaks the passing server scenarios.
 BROKEN_IN_CI = {'redis-fork-fails', 'workload'}
 LONG_SCENARIO_S = 2  # a scenario with this time in times.txt is in the tier `extra`; cli/check validates it
 SLOW_TIDY = {'headers', 'lints'}
@@ -84,7 +84,8 @@ def break_items(squall):
     subjects = {name: name for name in built_in + re.findall(r'^RECIPE\("(.*?)"', table, re.M)}
     for path, stem in files('scenarios/*/*.yaml', 'tests/scenarios/*.yaml'):
         text = (ROOT / path).read_text()
-        if (path.startswith('scenarios/servers/') or 'model: process' in text) and not re.search('^expect:', text, re.M):
+        has_programs = path.startswith('scenarios/servers/') or 'model: process' in text
+        if has_programs and not re.search('^expect:', text, re.M):
             subjects.setdefault(stem, path)
     for name, subject in subjects.items():
         is_light = name in built_in or name in BROKEN_IN_CI

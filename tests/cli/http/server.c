@@ -89,8 +89,9 @@ static void serve(int client, const char *request)
         setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = 1},
                    sizeof(struct linger));
         close(client);
-    } else if (strstr(request, " /answer") != NULL && getenv("ANSWER") != NULL) {
-        put(client, getenv("ANSWER"));
+    } else if (strstr(request, " /answer") != NULL) {
+        const char *answer = getenv("ANSWER");
+        put(client, answer != NULL ? answer : "");
         shutdown(client, SHUT_WR);
     } else if (strstr(request, " /garbage") != NULL) {
         put(client, "-ERR unknown command\r\n");
