@@ -185,7 +185,10 @@ class Lab:
         """What the latest run showed: the ports that clients used, and the times of the faults."""
         with sqlite3.connect(self.directory / 'out/results.sqlite') as results:
             ports = {port for port, in results.execute('SELECT port FROM hop')}
-            faults = results.execute('SELECT action, end_ns FROM fault').fetchall()
+            rows = results.execute('SELECT name, action, end_ns FROM fault').fetchall()
+        # The time limit ends a permanent fault.
+        permanent = {fault['name'] for fault in scenario.get('faults', []) if fault.get('duration') == 'forever'}
+        faults = [(action, None if name in permanent else end) for name, action, end in rows]
         for options in servers_of(scenario):
             ports.add(int(options['port']) or PROTOCOL_PORTS.get(options['protocol'], OTHER_PORT))
         ends = [end for _, end in faults]
