@@ -68,7 +68,7 @@ def one_configuration(scenario):
     for key in ('sweep', 'zip', 'expect'):
         scenario.pop(key, None)
     thresholds = scenario.get('thresholds', {})
-    for name in [name for name in thresholds if 'cell:' in name]:
+    for name in [name for name in thresholds if re.search('(cell|machines|nodes):', name)]:
         del thresholds[name]
     for load in scenario.get('load', {}).values():
         if load.pop('utilization', None):
