@@ -114,7 +114,7 @@ tell good 1s '' ', {name: pause, kind: NodeChaos, action: pause, mode: all, at: 
 expect 3 'failed-command: ask' "n2: .*.good." -- run
 snapshot node-down-before-command about "n2: .*.good."
 tell end 1s ', expectedExit: {status: 0}'
-expect 0 'n2 +got TRM' 'n2 +\[squall\] .* 0, ' -- logs
+expect 0 'n2 +got TRM' 'n2 +\[squall\] .* 0, ' -- logs --set 'accept=[untested-service]'
 tell goo
 expect 2 @unsupported-by-model "'goo'.*'tell', 'good', 'bad'" -- run
 given 1 'command: [./service], commands: {list: [echo, a]}'
