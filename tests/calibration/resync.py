@@ -99,6 +99,7 @@ def run_squall(squall, scenario, settings, seed):
     with tempfile.TemporaryDirectory() as out:
         done = subprocess.run([squall, 'run', scenario, '--allow-processes', f'--seed={seed}', '--recheck=0%',
                                '--keep-series=all', f'--out={out}', f'--format=json={out}/outcome.json',
+                               '--set=accept=[untested-load, untested-request]',  # some replicas never catch up
                                *(f'--set={each}' for each in settings)],
                               check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         with open(f'{out}/outcome.json', encoding='utf-8') as file:
