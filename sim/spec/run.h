@@ -326,8 +326,9 @@ struct run_spec {
     uint32_t load_count; /* at most SPEC_LOADS_MAX */
     struct spec_fault *faults;
     uint32_t fault_count;
-    const struct spec_mix *mix; /* NULL: the scenario has no fault mix */
-    bool is_quorum_spared;      /* by faults with a coin: a majority of each group */
+    const struct spec_outage *outage; /* NULL: the scenario has no outage test */
+    const struct spec_mix *mix;       /* NULL: the scenario has no fault mix */
+    bool is_quorum_spared;            /* by faults with a coin: a majority of each group */
     bool has_one_history; /* that of seed 1, up to where a fault with is_every_state strikes */
     /* 0 or 1: each seed boots by itself. It is above 1 only if spec_can_share_boots (boot.h). */
     uint32_t seeds_per_boot;

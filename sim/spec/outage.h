@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The case of an outage test that a configuration runs. The scenario key `outages` gives each case
+ * its own configuration, so a service that never recovers cannot hide the other cases. */
+#ifndef SQUALL_SPEC_OUTAGE_H
+#define SQUALL_SPEC_OUTAGE_H
+
+#include <stdint.h>
+
+enum spec_outage_kind {
+    OUTAGE_KILL,
+    OUTAGE_PARTITION,  /* from all other nodes and the clients */
+    OUTAGE_POWER_LOSS, /* after the disks have settled */
+    OUTAGE_RECREATE,   /* a new container, with the old volumes */
+    OUTAGE_FRESH,      /* all nodes lose power just after their first boot */
+    OUTAGE_RANDOM,     /* the faults of `faultMix` */
+};
+
+/* Every kind but OUTAGE_RANDOM has exactly one fault, which is injected once. */
+struct spec_outage {
+    enum spec_outage_kind kind;
+    const char *name;    /* of the case, such as "kill-db" */
+    const char *service; /* a group or cluster, of which one node is away; NULL: the whole system */
+    int64_t within_ns;   /* time allowed for recovery after the last fault */
+};
+
+#endif
