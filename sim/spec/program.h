@@ -14,12 +14,18 @@
 
 /* ---------------------------------------------------------------------------- values of options */
 
-/* These four enums have the order of their option's choices. */
+/* These five enums have the order of their option's choices. */
 enum spec_protocol {
 #define PROTOCOL(id, name) SPEC_PROTOCOL_##id,
 #include "sim/spec/protocols.def"
 };
 enum spec_reads { SPEC_READS_PRIMARY, SPEC_READS_ANY };
+enum spec_isolation {
+    SPEC_ISOLATION_AUTO,
+    SPEC_ISOLATION_READ_COMMITTED,
+    SPEC_ISOLATION_REPEATABLE_READ,
+    SPEC_ISOLATION_SERIALIZABLE,
+};
 enum spec_one_shot { SPEC_ONE_SHOT_FALSE, SPEC_ONE_SHOT_TRUE, SPEC_ONE_SHOT_AUTO };
 enum spec_first_boot { SPEC_FIRST_BOOT_FALSE, SPEC_FIRST_BOOT_TRUE, SPEC_FIRST_BOOT_AUTO };
 
@@ -95,6 +101,7 @@ struct spec_health {
     ROW(PATTERNS, struct spec_entries, SQ_OPTION_MAP)                                              \
     ROW(DEPENDENCIES, struct spec_entries, SQ_OPTION_MAP)                                          \
     ROW(CONDITIONS, struct spec_entries, SQ_OPTION_MAP)                                            \
+    ROW(CREDENTIALS, struct spec_entries, SQ_OPTION_MAP)                                           \
     ROW(ROLES, struct spec_entries, SQ_OPTION_MAP)                                                 \
     ROW(EXITS, struct spec_entries, SQ_OPTION_MAP)
 

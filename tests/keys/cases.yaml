@@ -905,9 +905,9 @@ exceptions:
   - keys: "faults[].{sites,calls}"
     kinds: programs
     reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.
-  - keys: "model.process.{port,connections,wait,waitTimeout,reads,keyPrefix,tell,services}"
+  - keys: "model.process.{port,connections,wait,waitTimeout,reads,keyPrefix,tell,services,credentials,credentials.*,isolation}"
     kinds: anywhere
-    reason: They need a Redis server, or a node that calls Maelstrom's services.
+    reason: They need a Redis or PostgreSQL server, or a node that calls Maelstrom's services.
   - keys: >-
       checks[].always.{sql,equals,atMost,atLeast,selector,every,afterRestart} knownDefects[].{check,library}
       client.{priority,retry.pushback*,retry.redirects,retry.budget.refund,retry.budget.tokenRatio}

@@ -276,6 +276,7 @@ static bool has_leader(const struct spec_group *group)
 {
     if (spec_runs_programs(group)) {
         bool has_roles = spec_has_protocol(group, SPEC_PROTOCOL_ETCD) ||
+                         spec_has_protocol(group, SPEC_PROTOCOL_POSTGRES) ||
                          spec_has_protocol(group, SPEC_PROTOCOL_REDIS);
         for (uint32_t i = 0; i < spec_part_count(group); i++) {
             has_roles |= spec_program_of(spec_part(group, i))->roles.count > 0 ||

@@ -126,6 +126,22 @@ static const struct schema_key exit_keys[] = {
          .example = "disk-error"},
 };
 
+static const struct schema_key credential_keys[] = {
+    {.name = "user",
+     .type = SCHEMA_TEXT,
+     .description = "The PostgreSQL role or Redis ACL user. The default is 'postgres' or 'default'",
+     .example = "shop"},
+    {.name = "password",
+     .type = SCHEMA_TEXT,
+     .description = "The user's password. By default, clients have none",
+     .example = "secret"},
+    {.name = "database",
+     .type = SCHEMA_TEXT,
+     .description = "The name of the PostgreSQL database, or the number of the Redis database. The "
+                    "default is the user's name, or 0",
+     .example = "orders"},
+};
+
 #define OBJECT(title, table)                                                                       \
     {                                                                                              \
         .name = (title), .keys = (table), .key_count = ARRAY_COUNT(table), .has_options = true     \
@@ -133,6 +149,7 @@ static const struct schema_key exit_keys[] = {
 
 static const struct schema_object condition_object = OBJECT("readiness", condition_keys);
 static const struct schema_object health_object = OBJECT("healthcheck", health_keys);
+static const struct schema_object credential_object = OBJECT("credentials", credential_keys);
 static const struct schema_object role_object = OBJECT("roles", role_keys);
 static const struct schema_object exit_object = OBJECT("expectedExit", exit_keys);
 
@@ -278,6 +295,7 @@ static const struct map_type {
     [SPEC_OPTION_DEPENDENCIES] = {.choices = "started|ready|completed", .read = read_dependency},
     [SPEC_OPTION_CONDITIONS] = {.object = &condition_object, .read = read_condition},
     [SPEC_OPTION_HEALTH] = {.object = &health_object, .read = read_health},
+    [SPEC_OPTION_CREDENTIALS] = {.object = &credential_object},
     [SPEC_OPTION_ROLES] = {.object = &role_object, .read = read_pattern},
     [SPEC_OPTION_EXITS] = {.object = &exit_object, .read = read_exit},
 };
