@@ -192,11 +192,27 @@ static bool drop_axes(struct plan *plan, const struct plan_options *options, str
     return true;
 }
 
+static bool add_cases(struct plan *plan, const struct plan_options *options, struct diag *diag)
+{
+    struct scenario_setting *settings =
+        arena_alloc_array(&plan->arena, options->set_count + 1, sizeof(*settings));
+    for (uint32_t i = 0; i < options->set_count; i++) {
+        if (!scenario_setting_parse(plan->scenario, options->sets[i], &plan->arena, &settings[i],
+                                    diag)) {
+            return false;
+        }
+    }
+    plan->scenario =
+        scenario_with_cases(plan->scenario, settings, options->set_count, &plan->arena, diag);
+    return plan->scenario != NULL;
+}
+
 static bool make_grid(struct plan *plan, const struct plan_options *options, struct grid *grid,
                       struct diag *diag)
 {
     *grid = (struct grid){.has_axes_given = options->axis_count > 0};
-    if (!read_axes(plan, options, grid, diag) || !drop_axes(plan, options, grid, diag)) {
+    if (!add_cases(plan, options, diag) || !read_axes(plan, options, grid, diag) ||
+        !drop_axes(plan, options, grid, diag)) {
         return false;
     }
     uint32_t count = grid->axis_count;

@@ -63,6 +63,11 @@ const char *scenario_former_name(const struct scenario *scenario);
  * NULL. */
 const char *scenario_seeds(const struct scenario *scenario, struct spec_place *place);
 const struct scenario_axis *scenario_axes(const struct scenario *scenario, uint32_t *count);
+/* Returns the scenario with a last axis for the cases of `outages`, which depend on the overrides.
+ * The result lives as long as `arena` and `scenario`. NULL: `diag` says why. */
+const struct scenario *scenario_with_cases(const struct scenario *scenario,
+                                           const struct scenario_setting *settings, uint32_t count,
+                                           struct arena *arena, struct diag *diag);
 /* Fixes axes[index], one of `count`, by an override: what is zipped with it keeps the values that
  * stand beside this one, if there are any. */
 void scenario_fix_axis(struct scenario_axis *axes, uint32_t count, uint32_t index,

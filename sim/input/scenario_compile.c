@@ -11,6 +11,7 @@
 #include "sim/input/expand.h"
 #include "sim/input/lint/discard.h"
 #include "sim/input/lint/effect.h"
+#include "sim/input/outages.h"
 #include "sim/input/schema.h"
 #include "sim/input/table/access_log.h"
 
@@ -156,7 +157,7 @@ static const struct yaml_node *fill(const struct scenario *scenario, const struc
                                     enum expand_mode mode, struct arena *arena, struct diag *diag)
 {
     bool is_all = mode == EXPAND_INHERITED;
-    tree = version_fill(&scenario->version, tree, arena);
+    tree = version_fill(&scenario->version, outages_with_limit(tree, arena), arena);
     tree = expand_tree(tree, mode, arena);
     return schema_complete(schema_root(), tree, "", is_all ? SCHEMA_FILL_ALL : SCHEMA_FILL_WRITTEN,
                            arena, diag);
@@ -204,26 +205,27 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     if (tree == NULL) {
         return false;
     }
-    const struct yaml_node *whole = complete(scenario, tree, EXPAND_INHERITED, arena, diag);
+    const struct yaml_node *own = outages_expand(tree, arena);
+    const struct yaml_node *whole = complete(scenario, own, EXPAND_INHERITED, arena, diag);
     build_spec(whole, scenario->catalog, scenario->folder, arena, spec, diag);
     if (diag->count > before) {
         return false;
     }
     if (diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands) {
         check_discards(file, applied, settings, count, diag);
-        effect_check(&(struct effect_cell){tree, whole, spec}, diag);
+        effect_check(&(struct effect_cell){own, whole, spec}, diag);
     }
     struct arena scratch;
     arena_init(&scratch);
     tree = complete(scenario, tree, EXPAND_WRITTEN, &scratch, diag);
-    ASSERT(diag->count == before);
+    ASSERT(diag->count == before || spec->outage != NULL); /* it has the other cases' faults too */
     if (!spec_shares_boots(spec)) { /* the runs keep the identity that they have without the key */
         tree = scenario_without(&scratch, tree, "seedsPerBoot");
     }
     spec->file = scenario->file;
     spec->canonical = print_tree(tree, arena);
     arena_release(&scratch);
-    return true;
+    return diag->count == before;
 }
 
 /* The first value of each axis. */
@@ -233,6 +235,70 @@ static void first_values(const struct scenario *scenario, struct scenario_settin
         const struct scenario_axis *axis = &scenario->axes[index];
         settings[index] = (struct scenario_setting){axis->path, axis->place, axis->values[0]};
     }
+}
+
+/* The names of the outage cases that the settings leave, for the axes' first values. */
+static const struct yaml_node *case_names(const struct scenario *scenario,
+                                          const struct scenario_setting *settings, uint32_t count,
+                                          struct arena *arena)
+{
+    struct scenario_setting firsts[AXES_MAX];
+    struct diag unread; /* compiling the cells reports the same errors */
+    diag_init(&unread);
+    first_values(scenario, firsts);
+    const struct yaml_node *tree =
+        apply(scenario, scenario->tree, firsts, scenario->axis_count, arena, &unread);
+    tree = tree == NULL ? NULL : apply(scenario, tree, settings, count, arena, &unread);
+    diag_release(&unread);
+    const struct outage_cases cases = outages_cases(tree, arena);
+    if (cases.count == 0) {
+        return NULL;
+    }
+    const struct spec_place place = yaml_find_key(tree, "outages")->place;
+    const struct yaml_node **names =
+        arena_alloc_array(arena, cases.count, sizeof(const struct yaml_node *));
+    for (uint32_t i = 0; i < cases.count; i++) {
+        names[i] = yaml_scalar_new(arena, place, cases.items[i].name);
+    }
+    const struct yaml_node *only = yaml_find(yaml_find(tree, "outages"), "case");
+    names[0] = only != NULL ? only : names[0];
+    return yaml_sequence_new(arena, place, names, only != NULL ? 1 : cases.count);
+}
+
+const struct scenario *scenario_with_cases(const struct scenario *scenario,
+                                           const struct scenario_setting *settings, uint32_t count,
+                                           struct arena *arena, struct diag *diag)
+{
+    bool has_key = yaml_find(scenario->tree, "outages") != NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        has_key |= text_glob("outages*", settings[i].path);
+    }
+    for (uint32_t i = 0; i < scenario->axis_count; i++) {
+        if (strcmp(scenario->axes[i].path, OUTAGES_CASE_PATH) == 0) {
+            return scenario;
+        }
+        has_key |= text_glob("outages*", scenario->axes[i].path);
+    }
+    const struct yaml_node *names = has_key ? case_names(scenario, settings, count, arena) : NULL;
+    if (names == NULL) {
+        return scenario;
+    }
+    if (scenario->axis_count == AXES_MAX) {
+        diag_error(diag, names->place, 1, MISTAKE_TOO_MANY,
+                   "more than %d axes, including that of 'outages'", AXES_MAX);
+        return NULL;
+    }
+    struct scenario *copy = arena_memdup(arena, scenario, sizeof(*scenario));
+    const struct yaml_node *sweep =
+        yaml_with(arena, yaml_find(copy->tree, "sweep"),
+                  yaml_scalar_new(arena, names->place, "outage=" OUTAGES_CASE_PATH), names);
+    copy->tree = yaml_with(arena, copy->tree, yaml_scalar_new(arena, names->place, "sweep"), sweep);
+    copy->axes[copy->axis_count++] = (struct scenario_axis){.path = OUTAGES_CASE_PATH,
+                                                            .words = "outage",
+                                                            .place = names->place,
+                                                            .values = names->items,
+                                                            .value_count = names->count};
+    return copy;
 }
 
 void scenario_fix_axis(struct scenario_axis *axes, uint32_t count, uint32_t index,

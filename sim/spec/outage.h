@@ -13,15 +13,17 @@ enum spec_outage_kind {
     OUTAGE_POWER_LOSS, /* after the disks have settled */
     OUTAGE_RECREATE,   /* a new container, with the old volumes */
     OUTAGE_FRESH,      /* all nodes lose power just after their first boot */
-    OUTAGE_RANDOM,     /* the faults of `faultMix` */
+    OUTAGE_RANDOM,     /* "random": `faultMix` or `swarm`. "faults": only those of `faults`. */
 };
 
 /* Every kind but OUTAGE_RANDOM has exactly one fault, which is injected once. */
 struct spec_outage {
     enum spec_outage_kind kind;
-    const char *name;    /* of the case, such as "kill-db" */
-    const char *service; /* a group or cluster, of which one node is away; NULL: the whole system */
-    int64_t within_ns;   /* time allowed for recovery after the last fault */
+    const char *name; /* of the case, such as "kill-db" */
+    /* A kill or partition hits one node of this group, which may be a part of a cluster. A power
+     * loss or recreation hits all nodes of this group or cluster. NULL: the whole system. */
+    const char *service;
+    int64_t within_ns; /* time allowed for recovery after the last fault */
 };
 
 #endif

@@ -4,9 +4,11 @@
 #include "sim/input/build/build.h"
 
 #include "sim/input/build/build_dns.h"
+#include "sim/input/build/build_outages.h"
 #include "sim/input/build/build_templates.h"
 #include "sim/input/language.h"
 #include "sim/input/mix.h"
+#include "sim/input/outages.h"
 #include "sim/input/lint/accept_subject.h"
 #include "sim/input/lint/no_effect.h"
 #include "sim/input/lint/unmet.h"
@@ -221,6 +223,14 @@ static const struct schema_key root_keys[] = {
          "warm-up, and each run ends with a period without faults. 'squall replay' prints a seed's "
          "choices",
      .example = "{skip: [clock]}"},
+    {.name = "outages",
+     .form = SCHEMA_OBJECT,
+     .object = &outages_object,
+     .description = "Outage test. Each service goes away in turn, and requests must succeed before "
+                    "and after that. Each case is a configuration of its own, and so are the "
+                    "faults of 'faults', 'swarm' and 'faultMix' together. The default of "
+                    "'time.limit' fits the cases",
+     .example = "{recreate: [stores, api]}"},
     {.name = "checks",
      .is_usual = true,
      .form = SCHEMA_LIST,
@@ -411,6 +421,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_disk(&build);
     build_loads(&build);
     no_effect_check_groups(&build);
+    build_outages(&build);
     build_faults(&build);
     build_mix(&build);
     build_dns(&build);

@@ -8,6 +8,7 @@
 
 #include "sim/base/vec.h"
 #include "sim/input/language.h"
+#include "sim/input/outages.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/mix.h"
@@ -89,6 +90,7 @@ struct mixer {
     struct view view;
     struct view *models; /* the fault model of each entry */
     int64_t timeout_ns;
+    int64_t from_ns;
     int64_t quiet_from_ns;
     struct vec faults; /* struct spec_fault */
     struct vec words;  /* const char *: what `skip` may name */
@@ -164,7 +166,7 @@ static void add_schedule(const struct mixer *mixer, const struct row *row, uint3
                          struct text *out)
 {
     static const int64_t severities[SPEC_MIX_LEVELS] = {30, 100, 200}; /* percent */
-    const int64_t from_ns = mixer->build->spec->warmup_ns;
+    const int64_t from_ns = mixer->from_ns;
     const int64_t most_ns = (mixer->quiet_from_ns - from_ns) / 3;
     int64_t lasts_ns =
         mixer->timeout_ns * row->lasts / PERCENT * severities[variant % SPEC_MIX_LEVELS] / PERCENT;
@@ -573,11 +575,15 @@ static bool read_times(struct mixer *mixer)
     timeout_ns = timeout_ns == 0 ? NS_PER_S : timeout_ns < HOUR ? timeout_ns : HOUR;
     timeout_ns = view_number(mixer->view, "timeout", timeout_ns);
     const int64_t third_ns = spec->limit_ns / 3 / NS_PER_MS * NS_PER_MS;
-    const int64_t wanted_ns = QUIET_TIMEOUTS * timeout_ns;
-    mixer->quiet_from_ns =
-        spec->limit_ns -
-        view_number(mixer->view, "quiet", wanted_ns < third_ns ? wanted_ns : third_ns);
-    int64_t most_ns = (mixer->quiet_from_ns - spec->warmup_ns) / FAULT_TIMEOUTS_MIN;
+    int64_t quiet_ns = QUIET_TIMEOUTS * timeout_ns;
+    quiet_ns = quiet_ns < third_ns ? quiet_ns : third_ns;
+    mixer->from_ns = spec->warmup_ns;
+    if (spec->outage != NULL) { /* its check needs requests before and after the faults */
+        mixer->from_ns += OUTAGES_CALM_NS;
+        quiet_ns = spec->outage->within_ns + OUTAGES_CALM_NS;
+    }
+    mixer->quiet_from_ns = spec->limit_ns - view_number(mixer->view, "quiet", quiet_ns);
+    int64_t most_ns = (mixer->quiet_from_ns - mixer->from_ns) / FAULT_TIMEOUTS_MIN;
     most_ns -= most_ns % (most_ns > NS_PER_MS ? NS_PER_MS : NS_PER_US);
     mixer->timeout_ns = timeout_ns < most_ns ? timeout_ns : most_ns;
     if (mixer->timeout_ns < PERCENT * NS_PER_US) {

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The schema of the scenario key `outages`, and the rules that the schema cannot express. */
+#include "sim/input/build/build_outages.h"
+
+#include "sim/base/units.h"
+#include "sim/input/language.h"
+#include "sim/input/outages.h"
+
+#include <string.h>
+
+static const struct schema_key outages_keys[] = {
+    {.name = "kill",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description = "Services of which one node is killed, each in its own case. The word 'all' "
+                    "means every group that is neither a job nor a client. The word 'stores' means "
+                    "the groups in which the writes of a load can end up",
+     .example = "[api, db]"},
+    {.name = "partition",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "all",
+     .description = "Services of which one node is cut off from all other nodes and the clients",
+     .example = "[db]"},
+    {.name = "powerLoss",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "stores",
+     .description = "Services or clusters whose nodes all lose power for 5 s",
+     .example = "[stores, queue]"},
+    {.name = "recreate",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .initial = "stores",
+     .description = "Services or clusters whose containers are all replaced, as by 'docker compose "
+                    "up --force-recreate'",
+     .example = "[stores, api]"},
+    {.name = "freshPowerLoss",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "true",
+     .description = "Whether one case cuts the power of all services just after their first boot, "
+                    "before the kernel has written back their files",
+     .example = "false"},
+    {.name = "minDuration",
+     .type = SCHEMA_DURATION,
+     .initial = "30s",
+     .min = NS_PER_S,
+     .max = DAY,
+     .description = "Shortest time for which a kill or partition lasts",
+     .example = "10s"},
+    {.name = "maxDuration",
+     .type = SCHEMA_DURATION,
+     .initial = "1m",
+     .min = NS_PER_S,
+     .max = DAY,
+     .description = "Longest time for which a kill or partition lasts. The seed chooses the time",
+     .example = "2m"},
+    {.name = "within",
+     .type = SCHEMA_DURATION,
+     .initial = "75s",
+     .min = NS_PER_S,
+     .max = DAY,
+     .description = "Time after the end of a fault within which requests must succeed again. The "
+                    "default exceeds the longest restart backoff of Docker",
+     .example = "30s"},
+    {.name = "case",
+     .type = SCHEMA_TEXT,
+     .description = "The only case to run. By default, each case is a configuration with the label "
+                    "'outage=CASE'",
+     .example = "kill-db"},
+};
+const struct schema_object outages_object = OBJECT("outages", outages_keys);
+
+static void check_services(struct build *build, struct view view, const char *key)
+{
+    for (uint32_t i = 0; i < view_count(view, key); i++) {
+        const char *name = view_item_text(view, key, i);
+        if (strcmp(name, "all") != 0 && strcmp(name, "stores") != 0 &&
+            build_named_groups(build, name).count == 0) {
+            build_complain(build, view, key, build_unknown_group_kind(build, name), "%s",
+                           build_unknown_group(build, name));
+        }
+    }
+}
+
+static void refuse_case(struct build *build, struct view view)
+{
+    const struct outage_cases cases = outages_cases(build->root.node, build->arena);
+    if (cases.count == 0) {
+        build_complain(build, view, NULL, MISTAKE_INCONSISTENT_VALUES,
+                       "'outages' has no case: it needs a service in 'system.groups' or "
+                       "'system.compose', and a fault for it");
+        return;
+    }
+    struct text names;
+    text_init(&names);
+    for (uint32_t i = 0; i < cases.count; i++) {
+        text_printf(&names, "%s%s", i == 0 ? "" : ", ", cases.items[i].name);
+    }
+    build_complain(build, view, "case", MISTAKE_UNKNOWN_VALUE,
+                   "there is no case '%s': the cases are %s", view_text(view, "case"),
+                   text_of(&names));
+    text_release(&names);
+}
+
+void build_outages(struct build *build)
+{
+    const struct view view = view_at(build->root, "outages");
+    if (view.node == NULL) {
+        return;
+    }
+    check_services(build, view, "kill");
+    check_services(build, view, "partition");
+    check_services(build, view, "powerLoss");
+    check_services(build, view, "recreate");
+    if (view_number(view, "minDuration", 0) > view_number(view, "maxDuration", 0)) {
+        build_complain(build, view, "maxDuration", MISTAKE_INCONSISTENT_VALUES,
+                       "'maxDuration' must not be shorter than 'minDuration', whose default is %s",
+                       schema_key_of(&outages_object, "minDuration")->initial);
+    }
+    const int64_t limit_ns = outages_limit_ns(build->root.node);
+    if (build->spec->limit_ns < limit_ns) {
+        char text[UNITS_BYTES];
+        build_complain(build, view_at(build->root, "time"), "limit", MISTAKE_RUN_TOO_SHORT,
+                       "the cases of 'outages' need a limit of at least %s: raise or remove it",
+                       units_format_duration(limit_ns, text, sizeof(text)));
+    }
+    if (view_has(build->root, "metastability")) {
+        build_complain(build, build->root, "metastability", MISTAKE_INCONSISTENT_VALUES,
+                       "a scenario cannot have both 'outages' and 'metastability': remove one");
+    }
+    build->spec->outage = outages_case(build->root.node, build->arena);
+    if (build->spec->outage == NULL && build->diag->count == 0) {
+        refuse_case(build, view);
+    }
+}

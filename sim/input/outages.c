@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lists the cases of an outage test, and writes the fault of a case into the scenario's tree. */
+#include "sim/input/outages.h"
+
+#include "sim/base/units.h"
+#include "sim/base/vec.h"
+
+#include <string.h>
+
+/* A power loss and a recreation test the data, so the service need not stay away for long. */
+#define BRIEF "5s"
+/* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
+#define FRESH_SETTLE_NS (5 * NS_PER_S)
+
+static const struct kind {
+    const char *key; /* below `outages` */
+    const char *prefix;
+    const char *fault;
+    bool hits_all; /* every node of a service or cluster at once, and briefly */
+} kinds[] = {
+    [OUTAGE_KILL] = {"kill", "kill", "kind: NodeChaos, action: kill", false},
+    [OUTAGE_PARTITION] = {"partition", "partition",
+                          "kind: NetworkChaos, action: partition, clients: true", false},
+    [OUTAGE_POWER_LOSS] = {"powerLoss", "power-loss", "kind: NodeChaos, action: power-loss", true},
+    [OUTAGE_RECREATE] = {"recreate", "recreate",
+                         "kind: NodeChaos, action: kill, recreate: true, gracePeriod: 10s", true},
+    [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss", "kind: NodeChaos, action: power-loss",
+                      true},
+};
+
+/* ------------------------------------------------------------------------------ reading the tree
+ */
+
+static const char *text_at(const struct yaml_node *mapping, const char *key)
+{
+    const struct yaml_node *node = yaml_find(mapping, key);
+    return node != NULL && node->kind == YAML_SCALAR ? node->text : "";
+}
+
+static const char *option_of(const struct yaml_node *group, const char *key)
+{
+    return text_at(yaml_find(group, "options"), key);
+}
+
+/* The value of a key of `mapping`, or the schema's default. */
+static int64_t number_at(const struct schema_object *object, const struct yaml_node *mapping,
+                         const char *name)
+{
+    const struct schema_key *key = schema_key_of(object, name);
+    int64_t number = 0;
+    if (!schema_read(key, text_at(mapping, name), &number, NULL) &&
+        (key->initial == NULL || !schema_read(key, key->initial, &number, NULL))) {
+        return 0;
+    }
+    return number;
+}
+
+static int64_t setting_of(const struct yaml_node *tree, const char *name)
+{
+    return number_at(&outages_object, yaml_find(tree, "outages"), name);
+}
+
+static int64_t start_ns(const struct yaml_node *tree)
+{
+    return number_at(schema_key_of(schema_root(), "time")->object, yaml_find(tree, "time"),
+                     "warmup") +
+           OUTAGES_CALM_NS;
+}
+
+static const struct yaml_node *groups_of(const struct yaml_node *tree)
+{
+    const struct yaml_node *groups = yaml_find(yaml_find(tree, "system"), "groups");
+    return groups != NULL && groups->kind == YAML_SEQUENCE && groups->count > 0 ? groups : NULL;
+}
+
+/* False for jobs and clients, which are not expected to survive a fault. */
+static bool is_service(const struct yaml_node *group)
+{
+    const char *one_shot = option_of(group, "oneShot");
+    return strcasecmp(one_shot, "true") != 0 && strcasecmp(one_shot, "setup") != 0 &&
+           strcmp(option_of(group, "protocol"), "client") != 0 &&
+           strcmp(text_at(group, "nodes"), "0") != 0 && *text_at(group, "name") != '\0';
+}
+
+static const char *cluster_or_name(const struct yaml_node *group)
+{
+    const struct yaml_node *cluster = yaml_find(group, "cluster");
+    const bool has_cluster = cluster != NULL && cluster->kind == YAML_SCALAR;
+    return has_cluster && !yaml_is_null(cluster) ? cluster->text : text_at(group, "name");
+}
+
+static bool is_named(const struct yaml_node *group, const char *name)
+{
+    return strcmp(text_at(group, "name"), name) == 0 || strcmp(cluster_or_name(group), name) == 0;
+}
+
+/* True if the load writes values that may end up on the group's disks. The writes of an HTTP
+ * service or of a client program can end up in any service. */
+static bool may_write_to(const struct yaml_node *load, const struct yaml_node *groups,
+                         const struct yaml_node *group)
+{
+    const char *name = text_at(load, "target");
+    const struct yaml_node *target = groups->items[0];
+    for (uint32_t i = groups->count; i > 0; i--) {
+        target = is_named(groups->items[i - 1], name) ? groups->items[i - 1] : target;
+    }
+    const char *protocol = option_of(target, "protocol");
+    if (strcmp(protocol, "http") != 0) {
+        return strcmp(protocol, "client") == 0 || is_named(group, cluster_or_name(target));
+    }
+    const struct yaml_node *requests = yaml_find(load, "requests");
+    bool writes = false;
+    for (uint32_t i = 0; requests != NULL && i < requests->count; i++) {
+        writes |= strcmp(text_at(requests->items[i], "operation"), "write") == 0;
+    }
+    return writes;
+}
+
+static bool is_store(const struct yaml_node *tree, const struct yaml_node *group)
+{
+    const struct yaml_node *loads = yaml_find(tree, "load");
+    bool is_found = false;
+    for (uint32_t i = 0; loads != NULL && i < loads->count; i++) {
+        is_found |= may_write_to(loads->items[i], groups_of(tree), group);
+    }
+    return is_found;
+}
+
+/* ------------------------------------------------------------------------------------- the cases
+ */
+
+static void add_case(struct vec *cases, struct spec_outage outage)
+{
+    for (uint32_t i = 0; i < cases->count; i++) {
+        if (strcmp(((const struct spec_outage *)vec_at(cases, i))->name, outage.name) == 0) {
+            return;
+        }
+    }
+    vec_append(cases, &outage);
+}
+
+/* Adds the cases that one word in the list of a kind stands for. */
+static void add_word(struct vec *cases, const struct yaml_node *tree, enum spec_outage_kind kind,
+                     const char *word, struct arena *arena)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    bool is_name = false;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        is_name |= is_named(groups->items[i], word);
+    }
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const bool is_meant =
+            is_name ? is_named(group, word)
+                    : is_service(group) && (strcmp(word, "all") == 0 ||
+                                            (strcmp(word, "stores") == 0 && is_store(tree, group)));
+        const bool can_apply =
+            is_name || kind != OUTAGE_RECREATE || *option_of(group, "image") != '\0';
+        const char *service = !kinds[kind].hits_all ? text_at(group, "name")
+                              : is_name             ? word
+                                                    : cluster_or_name(group);
+        if (is_meant && can_apply) {
+            const char *name = arena_printf(arena, "%s-%s", kinds[kind].prefix, service);
+            add_case(cases, (struct spec_outage){.kind = kind, .name = name, .service = service});
+        }
+    }
+}
+
+static void add_kind(struct vec *cases, const struct yaml_node *tree, enum spec_outage_kind kind,
+                     struct arena *arena)
+{
+    const struct yaml_node *words = yaml_find(yaml_find(tree, "outages"), kinds[kind].key);
+    if (words == NULL || words->kind == YAML_SCALAR) {
+        add_word(cases, tree, kind,
+                 words != NULL ? words->text
+                               : schema_key_of(&outages_object, kinds[kind].key)->initial,
+                 arena);
+    }
+    for (uint32_t i = 0; words != NULL && i < words->count; i++) {
+        if (words->items[i]->kind == YAML_SCALAR) {
+            add_word(cases, tree, kind, words->items[i]->text, arena);
+        }
+    }
+}
+
+/* For a key that is a flag or a mapping. */
+static bool is_on(const struct yaml_node *tree, const char *key)
+{
+    const struct yaml_node *node = yaml_find(tree, key);
+    if (node == NULL || node->kind == YAML_SCALAR) {
+        return number_at(schema_root(), tree, key) != 0;
+    }
+    return number_at(schema_key_of(schema_root(), key)->object, node, "enabled") != 0;
+}
+
+struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *arena)
+{
+    if (yaml_find(tree, "outages") == NULL || groups_of(tree) == NULL) {
+        return (struct outage_cases){0};
+    }
+    struct vec cases;
+    vec_init(&cases, sizeof(struct spec_outage), UINT32_MAX);
+    for (enum spec_outage_kind kind = OUTAGE_KILL; kind < OUTAGE_FRESH; kind++) {
+        add_kind(&cases, tree, kind, arena);
+    }
+    if (setting_of(tree, kinds[OUTAGE_FRESH].key) != 0) {
+        add_case(&cases,
+                 (struct spec_outage){.kind = OUTAGE_FRESH, .name = kinds[OUTAGE_FRESH].prefix});
+    }
+    const struct yaml_node *faults = yaml_find(tree, "faults");
+    const bool is_random = is_on(tree, "faultMix") || is_on(tree, "swarm");
+    if (is_random || (faults != NULL && faults->count > 0)) {
+        add_case(&cases, (struct spec_outage){.kind = OUTAGE_RANDOM,
+                                              .name = is_random ? "random" : "faults"});
+    }
+    const struct outage_cases result = {
+        arena_alloc_array(arena, cases.count + 1, sizeof(struct spec_outage)), cases.count};
+    for (uint32_t i = 0; i < cases.count; i++) {
+        result.items[i] = *(const struct spec_outage *)vec_at(&cases, i);
+        result.items[i].within_ns = setting_of(tree, "within");
+    }
+    vec_release(&cases);
+    return result;
+}
+
+const struct spec_outage *outages_case(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct outage_cases cases = outages_cases(tree, arena);
+    const char *name = text_at(yaml_find(tree, "outages"), "case");
+    for (uint32_t i = 0; i < cases.count; i++) {
+        if (*name == '\0' || strcmp(cases.items[i].name, name) == 0) {
+            return &cases.items[i];
+        }
+    }
+    return NULL;
+}
+
+/* ------------------------------------------------------------------------------ writing the tree
+ */
+
+static const struct yaml_node *with(struct arena *arena, const struct yaml_node *mapping,
+                                    const char *key, const struct yaml_node *value)
+{
+    const struct yaml_node *name = yaml_find_key(mapping, key);
+    if ((mapping != NULL && mapping->kind != YAML_MAPPING) || (name == NULL && value == NULL)) {
+        return mapping;
+    }
+    return yaml_with(arena, mapping, name != NULL ? name : yaml_parse_own(key, arena), value);
+}
+
+static const char *duration_text(struct arena *arena, int64_t ns)
+{
+    char text[UNITS_BYTES];
+    return arena_strdup(arena, units_format_duration(ns, text, sizeof(text)));
+}
+
+int64_t outages_limit_ns(const struct yaml_node *tree)
+{
+    return start_ns(tree) + setting_of(tree, "maxDuration") + setting_of(tree, "within") +
+           OUTAGES_CALM_NS;
+}
+
+const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *time = yaml_find(tree, "time");
+    if (yaml_find(tree, "outages") == NULL || yaml_find(time, "limit") != NULL) {
+        return tree;
+    }
+    const char *limit = duration_text(arena, outages_limit_ns(tree));
+    return with(arena, tree, "time", with(arena, time, "limit", yaml_parse_own(limit, arena)));
+}
+
+/* The groups that the fault of a case selects. */
+static const struct yaml_node *victims_of(const struct yaml_node *tree,
+                                          const struct spec_outage *outage, struct arena *arena)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    const struct spec_place place = yaml_find(tree, "outages")->place;
+    const struct yaml_node **names =
+        arena_alloc_array(arena, groups->count, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        if (outage->service != NULL ? is_named(group, outage->service) : is_service(group)) {
+            names[count++] = yaml_scalar_new(arena, place, text_at(group, "name"));
+        }
+    }
+    return yaml_sequence_new(arena, place, names, count);
+}
+
+static const struct yaml_node *fault_of(const struct yaml_node *tree,
+                                        const struct spec_outage *outage, struct arena *arena)
+{
+    const struct kind *kind = &kinds[outage->kind];
+    const int64_t most_ns = setting_of(tree, "maxDuration");
+    const int64_t least_ns = setting_of(tree, "minDuration");
+    const char *duration = kind->hits_all        ? BRIEF ", mode: all"
+                           : least_ns >= most_ns ? duration_text(arena, most_ns)
+                                                 : arena_printf(arena, "{min: %s, max: %s}",
+                                                                duration_text(arena, least_ns),
+                                                                duration_text(arena, most_ns));
+    char name[SCHEMA_NAME_BYTES];
+    schema_make_name(outage->name, name);
+    const struct yaml_node *fault =
+        yaml_parse_own(arena_printf(arena, "{name: %s, %s, at: %s, duration: %s}", name,
+                                    kind->fault, duration_text(arena, start_ns(tree)), duration),
+                       arena);
+    return with(arena, fault, "selector",
+                with(arena, NULL, "group", victims_of(tree, outage, arena)));
+}
+
+/* Leaves the files of the first boot unsynced until the fault. */
+static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    const struct yaml_node *groups = groups_of(tree);
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        if (*option_of(group, "image") != '\0' || *option_of(group, "cacheFirstBoot") != '\0') {
+            const struct yaml_node *options =
+                with(arena, yaml_find(group, "options"), "cacheFirstBoot",
+                     yaml_parse_own("false", arena));
+            groups = yaml_with_item(arena, groups, i, with(arena, group, "options", options));
+        }
+    }
+    if (*text_at(system, "settle") != '\0' &&
+        number_at(schema_key_of(schema_root(), "system")->object, system, "settle") >
+            FRESH_SETTLE_NS) {
+        system = with(arena, system, "settle",
+                      yaml_parse_own(duration_text(arena, FRESH_SETTLE_NS), arena));
+    }
+    return with(arena, tree, "system", with(arena, system, "groups", groups));
+}
+
+const struct yaml_node *outages_expand(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct spec_outage *outage = outages_case(tree, arena);
+    if (outage == NULL || outage->kind == OUTAGE_RANDOM) {
+        return tree;
+    }
+    const struct yaml_node **faults = arena_alloc_array(arena, 1, sizeof(const struct yaml_node *));
+    faults[0] = fault_of(tree, outage, arena);
+    tree = with(arena, with(arena, tree, "faultMix", NULL), "swarm", NULL);
+    tree = with(arena, tree, "faults", yaml_sequence_new(arena, faults[0]->place, faults, 1));
+    return outage->kind == OUTAGE_FRESH ? with_fresh_disks(tree, arena) : tree;
+}
