@@ -327,6 +327,72 @@ static const struct yaml_node *with_networks(struct compose_map *map,
     return groups;
 }
 
+/* The scenario's own programs look for their images where the services do. */
+static const struct yaml_node *with_image_path(struct compose_map *map,
+                                               const struct yaml_node *groups)
+{
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const struct yaml_node *options = compose_at(group, "options");
+        if (compose_at(options, "image") != NULL && yaml_find(options, "imagePath") == NULL &&
+            yaml_find(map->services, compose_text(group, "name")) == NULL) {
+            options = compose_with(map, options, "imagePath", map->image_path);
+            groups =
+                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
+        }
+    }
+    return groups;
+}
+
+/* The only TCP port of the container in a service's `ports`, or else in its `expose`. NULL: there
+ * are none or several. Port 443 does not count, because squall's client does not speak TLS. */
+static const struct yaml_node *only_port_of(struct compose_map *map,
+                                            const struct yaml_node *service)
+{
+    static const char *const keys[] = {"ports", "expose"};
+    const struct yaml_node *found = NULL;
+    for (uint32_t k = 0; k < ARRAY_COUNT(keys) && found == NULL; k++) {
+        const struct yaml_node *list = compose_at(service, keys[k]);
+        for (uint32_t i = 0; list != NULL && i < list->count; i++) {
+            const struct yaml_node *item = list->items[i];
+            const bool is_long = item->kind == YAML_MAPPING;
+            const char *text = compose_text(item, is_long ? "target" : "");
+            const char *port = arena_strndup(map->arena, text, strcspn(text, "/"));
+            const char *protocol = is_long ? compose_text(item, "protocol") : strchr(text, '/');
+            protocol = protocol == NULL ? "" : protocol + (*protocol == '/');
+            if ((*protocol != '\0' && !text_is_same_word(protocol, "tcp")) ||
+                strcmp(port, "443") == 0) {
+                continue;
+            }
+            if (port[strspn(port, "0123456789")] != '\0' ||
+                (found != NULL && strcmp(found->text, port) != 0)) {
+                return NULL;
+            }
+            found = compose_scalar(map, item, port);
+        }
+    }
+    return found;
+}
+
+/* Gives the option `port` to the services with `protocol: http` that lack it. */
+static const struct yaml_node *with_http_ports(struct compose_map *map,
+                                               const struct yaml_node *groups)
+{
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        const struct yaml_node *options = compose_at(group, "options");
+        const struct yaml_node *port =
+            only_port_of(map, yaml_find(map->services, compose_text(group, "name")));
+        if (port != NULL && strcmp(port->text, "80") != 0 && compose_at(options, "port") == NULL &&
+            text_is_same_word(compose_text(options, "protocol"), "http")) {
+            options = compose_with(map, options, "port", port);
+            groups =
+                yaml_with_item(map->arena, groups, i, compose_with(map, group, "options", options));
+        }
+    }
+    return groups;
+}
+
 /* 0 for a group that clients can call, 1 for a replicated one, and 2 for the others. */
 static uint32_t rank_of(const struct yaml_node *group)
 {
@@ -379,6 +445,7 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
                              "the Compose project", arena, diag);
     system = yaml_find(tree, "system");
     const struct yaml_node *groups = with_networks(&map, yaml_find(system, "groups"));
+    groups = with_http_ports(&map, with_image_path(&map, groups));
     return compose_with(&map, tree, "system",
                         compose_with(&map, system, "groups", with_servers_first(&map, groups)));
 }
