@@ -69,7 +69,8 @@ void judge_notes(struct judging *judging)
     /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
     judging_ask(
         judging,
-        "WITH n AS (SELECT r.cell_id, r.seed, t.* FROM note t CROSS JOIN run r USING(run_id)), "
+        "WITH n AS (SELECT r.cell_id, r.seed, t.* FROM note t CROSS JOIN run r USING(run_id) "
+        "WHERE t.kind<>'" NOTE_HTTP_RESPONSE_WORD "'), "
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "

@@ -119,6 +119,45 @@ static bool may_be_unlucky(const struct outcome_cell *cell, const struct run_spe
     return is_drawn && cell->struck == cell->runs && requests < REQUEST_FAILURES_MIN;
 }
 
+/* node, status, text */
+static void take_response(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct part *part = judging->context;
+    struct arena *arena = &judging->outcome->arena;
+    const char *node = row->values[0].text;
+    const char *text = row->values[2].text;
+    const char *ports = strstr(text, " listening=");
+    (void)cell;
+    if (strcmp(row->values[1].text, "refused") == 0 && ports != NULL) {
+        part->gap =
+            arena_printf(arena, "%s; %s listens on port %s, and not on %.*s", part->gap, node,
+                         strchr(ports, '=') + 1, (int)strspn(strchr(text, '=') + 1, "0123456789"),
+                         strchr(text, '=') + 1);
+        part->remedy = "set the option 'port' of the load's target";
+    } else {
+        part->gap = arena_printf(arena, "%s; %s responded with: %.120s", part->gap, node, text);
+    }
+}
+
+/* Adds the most frequent response to the gap of an HTTP load or request. */
+static void add_response(struct judging *judging, struct part *part)
+{
+    const char *name = judging_sql_text(judging, part->name);
+    judging->context = part;
+    judging_ask_cell(
+        judging,
+        arena_printf(&judging->outcome->arena,
+                     "SELECT node, status, text FROM (SELECT r.seed, t.*, substr(subject, 1, "
+                     "instr(subject, ' ')-1) AS status, substr(subject, instr(subject, ' ')+1) AS "
+                     "request FROM note t CROSS JOIN run r USING(run_id) WHERE r.cell_id=CAST(?1 "
+                     "AS INTEGER) AND t.kind='" NOTE_HTTP_RESPONSE_WORD "') WHERE request=%s OR "
+                     "(instr(%s, '/')=0 AND instr(request, %s||'/')=1) ORDER BY n DESC, seed, ord "
+                     "LIMIT 1",
+                     name, name, name),
+        part->cell, take_response);
+    judging->context = NULL;
+}
+
 void observe_load(struct testing *testing, struct part *part, const struct run_spec *spec)
 {
     const struct spec_load *load = &spec->loads[part->index];
@@ -148,6 +187,7 @@ void observe_load(struct testing *testing, struct part *part, const struct run_s
             part->gap = arena_printf(testing->arena, "%s (most frequent error: %s)", part->gap,
                                      testing_commonest_error(cell, 1));
         }
+        add_response(testing->judging, part);
     }
 }
 
@@ -185,6 +225,7 @@ void observe_request(struct testing *testing, struct part *part, const struct ru
         part->state = PART_EXCUSED; /* without any success, the load itself is untested */
     } else {
         part->gap = arena_printf(testing->arena, "the request '%s' never succeeded", part->name);
+        add_response(testing->judging, part);
     }
 }
 

@@ -95,6 +95,9 @@ const char *note_kind_name(uint32_t kind)
                                         "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
     ASSERT(kind < NOTE_KIND_COUNT);
+    if (kind == NOTE_HTTP_RESPONSE) {
+        return NOTE_HTTP_RESPONSE_WORD;
+    }
     return kind < SQ_NOTE_COUNT ? names[kind] : interference_row_of(kind - SQ_NOTE_COUNT)->word;
 }
 

@@ -16,6 +16,9 @@
 #define SPEC_HTTP_MAGIC       UINT32_C(0x70747468) /* "http" */
 #define SPEC_HTTP_UNUSED_KEYS (UINT64_C(1) << 31)  /* no load writes keys above half of this */
 
+/* Stands for the status of a response that fails `contains` or `minSize`. No response has it. */
+#define SPEC_HTTP_WRONG_CONTENT 1000
+
 /* A set of status codes. A zeroed set is empty. */
 struct spec_http_statuses {
     uint64_t bits[(SPEC_HTTP_STATUS_END + 63) / 64];
@@ -59,9 +62,12 @@ struct spec_http_request {
     const char *headers;     /* lines that end with CR LF; "": none */
     const char *body;        /* NULL: none */
     const char *value_field; /* of a read: JSON members, separated by dots; NULL: the whole body */
-    uint64_t weight_end;     /* the sum of the weights up to and including this request */
-    uint32_t bytes;          /* of method, path, headers and body */
-    bool is_literal;         /* {key} and {value} are ordinary text */
+    const char *const *contains; /* texts that the body of the response must have */
+    uint32_t contains_count;
+    uint64_t size_min;   /* of the body of the response */
+    uint64_t weight_end; /* the sum of the weights up to and including this request */
+    uint32_t bytes;      /* of method, path, headers and body */
+    bool is_literal;     /* {key} and {value} are ordinary text */
     enum spec_http_operation operation;
     struct spec_http_statuses success;
 };
@@ -87,10 +93,10 @@ static inline uint32_t spec_http_failure_code(const void *data, size_t size)
     if (size == sizeof(failure)) {
         memcpy(&failure, data, size);
     }
-    return failure.magic == SPEC_HTTP_MAGIC && failure.code >= SPEC_HTTP_STATUS_MIN &&
-                   failure.code < SPEC_HTTP_STATUS_END
-               ? failure.code
-               : 0;
+    const bool is_known =
+        failure.code == SPEC_HTTP_WRONG_CONTENT ||
+        (failure.code >= SPEC_HTTP_STATUS_MIN && failure.code < SPEC_HTTP_STATUS_END);
+    return failure.magic == SPEC_HTTP_MAGIC && is_known ? failure.code : 0;
 }
 
 #endif

@@ -63,6 +63,9 @@ static inline uint32_t interference_note(enum interference_kind kind)
     return (uint32_t)SQ_NOTE_COUNT + (uint32_t)kind;
 }
 
-#define NOTE_KIND_COUNT ((uint32_t)SQ_NOTE_COUNT + (uint32_t)INTERFERENCE_KIND_COUNT)
+/* The last kind describes the responses to an HTTP request (docs/reference/http.md). */
+#define NOTE_HTTP_RESPONSE      ((uint32_t)SQ_NOTE_COUNT + (uint32_t)INTERFERENCE_KIND_COUNT)
+#define NOTE_HTTP_RESPONSE_WORD "http-response"
+#define NOTE_KIND_COUNT         (NOTE_HTTP_RESPONSE + 1)
 
 #endif

@@ -470,7 +470,8 @@ static void adopt_notes(const struct run_result *from, struct run_result *result
 {
     for (uint32_t i = 0; i < from->notes.count; i++) {
         const struct result_note *own = vec_at(&from->notes, i);
-        bool is_new = own->kind != SQ_NOTE_SERVER_ERROR && result->notes.count < RESULT_NOTES_MAX;
+        bool is_new = own->kind != SQ_NOTE_SERVER_ERROR && own->kind != NOTE_HTTP_RESPONSE &&
+                      result->notes.count < RESULT_NOTES_MAX;
         for (uint32_t k = 0; k < result->notes.count && is_new; k++) {
             struct result_note *note = vec_at(&result->notes, k);
             is_new = note->kind != own->kind || strcmp(note->node, own->node) != 0 ||

@@ -46,6 +46,44 @@ expect_outcome 0 '.cells[0] | .ok == 2 and .unanswered == {timeout: 8}' -- \
 expect_outcome 0 '.cells[0].ok == 10' -- \
     run --set 'load.api={operations: 10}' --set 'system.options.environment={BACKLOG: "1"}' --set client.timeout=2s
 
+# ---------------------------------------------------------------------------------------------- content
+# answer RESPONSE REQUEST [OPTION...]: the server sends this response after "HTTP/1.1 ".
+answer()
+{
+    send "{path: /answer, $2}" --set "system.options.environment={ANSWER: \"HTTP/1.1 $1\"}" "${@:3}"
+}
+notes()
+{
+    rows out/web/results.sqlite "SELECT subject, text FROM note WHERE kind='http-response' ORDER BY 1"
+}
+wrong='.cells[0] | .ok == 0 and (.unanswered | keys) == ["wrong-content"] and .attempts == .offered'
+# A text may span chunks, and a body may end with its connection.
+expect_outcome 0 "$all" -- send '{path: /chunked, contains: [ab, b], minSize: 2B}, {path: /eof, contains: body}'
+expect_outcome 3 "$wrong" -- send '{path: /chunked, contains: [ab, Trailer]}, {path: /chunked, minSize: 3B},
+    {path: /eof, contains: BODY}, {path: /status/204, minSize: 1B}, {path: /, contains: x}' --set 'client.retry={maxAttempts: 3}'
+expect_outcome 99 '.cells[0].unanswered | keys == ["http-503", "wrong-content"]' -- \
+    send '{path: /status/200, minSize: 1B}, {path: /status/503, minSize: 1B}' \
+    --set 'thresholds={"failures{status:wrong-content}": [count < 1]}'
+expect_outcome 0 '.cells[0] | .ok == 1 and .unanswered == {"wrong-content": 1}' -- run --set 'accept=[untested-load: other]' \
+    --set 'load={api: {operations: 1, requests: [{path: /large, contains: .end, minSize: 20MiB}]},
+        other: {operations: 1, requests: [{path: /large, contains: end.}]}}'
+expect_outcome 0 '.cells[0] | .ok > 0 and .unanswered["wrong-content"] > 0' -- answer '200 OK\r\n\r\nkey 1' 'contains: "key {key}"'
+# A write with the wrong content may have taken effect.
+expect_outcome 0 '.cells[0].unanswered["wrong-content"] > 0' -- send '{operation: read, path: "/kv/{key}"},
+    {operation: write, method: PUT, path: "/kv/{key}", body: "{value}"},
+    {name: odd, operation: write, method: PUT, path: "/kv/{key}", body: "{value}", contains: stored}' \
+    --set 'checks=[always: {consistency: linearizable}]' --set 'accept=[untested-request: api/odd]'
+expect 2 -- send '{method: HEAD, path: /, minSize: 1B}'
+expect 2 -- send '{path: /, contains: ""}'
+expect 2 -- send '{path: /, contains: x, headers: {accept-encoding: gzip}}'
+expect 2 -- send '{operation: read, path: "/kv/{key}", minSize: 1B}'
+expect_outcome 0 "$all" -- answer '200 OK\r\nContent-Encoding: gzip\r\n\r\nx' 'name: plain'
+
+expect 0 -- answer '302 X\r\nLocation: /Login\r\nContent-Type: Text/HTML; x=y\r\n\r\n<TITLE>\n Sign\e  in </TITLE>' 'name: home'
+holds 'the note describes the response' [ "$(notes)" = '302 api/home|status=302 size=27 type=text/html location=/Login title=Sign. in' ]
+expect 3 -- run --set system.options.port=81
+holds 'the note names the open port' [ "$(notes)" = 'refused api/GET /|port=81 listening=80' ]
+
 # ---------------------------------------------------------------------------------------------- retries
 # attempts STATUS RETRY [OPTION...]: sends one request.
 attempts()

@@ -6,6 +6,7 @@
 #include "sim/host/program/program.h"
 #include "sim/spec/http_aws.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/part.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -43,6 +44,26 @@ bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire)
 {
     const struct spec_load *load = &node_of(env)->world->spec->loads[wire->load];
     return spec_http_has(&load->client.retry_on_http, SPEC_HTTP_AWS_ERRORS);
+}
+
+bool program_note_response(struct sq_env *env, const struct spec_http_wire *wire,
+                           const char *status, const char *text)
+{
+    struct world *world = node_of(env)->world;
+    const struct spec_load *load = &world->spec->loads[wire->load];
+    char request[PART_NAME_SIZE];
+    char subject[NOTES_SUBJECT_SIZE];
+    if (part_request_count(load) > 0) {
+        part_request_name(load, (uint32_t)wire->request, request);
+    } else { /* an access log has too many paths for a note each */
+        (void)snprintf(request, sizeof(request), "%s/replay", load->name);
+    }
+    (void)snprintf(subject, sizeof(subject), "%s %s", status, request);
+    if (text == NULL && !notes_has(&world->notes, NOTE_HTTP_RESPONSE, env->self, subject)) {
+        return false;
+    }
+    notes_add(&world->notes, NOTE_HTTP_RESPONSE, env->self, subject, text != NULL ? text : "");
+    return true;
 }
 
 bool program_needs_sessions(struct sq_env *env)

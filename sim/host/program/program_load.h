@@ -17,6 +17,11 @@ const struct spec_http_request *program_http_request(struct sq_env *env,
                                                      struct spec_http_wire *wire);
 /* True if the load of a valid request has the client of an AWS SDK (sim/spec/http_aws.h). */
 bool program_http_is_aws(struct sq_env *env, const struct spec_http_wire *wire);
+/* Counts a response to a valid request under its `status`, such as "200", in the note that
+ * NOTE_HTTP_RESPONSE names. The note keeps the text of the node's first such response. Returns
+ * false, and counts nothing, if `text` is NULL and there was none before. */
+bool program_note_response(struct sq_env *env, const struct spec_http_wire *wire,
+                           const char *status, const char *text);
 /* True if a check of the run depends on the order of each client's own operations. */
 bool program_needs_sessions(struct sq_env *env);
 /* True for a request of squall's own, such as a final read, which is repeated until it succeeds. */

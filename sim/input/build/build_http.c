@@ -62,6 +62,18 @@ static const struct schema_key request_keys[] = {
                     "and 3xx, or only 2xx with 'operation'. Any other status is counted as an "
                     "error such as http-503",
      .example = "[2xx, 404]"},
+    {.name = "contains",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Texts that the response body must all contain, with {key} and {value} "
+                    "replaced. A response that has a status in 'success' and lacks one is counted "
+                    "as the error wrong-content",
+     .example = "Welcome"},
+    {.name = "minSize",
+     .type = SCHEMA_SIZE,
+     .description = "Smallest size of the response body. A response that has a status in 'success' "
+                    "and is smaller is counted as the error wrong-content",
+     .example = "1B"},
     {.name = "operation",
      .type = SCHEMA_CHOICE,
      .choices = "read|write",
@@ -191,10 +203,19 @@ static void check_path(struct build *build, struct view view, const char *path)
     }
 }
 
+/* The key by which the request checks the body of its response, or NULL. */
+static const char *content_key(struct view view)
+{
+    return view_count(view, "contains") > 0      ? "contains"
+           : view_number(view, "minSize", 0) > 0 ? "minSize"
+                                                 : NULL;
+}
+
 static const char *read_headers(struct build *build, struct view view)
 {
     const struct yaml_node *headers = view_node(view, "headers");
     bool has_host = false;
+    bool has_encoding = false;
     struct text lines;
     text_init(&lines);
     for (uint32_t i = 0; i < view_count(view, "headers"); i++) {
@@ -209,9 +230,19 @@ static const char *read_headers(struct build *build, struct view view)
                    text_is_same_word(name, "transfer-encoding")) {
             build_complain(build, view, "headers", MISTAKE_INVALID_VALUE,
                            "squall sets the length of the body: remove the header '%s'", name);
+        } else if (text_is_same_word(name, "accept-encoding")) {
+            has_encoding = true;
+            if (content_key(view) != NULL && !text_is_same_word(value, "identity")) {
+                build_complain(build, view, content_key(view), MISTAKE_CONFLICTING_KEYS,
+                               "'%s' cannot check a compressed body: remove the header '%s'",
+                               content_key(view), name);
+            }
         }
         has_host = has_host || text_is_same_word(name, "host");
         text_printf(&lines, "%s: %s\r\n", name, value);
+    }
+    if (content_key(view) != NULL && !has_encoding) { /* without it, any coding is allowed */
+        text_add(&lines, "Accept-Encoding: identity\r\n");
     }
     const char *all =
         arena_printf(build->arena, "%s%s", has_host ? "" : "Host: localhost\r\n", text_of(&lines));
@@ -246,6 +277,33 @@ static void check_operation(struct build *build, struct view view,
     }
 }
 
+static void read_content(struct build *build, struct view view, struct spec_http_request *request)
+{
+    const char *key = content_key(view);
+    const uint32_t count = view_count(view, "contains");
+    const char **texts = arena_alloc_array(build->arena, count + 1, sizeof(*texts));
+    for (uint32_t i = 0; i < count; i++) {
+        texts[i] = view_item_text(view, "contains", i);
+        if (texts[i][0] == '\0') {
+            build_complain(build, view, "contains", MISTAKE_INVALID_VALUE,
+                           "every body contains the empty text: write 'minSize: 1B' to reject an "
+                           "empty body");
+        }
+    }
+    request->contains = texts;
+    request->contains_count = count;
+    request->size_min = (uint64_t)view_number(view, "minSize", 0);
+    if (key != NULL && strcmp(request->method, "HEAD") == 0) {
+        build_complain(build, view, key, MISTAKE_INCONSISTENT_VALUES,
+                       "the response to HEAD has no body that '%s' could check: use GET", key);
+    } else if (key != NULL && request->operation == SPEC_HTTP_READ) {
+        build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
+                       "'%s' would hide wrong values of 'operation: read' from the checks, which "
+                       "judge its body: remove one of the two keys",
+                       key);
+    }
+}
+
 static struct spec_http_request read_request(struct build *build, struct view view)
 {
     struct spec_http_request request = {
@@ -267,6 +325,7 @@ static struct spec_http_request read_request(struct build *build, struct view vi
         check_path(build, view, request.path);
     }
     check_operation(build, view, &request);
+    read_content(build, view, &request);
     read_statuses(build, view, "success", &request.success);
     if (!view_has(view, "success")) {
         spec_http_add(&request.success, 200, request.operation == SPEC_HTTP_OTHER ? 399 : 299);

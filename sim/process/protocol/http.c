@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parser's callbacks only collect the body and the headers about retries. Events are raised
+ * The parser's callbacks only collect the body and some of the headers. Events are raised
  * after the parser has returned, because their handlers may reuse the connection. */
 #include "sim/process/protocol/http.h"
 
@@ -11,8 +11,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define SHOWN_MAX 160 /* bytes of a response in a message */
-#define ADDRESSES (1U << 20)
+#define SHOWN_MAX         160 /* bytes of a response in a message */
+#define ADDRESSES         (1U << 20)
+#define HEADERS_BYTES_MAX (1U << 31) /* headers are not stored, so they need no real limit */
 
 struct http_link {
     struct connection connection; /* first, so that the two pointers convert */
@@ -21,7 +22,7 @@ struct http_link {
     struct http_call *call; /* NULL: the link is idle or closed */
     http_parser parser;
     struct http_buffer body;
-    char header[96]; /* the start of the current header, as "name:value" in lower case */
+    char header[112]; /* the start of the current header, as "name:value" */
     uint32_t header_size;
     bool is_in_value;
     bool is_generic; /* as its client */
@@ -179,6 +180,7 @@ static void put(const struct http_link *link, const char *data, size_t size)
 
 static void begin_call(struct http_link *link, struct http_call *call)
 {
+    http_parser_set_max_header_size(HEADERS_BYTES_MAX);
     http_parser_init(&link->parser, HTTP_RESPONSE);
     link->parser.data = link;
     link->body.size = 0;
@@ -186,7 +188,8 @@ static void begin_call(struct http_link *link, struct http_call *call)
     link->call = call;
     call->link = link;
     call->retry_after = -1;
-    call->error_type[0] = '\0';
+    call->error_type[0] = call->content_type[0] = call->location[0] = '\0';
+    call->is_encoded = false;
     link->header_size = 0;
     link->is_in_value = false;
 }
@@ -285,18 +288,37 @@ void http_report(struct process *process, const char *problem, const char *data,
     env->trace->always(env, false, "process.replies", text);
 }
 
+/* The value of the current header if it has this name, which ends with its colon; else NULL. */
+static const char *value_of(const struct http_link *link, const char *name)
+{
+    const size_t length = strlen(name);
+    return link->header_size >= length && memcmp(link->header, name, length) == 0
+               ? link->header + length
+               : NULL;
+}
+
+/* Changes everything to lower case, except for a URL. */
 static void add_to_header(struct http_link *link, const char *data, size_t size)
 {
+    const bool is_url = value_of(link, "location:") != NULL;
     for (size_t i = 0; i < size && link->header_size + 1 < sizeof(link->header); i++) {
-        const bool is_capital = data[i] >= 'A' && data[i] <= 'Z';
+        const bool is_capital = !is_url && data[i] >= 'A' && data[i] <= 'Z';
         link->header[link->header_size++] = (char)(data[i] + (is_capital ? 'a' - 'A' : 0));
     }
 }
 
-/* The value of the current header if it has this name, which ends with its colon; else NULL. */
-static const char *value_of(const struct http_link *link, const char *name)
+static void copy_value(const struct http_link *link, const char *name, char *value, size_t size)
 {
-    return strncmp(link->header, name, strlen(name)) == 0 ? link->header + strlen(name) : NULL;
+    if (value_of(link, name) != NULL) {
+        (void)snprintf(value, size, "%s", value_of(link, name));
+    }
+}
+
+/* True if the current header has this name, and a value other than `plain`. */
+static bool names_coding(const struct http_link *link, const char *name, const char *plain)
+{
+    const char *value = value_of(link, name);
+    return value != NULL && *value != '\0' && strncmp(value, plain, strlen(plain)) != 0;
 }
 
 static void end_header(struct http_link *link)
@@ -305,15 +327,16 @@ static void end_header(struct http_link *link)
     struct sq_env *env = link->process->env;
     link->header[link->header_size] = '\0';
     const char *delay = value_of(link, call->is_aws ? "x-amz-retry-after:" : "retry-after:");
-    const char *type = value_of(link, "x-amzn-errortype:");
     if (delay != NULL) {
         call->retry_after = call->is_aws
                                 ? http_errors_aws_retry_after(delay)
                                 : http_errors_retry_after(delay, env->clock->realtime(env));
     }
-    if (type != NULL) {
-        (void)snprintf(call->error_type, sizeof(call->error_type), "%s", type);
-    }
+    copy_value(link, "x-amzn-errortype:", call->error_type, sizeof(call->error_type));
+    copy_value(link, "content-type:", call->content_type, sizeof(call->content_type));
+    copy_value(link, "location:", call->location, sizeof(call->location));
+    call->is_encoded = call->is_encoded || names_coding(link, "content-encoding:", "identity") ||
+                       names_coding(link, "transfer-encoding:", "chunked");
     link->header_size = 0;
     link->is_in_value = false;
 }
@@ -349,6 +372,9 @@ static int on_headers(http_parser *parser)
 static int on_body(http_parser *parser, const char *data, size_t size)
 {
     struct http_link *link = parser->data;
+    if (link->call->on_body != NULL) {
+        link->call->on_body(link->call, data, size);
+    }
     if (link->is_generic && size > link->call->body_max - link->body.size) {
         size = link->call->body_max - link->body.size;
     }

@@ -40,6 +40,8 @@ enum http_event {
 struct http_call {
     /* May start or cancel calls, and may free this one once it has ended. */
     void (*on_event)(struct http_call *call, enum http_event event, const char *text);
+    /* Gets each piece of the whole body, whatever `body_max` is. May be NULL. */
+    void (*on_body)(struct http_call *call, const char *data, size_t size);
     /* A stream has its own connection, on which both bodies stay open. */
     bool is_stream;
     /* After this monotonic time, the call is closed if another one needs its connection. */
@@ -49,6 +51,9 @@ struct http_call {
     uint32_t body_max;      /* with http_send: further bytes of the response body are discarded */
     sq_time retry_after;    /* the delay that the response asks for; -1: none */
     char error_type[80];    /* its header x-amzn-ErrorType, in lower case; "": none */
+    char content_type[48];  /* its header Content-Type, in lower case; "": none */
+    char location[96];      /* the start of its header Location; "": none */
+    bool is_encoded;        /* its body is compressed */
     uint32_t status;        /* the status code of the response */
     struct http_link *link; /* NULL: the call is not in flight */
 };

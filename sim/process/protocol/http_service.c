@@ -9,6 +9,7 @@
 #include "sim/base/json.h"
 #include "sim/host/program/program_load.h"
 #include "sim/process/protocol/http.h"
+#include "sim/process/protocol/http_content.h"
 #include "sim/process/protocol/http_errors.h"
 #include "sim/spec/http.h"
 
@@ -35,6 +36,7 @@ struct slot {
     struct sq_reply_to reply_to;
     const struct spec_http_request *request;
     struct spec_http_wire wire;
+    struct http_content content;
 };
 
 struct service {
@@ -170,6 +172,65 @@ static void succeed(struct slot *slot, const char *body)
     finish(slot, (struct sq_reply_options){.status = SQ_OK, .data = &reply, .size = sizeof(reply)});
 }
 
+static void on_body(struct http_call *call, const char *data, size_t size)
+{
+    struct slot *slot = (struct slot *)call;
+    http_content_add(slot->process->env, &slot->content, data, size);
+}
+
+/* A body that squall cannot read is not held against the server. */
+static bool has_wrong_content(const struct slot *slot)
+{
+    const struct spec_http_request *request = slot->request;
+    if (request->contains_count == 0 && request->size_min == 0) {
+        return false;
+    }
+    if (slot->call.is_encoded && slot->content.size > 0) {
+        program_interfere(slot->process->env, INTERFERENCE_COMPRESSED_RESPONSE,
+                          "squall could not check the content of a compressed response from the "
+                          "group");
+        return false;
+    }
+    return slot->content.size < request->size_min || http_content_missing(&slot->content) != NULL;
+}
+
+static void note_response(const struct slot *slot, bool is_wrong, const char *body)
+{
+    struct sq_env *env = slot->process->env;
+    char status[16] = "wrong-content";
+    char text[HTTP_CONTENT_TEXT_SIZE];
+    if (!is_wrong) {
+        (void)snprintf(status, sizeof(status), "%" PRIu32, slot->call.status);
+    }
+    if (!program_note_response(env, &slot->wire, status, NULL)) {
+        http_content_describe(&slot->content, &slot->call, body, text);
+        (void)program_note_response(env, &slot->wire, status, text);
+    }
+}
+
+/* A node that listens on other ports suggests a wrong option `port`. */
+static void note_closed_port(const struct slot *slot)
+{
+    const struct shm_net *net = &slot->process->shm->net;
+    char ports[96] = "";
+    for (uint32_t i = 1; i <= net->listener_end; i++) {
+        const struct shm_socket *socket = &net->socket[i];
+        char port[8];
+        (void)snprintf(port, sizeof(port), ",%u,", socket->inet.own.port);
+        const size_t end = ports[0] != '\0' ? strlen(ports) - 1 : 0;
+        if (socket->state == SOCKET_LISTENING && shm_is_tcp(socket) &&
+            strstr(ports, port) == NULL && end + sizeof(port) <= sizeof(ports)) {
+            memcpy(ports + end, port, strlen(port) + 1);
+        }
+    }
+    if (ports[0] != '\0') {
+        char text[HTTP_CONTENT_TEXT_SIZE];
+        (void)snprintf(text, sizeof(text), "port=%" PRIu32 " listening=%.*s", slot->client.port,
+                       (int)strlen(ports) - 2, ports + 1);
+        (void)program_note_response(slot->process->env, &slot->wire, "refused", text);
+    }
+}
+
 /* Only a 4xx status shows that a write had no effect. */
 static void on_response(struct http_call *call, enum http_event event, const char *text)
 {
@@ -182,13 +243,18 @@ static void on_response(struct http_call *call, enum http_event event, const cha
         return;
     }
     env->trace->always(env, true, "process.replies", NULL);
-    if (spec_http_has(&slot->request->success, call->status)) {
+    const bool is_expected = spec_http_has(&slot->request->success, call->status);
+    const bool is_wrong = is_expected && has_wrong_content(slot);
+    note_response(slot, is_wrong, text);
+    if (is_expected && !is_wrong) {
         succeed(slot, text);
         return;
     }
-    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC, call->status};
-    const bool is_unknown = is_write && call->status / 100 != 4;
-    const enum sq_status error = call->is_aws
+    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC,
+                                              is_wrong ? SPEC_HTTP_WRONG_CONTENT : call->status};
+    const bool is_unknown = is_write && failure.code / 100 != 4;
+    const enum sq_status error = is_wrong ? SQ_E_ABORT
+                                 : call->is_aws
                                      ? http_errors_aws(call->status, call->error_type, text)
                                      : spec_http_error(call->status);
     finish(slot, (struct sq_reply_options){
@@ -270,6 +336,7 @@ static void send_request(struct slot *slot)
     } else if (status == SQ_E_OVERLOADED) {
         wait_for_accept_queue(slot);
     } else {
+        note_closed_port(slot);
         finish(slot, (struct sq_reply_options){.status = status});
     }
 }
@@ -287,17 +354,23 @@ static void service_request(struct process *process, const struct sq_request *re
     const bool is_aws = program_http_is_aws(env, &wire);
     slot->call = (struct http_call){
         .on_event = on_response,
+        .on_body = on_body,
         .deadline = request->deadline,
         .is_head = strcmp(asked->method, "HEAD") == 0,
         .is_aws = is_aws,
         .body_max = asked->operation == SPEC_HTTP_READ ? READ_BYTES_MAX
                     : is_aws                           ? HTTP_ERRORS_BODY_MAX
-                                                       : 0,
+                                                       : HTTP_CONTENT_START_SIZE,
     };
     slot->reply_to = request->reply_to;
     slot->request = asked;
     slot->wire = wire;
     slot->syn_count = 0;
+    http_content_begin(&slot->content);
+    for (uint32_t i = 0; i < asked->contains_count; i++) {
+        add_filled(slot, &slot->content.texts, asked->contains[i]);
+        http_buffer_add(env, &slot->content.texts, "", 1);
+    }
     send_request(slot);
 }
 

@@ -6,6 +6,7 @@
  *   /chunked, /early, /close, /eof, /garbage   respond with that framing
  *   /reset           resets the connection in a response without a length
  *   /answer          responds with $ANSWER
+ *   /large           responds with a header of 90 KB, and 20 MiB of dots followed by "end"
  *   /hang            never responds
  *   /echo/KEY?v=N    200 if the header X-Key and the body repeat the numbers, else 400
  *   /kv/KEY          stores and returns values. $MODE is lossy, json, text or unsure (503 after a
@@ -40,6 +41,20 @@ static void respond(int client, long status, const char *body)
              "HTTP/1.1 %ld X\r\nRetry-After: 1\r\nContent-Length: %zu\r\n\r\n%s", status,
              strlen(body), body);
     put(client, text);
+}
+
+static void respond_at_length(int client)
+{
+    static char dots[65537];
+    memset(dots, '.', sizeof(dots) - 1);
+    put(client, OK "Content-Length: 20971523\r\nX-Long: ");
+    put(client, dots);
+    put(client, dots + 40000);
+    put(client, "\r\n\r\n");
+    for (int i = 0; i < 320; i++) {
+        put(client, dots);
+    }
+    put(client, "end");
 }
 
 static long number_after(const char *text, const char *prefix)
@@ -93,6 +108,8 @@ static void serve(int client, const char *request)
         const char *answer = getenv("ANSWER");
         put(client, answer != NULL ? answer : "");
         shutdown(client, SHUT_WR);
+    } else if (strstr(request, " /large") != NULL) {
+        respond_at_length(client);
     } else if (strstr(request, " /garbage") != NULL) {
         put(client, "-ERR unknown command\r\n");
     } else if (strstr(request, " /hang") != NULL) {
