@@ -98,6 +98,9 @@ const char *note_kind_name(uint32_t kind)
     if (kind == NOTE_HTTP_RESPONSE) {
         return NOTE_HTTP_RESPONSE_WORD;
     }
+    if (kind == NOTE_HEALED_EXIT) {
+        return "healed-exit";
+    }
     return kind < SQ_NOTE_COUNT ? names[kind] : interference_row_of(kind - SQ_NOTE_COUNT)->word;
 }
 

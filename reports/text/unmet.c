@@ -58,6 +58,7 @@ enum section {
     SECTION_UNTESTED,
     SECTION_UNTESTED_ACCEPTED,
     SECTION_ERRORS,
+    SECTION_HEALED,
     SECTION_WARNINGS
 };
 
@@ -94,6 +95,9 @@ static enum section section_of(const struct outcome *outcome, const struct outco
     }
     if (is_harmless(outcome, claim)) {
         return SECTION_HARMLESS;
+    }
+    if (strcmp(claim->topic, "healed-exit") == 0) {
+        return SECTION_HEALED;
     }
     return strcmp(claim->topic, "server-error") == 0 ? SECTION_ERRORS : SECTION_UNMET;
 }
@@ -186,6 +190,8 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
     print_section(outcome, SECTION_INTERFERENCE, is_quiet, "\n  INTERFERENCE BY SQUALL\n", out);
     print_section(outcome, SECTION_ERRORS, is_quiet,
                   "\n  ERROR RESPONSES (N stands for a number)\n", out);
+    print_section(outcome, SECTION_HEALED, is_quiet, "\n  EXITS THAT A RESTART POLICY COVERED\n",
+                  out);
     if (!is_quiet) {
         print_refusals(outcome, SECTION_HARMLESS, out);
     }

@@ -35,7 +35,7 @@ static bool is_awaited(const struct node *node)
     }
     const struct spec_program *program = spec_program_of(node->group);
     /* The image is known to have a health check only if the scenario relies on it. */
-    return has_command || program->one_shot == SPEC_ONE_SHOT_TRUE ||
+    return has_command || spec_is_job(program) ||
            spec_readiness_of(program, SPEC_START_RESTART, program->healthcheck.is_declared, false)
                .is_awaited;
 }

@@ -20,7 +20,7 @@ static inline bool spec_has_startup(const struct run_spec *spec)
     struct spec_parts at = {.spec = spec};
     while (spec_next_part(&at) && spec_program_of(at.part)->ready.count == 0) {
     }
-    return at.part != NULL || spec_has_services(spec);
+    return at.part != NULL || spec_has_services(spec) || spec_settle_ns(spec) > 0;
 }
 
 /* Why the seeds cannot share boots. NULL: they can. */

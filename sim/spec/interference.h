@@ -63,9 +63,10 @@ static inline uint32_t interference_note(enum interference_kind kind)
     return (uint32_t)SQ_NOTE_COUNT + (uint32_t)kind;
 }
 
-/* The last kind describes the responses to an HTTP request (docs/reference/http.md). */
+/* Further kinds: responses to HTTP requests (docs/reference/http.md), and exits (healing.h). */
 #define NOTE_HTTP_RESPONSE      ((uint32_t)SQ_NOTE_COUNT + (uint32_t)INTERFERENCE_KIND_COUNT)
 #define NOTE_HTTP_RESPONSE_WORD "http-response"
-#define NOTE_KIND_COUNT         (NOTE_HTTP_RESPONSE + 1)
+#define NOTE_HEALED_EXIT        (NOTE_HTTP_RESPONSE + 1)
+#define NOTE_KIND_COUNT         (NOTE_HEALED_EXIT + 1)
 
 #endif

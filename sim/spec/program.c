@@ -246,6 +246,8 @@ struct spec_program *spec_program_for_setup(const struct spec_program *program, 
             clear(member_of(copy, i));
         }
     }
+    copy->settle_ns = 0;
+    copy->tolerates_healed_exits = false;
     return copy;
 }
 

@@ -26,7 +26,12 @@ enum spec_isolation {
     SPEC_ISOLATION_REPEATABLE_READ,
     SPEC_ISOLATION_SERIALIZABLE,
 };
-enum spec_one_shot { SPEC_ONE_SHOT_FALSE, SPEC_ONE_SHOT_TRUE, SPEC_ONE_SHOT_AUTO };
+enum spec_one_shot {
+    SPEC_ONE_SHOT_FALSE,
+    SPEC_ONE_SHOT_TRUE,
+    SPEC_ONE_SHOT_AUTO,
+    SPEC_ONE_SHOT_SETUP
+};
 enum spec_first_boot { SPEC_FIRST_BOOT_FALSE, SPEC_FIRST_BOOT_TRUE, SPEC_FIRST_BOOT_AUTO };
 
 struct spec_texts {
@@ -124,6 +129,9 @@ struct spec_program {
 #define OPTION(type, member, ...) spec_member_##type member;
 #include "sim/spec/program.def"
     int64_t cost_ns[COST_COUNT];
+    /* The keys `settle` and `healedExits` of `system`, which are the same for all programs. */
+    int64_t settle_ns;
+    bool tolerates_healed_exits;
 };
 
 enum {
@@ -172,6 +180,12 @@ const struct spec_program *spec_program_of(const struct spec_group *group);
 static inline bool spec_has_image(const struct spec_program *program)
 {
     return program->image[0] != '\0';
+}
+
+/* True if the program is known to be a job, which `oneShot: auto` is not. */
+static inline bool spec_is_job(const struct spec_program *program)
+{
+    return program->one_shot == SPEC_ONE_SHOT_TRUE || program->one_shot == SPEC_ONE_SHOT_SETUP;
 }
 
 bool spec_has_cpu_costs(const struct spec_program *program);

@@ -56,8 +56,8 @@ static inline struct spec_readiness spec_readiness_of(const struct spec_program 
         return (struct spec_readiness){program->ready_after_restart, .is_awaited = true};
     }
     /* A job often shares the image of a server, and never passes that image's health check. */
-    const bool needs_health = spec_has_health_check(program, has_image_check) &&
-                              (program->one_shot != SPEC_ONE_SHOT_TRUE || has_waiter);
+    const bool needs_health =
+        spec_has_health_check(program, has_image_check) && (!spec_is_job(program) || has_waiter);
     const bool is_lenient = start == SPEC_START_RESTART;
     /* A client has no program that could hang at its start. */
     const bool can_hang = !is_lenient || program->protocol != SPEC_PROTOCOL_CLIENT;

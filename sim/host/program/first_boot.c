@@ -4,6 +4,7 @@
 #include "sim/host/disk/disk_image.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
@@ -42,7 +43,7 @@ void first_boot_decline(struct sq_env *env, const char *reason)
 bool first_boot_is_wanted(const struct node *node)
 {
     const struct spec_program *program = spec_program_of(node->group);
-    const bool is_server_image = spec_has_image(program) && program->one_shot != SPEC_ONE_SHOT_TRUE;
+    const bool is_server_image = spec_has_image(program) && !spec_is_job(program);
     return node_is_member(node) && program->setup.count == 0 &&
            (program->cache_first_boot == SPEC_FIRST_BOOT_TRUE ||
             (program->cache_first_boot == SPEC_FIRST_BOOT_AUTO && is_server_image));
@@ -88,20 +89,30 @@ bool first_boot_is_cached(const struct node *node)
     return image != NULL && image->failure == NULL;
 }
 
+/* True if the kernel may not have written back the files of the first boot yet. */
+static bool are_files_young(const struct node *node)
+{
+    const struct spec_disk *disk = node->disk->spec;
+    const int64_t age_ns = world_now(node->world) + spec_program_of(node->group)->settle_ns;
+    return disk_written_until(node->disk, age_ns) < 0 || disk->name_age_ns == 0 ||
+           age_ns < disk->name_age_ns;
+}
+
 /* Nearly every first boot leaves a log or a lock file unsynced. Random power losses therefore count
  * only if the node cannot start without the data. */
 void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
 {
+    const struct spec_disk *disk = node->disk->spec;
+    if (disk->data_age_ns > 0 && disk->name_age_ns > 0 && are_files_young(node) &&
+        !first_boot_is_cached(node) && disk_has_discarded(node->disk)) {
+        lifecycle_on_early_loss(node);
+    }
     if (!first_boot_is_cached(node) || fault->survival == SPEC_SURVIVAL_EVERYTHING) {
         return;
     }
     const enum startup_unsynced unsynced = node->world->images[node->index]->unsynced;
-    const struct spec_disk *disk = node->disk->spec;
-    const int64_t now_ns = world_now(node->world);
-    const bool is_at_risk = disk_written_until(node->disk, now_ns) < 0 || disk->name_age_ns == 0 ||
-                            now_ns < disk->name_age_ns;
     const bool is_random = fault->mixed != NULL || fault->is_swarm;
-    if (is_at_risk &&
+    if (are_files_young(node) &&
         (unsynced == STARTUP_UNSYNCED_VITAL || (unsynced == STARTUP_UNSYNCED_SOME && !is_random))) {
         program_interfere(&node->env, INTERFERENCE_CACHED_FIRST_BOOT,
                           "an early power loss could not discard the unsynced data of a cached "

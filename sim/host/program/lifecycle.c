@@ -4,6 +4,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/fault/fault.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/services.h"
@@ -27,6 +28,7 @@ struct lifecycle {
     bool has_succeeded; /* it has completed at least once */
     bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
     bool has_failed;    /* a workload has failed process.runs */
+    bool has_lost_young_files;
     const struct lifecycle_failure *failure;
 };
 
@@ -190,6 +192,11 @@ void lifecycle_on_listen(struct sq_env *env)
     }
 }
 
+bool lifecycle_has_listened(const struct node *node)
+{
+    return service_of(node).has_listened;
+}
+
 void lifecycle_on_contact(struct sq_env *env)
 {
     if (node_of(env)->world->lifecycle != NULL) {
@@ -240,7 +247,7 @@ bool lifecycle_can_complete(struct sq_env *env)
     if (owes_readiness(env)) {
         return false;
     }
-    return service.one_shot == SPEC_ONE_SHOT_TRUE ||
+    return spec_is_job(spec_program_of(node_of(env)->group)) ||
            (service.one_shot == SPEC_ONE_SHOT_AUTO &&
             (!service.has_listened || lifecycle_must_complete(env)));
 }
@@ -255,6 +262,29 @@ void lifecycle_complete(struct sq_env *env)
     services_on_completion(env, state_of(node)->has_contacted || lifecycle_has_shared_volume(env));
     startup_release(node);
     operator_expected_exit(env);
+}
+
+void lifecycle_on_early_loss(const struct node *node)
+{
+    if (node->world->lifecycle != NULL) {
+        state_of(node)->has_lost_young_files = true;
+    }
+}
+
+const char *lifecycle_hint(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const struct lifecycle service = service_of(node);
+    if (service.has_lost_young_files) {
+        return " (a power loss hit it before the files of its first boot were written back; "
+               "'system.settle: 40s' waits for that)";
+    }
+    const bool may_be_job = service.one_shot == SPEC_ONE_SHOT_AUTO && !service.has_listened &&
+                            !node->group->host.restart.is_always;
+    return may_be_job && fault_injections(node->world->faults) > 0
+               ? " (if it is a set-up job, the option 'oneShot: setup' completes it before the "
+                 "faults)"
+               : "";
 }
 
 void lifecycle_on_failure(struct sq_env *env)
@@ -281,16 +311,21 @@ bool lifecycle_can_retry(struct sq_env *env)
     const struct node *node = node_of(env);
     const struct lifecycle service = service_of(node);
     return service.order.is_service && supervisor_will_restart(node) &&
-           (service.one_shot == SPEC_ONE_SHOT_TRUE || startup_is_tracking(node));
+           (spec_is_job(spec_program_of(node->group)) || startup_is_tracking(node));
+}
+
+const struct lifecycle_failure *lifecycle_copy_failure(struct world *world,
+                                                       const struct lifecycle_failure *failure)
+{
+    struct lifecycle_failure *copy = arena_memdup(&world->arena, failure, sizeof(*failure));
+    copy->text = arena_strdup(&world->arena, failure->text);
+    return copy;
 }
 
 void lifecycle_retry(struct sq_env *env, const struct lifecycle_failure *failure)
 {
     struct node *node = node_of(env);
-    struct arena *arena = &node->world->arena;
-    struct lifecycle_failure *copy = arena_memdup(arena, failure, sizeof(*failure));
-    copy->text = arena_strdup(arena, failure->text);
-    state_of(node)->failure = copy;
+    state_of(node)->failure = lifecycle_copy_failure(node->world, failure);
     state_of(node)->is_retrying = true;
     operator_expected_exit(env);
 }

@@ -49,6 +49,8 @@ bool lifecycle_has_shared_volume(struct sq_env *env);
 /* True if an exit with status 0 is a completion. */
 bool lifecycle_can_complete(struct sq_env *env);
 _Noreturn void lifecycle_complete(struct sq_env *env);
+/* Advice for a failure of the node, as text that follows a clause; "": there is none. */
+const char *lifecycle_hint(struct sq_env *env);
 /* Call before an exit fails process.runs. A workload does not run again after that. */
 void lifecycle_on_failure(struct sq_env *env);
 /* True if the restart policy gives the node another try, so that a failed exit is no violation. */
@@ -73,6 +75,12 @@ bool lifecycle_has_succeeded(const struct node *node);
 bool lifecycle_may_start(const struct node *node, const struct node_set *unready);
 /* The node's latest exit that was retried; NULL: there was none. */
 const struct lifecycle_failure *lifecycle_last_failure(const struct node *node);
+const struct lifecycle_failure *lifecycle_copy_failure(struct world *world,
+                                                       const struct lifecycle_failure *failure);
+/* True if the node has listened on a port in this run. */
+bool lifecycle_has_listened(const struct node *node);
+/* A power loss has discarded data before the writeback of the first boot's files. */
+void lifecycle_on_early_loss(const struct node *node);
 /* Call when the node has gone down by itself. */
 void lifecycle_on_exit(struct node *node);
 /* Call at time 0. */

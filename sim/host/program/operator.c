@@ -352,8 +352,11 @@ void operator_stop(struct node *node, const struct spec_fault *fault)
         kill_now(node);
         return;
     }
+    const int64_t grace_ns = fault->grace_ns == SPEC_GRACE_OF_NODE
+                                 ? spec_program_of(node->group)->stop_grace_ns
+                                 : fault->grace_ns;
     struct sched_event *event =
-        sched_push(&node->world->sched, time_add(world_now(node->world), fault->grace_ns), NULL);
+        sched_push(&node->world->sched, time_add(world_now(node->world), grace_ns), NULL);
     event->fire = end_grace_period;
     event->context = node;
     event->kind = TRACE_LIFE;

@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
 #include "sim/host/node.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/lifecycle.h"
@@ -18,16 +19,20 @@ struct service {
     uint32_t unhealthy_incarnation;
     uint32_t exited_incarnation;
     uint32_t completed_incarnation;
-    bool has_listened; /* at time 0, or when a fault began */
-    bool is_standby;   /* it was running without listening when another node of its group did */
+    uint32_t failed_incarnation; /* it violated process.runs, perhaps by a known defect */
+    bool has_listened;           /* at time 0, or when a fault began */
+    bool is_standby; /* it was running without listening when another node of its group did */
     bool was_healthy;
-    bool was_abandoned; /* it had exited, and only the end of the run restarted it */
-    bool has_quit_late; /* it completed after a fault */
+    bool was_abandoned;      /* it had exited, and only the end of the run restarted it */
+    bool has_quit_late;      /* it completed after a fault */
+    bool is_set_up;          /* it completed before the end of `system.settle` */
+    struct node_set callees; /* the nodes that it has tried to connect to */
+    struct healing healing;
     enum part_service state;
 };
 
 struct services {
-    bool has_violation;
+    bool has_violation; /* which no entry of `knownDefects` can cover */
     bool is_recorded;
     bool is_waiting;
     struct service nodes[];
@@ -51,6 +56,11 @@ static struct service *service_of(const struct node *node)
     return &node->world->services->nodes[node->index];
 }
 
+struct healing *services_healing(const struct node *node)
+{
+    return &service_of(node)->healing;
+}
+
 static const struct spec_group *group_of(const struct node *node)
 {
     return spec_part_of(&node->world->spec->groups[node->group_index], node->index);
@@ -66,6 +76,11 @@ static bool has_exited(const struct node *node)
 {
     return service_of(node)->exited_incarnation == node->env.incarnation &&
            !node->group->host.restart.is_never;
+}
+
+static bool has_failed(const struct node *node)
+{
+    return service_of(node)->failed_incarnation == node->env.incarnation;
 }
 
 static bool is_listening(struct node *node)
@@ -128,10 +143,11 @@ void services_on_time_limit(const struct world *world)
 {
     for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
         const struct node *node = &world->nodes[i];
-        service_of(node)->was_abandoned = is_service(node) && has_exited(node) &&
-                                          node->state == NODE_DOWN &&
-                                          !lifecycle_has_completed(node) &&
-                                          !node->supervisor.is_pending && !had_resource_fault(node);
+        service_of(node)->was_abandoned =
+            is_service(node) && has_exited(node) && node->state == NODE_DOWN &&
+            !lifecycle_has_completed(node) &&
+            services_healing(node)->healed_incarnation != node->env.incarnation &&
+            !node->supervisor.is_pending && !had_resource_fault(node);
     }
 }
 
@@ -153,28 +169,70 @@ void services_on_completion(struct sq_env *env, bool has_peers)
         return; /* the restart at the time limit has run it again */
     }
     service_of(node)->completed_incarnation = node->env.incarnation;
+    service_of(node)->is_set_up =
+        node->world->startup != NULL && spec_program_of(node->group)->settle_ns > 0;
     service_of(node)->has_quit_late =
         node->env.incarnation > 1 || (has_peers && fault_injections(node->world->faults) > 0);
 }
 
-void services_on_violation(const struct world *world)
+void services_on_violation(const struct node *node, const char *name)
 {
+    const struct world *world = node->world;
     if (world->services != NULL) {
-        world->services->has_violation = true;
+        world->services->has_violation |= world->spec->known_count == 0;
+        if (name != NULL && strcmp(name, "process.runs") == 0) {
+            service_of(node)->failed_incarnation = node->env.incarnation;
+        }
+    }
+}
+
+void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted)
+{
+    struct node *node = node_of(env);
+    if (peer != node->index && peer < node->world->node_count) {
+        node_set_add(&service_of(node)->callees, peer);
+        healing_on_connect(node, peer, is_accepted);
     }
 }
 
 /* -------------------------------------------------------------------------- the state of a node */
 
-/* True if the scenario has stopped a program permanently. Others cannot be expected to work then.
- */
-static bool lacks_node(const struct world *world)
+/* True if the scenario has stopped the program permanently, or its failure has been reported. */
+static bool is_lost(const struct node *node)
 {
-    for (uint32_t i = 0; i < world->node_count; i++) {
-        const struct node *node = &world->nodes[i];
-        if (is_service(node) && node->state == NODE_DOWN && !has_exited(node) &&
-            !lifecycle_has_completed(node)) {
+    return is_service(node) && !lifecycle_has_completed(node) &&
+           ((node->state == NODE_DOWN && !has_exited(node)) || has_failed(node));
+}
+
+static bool depends_on(struct node *node, struct node *other)
+{
+    bool depends =
+        node_set_has(&service_of(node)->callees, other->index) ||
+        node->group_index == other->group_index ||
+        (lifecycle_has_shared_volume(&node->env) && lifecycle_has_shared_volume(&other->env));
+    for (uint32_t i = 0; i < spec_dependency_count(node->group) && !depends; i++) {
+        depends =
+            spec_depends_on(spec_dependency_at(node->world->spec, node->group, i), other->index);
+    }
+    return depends;
+}
+
+/* A node cannot be expected to work if it depends on a lost one, even indirectly. */
+static bool lacks_node(struct node *node)
+{
+    struct world *world = node->world;
+    sq_node queue[NODE_SET_MAX] = {node->index};
+    struct node_set seen = node_set_range(node->index, 1);
+    uint32_t count = 1;
+    for (uint32_t at = 0; at < count; at++) {
+        if (is_lost(&world->nodes[queue[at]])) {
             return true;
+        }
+        for (sq_node i = 0; i < world->node_count; i++) {
+            if (!node_set_has(&seen, i) && depends_on(&world->nodes[queue[at]], &world->nodes[i])) {
+                node_set_add(&seen, i);
+                queue[count++] = i;
+            }
         }
     }
     return false;
@@ -212,32 +270,41 @@ static bool can_wait(const struct world *world)
     return !world->spec->metastability.is_asked && !world->spec->fleet.is_asked;
 }
 
-/* Completes a sentence that starts with the node's name. NULL: the node is not broken, or it might
- * still recover and the run cannot wait for that. */
-static const char *find_defect(struct node *node)
+static const char *find_running_defect(struct node *node)
 {
     const struct service *service = service_of(node);
-    if (service->was_abandoned) {
-        return "had exited, and nothing had restarted it";
-    }
-    if (!can_wait(node->world)) {
-        return NULL;
-    }
-    if (node->state == NODE_DOWN) {
-        const bool is_expected = !has_exited(node) || lifecycle_has_succeeded(node);
-        return is_expected ? NULL : "had exited, and was down";
-    }
-    if (was_held_down(node) || operator_is_stopping(node) || lacks_node(node->world)) {
-        return NULL;
-    }
-    if (service->exited_incarnation != 0 && !lifecycle_has_succeeded(node) &&
-        world_now(node->world) - node->supervisor.started_ns < SETTLE_NS) {
+    if (healing_is_unstable(node) ||
+        (service->exited_incarnation != 0 && !lifecycle_has_succeeded(node) &&
+         world_now(node->world) - node->supervisor.started_ns < SETTLE_NS)) {
         return "was exiting and restarting";
     }
     if (service->unhealthy_incarnation == node->env.incarnation) {
         return "was failing its health check";
     }
     return has_stopped_listening(node) ? "had stopped listening" : NULL;
+}
+
+/* Completes a sentence that starts with the node's name. NULL: the node is not broken, or it might
+ * still recover and the run cannot wait for that. */
+static const char *find_defect(struct node *node)
+{
+    const struct service *service = service_of(node);
+    if (has_failed(node)) {
+        return NULL;
+    }
+    if (service->was_abandoned) {
+        return "had exited, and nothing had restarted it";
+    }
+    if (!can_wait(node->world)) {
+        return NULL;
+    }
+    if (node->state == NODE_DOWN && !healing_is_unstable(node)) {
+        const bool is_expected = !has_exited(node) || lifecycle_has_succeeded(node);
+        return is_expected ? NULL : "had exited, and was down";
+    }
+    const char *defect =
+        was_held_down(node) || operator_is_stopping(node) ? NULL : find_running_defect(node);
+    return defect != NULL && !lacks_node(node) ? defect : NULL;
 }
 
 /* True for a program without `oneShot` that is no server, and whose exit with 0 was expected. */
@@ -251,7 +318,7 @@ static bool is_unmarked_job(const struct node *node)
 static enum part_service judge_completion(struct node *node, const char **defect)
 {
     const struct service *service = service_of(node);
-    if (spec_program_of(node->group)->one_shot == SPEC_ONE_SHOT_TRUE ||
+    if (spec_is_job(spec_program_of(node->group)) || service->is_set_up ||
         lifecycle_must_complete(&node->env)) {
         return SERVICE_COMPLETED;
     }
@@ -305,11 +372,14 @@ bool services_begin_waiting(struct world *world)
         return false;
     }
     int64_t longest_ns = 2 * SETTLE_NS;
+    int64_t delay_ns = 0;
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (may_recover(&world->nodes[i])) {
             longest_ns = max_i64(longest_ns, lifecycle_ready_timeout_ns(&world->nodes[i].env));
         }
+        delay_ns = max_i64(delay_ns, healing_delay_ns(&world->nodes[i]));
     }
+    longest_ns = time_add(longest_ns, delay_ns);
     world->closing_ns = time_add(max_i64(world_now(world), world->limit_ns), longest_ns);
     world->services->is_waiting = true;
     poll_services(world, NULL);
@@ -323,6 +393,11 @@ bool services_record(struct world *world)
     }
     world->services->is_waiting = false;
     world->services->is_recorded = true;
+    for (uint32_t i = 0; i < world->node_count && !world->services->has_violation; i++) {
+        if (is_service(&world->nodes[i]) && find_defect(&world->nodes[i]) != NULL) {
+            healing_report_loop(&world->nodes[i]);
+        }
+    }
     for (uint32_t i = 0; i < world->node_count; i++) {
         struct node *node = &world->nodes[i];
         struct service *service = service_of(node);
@@ -338,8 +413,8 @@ bool services_record(struct world *world)
         if (defect != NULL) {
             notes_add(&world->notes, interference_note(INTERFERENCE_UNTESTED_SERVICE), i,
                       group_of(node)->name,
-                      arena_printf(&world->arena, "at the end of the run, %s %s", node->env.name,
-                                   defect));
+                      arena_printf(&world->arena, "at the end of the run, %s %s%s", node->env.name,
+                                   defect, lifecycle_hint(&node->env)));
         }
     }
     return false;

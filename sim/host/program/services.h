@@ -10,7 +10,9 @@
 #define SQUALL_SIM_SERVICES_H
 
 #include "sim/spec/part.h"
+#include "squall.h"
 
+struct healing;
 struct node;
 struct services;
 struct world;
@@ -27,8 +29,11 @@ void services_on_health(const struct node *node, bool is_healthy);
 void services_on_exit(const struct node *node);
 /* The same, with status 0, as a job may. `has_peers`: other nodes may have affected it. */
 void services_on_completion(struct sq_env *env, bool has_peers);
-/* A check has failed, so the run need not wait for its services. */
-void services_on_violation(const struct world *world);
+/* The node has violated the check `name`. */
+void services_on_violation(const struct node *node, const char *name);
+/* Another node has accepted or refused a connection of this one. */
+void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
+struct healing *services_healing(const struct node *node);
 
 /* Two closing steps (sim/run.c). The first waits for broken nodes. The second records the state of
  * each node, before a test command can destroy it, and returns false. */

@@ -38,6 +38,8 @@ struct startup {
     int64_t usage_due_ns; /* the world's values, which are suspended during the phase */
     uint32_t fault_events;
     bool is_hopeless;
+    bool is_settling; /* `system.settle` has begun */
+    bool has_settled;
 };
 
 /* True for a client node that becomes ready only after the servers. */
@@ -89,6 +91,27 @@ static void wake_waiting(struct startup *startup)
     }
 }
 
+static void end_settling(void *context, struct sched_event *event)
+{
+    (void)event;
+    ((struct startup *)context)->has_settled = true;
+}
+
+/* An exit during that time does not prolong it, but the node must become ready again. */
+static void settle_if_ready(struct startup *startup)
+{
+    struct world *world = startup->world;
+    if (startup->has_settled || startup->is_settling || !node_set_is_empty(&startup->unready)) {
+        return;
+    }
+    const int64_t end_ns = time_add(world_now(world), spec_settle_ns(world->spec));
+    struct sched_event *event = sched_push(&world->sched, end_ns, NULL);
+    event->fire = end_settling;
+    event->context = startup;
+    startup->is_settling = true;
+    extend(startup, end_ns, startup->retry_ns);
+}
+
 static void set_ready(struct startup *startup, sq_node node)
 {
     struct world *world = startup->world;
@@ -98,6 +121,7 @@ static void set_ready(struct startup *startup, sq_node node)
         extend(startup, world_now(world), startup->retry_ns);
     }
     wake_waiting(startup);
+    settle_if_ready(startup);
 }
 
 void startup_boot_late(struct world *world)
@@ -153,7 +177,7 @@ bool startup_is_late(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct startup *startup = node->world->startup;
-    const int64_t end_ns = lifecycle_last_failure(node) != NULL
+    const int64_t end_ns = lifecycle_last_failure(node) != NULL || startup->is_settling
                                ? startup->deadline_ns - REPORT_NS
                                : time_add(startup->started_ns[env->self], startup_limit_ns(env));
     return world_now(node->world) >= end_ns;
@@ -325,9 +349,13 @@ static struct sq_observer relay_for(struct startup *startup)
 
 /* -------------------------------------------------------------------------------- rewinding */
 
-/* Unsynced changes count as made at time 0, which only postpones their writeback. */
-static void rewind_disk(struct disk *disk, int64_t ns)
+/* Unsynced changes count as made at time 0, which only postpones their writeback. After
+ * `system.settle`, those that are old enough are written back first. */
+static void rewind_disk(const struct world *world, struct disk *disk, int64_t ns)
 {
+    if (world->startup->is_settling) {
+        disk_write_back(disk, ns);
+    }
     rewind_instant(&disk->free_at_ns, ns);
     disk->inodes.now_ns = 0;
     for (uint32_t i = 0; i < disk->inodes.slot_count; i++) {
@@ -352,7 +380,7 @@ static void rewind_node(struct node *node, int64_t ns)
     rewind_instant(&node->kernel.timer_ns, ns);
     rewind_instant(&node->supervisor.started_ns, ns);
     rewind_instant(&node->supervisor.window_ns, ns);
-    rewind_disk(node->disk, ns);
+    rewind_disk(node->world, node->disk, ns);
 }
 
 static void rewind_world(struct world *world)
@@ -364,7 +392,7 @@ static void rewind_world(struct world *world)
         rewind_node(&world->nodes[i], ns);
     }
     for (uint32_t i = 0; fs_shared_disk(world, i) != NULL; i++) {
-        rewind_disk(fs_shared_disk(world, i), ns);
+        rewind_disk(world, fs_shared_disk(world, i), ns);
     }
     for (uint32_t i = 0; i < world->host_count; i++) {
         struct cpu *cpu = &world->hosts[i].cpu;
@@ -438,14 +466,16 @@ bool startup_begin(struct world *world)
     for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
         has_awaited = has_awaited || is_awaited(&world->nodes[at.part->first]);
     }
-    if (!has_awaited && world->lifecycle == NULL) {
+    const bool settles = world->setup_group == NULL && spec_settle_ns(spec) > 0;
+    if (!has_awaited && world->lifecycle == NULL && !settles) {
         return false;
     }
     struct startup *startup = arena_alloc(&world->arena, sizeof(*startup));
     *startup = (struct startup){.world = world,
                                 .observer = world->observer,
                                 .usage_due_ns = world->usage_due_ns,
-                                .fault_events = world->awaited};
+                                .fault_events = world->awaited,
+                                .has_settled = !settles};
     startup->relay = relay_for(startup);
     world->startup = startup;
     world->observer = &startup->relay;
@@ -458,6 +488,7 @@ bool startup_begin(struct world *world)
     }
     startup->unready = startup->awaited;
     start_waiting(startup, NULL);
+    settle_if_ready(startup);
     return true;
 }
 
@@ -468,12 +499,12 @@ int64_t startup_deadline_ns(const struct world *world)
 
 bool startup_is_ready(const struct world *world)
 {
-    return node_set_is_empty(&world->startup->unready);
+    return node_set_is_empty(&world->startup->unready) && world->startup->has_settled;
 }
 
 bool startup_is_over(const struct world *world)
 {
-    return world->startup->is_hopeless || node_set_is_empty(&world->startup->unready);
+    return world->startup->is_hopeless || startup_is_ready(world);
 }
 
 /* The better a node explains a phase that has failed, the higher is its rank. */
@@ -529,7 +560,7 @@ static void tell_ready(struct world *world)
 bool startup_end(struct world *world)
 {
     const struct startup *startup = world->startup;
-    const bool is_ready = node_set_is_empty(&startup->unready);
+    const bool is_ready = startup_is_ready(world);
     post_wait(world, "");
     rewind_world(world);
     world->startup = NULL;

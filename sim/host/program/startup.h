@@ -2,9 +2,9 @@
  *
  * The startup phase of a run whose programs have the option `ready` or are services (lifecycle.h).
  * Only the nodes that run programs boot, in the order of `after`, without loads or faults. Once
- * they are ready, virtual time is set back to 0 and the scenario starts. The nodes' clocks continue
- * without a jump. Observers and trace sinks see the whole phase at time 0, so no analysis needs to
- * know about it.
+ * they are ready and `system.settle` has passed, virtual time is set back to 0 and the scenario
+ * starts. The nodes' clocks continue without a jump. Observers and trace sinks see the whole phase
+ * at time 0, so no analysis needs to know about it.
  *
  * A run of a group's `setup` command, or of a node's first boot (first_boot.h), consists of a
  * startup phase with one node. */

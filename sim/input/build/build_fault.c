@@ -14,7 +14,7 @@
 #include "sim/input/mix.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/model.h"
-#include "sim/spec/program.h"
+#include "sim/spec/lifecycle.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -32,7 +32,6 @@ struct kind_row {
     bool is_usual; /* its first action is meant where none is written */
 };
 
-#define UPGRADE_GRACE_NS (30 * NS_PER_S) /* as in Kubernetes */
 
 static const struct action_row action_rows[] = {
 #define FAULT(action, kind, word, needed, allowed, strike, revert)                                 \
@@ -568,7 +567,7 @@ static void read_program_fault(struct build *build, struct view view, struct spe
                                fault->action == SPEC_ACTION_OOM_KILL;
     const char *key = needs_program ? "action" : "gracePeriod";
     if (is_upgrade && !view_has(view, "gracePeriod")) {
-        fault->grace_ns = UPGRADE_GRACE_NS;
+        fault->grace_ns = SPEC_GRACE_OF_NODE;
     }
     for (struct spec_parts at = {.spec = build->spec};
          spec_next_part(&at) && view_has(view, key);) {

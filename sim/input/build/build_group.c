@@ -614,16 +614,16 @@ static void build_several(struct build *build, struct view system)
     }
 }
 
-static void check_program_path(struct build *build, struct view system)
+static void check_program_key(struct build *build, struct view system, const char *key)
 {
-    bool is_used = !view_has(system, "programPath");
+    bool is_used = !view_has(system, key);
     for (uint32_t i = 0; i < build->spec->group_count; i++) {
         const struct sq_model *model = build->spec->groups[i].model;
         is_used = is_used || model == NULL || is_program(build, model);
     }
     if (!is_used && !build->diag->ignores_demands) {
-        build_complain(build, system, "programPath", MISTAKE_MISSING_PREREQUISITE,
-                       "'programPath' needs a group with 'model: process'");
+        build_complain(build, system, key, MISTAKE_MISSING_PREREQUISITE,
+                       "'%s' needs a group with 'model: process'", key);
     }
 }
 
@@ -636,7 +636,9 @@ void build_groups(struct build *build, struct view system)
     }
     ASSERT(build->spec->node_count <= NODE_SET_MAX);
     name_nodes(build);
-    check_program_path(build, system);
+    check_program_key(build, system, "programPath");
+    check_program_key(build, system, "settle");
+    check_program_key(build, system, "healedExits");
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         const struct spec_group *group = &build->spec->groups[build->entries[i].first];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {

@@ -7,11 +7,9 @@
 #include "sim/base/units.h"
 #include "sim/spec/client_group.h"
 #include "sim/spec/cluster.h"
-#include "sim/spec/program.h"
+#include "sim/spec/lifecycle.h"
 
 #include <string.h>
-
-#define LEAVE_GRACE_NS (30 * NS_PER_S) /* as in Kubernetes */
 
 static struct node_set spares_of(const struct spec_group *group)
 {
@@ -105,7 +103,7 @@ void build_membership_fault(struct build *build, struct view view, struct spec_f
     if (fault->action == SPEC_ACTION_JOIN) {
         select_spares(build, view, fault);
     } else if (fault->action == SPEC_ACTION_LEAVE && !view_has(view, "gracePeriod")) {
-        fault->grace_ns = LEAVE_GRACE_NS;
+        fault->grace_ns = SPEC_GRACE_OF_NODE;
     }
     if (fault->is_recreated != 0) {
         check_recreate(build, view, fault);

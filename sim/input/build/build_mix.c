@@ -258,7 +258,7 @@ static bool is_one_shot(const struct spec_group *group)
 {
     bool is_all = true;
     for (uint32_t i = 0; i < spec_part_count(group); i++) {
-        is_all &= spec_program_of(spec_part(group, i))->one_shot == SPEC_ONE_SHOT_TRUE;
+        is_all &= spec_is_job(spec_program_of(spec_part(group, i)));
     }
     return is_all;
 }

@@ -445,7 +445,8 @@ static void check_image(struct build *build, struct view view, const struct spec
 void build_program(struct build *build, const struct yaml_node *options, struct spec_group *group)
 {
     const struct view view = view_of(build_program_object(), options);
-    const struct yaml_node *program_path = view_node(view_at(build->root, "system"), "programPath");
+    const struct view system = view_at(build->root, "system");
+    const struct yaml_node *program_path = view_node(system, "programPath");
     const uint32_t errors = build->diag->count;
     struct spec_program *program =
         arena_memdup(build->arena, spec_program_of(group), sizeof(*program));
@@ -481,6 +482,8 @@ void build_program(struct build *build, const struct yaml_node *options, struct 
                          build->arena);
     }
     vec_release(&entries);
+    program->settle_ns = view_number(system, "settle", 0);
+    program->tolerates_healed_exits = view_number(system, "healedExits", 0) != 0;
     if (build->diag->count == errors && !options->is_bad) {
         check_health(build, view, program);
         check_image(build, view, program);

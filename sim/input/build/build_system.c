@@ -388,6 +388,22 @@ static const struct schema_key system_keys[] = {
                     "in shell scripts and in 'setup'. A directory begins with '/', or with './' "
                     "if it is relative to the scenario file",
      .example = "/opt/postgresql-18/bin"},
+    {.name = "settle",
+     .type = SCHEMA_DURATION,
+     .max = 3600 * NS_PER_S,
+     .description = "Time for which the real programs run without load and faults before time 0, "
+                    "once they are all ready. Set-up jobs can then complete, and servers without a "
+                    "health check can start. After 35s, the default disk has written back the "
+                    "files of the first boot",
+     .example = "40s"},
+    {.name = "healedExits",
+     .type = SCHEMA_CHOICE,
+     .choices = "fail|tolerate",
+     .description = "Whether a real program may exit with an error if its restart policy restarts "
+                    "it. By default, the check process.runs fails. With 'tolerate', the summary "
+                    "lists such exits. A crash by a signal still fails, and so does a program that "
+                    "keeps exiting after the faults",
+     .example = "tolerate"},
     {.name = "cpuCosts",
      .type = SCHEMA_TEXT,
      .description = "File with the CPU costs of the real programs, relative to the scenario file. "

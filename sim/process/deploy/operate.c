@@ -14,6 +14,7 @@
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
 #include "sim/host/program/first_boot.h"
+#include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
@@ -168,6 +169,38 @@ static struct signature sign_exit(struct process *process)
     return signature_of_program(&program);
 }
 
+/* Only a job gets another try after a crash. */
+static bool can_retry(const struct process *process, int status)
+{
+    return lifecycle_can_retry(process->env) && (spec_is_job(program_options(process->env)) ||
+                                                 !process->has_status || !healing_is_crash(status));
+}
+
+static const char *hint_for(const struct process *process, int status)
+{
+    struct sq_env *env = process->env;
+    const char *hint = lifecycle_hint(env);
+    const bool is_healable = process->has_status && process->stop_signal == 0 &&
+                             healing_could_cover(env, status) && !healing_covers(env, status) &&
+                             !lifecycle_can_retry(env);
+    return is_healable && hint[0] == '\0'
+               ? " (to let its restart policy cover that, write 'system.healedExits: tolerate')"
+               : hint;
+}
+
+static void describe_exit(struct process *process, const char *cause, char *text, size_t size)
+{
+    const char *uncaught = log_uncaught_line(process);
+    const char *fatal = uncaught != NULL ? uncaught : log_fatal_line(process);
+    char name[READY_NAME_SIZE];
+    ready_name_waiter(process->env, name, sizeof(name));
+    (void)snprintf(text, size, "%s %s%s%s%s%s%s; its last output: %s", name, process->end,
+                   process->stop_signal != 0 ? PHRASE_STOPPING : "", cause,
+                   hint_for(process, process->end_status & ~WCOREFLAG),
+                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
+                   log_last_line(process));
+}
+
 void operate_exit(struct process *process)
 {
     SHM_ASSERT(process->end[0] != '\0');
@@ -189,14 +222,9 @@ void operate_exit(struct process *process)
                    : is_correct && !is_orderly ? ", as expected"
                                                : "");
     print_event(process, "squall", text);
-    const char *uncaught = log_uncaught_line(process);
-    const char *fatal = uncaught != NULL ? uncaught : log_fatal_line(process);
-    char name[READY_NAME_SIZE];
-    ready_name_waiter(env, name, sizeof(name));
-    (void)snprintf(text, sizeof(text), "%s %s%s%s%s%s; its last output: %s", name, process->end,
-                   signal != 0 ? PHRASE_STOPPING : "", cause, fatal != NULL ? "; its error: " : "",
-                   fatal != NULL ? fatal : "", log_last_line(process));
-    if (!is_correct && !is_completed) {
+    describe_exit(process, cause, text, sizeof(text));
+    const bool is_healed = signal == 0 && process->has_status && healing_covers(env, status);
+    if (!is_correct && !is_completed && (!is_healed || can_retry(process, status))) {
         (void)inspect_blame_crash(process);
     }
     if (signal != 0 && first_boot_is_trial(env)) {
@@ -216,8 +244,10 @@ void operate_exit(struct process *process)
             services_on_completion(env, true);
         }
         operator_expected_exit(env);
-    } else if (lifecycle_can_retry(env)) {
+    } else if (can_retry(process, status)) {
         lifecycle_retry(env, &(struct lifecycle_failure){text, sign_exit(process)});
+    } else if (is_healed) {
+        healing_restart(env, status, &(struct lifecycle_failure){text, sign_exit(process)});
     } else {
         lifecycle_on_failure(env);
         program_fail(env, text, sign_exit(process));

@@ -114,7 +114,7 @@ static void report(struct process *process, const char *phrase)
     char name[READY_NAME_SIZE];
     char text[READY_NAME_SIZE + VIOLATION_BYTES];
     ready_name_waiter(process->env, name, sizeof(name));
-    (void)snprintf(text, sizeof(text), "%s %.420s", name, phrase);
+    (void)snprintf(text, sizeof(text), "%s %.420s%s", name, phrase, lifecycle_hint(process->env));
     inspect_unready(process);
     log_flush(process, 0);
     ready_fail(process, text, (struct signature_program){.phrase = phrase},

@@ -82,6 +82,10 @@ int container_stop_signal(const struct spec_program *options)
 const char *container_check_options(const struct spec_program *options)
 {
     const char *directory = options->working_directory;
+    if (strcasecmp(options->stop_signal, "auto") != 0 && parse_signal(options->stop_signal) == 0) {
+        return "stopSignal: it is no signal. Write a name or a number, such as SIGINT, INT, 2 or "
+               "SIGRTMIN+3";
+    }
     if (!spec_has_image(options)) {
         return options->command.count == 0
                    ? "command: no program is given; for example, write 'command: [redis-server]'"

@@ -86,8 +86,7 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
 static bool must_run(struct node *node)
 {
     return !lifecycle_has_completed(node) && program_is_member(&node->env, node->index) &&
-           (node->model != &model_process ||
-            spec_program_of(node->group)->one_shot != SPEC_ONE_SHOT_TRUE);
+           (node->model != &model_process || !spec_is_job(spec_program_of(node->group)));
 }
 
 /* A service may have restarted until its dependencies were up. */

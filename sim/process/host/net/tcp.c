@@ -15,6 +15,7 @@
 #include "sim/process/host/kept_state.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
+#include "sim/host/program/services.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -232,6 +233,9 @@ static void fail(struct process *process, uint32_t socket, int error)
     process->streams->changes++;
     traffic_fail(stream->traffic);
     kernel_abort(stream->tcp);
+    if (stream->kind == STREAM_NODE && own->state == SOCKET_CONNECTING) {
+        services_on_connect(process->env, stream->peer, false);
+    }
     stream->kind = STREAM_NONE;
     if (own->state != SOCKET_CONNECTING && own->state != SOCKET_OPEN) {
         return;
@@ -473,6 +477,7 @@ static void on_numbered(struct process *process, uint32_t socket, const struct m
         stream->peer_id = message->from;
         tcp_flow_negotiate(process, stream);
         traffic_establish(stream->traffic);
+        services_on_connect(process->env, stream->peer, true);
         if (stream->peer == process->env->self && shm_address_is_loopback(own->inet.peer.address)) {
             own->tcp.peer = find_socket(process, message->from);
             socket_at(process, own->tcp.peer)->tcp.peer = socket;

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/healing.h"
+
+#include "sim/base/order.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/fault/fault.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/services.h"
+#include "sim/spec/interference.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+
+#define STABLE_NS       (10 * NS_PER_S) /* after which Docker regards a start as successful */
+#define SIGNAL_STATUS   128
+#define LOOP_ERRORS_MIN 2
+
+static int64_t uptime_ns(const struct node *node)
+{
+    return world_now(node->world) - node->supervisor.started_ns;
+}
+
+/* ---------------------------------------------------------------------------------------- exits */
+
+/* A program may send itself a signal that asks it to stop. */
+bool healing_is_crash(int status)
+{
+    const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - SIGNAL_STATUS;
+    return signal > 0 && (signal <= SIGSYS || WIFSIGNALED(status)) && signal != SIGHUP &&
+           signal != SIGINT && signal != SIGTERM;
+}
+
+void healing_on_connect(struct node *node, sq_node peer, bool is_accepted)
+{
+    struct healing *healing = services_healing(node);
+    if (healing->refused_incarnation != node->env.incarnation) {
+        healing->refused_incarnation = node->env.incarnation;
+        healing->refusers = (struct node_set){{0}};
+    }
+    (is_accepted ? node_set_remove : node_set_add)(&healing->refusers, peer);
+}
+
+/* Time 0 cannot wait for a server that has no readiness condition, so it may still be starting. */
+static bool was_refused_by_starter(const struct node *node)
+{
+    const struct healing *healing = services_healing(node);
+    struct world *world = node->world;
+    const bool is_calm = fault_injections(world->faults) == 0;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct node *peer = &world->nodes[i];
+        if (healing->refused_incarnation == node->env.incarnation &&
+            node_set_has(&healing->refusers, i) &&
+            (is_calm || (peer->state == NODE_UP && !lifecycle_has_listened(peer))) &&
+            world_now(world) < lifecycle_ready_timeout_ns(&peer->env)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A server that has just opened its port may reject its clients for a moment longer. */
+static bool awaits_dependency(const struct node *node)
+{
+    const uint32_t waiting = services_healing(node)->waiting_incarnation;
+    return lifecycle_is_service(node) &&
+           (was_refused_by_starter(node) ||
+            (waiting != 0 && waiting + 1 == node->env.incarnation && uptime_ns(node) < STABLE_NS &&
+             fault_injections(node->world->faults) == 0));
+}
+
+bool healing_could_cover(struct sq_env *env, int status)
+{
+    const struct node *node = node_of(env);
+    return !healing_is_crash(status) && supervisor_will_restart(node) &&
+           (status != 0 || node->group->host.restart.is_always);
+}
+
+bool healing_covers(struct sq_env *env, int status)
+{
+    const struct node *node = node_of(env);
+    return healing_could_cover(env, status) &&
+           (status == 0 || spec_program_of(node->group)->tolerates_healed_exits ||
+            awaits_dependency(node));
+}
+
+static void record_error(struct node *node, const struct lifecycle_failure *failure)
+{
+    struct world *world = node->world;
+    struct healing *healing = services_healing(node);
+    const uint64_t injections = fault_injections(world->faults);
+    const bool is_disturbed = fault_can_delay(world->faults);
+    if (!is_disturbed && !healing->was_disturbed && injections == healing->injections) {
+        healing->calm_uptime_ns = max_i64(healing->calm_uptime_ns, uptime_ns(node));
+    }
+    if (was_refused_by_starter(node)) {
+        healing->waiting_incarnation = node->env.incarnation;
+    }
+    healing->injections = injections;
+    healing->was_disturbed = is_disturbed;
+    healing->late_errors += world->is_auditing ? 1 : 0;
+    healing->failure = lifecycle_copy_failure(world, failure);
+}
+
+void healing_restart(struct sq_env *env, int status, const struct lifecycle_failure *failure)
+{
+    struct node *node = node_of(env);
+    struct world *world = node->world;
+    const char *group = spec_part_of(&world->spec->groups[node->group_index], node->index)->name;
+    const int code = WIFSIGNALED(status) ? SIGNAL_STATUS + WTERMSIG(status) : WEXITSTATUS(status);
+    char subject[NOTES_SUBJECT_SIZE];
+    char text[64];
+    (void)snprintf(subject, sizeof(subject), "%s, status %d", group, code);
+    (void)snprintf(text, sizeof(text), "exited with status %d, and was restarted", code);
+    notes_add(&world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
+    env->trace->sometimes(env, "process.healed-exit");
+    services_healing(node)->healed_incarnation = env->incarnation;
+    if (status != 0) {
+        record_error(node, failure);
+    }
+    operator_expected_exit(env);
+}
+
+/* ----------------------------------------------------------------------------- the end of a run */
+
+/* A node that has failed without any fault may do so periodically. */
+static int64_t stable_ns(const struct node *node)
+{
+    const int64_t calm_ns = services_healing(node)->calm_uptime_ns;
+    return max_i64(STABLE_NS, time_add(calm_ns, calm_ns));
+}
+
+bool healing_is_unstable(const struct node *node)
+{
+    const struct healing *healing = services_healing(node);
+    return healing->failure != NULL && !lifecycle_has_succeeded(node) &&
+           (node->state == NODE_DOWN ? healing->healed_incarnation == node->env.incarnation
+                                     : uptime_ns(node) < stable_ns(node));
+}
+
+/* The node's backoff can follow that of a dependency. */
+int64_t healing_delay_ns(const struct node *node)
+{
+    const int64_t once_ns = time_add(node->group->host.restart.delay_max_ns, stable_ns(node));
+    return services_healing(node)->healed_incarnation != 0 ? time_add(once_ns, once_ns) : 0;
+}
+
+void healing_report_loop(struct node *node)
+{
+    const struct healing *healing = services_healing(node);
+    struct world *world = node->world;
+    char duration[32];
+    if (!healing_is_unstable(node) || healing->late_errors < LOOP_ERRORS_MIN) {
+        return;
+    }
+    units_format_duration((world_now(world) - world->limit_ns) / NS_PER_S * NS_PER_S, duration,
+                          sizeof(duration));
+    program_violate(
+        &node->env,
+        arena_printf(&world->arena,
+                     "the node kept exiting, %u times in the final %s without faults: %s",
+                     healing->late_errors, duration, healing->failure->text),
+        healing->failure->signature);
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Exits of a server that do not fail process.runs, because its restart policy heals them:
+ *
+ *   - an exit with status 0, if the policy also restarts after a success;
+ *   - an exit with an error while a dependency is still starting;
+ *   - with `system.healedExits: tolerate`, any other exit with an error.
+ *
+ * A crash is never healed. A node that has exited with an error must be stable at the end of the
+ * run, for which services.h waits. lifecycle.h handles jobs, and exits before time 0. */
+#ifndef SQUALL_SIM_HEALING_H
+#define SQUALL_SIM_HEALING_H
+
+#include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
+
+/* The state of one node, which services.c stores. */
+struct healing {
+    struct node_set refusers; /* the peers that refused the latest connection of... */
+    uint32_t refused_incarnation;
+    uint32_t waiting_incarnation; /* the latest that exited after such a refusal */
+    uint32_t healed_incarnation;  /* the latest whose exit was healed */
+    uint32_t late_errors;         /* exits with an error after the time limit */
+    uint64_t injections;          /* at the latest exit */
+    bool was_disturbed;           /* likewise: a fault was active */
+    int64_t calm_uptime_ns;       /* the longest time from a start to an error that no fault met */
+    const struct lifecycle_failure *failure; /* the latest exit with an error; NULL: none */
+};
+
+/* ------------------------------------------------------------------------------- for the model */
+
+/* The statuses are those of wait(2). */
+
+/* Also true for the status 128+N, with which a shell or an init process reports its child's crash.
+ */
+bool healing_is_crash(int status);
+bool healing_covers(struct sq_env *env, int status);
+/* True if `healedExits: tolerate` would cover the exit. */
+bool healing_could_cover(struct sq_env *env, int status);
+/* Reports a covered exit, and ends the node's process. */
+_Noreturn void healing_restart(struct sq_env *env, int status,
+                               const struct lifecycle_failure *failure);
+
+/* ------------------------------------------------------------------------------ for the engine */
+
+void healing_on_connect(struct node *node, sq_node peer, bool is_accepted);
+/* True if the node has exited with an error, and has not run for long enough since. */
+bool healing_is_unstable(const struct node *node);
+/* The time that the node may need beyond its `readyTimeout`, to return and to prove stable. */
+int64_t healing_delay_ns(const struct node *node);
+/* Call at the end of the run. Fails process.runs if the node keeps exiting. */
+void healing_report_loop(struct node *node);
+
+#endif
