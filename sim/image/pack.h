@@ -33,7 +33,9 @@ struct pack_inode {
     uint32_t group;
     uint32_t links;  /* as st_nlink: for a directory, 2 plus its subdirectories */
     uint32_t parent; /* of a directory; the root is its own parent; PACK_NONE for other types */
-    uint32_t unused;
+    /* Not 0: the mode of a host file, which `mode` replaces. Programs must then see neither this
+     * nor `user` and `group`, and the digest does not cover them. */
+    uint32_t host_mode;
 };
 
 struct pack_entry {

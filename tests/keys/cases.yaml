@@ -893,7 +893,7 @@ exceptions:
   - keys: "model.process.{image,imagePath,imageHint,entrypoint,user,extraGroups,workingDirectory,init,upgradeImage}"
     kinds: anywhere
     reason: They need an image, which tests/cli/containers.sh and tests/image/sources.py have.
-  - keys: "model.process.{mounts,readOnly} faults[].recreate"
+  - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
     reason: They need an image, which tests/cli/container_files.sh has.
   - keys: "load.*.requests* client.retry.retryOnStatus"

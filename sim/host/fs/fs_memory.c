@@ -43,6 +43,9 @@ uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
     if (fs->volume != NULL) {
         fs_volume_enter(fs);
     }
+    if (call->method == DISK_SYNC && call->inode != NULL) {
+        fs_layer_on_sync(fs, call->inode);
+    }
     if (!fs_is_in_memory(fs)) {
         return env_disk_begin(fs->env, fs, fs->disk, call);
     }

@@ -5,6 +5,9 @@
 #ifndef SQUALL_PROCESS_SHM_CONTAINER_H
 #define SQUALL_PROCESS_SHM_CONTAINER_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
 #define CONTAINER_PID       1
 #define CONTAINER_INIT      "/sbin/docker-init" /* argv[0] of process 1 with the option `init` */
 #define CONTAINER_SHELL     "/bin/sh"
@@ -18,6 +21,15 @@ struct shm_container {
     char user[CONTAINER_NAME_SIZE]; /* USER or USER:GROUP; "": root */
     char groups[4096];              /* `extraGroups`, each with a NUL; "" ends the list */
     char directory[4096];
+    uint64_t capabilities; /* of root */
+    bool is_stdin_open;
+    /* The pipes behind the standard output and error of the main program. */
+    struct shm_container_pipe {
+        uint32_t description; /* 0: there is none yet */
+        uint32_t user;
+        uint32_t group;
+        uint32_t mode;
+    } pipes[2];
     char failure[384]; /* why a required process cannot start; "": none has failed */
 };
 
