@@ -180,10 +180,10 @@ static void doubt_if_withheld(const struct judging *judging, const struct limit 
 static void take_lost_program(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     *(bool *)judging->context |=
-        !spec_accepts(judging->asked->cells[cell].spec, "fatal-refusal", row->values[0].text);
+        !spec_accepts(judging->asked->cells[cell].spec, row->values[1].text, row->values[0].text);
 }
 
-/* The requests may have failed only because squall made their server fail. */
+/* The requests may have failed only because squall made their server fail, or could not log in. */
 static void doubt_if_refused(struct judging *judging, const struct limit *limit,
                              struct threshold_outcome *judged)
 {
@@ -194,13 +194,13 @@ static void doubt_if_refused(struct judging *judging, const struct limit *limit,
     bool has_lost_program = false;
     judging->context = &has_lost_program;
     judging_ask_cell(judging,
-                     "SELECT DISTINCT t.subject FROM note t CROSS JOIN run r USING(run_id) WHERE "
-                     "t.kind='fatal-refusal' AND r.cell_id=?1",
+                     "SELECT DISTINCT t.subject, t.kind FROM note t CROSS JOIN run r USING(run_id) "
+                     "WHERE t.kind IN ('fatal-refusal', 'rejected-login') AND r.cell_id=?1",
                      limit->cell, take_lost_program);
     judging->context = outer;
     if (has_lost_program) {
         judged->verdict = THRESHOLD_UNDECIDED;
-        judged->reason = "a refusal by squall made a program fail";
+        judged->reason = "squall made a program fail, or could not log in";
     }
 }
 

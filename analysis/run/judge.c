@@ -358,7 +358,7 @@ static struct goodput_recovery judge_recovery(struct judge *judge, const struct 
     const bool is_excused = end->has_lost_program && !has_recovered;
     if (is_excused) {
         text_clear(&why);
-        text_add(&why, "a refusal by squall made a program fail");
+        text_add(&why, "squall made a program fail, or could not log in");
     }
     if (is_excused || goodput_recovery_is_open(&recovery)) {
         row->is_unknown = true;

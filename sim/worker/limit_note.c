@@ -2,6 +2,8 @@
 #include "sim/worker/limit_note.h"
 
 #include "sim/base/units.h"
+#include "sim/client/load.h"
+#include "sim/client/load_tally.h"
 #include "sim/host/node.h"
 #include "sim/spec/interference.h"
 #include "sim/worker/crash/stack_text.h"
@@ -102,11 +104,24 @@ void limit_note_add(const struct world *world, struct run_result *result)
     }
 }
 
+uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *note)
+{
+    const bool is_login = note->kind == interference_note(INTERFERENCE_REJECTED_LOGIN);
+    for (uint32_t i = 0; is_login && i < world->load_count; i++) {
+        if (world->spec->loads[i].client.target_group == world->nodes[note->node].group_index &&
+            load_tally_success_ns(load_tally(world->loads[i])) > 0) {
+            return SQ_NOTE_SERVER_ERROR;
+        }
+    }
+    return note->kind;
+}
+
 bool limit_note_has_lost_program(const struct world *world)
 {
     for (uint32_t i = 0; i < world->notes.items.count; i++) {
         const struct notes_item *note = vec_at(&world->notes.items, i);
-        if (note->kind == interference_note(INTERFERENCE_FATAL_REFUSAL)) {
+        if (note->kind == interference_note(INTERFERENCE_FATAL_REFUSAL) ||
+            limit_note_kind_of(world, note) == interference_note(INTERFERENCE_REJECTED_LOGIN)) {
             return true;
         }
     }

@@ -23,7 +23,10 @@ void limit_note_adopt(const struct run_result *from, struct run_result *result);
 /* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.
  */
 void limit_note_set_killed(struct run_result *result, const struct run_spec *spec, uint64_t seed);
-/* True if a refusal by squall has made a program fail. */
+/* The kind under which the results list a note. A rejected login is only an error of the server if
+ * its group has served a load in this run, because the credentials are then right. */
+uint32_t limit_note_kind_of(const struct world *world, const struct notes_item *note);
+/* True if a refusal by squall has made a program fail, or if its clients could not log in. */
 bool limit_note_has_lost_program(const struct world *world);
 
 #endif

@@ -83,7 +83,7 @@ static void tell_episode(const struct failure_trace *run, const struct episode *
 static const char *find_untested(const struct run_spec *spec, const struct run_result *result)
 {
     static const enum interference_kind kinds[] = {
-        INTERFERENCE_FATAL_REFUSAL,
+        INTERFERENCE_FATAL_REFUSAL, INTERFERENCE_REJECTED_LOGIN,
         INTERFERENCE_NOTHING_CHECKED, INTERFERENCE_UNFINISHED_WORKLOAD, INTERFERENCE_SHARED_IPC,
         INTERFERENCE_SHARED_DURABILITY, INTERFERENCE_UNTESTED_SERVICE, INTERFERENCE_UNTESTED_LOAD,
         INTERFERENCE_UNTESTED_POLICY};

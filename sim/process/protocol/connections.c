@@ -8,6 +8,8 @@
 #include "sim/host/program/program_load.h"
 #include "sim/process/host/net/tcp.h"
 
+#include <stdio.h>
+
 #define REDIS_PORT 6379
 
 static uint32_t session_connections(const struct process *process)
@@ -44,6 +46,9 @@ static struct connection *connect_at(struct process *process, const struct proto
         connection->protocol = protocol;
         connection->socket = tcp_open_client(process, connection_port(process),
                                              shm_client_address(index), connection);
+        if (connection->socket != SHM_SOCKETS && protocol->opened != NULL) {
+            protocol->opened(process, connection);
+        }
     }
     return connection->socket == SHM_SOCKETS ? NULL : connection;
 }
@@ -83,6 +88,26 @@ void connection_note_busy(struct process *process, struct sq_reply_to reply_to)
         program_interfere(process->env, INTERFERENCE_BUSY_CONNECTIONS,
                           "squall rejected requests that found no free connection to the group");
     }
+}
+
+const char *connection_credential(const struct process *process, const char *key,
+                                  const char *fallback)
+{
+    const char *text = spec_find_entry(program_options(process->env)->credentials, key);
+    return text != NULL && text[0] != '\0' ? text : fallback;
+}
+
+void connection_note_rejection(struct process *process, const char *cause)
+{
+    char plain[256];
+    char text[320];
+    size_t length = 0;
+    for (; cause[length] != '\0' && length + 1 < sizeof(plain); length++) {
+        plain[length] = (char)(cause[length] >= ' ' && cause[length] <= '~' ? cause[length] : '?');
+    }
+    (void)snprintf(text, sizeof(text), "squall's client has no access (%.*s), in the group",
+                   (int)length, plain);
+    program_interfere(process->env, INTERFERENCE_REJECTED_LOGIN, text);
 }
 
 void connection_push(struct connection *connection, struct pending *pending)

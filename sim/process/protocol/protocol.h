@@ -37,6 +37,8 @@ struct protocol_ops {
      * bytes must be consumed. NULL: the output is discarded. */
     size_t (*receive)(struct process *process, struct connection *connection, const char *data,
                       size_t size);
+    /* connection_for_session or connection_for_signals has connected. */
+    void (*opened)(struct process *process, struct connection *connection);
     /* The program closed the connection. Its pending requests have already failed. */
     void (*closed)(struct process *process, struct connection *connection);
     /* A timer of the protocol expired. Its tag must differ from the TIMER_ constants. */
@@ -101,6 +103,11 @@ bool connection_send(struct process *process, struct connection *connection, con
                      size_t size);
 /* Records that squall rejects a request, because its connections are busy or full. */
 void connection_note_busy(struct process *process, struct sq_reply_to reply_to);
+/* The value of a key of the option `credentials`, or `fallback` if it is absent or empty. */
+const char *connection_credential(const struct process *process, const char *key,
+                                  const char *fallback);
+/* Records that the server does not accept the credentials. */
+void connection_note_rejection(struct process *process, const char *cause);
 /* Appends to the queue, which takes ownership. `pending` must come from env->mem. */
 void connection_push(struct connection *connection, struct pending *pending);
 /* Removes the oldest entry, which the caller frees. The queue must not be empty. */

@@ -5,6 +5,7 @@
 
 #include "sim/host/program/program_load.h"
 #include "sim/process/deploy/roles.h"
+#include "sim/process/host/net/tcp.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,6 +90,7 @@ static bool fits(const struct awaited *awaited, const struct resp_value *answer,
     case EXPECT_SUM:
     case EXPECT_WORDS:
     case EXPECT_NOTHING:
+    case EXPECT_LOGIN:
     case EXPECT_SLOTS:
         break;
     }
@@ -226,6 +228,14 @@ static void note_error(struct process *process, const struct resp_value *answere
                      text);
 }
 
+static void note_rejection(struct process *process, const struct resp_value *error)
+{
+    char text[200];
+    (void)snprintf(text, sizeof(text), "the server replied `%.*s`",
+                   (int)(error->size < 160 ? error->size : 160), error->text);
+    connection_note_rejection(process, text);
+}
+
 static struct connection_state *connection_state_of(struct sq_env *env,
                                                     struct connection *connection)
 {
@@ -245,6 +255,9 @@ static enum sq_status check_answer(struct process *process, const struct awaited
         program_interfere(
             env, INTERFERENCE_CROSS_SLOT,
             "Redis Cluster rejected transactions over several hash slots (CROSSSLOT) in the group");
+    }
+    if (resp_is_error(answered, "NOAUTH")) {
+        note_rejection(process, answered);
     }
     if (answered->kind == '-') {
         return status_of(answered);
@@ -350,7 +363,7 @@ static bool on_cluster_answer(struct process *process, struct connection *connec
         redis_receive_slots(process, awaited, answered);
         return true;
     }
-    if (awaited->expected == EXPECT_NOTHING) {
+    if (awaited->expected == EXPECT_NOTHING || awaited->expected == EXPECT_LOGIN) {
         return true;
     }
     if (!redis_is_redirection(answered) || awaited->expected == EXPECT_WORDS ||
@@ -387,6 +400,14 @@ static size_t redis_receive(struct process *process, struct connection *connecti
         }
         SHM_ASSERT(answered.raw_size <= size - used);
         used += answered.raw_size;
+        if (answered.kind == '-' && connection->first != NULL &&
+            ((struct awaited *)connection->first)->expected == EXPECT_LOGIN) {
+            /* The commands behind it may run as the default user, or in another database. */
+            note_rejection(process, &answered);
+            tcp_close_client(process, connection->socket);
+            connection_closed(process, connection, false);
+            return 0;
+        }
         if (connection->first != NULL) {
             struct awaited *awaited = (struct awaited *)connection_pop(connection);
             if (answered.kind == '-' && awaited->is_followed && awaited->expected != EXPECT_ROLE &&
@@ -418,6 +439,7 @@ const struct protocol_ops protocol_redis = {
     .start = redis_start,
     .request = redis_request,
     .receive = redis_receive,
+    .opened = redis_log_in,
     .closed = redis_closed,
     .signal = redis_tell,
     .read_log = redis_read_log,

@@ -30,6 +30,7 @@ enum expected {
     EXPECT_ITEM,
     EXPECT_WORDS,   /* the response to a `tell`, which is only logged */
     EXPECT_NOTHING, /* the response is ignored: ASKING, READONLY, or WAIT after an error */
+    EXPECT_LOGIN,   /* the response to AUTH or SELECT */
     EXPECT_SLOTS,   /* the response to CLUSTER SLOTS */
 };
 
@@ -91,6 +92,7 @@ static inline bool redis_reads_any(const struct process *process)
 const char *redis_refuse(const struct spec_program *options);
 void redis_start(struct process *process);
 void redis_request(struct process *process, const struct sq_request *request);
+void redis_log_in(struct process *process, struct connection *connection);
 void redis_tell(struct process *process, int64_t which);
 
 /* Starts a new epoch if the role may have changed, and returns the current one. */

@@ -46,6 +46,11 @@ static const char script[] =
 /* Inline commands carry keys without quotes. */
 const char *redis_refuse(const struct spec_program *options)
 {
+    const char *database = spec_find_entry(options->credentials, "database");
+    if (database != NULL && database[strspn(database, "0123456789")] != '\0' &&
+        strstr(database, "${{") == NULL) {
+        return "credentials: a Redis database is a number, such as 0";
+    }
     const char *prefix = options->key_prefix;
     bool is_valid = strlen(prefix) <= REDIS_PREFIX_MAX;
     for (const char *at = prefix; *at != '\0'; at++) {
@@ -163,6 +168,44 @@ static char *append_bulk(char *at, const char *head, size_t length, uint32_t pad
         memset(at + 1, 'x', padding - 1);
     }
     return stpcpy(at + padding, "\r\n");
+}
+
+/* Sends a command of the login, without waiting for the response. */
+static void put_login(const struct writing *writing, const char *const *words, uint32_t count)
+{
+    struct sq_env *env = writing->process->env;
+    size_t size = WAIT_SIZE;
+    for (uint32_t i = 0; i < count; i++) {
+        size += strlen(words[i]) + WAIT_SIZE;
+    }
+    char *text = env->mem->alloc(env, size);
+    char *end = stpcpy(append_number(stpcpy(text, "*"), count), "\r\n");
+    for (uint32_t i = 0; i < count; i++) {
+        end = append_bulk(end, words[i], strlen(words[i]), 0);
+    }
+    if (size <= connection_room(writing->process, writing->connection)) {
+        put_prelude(writing, text, EXPECT_LOGIN);
+    } else {
+        connection_note_rejection(writing->process, "the credentials are too long");
+    }
+    env->mem->free(env, text);
+}
+
+/* AUTH with a user needs Redis 6. */
+void redis_log_in(struct process *process, struct connection *connection)
+{
+    const struct writing writing = {.process = process, .connection = connection};
+    const char *user = connection_credential(process, "user", NULL);
+    const char *password = connection_credential(process, "password", "");
+    const char *database = connection_credential(process, "database", NULL);
+    if (user != NULL) {
+        put_login(&writing, (const char *[]){"AUTH", user, password}, 3);
+    } else if (password[0] != '\0') {
+        put_login(&writing, (const char *[]){"AUTH", password}, 2);
+    }
+    if (database != NULL) {
+        put_login(&writing, (const char *[]){"SELECT", database}, 2);
+    }
 }
 
 static bool is_write(uint32_t kind)

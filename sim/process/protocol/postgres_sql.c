@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Every statement is atomic at each isolation level, so only transactions with several steps can
+ * show anomalies. Keys and values are stored as signed numbers with the same bits. */
+#include "sim/process/protocol/postgres_sql.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#define ID_KEY    INT64_C(-1) /* of the row that counts unique IDs */
+#define INDEX_MAX (INT32_MAX / 2)
+#define NUMBER    "%" PRId64
+#define UPSERT(column, value)                                                                      \
+    "INSERT INTO squall_kv AS t (key, " column ") VALUES (" NUMBER ", " value ") "                 \
+    "ON CONFLICT (key) DO UPDATE SET " column " = "
+
+/* `taken` lets UPDATE return the element that it has removed from the list. */
+const char postgres_sql_create[] =
+    "CREATE TABLE IF NOT EXISTS squall_kv "
+    "(key bigint PRIMARY KEY, value bigint, padding text, list bigint[], taken bigint)";
+
+__attribute__((format(printf, 3, 4))) static void add(struct sq_env *env, struct http_buffer *query,
+                                                      const char *format, ...)
+{
+    char text[384];
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    SHM_ASSERT(length > 0 && (size_t)length < sizeof(text));
+    http_buffer_add(env, query, text, (size_t)length);
+}
+
+bool postgres_sql_supports(uint32_t kind)
+{
+    return kind >= SQ_STEP_READ && kind <= SQ_STEP_ID && kind != SQ_STEP_SCAN;
+}
+
+void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query)
+{
+    static const char *const levels[] = {
+        [SPEC_ISOLATION_AUTO] = "",
+        [SPEC_ISOLATION_READ_COMMITTED] = " ISOLATION LEVEL READ COMMITTED",
+        [SPEC_ISOLATION_REPEATABLE_READ] = " ISOLATION LEVEL REPEATABLE READ",
+        [SPEC_ISOLATION_SERIALIZABLE] = " ISOLATION LEVEL SERIALIZABLE",
+    };
+    add(env, query, "BEGIN%s; SELECT pg_is_in_recovery()::int; ",
+        levels[program_options(env)->isolation]);
+}
+
+/* The padding is pseudorandom, because PostgreSQL would compress a repeated letter. */
+static void add_write(struct sq_env *env, struct http_buffer *query, const struct sq_step *step,
+                      uint32_t padding)
+{
+    add(env, query, "INSERT INTO squall_kv (key, value, padding) VALUES (" NUMBER ", " NUMBER ", '",
+        (int64_t)step->key, (int64_t)step->value);
+    char *letters = http_buffer_extend(env, query, padding);
+    uint64_t state = step->value;
+    for (uint32_t i = 0; i < padding; i++) {
+        state = state * UINT64_C(6364136223846793005) + 1;
+        letters[i] = (char)('a' + (state >> 32) % 26);
+    }
+    add(env, query,
+        "') ON CONFLICT (key) DO UPDATE SET value = excluded.value, padding = excluded.padding");
+}
+
+static void add_compare(struct sq_env *env, struct http_buffer *query, const struct sq_step *step)
+{
+    const int64_t key = (int64_t)step->key;
+    const int64_t value = (int64_t)step->value;
+    if (step->other == 0) {
+        add(env, query,
+            UPSERT("value", NUMBER) "excluded.value WHERE coalesce(t.value, 0) = 0 RETURNING 1",
+            key, value);
+    } else {
+        add(env, query,
+            "UPDATE squall_kv SET value = " NUMBER " WHERE key = " NUMBER " AND value = " NUMBER
+            " RETURNING 1",
+            value, key, (int64_t)step->other);
+    }
+}
+
+/* The elements of an SQL array are numbered from 1. */
+static void add_list(struct sq_env *env, struct http_buffer *query, const struct sq_step *step)
+{
+    const int64_t skipped = step->value < INDEX_MAX ? (int64_t)step->value : INDEX_MAX;
+    const int64_t count =
+        step->other != 0 && step->other < INDEX_MAX ? (int64_t)step->other : INDEX_MAX;
+    add(env, query,
+        "SELECT array_to_string(list[" NUMBER ":" NUMBER
+        "], ',') FROM squall_kv WHERE key = " NUMBER,
+        skipped + 1, skipped + count, (int64_t)step->key);
+}
+
+void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,
+                           const struct sq_step *step, uint32_t padding)
+{
+    SHM_ASSERT(postgres_sql_supports(step->kind));
+    const int64_t key = step->kind == SQ_STEP_ID ? ID_KEY : (int64_t)step->key;
+    const int64_t value = step->kind == SQ_STEP_ID ? 1 : (int64_t)step->value;
+    switch (step->kind) {
+    case SQ_STEP_READ:
+        add(env, query, "SELECT value FROM squall_kv WHERE key = " NUMBER, key);
+        break;
+    case SQ_STEP_WRITE:
+        add_write(env, query, step, padding);
+        break;
+    case SQ_STEP_COMPARE:
+        add_compare(env, query, step);
+        break;
+    case SQ_STEP_ADD:
+    case SQ_STEP_ID:
+        add(env, query,
+            UPSERT("value", NUMBER) "coalesce(t.value, 0) + excluded.value RETURNING value", key,
+            value);
+        break;
+    case SQ_STEP_LIST:
+        add_list(env, query, step);
+        break;
+    case SQ_STEP_TAKE:
+        add(env, query,
+            "UPDATE squall_kv SET taken = list[1], list = list[2:] WHERE key = " NUMBER
+            " AND cardinality(list) > 0 RETURNING taken",
+            key);
+        break;
+    default: /* append and include */
+        add(env, query, UPSERT("list", "'{" NUMBER "}'") "t.list || excluded.list %s", key, value,
+            step->kind == SQ_STEP_APPEND ? "RETURNING cardinality(list) - 1"
+                                         : "WHERE (t.list @> excluded.list) IS NOT TRUE");
+        break;
+    }
+}
