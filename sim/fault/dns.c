@@ -56,7 +56,7 @@ static bool randomize(struct fault_process *process, uint16_t type, struct dns_a
     if (type == ns_t_a) {
         const uint32_t offset = (uint32_t)rng_below(&process->what, DNS_RANDOM_COUNT);
         answer->records[answer->count++] =
-            (struct dns_record){SQ_NODE_NONE, DNS_RANDOM_FIRST + offset, NULL};
+            (struct dns_record){.node = SQ_NODE_NONE, .address = DNS_RANDOM_FIRST + offset};
     }
     return true;
 }

@@ -13,6 +13,7 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
@@ -197,6 +198,7 @@ static void plan_return(const struct fault_process *process, struct node *node)
     node->needs_new_address |= process->fault->has_new_address != 0;
     if (process->fault->is_recreated != 0) {
         disk_discard_layer(node->disk);
+        networks_recreate(node);
     }
 }
 

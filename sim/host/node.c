@@ -13,6 +13,7 @@
 #include "sim/base/time.h"
 #include "sim/fault/fault.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/program/program_load.h"
 #include "sim/spec/model.h"
 
@@ -551,16 +552,21 @@ static bool is_for_kernel(const struct packet *packet)
     return packet->kind == PACKET_MESSAGE && packet->slot == NET_SLOT_KERNEL;
 }
 
-/* True if no host has the packet's destination address any more. */
+/* True if no host has the packet's destination address any more. A stopped container still refuses
+ * the built-in clients, which stand for users who come through a published port. */
 static bool is_for_old_address(const struct node *node, const struct packet *packet)
 {
     return (node->state == NODE_DOWN && node->needs_new_address) ||
-           (packet->address != 0 && packet->address != node_latest_address(node));
+           (packet->address != 0 && !networks_has_address(node, packet->address)) ||
+           (is_for_kernel(packet) && networks_is_vacant(node, packet->address));
 }
 
 enum net_port node_port(const struct node *node, const struct packet *packet)
 {
     const bool is_awaited = packet->kind >= PACKET_REPLY && node->state == NODE_BOOTING;
+    if (is_for_kernel(packet) && networks_is_misdirected(node, packet)) {
+        return NET_PORT_CLOSED;
+    }
     if (node->host->is_off || node->host->is_suspended || is_for_old_address(node, packet)) {
         return NET_PORT_OFF;
     }

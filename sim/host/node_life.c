@@ -8,6 +8,7 @@
 #include "sim/client/read_back.h"
 #include "sim/fault/fault.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/program/networks.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
@@ -129,8 +130,11 @@ void node_boot(struct node *node)
 {
     ASSERT(node->state == NODE_DOWN);
     ASSERT(!node->host->is_off);
+    const bool has_moved = networks_on_start(node);
     if (node->needs_new_address) {
         take_new_address(node);
+    } else if (has_moved) {
+        operator_refresh(node->world);
     }
     node->life++;
     node->env.incarnation++;
@@ -213,6 +217,7 @@ void node_crash(struct node *node, enum sq_life how)
     if (node->needs_new_address) { /* the old address retransmits nothing */
         net_hang_up(node->world->net, node->index, false);
     }
+    networks_on_stop(node, how == SQ_LIFE_CRASH);
     fs_unmount(&node->env);
     disk_crash(node->disk);
     spec_end(node->model, &node->env);

@@ -33,16 +33,22 @@ struct spec_dns_name {
 #define SPEC_ATTACHMENTS_MAX 16   /* networks of one node */
 #define SPEC_ASSIGNED_MAX    4096 /* addresses in all subnets */
 
+/* The value of `extraHosts` for Docker's host, and that host's address on the default bridge. */
+#define SPEC_GATEWAY_NAME "host-gateway"
+#define SPEC_GATEWAY_TEXT "172.17.0.1"
+
 /* Addresses are IPv4 in host order. */
 struct spec_network {
     const char *name;
+    const char *dns_name; /* for NAME.NETWORK */
     uint32_t subnet;
     uint32_t prefix_bits; /* 0: it has no subnet, and its nodes use their default addresses */
 };
 
 struct spec_attachment {
     uint32_t network;
-    uint32_t address; /* 0: the network has no subnet */
+    uint32_t address; /* at the first start; 0: the network has no subnet */
+    bool can_change;  /* a later start may get another address in the subnet */
 };
 
 struct spec_alias {
@@ -50,31 +56,41 @@ struct spec_alias {
     uint64_t networks; /* a bit for each network on which it exists */
 };
 
+/* A name that only one node resolves. */
+struct spec_name_link {
+    const char *name;
+    const char *target;
+};
+
+/* A TCP port of Docker's host that leads to a node. */
+struct spec_published {
+    sq_node node;
+    uint16_t host_port;
+    uint16_t port;
+};
+
 /* The names and networks of one node. It is zeroed for a node that runs no program. */
 struct spec_host_names {
     struct spec_alias *names; /* the first is the node's name */
     struct spec_attachment *attachments;
+    struct spec_name_link *links;
+    const char *container_name; /* NULL: it has neither such a name nor an ID */
     uint32_t name_count;
     uint32_t attachment_count;
+    uint32_t link_count;
     uint64_t networks; /* a bit for each attachment */
     bool is_container; /* its names exist only while it runs */
+    bool has_image;    /* so do its addresses */
+    bool is_dynamic;   /* the option `dynamicAddress` */
 };
 
-/* The options `hostname`, `aliases` and `networks` of all programs. */
+/* The names, networks and published ports of all programs. */
 struct spec_topology {
     const struct spec_host_names *hosts; /* by node */
     const struct spec_network *networks;
+    const struct spec_published *published;
+    uint32_t published_count;
 };
-
-/* The node's first address in a subnet; 0: it has none. */
-static inline uint32_t spec_assigned_address(const struct spec_host_names *host)
-{
-    uint32_t address = 0;
-    for (uint32_t i = 0; i < host->attachment_count && address == 0; i++) {
-        address = host->attachments[i].address;
-    }
-    return address;
-}
 
 struct spec_dns {
     const char *domain;  /* "": none */

@@ -49,6 +49,20 @@ first='sh, -c, "getent hosts all.corp db.corp; getent ahostsv6 db; sleep 9"' \
     pair 'networks: {n: []}' 'networks: {n: [db, 10.200.0.7]}' 'dns: {domain: corp, ipv6: true, names: [{name: all, selector: {group: b}}]}'
 expect 0 'fd00::ac8:7 +all.corp' 'fd00::ac8:7 +db.corp' -- squall replay pair.yaml --allow-processes --seed 1 --program-log
 
+# A name that has only children exists, and one without any does not.
+first='sh, -c, "for name in corp db.corp other.corp; do getent ahostsv4 $name.; done; sleep 9"' \
+    pair '' '' 'dns: {domain: corp, names: [{name: primary.db, selector: {group: b}}]}'
+expect 0 'DNS A corp: NOERROR, answers: 0' 'DNS A db.corp: NOERROR, answers: 0' 'DNS A other.corp: NXDOMAIN' -- \
+    squall replay pair.yaml --allow-processes --seed 1 --log node=a-1 --no-syscalls
+
+# Only one node can publish a port of the host.
+nodes=2 pair "ports: ['80:80/udp', '127.0.0.1:81:80']" "ports: ['79-80:80', '127.0.0.2:81-82:80']"
+expect 0 '!warning' -- squall check pair.yaml
+nodes=2 pair '' "ports: ['80:80']"
+expect 0 @conflicting-keys -- squall check pair.yaml
+pair "ports: ['127.0.0.1:80:81']" "ports: ['80:80']"
+expect 0 @conflicting-keys -- squall check pair.yaml
+
 # refuses PATTERN FIRST SECOND [LINE]
 refuses()
 {
@@ -58,9 +72,12 @@ refuses()
 refuses @invalid-name 'hostname: a b' ''
 refuses @invalid-name 'aliases: [a..b]' ''
 refuses @too-large "hostname: $(printf 'a%.0s' {1..60}).example" ''
-refuses @invalid-option 'extraHosts: {x: host-gateway}' ''
+refuses @invalid-option 'extraHosts: {x: gateway}' ''
 for address in 1.2.3 127.0.0.2 224.0.0.1 10.0.0.0/31 '"fd00::1"'; do
     refuses @invalid-option "networks: {n: [$address]}" ''
+done
+for port in 80 0:80 81-80:80 80:80/ip localhost:80:80; do
+    refuses @invalid-option "ports: ['$port']" ''
 done
 refuses @inconsistent-values 'networks: {n: [172.20.0.2, 172.20.0.3]}' ''
 refuses @inconsistent-values 'networks: {n: [172.20.0.0/24]}' 'networks: {n: [172.21.0.0/24]}'

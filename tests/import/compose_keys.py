@@ -71,12 +71,13 @@ services:
   deploy.restart_policy.max_attempts:
     [{deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}}, host.restart.maxRetries, '2']
   hostname: [h, options.hostname, h]
-  domainname: [{hostname: h, domainname: example.org}, options.hostname, h.example.org]
-  container_name: [c, options.aliases, [app, c]]
-  links: [['other:db'], other.options.aliases.2, db]
-  extra_hosts: [['a:10.1.1.1', 'b:host-gateway'], options.extraHosts, {a: [10.1.1.1]}]
-  networks.*.aliases: [[a], options.networks, {x: [a]}]
-  networks.*.ipv4_address: [172.20.0.5, options.networks, {x: [172.20.0.5]}]
+  domainname: [{hostname: h, domainname: example.org}, options.domainName, example.org]
+  container_name: [c, options.containerName, c]
+  links: [['other:db'], options.links, {db: [other]}]
+  ports: [['127.0.0.1:8080:80', '81'], options.ports, ['127.0.0.1:8080:80/tcp']]
+  extra_hosts: [['a:10.1.1.1', 'b:host-gateway'], options.extraHosts, {a: [10.1.1.1], b: [host-gateway]}]
+  networks.*.aliases: [[a], options.networks, {x: [a, name=shop_x]}]
+  networks.*.ipv4_address: [172.20.0.5, options.networks, {x: [172.20.0.5, name=shop_x]}]
   network_mode: [{networks: null, network_mode: none}, options.networks, {none-app: []}]
   volumes.type: [{volumes: [{type: tmpfs, target: /x}]}, options.mounts./x, [tmpfs]]
   volumes.source: [{volumes: ['./directory:/x']}, options.mounts./x, [./directory]]
@@ -90,7 +91,7 @@ services:
   secrets.target: [s, options.mounts./run/secrets/s, [./file]]
 networks:
   name: [n, options.networks, {n: []}]
-  ipam: [{ipam: {config: [{subnet: 172.20.0.0/24}]}}, options.networks, {x: [172.20.0.0/24]}]
+  ipam: [{ipam: {config: [{subnet: 172.20.0.0/24}]}}, options.networks, {x: [172.20.0.0/24, name=shop_x]}]
 volumes:
   name: [{name: n, driver: local}, options.mounts./x, [volume]]
   driver: [nfs, error, unsupported-compose-key]
@@ -102,7 +103,7 @@ configs:
 ''')
 # The values of the other keys, by the key's last part. The default is `true`.
 VALUES = yaml.safe_load('''
-{ports: ['80:80'], expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
+{expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
  pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s, cap_add: [IPC_LOCK],
  cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
  cpuset: '0', cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,

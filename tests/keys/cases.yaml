@@ -789,13 +789,20 @@ contexts:
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
   - {keys: "system.programPath model.process.programPath", values: [[/usr/bin]]}
-  - keys: "model.process.{hostname,aliases,networks,extraHosts}"
+  - keys: "model.process.{hostname,containerName,aliases,networks,extraHosts,links,dynamicAddress}"
     with: {system.options.command: [sh, -c, 'getent hosts more "$(uname -n)" n2 >&2; exec "$0"', ./node]}
   - keys: model.process.openFiles
     with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}
     values: [64]
   - {keys: model.process.hostname, values: [more]}
+  - {keys: model.process.containerName, values: [more]}
   - {keys: model.process.aliases, values: [[more]]}
+  - {keys: model.process.links, values: [{more: n2}]}
+  - {keys: model.process.dynamicAddress, values: [true]}
+  - keys: model.process.domainName
+    with: {system.options.command: [sh, -c, 'cat /proc/sys/kernel/domainname >&2; exec "$0"', ./node]}
+    values: [example.test]
+  - {keys: model.process.ports, values: [["8080:80"]]}
   - {keys: model.process.networks, values: [{back: [172.20.0.0/24]}]}
   - {keys: model.process.extraHosts, values: [{more: 192.0.2.1}]}
   - {keys: model.process.requires, values: [{sh: dash}]}

@@ -73,10 +73,11 @@ TEST(endpoint, classes_of_addresses)
     CHECK(shm_address_is_any(zeroed) && shm_address_is_any(parse("0.0.0.0")));
     CHECK(!shm_address_is_any(parse("0.0.0.1")));
     CHECK(shm_address_is_loopback(parse("127.9.0.2")) && !shm_address_is_loopback(zeroed));
-    CHECK(shm_is_group(shm_address_to_ipv4(parse("224.0.0.1"))) &&
-          shm_is_group(shm_address_to_ipv4(parse("255.255.255.255"))));
-    CHECK(shm_is_broadcast(shm_address_to_ipv4(parse("10.255.255.255"))));
-    CHECK(!shm_is_group(shm_address_to_ipv4(parse("10.0.0.255"))));
+    static struct shm_hosts hosts;
+    CHECK(shm_is_group(&hosts, shm_address_to_ipv4(parse("224.0.0.1"))) &&
+          shm_is_group(&hosts, shm_address_to_ipv4(parse("255.255.255.255"))));
+    CHECK(shm_is_broadcast(&hosts, shm_address_to_ipv4(parse("10.255.255.255"))));
+    CHECK(!shm_is_group(&hosts, shm_address_to_ipv4(parse("10.0.0.255"))));
     CHECK(shm_address_overlaps(zeroed, parse("10.0.0.1")));
     CHECK(shm_address_overlaps(parse("10.0.0.1"), zeroed));
     CHECK(shm_address_overlaps(parse("10.0.0.1"), shm_node_address(0)));

@@ -7,6 +7,8 @@
 #include "sim/base/dns_name.h"
 #include "sim/base/node_address.h"
 #include "sim/fault/dns.h"
+#include "sim/host/program/leases.h"
+#include "sim/host/program/neighbors.h"
 #include "sim/host/program/networks.h"
 #include "sim/host/node.h"
 #include "sim/spec/cluster.h"
@@ -22,6 +24,8 @@ struct state {
     const struct state *earlier; /* NULL: it applies from the start */
     int64_t since_ns;
     uint32_t address;
+    const uint32_t *assigned; /* as from leases_addresses; NULL: the system has no containers */
+    uint32_t generation;      /* of its container */
     enum sq_role role;
     bool is_down;
     bool is_member;
@@ -31,6 +35,9 @@ struct dns_zone {
     struct world *world;
     const struct spec_dns *spec;
     const struct state **latest; /* by node; NULL: it runs no program */
+    struct leases *leases;
+    struct neighbors *neighbors;
+    uint64_t *shuffles; /* by node: its answers that were shuffled */
     struct dns_record *records;
     struct dns_record *rewound;
     bool has_random; /* a random answer has been given */
@@ -50,6 +57,16 @@ static int64_t zone_now(const struct dns_zone *zone)
 }
 
 /* ------------------------------------------------------------------------------------- history */
+
+static const uint32_t *assigned_to(const struct dns_zone *zone, sq_node node)
+{
+    return zone->leases != NULL ? leases_addresses(zone->leases, node) : NULL;
+}
+
+static uint32_t generation_of(const struct dns_zone *zone, sq_node node)
+{
+    return zone->leases != NULL ? leases_generation(zone->leases, node) : 0;
+}
 
 /* A member counts as up before its first boot, because members start at the same time. Only the
  * option `after` delays one. */
@@ -71,18 +88,32 @@ struct dns_zone *dns_zone_new(struct world *world)
                                                                     sizeof(const struct state *));
             zone->records = arena_alloc_array(arena, spec->node_count, sizeof(*zone->records));
             zone->rewound = arena_alloc_array(arena, spec->node_count, sizeof(*zone->rewound));
+            zone->shuffles = arena_alloc_array(arena, spec->node_count, sizeof(*zone->shuffles));
+            zone->leases = leases_new(world);
+            zone->neighbors = zone->leases != NULL ? neighbors_new(world) : NULL;
         }
         for (sq_node node = group->first; node < group->first + group->count; node++) {
             const bool is_member = node - group->first < group->count - group->spare_count;
             const bool is_delayed = spec_program_of(spec_part_of(group, node))->after.count > 0;
             const struct state first = {.since_ns = INT64_MIN,
                                         .address = node_address(node, 0),
+                                        .assigned = assigned_to(zone, node),
                                         .is_down = !is_member || is_delayed,
                                         .is_member = is_member};
             zone->latest[node] = arena_memdup(arena, &first, sizeof(first));
         }
     }
     return zone;
+}
+
+struct leases *dns_zone_leases(const struct dns_zone *zone)
+{
+    return zone != NULL ? zone->leases : NULL;
+}
+
+struct neighbors *dns_zone_neighbors(const struct dns_zone *zone)
+{
+    return zone != NULL ? zone->neighbors : NULL;
 }
 
 void dns_zone_update(struct dns_zone *zone, sq_node node)
@@ -95,11 +126,14 @@ void dns_zone_update(struct dns_zone *zone, sq_node node)
     const struct state next = {.earlier = last,
                                .since_ns = zone_now(zone),
                                .address = node_latest_address(own),
+                               .assigned = assigned_to(zone, node),
+                               .generation = generation_of(zone, node),
                                .role = own->role,
                                .is_down = own->state == NODE_DOWN,
                                .is_member = node_is_member(own)};
     if (next.address != last->address || next.role != last->role || next.is_down != last->is_down ||
-        next.is_member != last->is_member) {
+        next.is_member != last->is_member || next.assigned != last->assigned ||
+        next.generation != last->generation) {
         zone->latest[node] = arena_memdup(&zone->world->arena, &next, sizeof(next));
     }
 }
@@ -137,12 +171,42 @@ static bool shorten(const struct dns_zone *zone, const char *name, char host[DNS
     return length <= DNS_NAME_MAX;
 }
 
+/* The generation of the node's container that has this ID; UINT32_MAX: none has had it. */
+static uint32_t find_id(const struct dns_zone *zone, sq_node node, const char *host)
+{
+    const bool may_be_id = zone->spec->topology->hosts[node].container_name != NULL &&
+                           strlen(host) == LEASES_ID_SIZE - 1;
+    for (uint32_t i = 0; may_be_id && i <= generation_of(zone, node); i++) {
+        char id[LEASES_ID_SIZE];
+        leases_id(&zone->world->nodes[node], i, id);
+        if (strcmp(id, host) == 0) {
+            return i;
+        }
+    }
+    return UINT32_MAX;
+}
+
+/* Replaces a name that is one of the asker's links. */
+static void follow_link(const struct dns_zone *zone, sq_node asker, char host[DNS_NAME_MAX + 1])
+{
+    const struct spec_topology *topology = zone->spec->topology;
+    for (uint32_t i = 0; topology != NULL && i < topology->hosts[asker].link_count; i++) {
+        const struct spec_name_link *link = &topology->hosts[asker].links[i];
+        char name[DNS_NAME_MAX + 1];
+        if (shorten(zone, link->name, name) && strcmp(name, host) == 0) {
+            shorten(zone, link->target, host);
+            return;
+        }
+    }
+}
+
 static sq_node find_node(const struct dns_zone *zone, const char *host)
 {
     for (sq_node node = 0; node < zone->world->node_count; node++) {
         const char *name = zone->world->nodes[node].env.name;
         if (zone->latest[node] != NULL &&
-            (zone->spec->topology != NULL ? networks_with_name(zone->spec, node, host) != 0
+            (zone->spec->topology != NULL ? networks_with_name(zone->spec, node, host) != 0 ||
+                                                find_id(zone, node, host) != UINT32_MAX
                                           : dns_name_equals(name, host))) {
             return node;
         }
@@ -188,6 +252,31 @@ static bool is_outside(const struct dns_zone *zone, const char *name)
     return !is_inside;
 }
 
+static bool is_below(const char *name, const char *parent)
+{
+    return dns_name_host_length(name, parent, strlen(parent)) < strlen(name);
+}
+
+/* True for the domain, its parents, and the parents of added names. These exist without records
+ * (RFC 8020). Docker's name server knows no parents of aliases, so those need a domain. */
+static bool has_children(const struct dns_zone *zone, const char *name, const char *host)
+{
+    const struct spec_dns *spec = zone->spec;
+    bool has_any = strcmp(name, spec->domain) == 0 || is_below(spec->domain, name);
+    for (uint32_t i = 0; i < spec->name_count; i++) {
+        has_any = has_any || is_below(spec->names[i].name, host);
+    }
+    const bool has_aliases = spec->topology != NULL && strcmp(name, host) != 0;
+    for (sq_node node = 0; has_aliases && node < zone->world->node_count; node++) {
+        const struct spec_host_names *own = &spec->topology->hosts[node];
+        for (uint32_t i = 0; i < own->name_count; i++) {
+            has_any =
+                has_any || is_below(own->names[i].name, host) || is_below(own->names[i].name, name);
+        }
+    }
+    return has_any;
+}
+
 bool dns_zone_matches(const struct dns_zone *zone, const char *pattern, const char *name)
 {
     char host[DNS_NAME_MAX + 1];
@@ -215,16 +304,20 @@ static void add_on_networks(const struct search *search, sq_node node, uint64_t 
 {
     const struct spec_dns *spec = search->zone->spec;
     const struct state *state = state_at(search, node);
-    struct dns_record record = {node, state->address, NULL};
+    struct dns_record record = {.node = node, .address = state->address};
     bool is_removed = spec->removes_down_nodes;
     if (spec->topology != NULL) {
         const struct spec_attachment *shared = networks_shared(spec, search->asker, node, networks);
         if (shared == NULL) {
             return;
         }
-        record.address = shared->address != 0 ? shared->address : record.address;
-        if (spec->topology->hosts[node].is_container) {
-            record.network = spec->topology->networks[shared->network].name;
+        const struct spec_host_names *host = &spec->topology->hosts[node];
+        if (shared->address != 0) {
+            record.address = state->assigned[shared - host->attachments];
+        }
+        if (host->is_container) {
+            record.network = spec->topology->networks[shared->network].dns_name;
+            record.name = host->container_name;
             is_removed = true;
         }
     }
@@ -245,8 +338,11 @@ static void add_named(const struct search *search, const char *host)
     const struct spec_host_names *asker = &spec->topology->hosts[search->asker];
     for (uint32_t i = 0; i < asker->attachment_count && search->answer->count == 0; i++) {
         for (sq_node node = 0; node < search->zone->world->node_count; node++) {
-            const uint64_t networks =
-                networks_with_name(spec, node, host) & UINT64_C(1) << asker->attachments[i].network;
+            const uint32_t generation = find_id(search->zone, node, host);
+            const bool is_id =
+                generation != UINT32_MAX && generation == state_at(search, node)->generation;
+            const uint64_t networks = (is_id ? UINT64_MAX : networks_with_name(spec, node, host)) &
+                                      UINT64_C(1) << asker->attachments[i].network;
             if (networks != 0) {
                 add_on_networks(search, node, networks);
             }
@@ -299,15 +395,27 @@ static void add_name(struct search search, const struct spec_dns_name *name, int
     answer->port = name->port;
 }
 
+/* Adds the running node that has this address in a subnet. */
+static void add_holder(const struct search *search, uint32_t address)
+{
+    for (sq_node node = 0; node < search->zone->world->node_count; node++) {
+        const struct spec_host_names *host = &search->zone->spec->topology->hosts[node];
+        for (uint32_t i = 0; i < host->attachment_count; i++) {
+            if (state_at(search, node)->assigned[i] == address) {
+                add_on_networks(search, node, UINT64_C(1) << host->attachments[i].network);
+            }
+        }
+    }
+}
+
 static void add_owner(const struct search *search, uint32_t address)
 {
     const sq_node node = node_address_node(address);
-    uint32_t network = 0;
-    const sq_node owner = networks_find_assigned(search->zone->world->spec, address, &network);
+    const struct leases *leases = search->zone->leases;
     if (address == INADDR_LOOPBACK) {
-        add_record(search, (struct dns_record){SQ_NODE_NONE, address, NULL});
-    } else if (owner != SQ_NODE_NONE) {
-        add_on_networks(search, owner, UINT64_C(1) << network);
+        add_record(search, (struct dns_record){.node = SQ_NODE_NONE, .address = address});
+    } else if (leases != NULL && leases_find(leases, address) != NULL) {
+        add_holder(search, address);
     } else if (node < search->zone->world->node_count && search->zone->latest[node] != NULL &&
                state_at(search, node)->address == address) {
         add_node(search, node);
@@ -322,6 +430,8 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
     const struct search search = {zone, question->asker, time_ns - zone->spec->delay_ns, &answer};
     char host[DNS_NAME_MAX + 1];
     const bool fits = shorten(zone, question->name, host);
+    const bool is_parent = fits && has_children(zone, question->name, host);
+    follow_link(zone, question->asker, host);
     const sq_node node = fits ? find_node(zone, host) : SQ_NODE_NONE;
     const struct spec_dns_name *name = fits ? find_name(zone, host) : NULL;
     bool has_ipv6 = zone->spec->has_ipv6;
@@ -334,7 +444,7 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
     } else if (name != NULL) {
         add_name(search, name, time_ns);
     } else if (strcmp(host, "localhost") == 0) {
-        add_record(&search, (struct dns_record){SQ_NODE_NONE, INADDR_LOOPBACK, NULL});
+        add_record(&search, (struct dns_record){.node = SQ_NODE_NONE, .address = INADDR_LOOPBACK});
         has_ipv6 = true;
     } else {
         answer.is_outside = is_outside(zone, question->name);
@@ -344,7 +454,7 @@ static struct dns_answer resolve(const struct dns_zone *zone, const struct dns_q
                               ? type == ns_t_ptr
                               : type == ns_t_a || (type == ns_t_aaaa && has_ipv6) ||
                                     (type == ns_t_srv && answer.port != 0);
-    answer.rcode = answer.count > 0 || host[0] == '\0' ? ns_r_noerror : ns_r_nxdomain;
+    answer.rcode = answer.count > 0 || host[0] == '\0' || is_parent ? ns_r_noerror : ns_r_nxdomain;
     answer.count = has_type ? answer.count : 0;
     return answer;
 }
@@ -381,11 +491,36 @@ struct dns_settings dns_zone_settings(struct sq_env *env)
                                  .lists_nodes = zone->world->spec->dns == NULL};
 }
 
+/* Docker shuffles the containers in each answer. The names of the key `dns` keep their order. */
+static void shuffle(struct dns_zone *zone, const struct dns_question *question,
+                    struct dns_answer *answer)
+{
+    char host[DNS_NAME_MAX + 1];
+    bool has_image = false;
+    for (uint32_t i = 0; zone->spec->topology != NULL && i < answer->count; i++) {
+        const sq_node node = answer->records[i].node;
+        has_image |= node != SQ_NODE_NONE && zone->spec->topology->hosts[node].has_image;
+    }
+    if (answer->count < 2 || !has_image ||
+        (shorten(zone, question->name, host) && find_name(zone, host) != NULL)) {
+        return;
+    }
+    const uint64_t query = hash_mix(question->asker, zone->shuffles[question->asker]++);
+    struct rng chance = rng_keyed(zone->world->seed, query, 0, hash_text("order of addresses"));
+    for (uint32_t i = answer->count - 1; i > 0; i--) {
+        const uint64_t other = rng_below(&chance, i + 1);
+        const struct dns_record record = answer->records[i];
+        answer->records[i] = answer->records[other];
+        answer->records[other] = record;
+    }
+}
+
 struct dns_answer dns_zone_ask(struct sq_env *env, const struct dns_question *question)
 {
     struct dns_zone *zone = zone_of(env);
     struct dns_answer answer = resolve(zone, question, zone_now(zone), zone->records);
     fault_change_answer(zone->world->faults, env->self, question, &answer);
+    shuffle(zone, question, &answer);
     zone->has_random = zone->has_random || (answer.is_injected && answer.count > 0);
     return answer;
 }
@@ -407,10 +542,15 @@ sq_node dns_zone_find_address(struct sq_env *env, uint32_t address)
 {
     const struct world *world = node_of(env)->world;
     const sq_node node = node_address_node(address);
-    const sq_node owner = networks_find_assigned(world->spec, address, &(uint32_t){0});
+    const struct leases *leases = zone_of(env)->leases;
+    const struct lease *lease = leases != NULL ? leases_find(leases, address) : NULL;
+    if (lease != NULL) {
+        return networks_has_address(&world->nodes[lease->node], address) ? lease->node
+                                                                         : SQ_NODE_NONE;
+    }
     const bool is_default =
         node < world->node_count && node_latest_address(&world->nodes[node]) == address;
-    return owner == SQ_NODE_NONE && is_default ? node : owner;
+    return is_default ? node : SQ_NODE_NONE;
 }
 
 bool dns_zone_is_outside(struct sq_env *env, const char *name)

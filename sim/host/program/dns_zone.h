@@ -19,6 +19,8 @@
 #define DNS_RANDOM_COUNT 0x20000U
 
 struct dns_zone;
+struct leases;
+struct neighbors;
 struct world;
 
 struct dns_question {
@@ -34,6 +36,7 @@ struct dns_record {
     sq_node node; /* SQ_NODE_NONE: `localhost`, or a random address */
     uint32_t address;
     const char *network; /* that has a container's address; NULL: the node is no container */
+    const char *name;    /* of the container; NULL: it goes by the node's name */
 };
 
 struct dns_answer {
@@ -76,6 +79,9 @@ bool dns_zone_is_random(struct sq_env *env, uint32_t address);
 
 /* Allocates in the world's arena, before any node boots. NULL: no node runs a program. */
 struct dns_zone *dns_zone_new(struct world *world);
+/* The zone owns the other state of containers' networks. NULL: the system has no containers. */
+struct leases *dns_zone_leases(const struct dns_zone *zone);
+struct neighbors *dns_zone_neighbors(const struct dns_zone *zone);
 /* Records the node's current address, role and state. `zone` may be NULL. */
 void dns_zone_update(struct dns_zone *zone, sq_node node);
 /* Replaces an answer with the one from just before `time_ns`. False: the two are equal. */

@@ -10,6 +10,7 @@
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
+#include "sim/host/program/neighbors.h"
 
 #include <string.h>
 
@@ -202,6 +203,7 @@ bool kernel_receive(struct node *node, const struct packet *packet)
 {
     struct node *before = enter(node);
     node->kernel.reply_flow = flow_reply(&packet->flow);
+    neighbors_hear(node, packet->from);
     const bool has_work =
         node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
     node_step_back(before);

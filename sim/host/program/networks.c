@@ -5,6 +5,8 @@
 
 #include "sim/base/dns_name.h"
 #include "sim/host/node.h"
+#include "sim/host/program/dns_zone.h"
+#include "sim/host/program/leases.h"
 #include "sim/spec/dns.h"
 
 #include <string.h>
@@ -25,51 +27,197 @@ static const struct spec_attachment *find_attachment(const struct spec_host_name
     return NULL;
 }
 
+/* NULL: the system has no containers. */
+static const struct spec_host_names *host_of(const struct node *node)
+{
+    const struct spec_topology *topology = topology_of(node->world->spec);
+    return topology != NULL ? &topology->hosts[node->index] : NULL;
+}
+
+static struct leases *leases_of(const struct node *node)
+{
+    return dns_zone_leases(node->world->dns);
+}
+
+/* ------------------------------------------------------------------------------- for the model */
+
+static struct networks_interface describe(const struct node *caller, struct lease lease)
+{
+    const struct spec_host_names *host = host_of(caller);
+    const struct spec_attachment *own = find_attachment(host, lease.network);
+    const uint32_t *addresses = leases_addresses(leases_of(caller), caller->index);
+    return (struct networks_interface){
+        .address = lease.address,
+        .prefix_bits = topology_of(caller->world->spec)->networks[lease.network].prefix_bits,
+        .source = own != NULL ? addresses[own - host->attachments] : 0,
+        .node = lease.node,
+        .is_shared = own != NULL};
+}
+
 bool networks_interface(struct sq_env *env, sq_node node, uint32_t index,
                         struct networks_interface *interface)
 {
-    const struct spec_topology *topology = topology_of(node_of(env)->world->spec);
+    const struct node *caller = node_of(env);
+    const struct spec_topology *topology = topology_of(caller->world->spec);
     if (topology == NULL || index >= topology->hosts[node].attachment_count) {
         return false;
     }
-    const struct spec_attachment *attachment = &topology->hosts[node].attachments[index];
-    const struct spec_attachment *own =
-        find_attachment(&topology->hosts[env->self], attachment->network);
-    *interface = (struct networks_interface){
-        .address = attachment->address,
-        .prefix_bits = topology->networks[attachment->network].prefix_bits,
-        .source = own != NULL ? own->address : 0,
-        .is_shared = own != NULL};
+    *interface =
+        describe(caller, (struct lease){.address = leases_addresses(leases_of(caller), node)[index],
+                                        .network = topology->hosts[node].attachments[index].network,
+                                        .node = node});
+    return true;
+}
+
+bool networks_assigned(struct sq_env *env, uint32_t index, struct networks_interface *interface)
+{
+    const struct leases *leases = leases_of(node_of(env));
+    const struct lease *lease = leases != NULL ? leases_at(leases, index) : NULL;
+    if (lease != NULL) {
+        *interface = describe(node_of(env), *lease);
+    }
+    return lease != NULL;
+}
+
+bool networks_published(struct sq_env *env, uint32_t index, struct networks_port *port)
+{
+    const struct spec_topology *topology = topology_of(node_of(env)->world->spec);
+    if (topology == NULL || index >= topology->published_count) {
+        return false;
+    }
+    const struct spec_published *published = &topology->published[index];
+    *port = (struct networks_port){published->node, published->host_port, published->port};
     return true;
 }
 
 bool networks_is_container(struct sq_env *env)
 {
-    const struct spec_topology *topology = topology_of(node_of(env)->world->spec);
-    return topology != NULL && topology->hosts[env->self].is_container;
+    const struct spec_host_names *host = host_of(node_of(env));
+    return host != NULL && host->is_container;
 }
 
-uint32_t networks_main_address(const struct run_spec *spec, sq_node node, uint32_t otherwise)
+bool networks_is_running(struct sq_env *env, sq_node node)
 {
-    const struct spec_topology *topology = topology_of(spec);
-    const uint32_t assigned = topology != NULL ? spec_assigned_address(&topology->hosts[node]) : 0;
-    return assigned != 0 ? assigned : otherwise;
+    return node_of(env)->world->nodes[node].state != NODE_DOWN;
 }
 
-sq_node networks_find_assigned(const struct run_spec *spec, uint32_t address, uint32_t *network)
+const char *networks_host_name(struct sq_env *env)
 {
-    const struct spec_topology *topology = topology_of(spec);
-    for (sq_node node = 0; topology != NULL && address != 0 && node < spec->node_count; node++) {
-        const struct spec_host_names *host = &topology->hosts[node];
-        for (uint32_t i = 0; i < host->attachment_count; i++) {
-            if (host->attachments[i].address == address) {
-                *network = host->attachments[i].network;
-                return node;
-            }
+    const struct node *node = node_of(env);
+    const struct spec_host_names *host = host_of(node);
+    char id[LEASES_ID_SIZE];
+    if (host == NULL || host->container_name == NULL) {
+        return env->name;
+    }
+    leases_id(node, leases_generation(leases_of(node), node->index), id);
+    return arena_strdup(&node->world->arena, id);
+}
+
+const char *networks_extra_address(const char *text)
+{
+    return strcmp(text, SPEC_GATEWAY_NAME) == 0 ? SPEC_GATEWAY_TEXT : text;
+}
+
+/* ---------------------------------------------------------------------------------- life cycle */
+
+/* Each start of a container has a new network namespace, without ports in TIME_WAIT. */
+bool networks_on_start(struct node *node)
+{
+    const struct spec_host_names *host = host_of(node);
+    if (host != NULL && host->has_image) {
+        node->kernel.memory = NULL;
+    }
+    return host != NULL && leases_start(leases_of(node), node);
+}
+
+/* A killed container sends its FINs once, and its namespace is gone before a retransmission. */
+void networks_on_stop(struct node *node, bool is_killed)
+{
+    const struct spec_host_names *host = host_of(node);
+    if (host != NULL) {
+        leases_stop(leases_of(node), node->index);
+    }
+    if (host != NULL && host->has_image && is_killed) {
+        net_hang_up(node->world->net, node->index, false);
+    }
+}
+
+void networks_recreate(struct node *node)
+{
+    if (host_of(node) != NULL) {
+        leases_recreate(leases_of(node), node->index);
+    }
+}
+
+/* ----------------------------------------------------------------------------------- addresses */
+
+uint32_t networks_main_address(const struct node *node, uint32_t otherwise)
+{
+    const struct spec_host_names *host = host_of(node);
+    for (uint32_t i = 0; host != NULL && i < host->attachment_count; i++) {
+        if (host->attachments[i].address != 0) {
+            return leases_addresses(leases_of(node), node->index)[i];
         }
     }
-    return SQ_NODE_NONE;
+    return otherwise;
 }
+
+uint32_t networks_first_address(const struct node *node)
+{
+    const struct spec_host_names *host = host_of(node);
+    for (uint32_t i = 0; host != NULL && i < host->attachment_count; i++) {
+        if (host->attachments[i].address != 0) {
+            return host->attachments[i].address;
+        }
+    }
+    return node_address(node->index, 0);
+}
+
+bool networks_has_address(const struct node *node, uint32_t address)
+{
+    if (address == node_latest_address(node)) {
+        return true;
+    }
+    const struct spec_host_names *host = host_of(node);
+    for (uint32_t i = 0; host != NULL && i < host->attachment_count; i++) {
+        if (leases_addresses(leases_of(node), node->index)[i] == address) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True if another running node has the address now. */
+static bool is_taken(const struct node *node, uint32_t address)
+{
+    const struct lease *lease = leases_find(leases_of(node), address);
+    return lease != NULL && lease->node != node->index &&
+           node->world->nodes[lease->node].state != NODE_DOWN && lease->is_held;
+}
+
+static bool has_left(const struct node *node, uint32_t address)
+{
+    return node->state == NODE_DOWN || (address != 0 && !networks_has_address(node, address));
+}
+
+bool networks_is_vacant(const struct node *node, uint32_t address)
+{
+    const struct spec_host_names *host = host_of(node);
+    if (host == NULL || !host->has_image || !has_left(node, address)) {
+        return false;
+    }
+    const struct lease *lease = leases_find(leases_of(node), address);
+    return lease != NULL ? lease->node == node->index
+                         : address == 0 || node_address_node(address) == node->index;
+}
+
+bool networks_is_misdirected(const struct node *node, const struct packet *packet)
+{
+    return packet->flow.protocol == FLOW_TCP && host_of(node) != NULL &&
+           has_left(node, packet->address) && is_taken(node, packet->address);
+}
+
+/* --------------------------------------------------------------------------------------- names */
 
 uint64_t networks_with_name(const struct spec_dns *dns, sq_node node, const char *name)
 {
@@ -84,7 +232,7 @@ uint64_t networks_with_name(const struct spec_dns *dns, sq_node node, const char
         found |= name[length] == '\0' ? alias->networks : 0;
         for (uint32_t i = 0; name[length] == '.' && i < host->attachment_count; i++) {
             const uint32_t network = host->attachments[i].network;
-            if (strcmp(name + length + 1, dns->topology->networks[network].name) == 0) {
+            if (strcmp(name + length + 1, dns->topology->networks[network].dns_name) == 0) {
                 found |= alias->networks & UINT64_C(1) << network;
             }
         }

@@ -3,22 +3,31 @@
  * Queries about the networks and aliases of containers (struct spec_topology).
  *
  * Every node has a default address (sim/base/node_address.h). On a network with a subnet, it uses
- * an assigned address instead, which never changes. Addresses are IPv4 in host order. */
+ * an assigned address instead (leases.h). Addresses are IPv4 in host order. */
 #ifndef SQUALL_SIM_NETWORKS_H
 #define SQUALL_SIM_NETWORKS_H
 
 #include "squall.h"
 
-struct run_spec;
+struct node;
+struct packet;
 struct spec_attachment;
 struct spec_dns;
+struct world;
 
 /* One node on one network, as the calling node sees it. */
 struct networks_interface {
     uint32_t address;     /* 0: the default address */
     uint32_t prefix_bits; /* of the subnet; 0: there is none */
     uint32_t source;      /* the caller's assigned address on this network; 0: it has none */
-    bool is_shared;       /* the caller is on this network */
+    sq_node node;
+    bool is_shared; /* the caller is on this network */
+};
+
+struct networks_port {
+    sq_node node;
+    uint16_t host_port;
+    uint16_t port;
 };
 
 /* ------------------------------------------------------------------------------- for the model */
@@ -26,14 +35,37 @@ struct networks_interface {
 /* False: the node has no such network, or no node of the system is a container. */
 bool networks_interface(struct sq_env *env, sq_node node, uint32_t index,
                         struct networks_interface *interface);
+/* The same for each address in a subnet that a node has, or had last. False: there are no more. */
+bool networks_assigned(struct sq_env *env, uint32_t index, struct networks_interface *interface);
+/* The published TCP ports of all nodes. False: there are no more. */
+bool networks_published(struct sq_env *env, uint32_t index, struct networks_port *port);
 bool networks_is_container(struct sq_env *env);
+bool networks_is_running(struct sq_env *env, sq_node node);
+/* The node's default host name, which lasts for the run. */
+const char *networks_host_name(struct sq_env *env);
+/* The address in an entry of `extraHosts`. */
+const char *networks_extra_address(const char *text);
 
 /* ------------------------------------------------------------------------------ for the engine */
 
+/* Call before each boot. True: the nodes' tables of addresses need an update. */
+bool networks_on_start(struct node *node);
+/* Call when the process has ended. */
+void networks_on_stop(struct node *node, bool is_killed);
+/* The node's next start creates a new container. */
+void networks_recreate(struct node *node);
+
 /* The node's first assigned address, or else `otherwise`. */
-uint32_t networks_main_address(const struct run_spec *spec, sq_node node, uint32_t otherwise);
-/* The node that has an assigned address, and its network; SQ_NODE_NONE: there is none. */
-sq_node networks_find_assigned(const struct run_spec *spec, uint32_t address, uint32_t *network);
+uint32_t networks_main_address(const struct node *node, uint32_t otherwise);
+/* The same at the node's first start, or else its default address. */
+uint32_t networks_first_address(const struct node *node);
+/* True if this is one of the node's latest addresses. */
+bool networks_has_address(const struct node *node, uint32_t address);
+/* True if the node's container had the address last, and nothing answers there now. 0 stands for
+ * any of its addresses. */
+bool networks_is_vacant(const struct node *node, uint32_t address);
+/* True if a TCP segment for the node's former address reaches another running node. */
+bool networks_is_misdirected(const struct node *node, const struct packet *packet);
 
 /* The following need a topology. Sets of networks have one bit for each. */
 

@@ -20,7 +20,7 @@ static struct placeholder_scope initial_scope(const struct node *node)
     }
     for (sq_node i = 0; nodes != NULL && i < spec->node_count; i++) {
         const struct spec_group *group = node->world->nodes[i].group;
-        nodes[i] = (struct placeholder_node){networks_main_address(spec, i, node_address(i, 0)),
+        nodes[i] = (struct placeholder_node){networks_first_address(&node->world->nodes[i]),
                                              i - group->first < group->count - group->spare_count};
     }
     return (struct placeholder_scope){groups, spec->group_count, node->group_index,
@@ -42,7 +42,7 @@ static struct placeholder_scope current_scope(const struct node *node)
                 ? !node_is_absent(&world->nodes[group->first], group->count, i - group->first)
                 : node_is_member(other);
         nodes[i] = (struct placeholder_node){
-            networks_main_address(world->spec, i, node_latest_address(other)), is_listed};
+            networks_main_address(other, node_latest_address(other)), is_listed};
     }
     scope.nodes = nodes;
     return scope;

@@ -622,6 +622,14 @@ static struct node_set find_nodes(struct build *build, struct view view,
             names[count++] = name;
         }
     }
+    const struct spec_group *only = &build->spec->groups[0];
+    for (uint32_t i = 0; domain == DOMAIN_NODE && build->spec->group_count == 1 && i < only->count;
+         i++) { /* its nodes are n1 and so on, but also GROUP-1 */
+        if (only->part_count == 0 && spec_runs_programs(only) &&
+            strcmp(wanted, arena_printf(build->arena, "%s-%u", only->name, i + 1)) == 0) {
+            return node_set_range(i, 1);
+        }
+    }
     const struct spec_group *part = spec_find_part(build->spec, wanted);
     if (part != NULL && (domain == DOMAIN_GROUP ||
                          (domain == DOMAIN_NODE && part->count == 1 && spec_runs_programs(part)))) {

@@ -6,9 +6,11 @@
 #include "sim/input/build/containers.h"
 
 #include "sim/base/dns_name.h"
+#include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/node_address.h"
 #include "sim/base/units.h"
+#include "sim/input/build/published.h"
 #include "sim/input/option.h"
 #include "sim/spec/node_names.h"
 #include "sim/spec/program.h"
@@ -21,6 +23,8 @@
 #define EXTRA_HOSTS_MAX 256
 #define PREFIX_BITS_MIN 8
 #define PREFIX_BITS_MAX 30
+#define LABEL_MAX       63
+#define NETWORK_NAME    "name="
 
 struct reader {
     struct build *build;
@@ -28,6 +32,8 @@ struct reader {
     struct spec_host_names *hosts;
     struct spec_network *networks;
     uint32_t network_count;
+    uint64_t automatic; /* a bit for each network whose subnet squall has chosen */
+    struct published published;
     struct map owners;  /* by assigned address: its node */
     struct view *views; /* by node: its options */
     struct view view;   /* of the current node */
@@ -90,7 +96,8 @@ static struct spec_attachment *attach(struct reader *reader, struct spec_host_na
         return NULL;
     }
     if (index == reader->network_count) {
-        reader->networks[reader->network_count++].name = name;
+        reader->networks[reader->network_count++] =
+            (struct spec_network){.name = name, .dns_name = name};
     }
     host->networks |= UINT64_C(1) << index;
     host->attachments[host->attachment_count].network = index;
@@ -161,7 +168,10 @@ static void read_networks(struct reader *reader, struct spec_host_names *host,
         if (attachment == NULL || item[0] == '\0') {
             continue;
         }
-        if (is_address(item)) {
+        if (strncmp(item, NETWORK_NAME, strlen(NETWORK_NAME)) == 0) {
+            reader->networks[attachment->network].dns_name =
+                read_name(reader, "networks", item + strlen(NETWORK_NAME));
+        } else if (is_address(item)) {
             read_address(reader, attachment, item);
         } else {
             add_name(host, read_name(reader, "networks", item), UINT64_C(1) << attachment->network);
@@ -184,7 +194,7 @@ static void check_extra_hosts(struct reader *reader, struct spec_entries hosts)
         struct in6_addr parsed;
         read_name(reader, "extraHosts", expand(reader, hosts.items[i].name));
         const char *address = expand(reader, hosts.items[i].text);
-        if (inet_pton(AF_INET, address, &parsed) != 1 &&
+        if (strcmp(address, SPEC_GATEWAY_NAME) != 0 && inet_pton(AF_INET, address, &parsed) != 1 &&
             inet_pton(AF_INET6, address, &parsed) != 1) {
             build_complain(reader->build, reader->view, "extraHosts", MISTAKE_INVALID_OPTION,
                            "extraHosts: '%s' is not an IPv4 or IPv6 address", address);
@@ -196,7 +206,39 @@ static bool is_container(const struct spec_group *part)
 {
     const struct spec_program *program = spec_program_of(part);
     return spec_has_image(program) || program->hostname[0] != '\0' || program->aliases.count > 0 ||
-           program->networks.count > 0 || program->extra_hosts.count > 0;
+           program->networks.count > 0 || program->extra_hosts.count > 0 ||
+           program->domain_name[0] != '\0' || program->container_name[0] != '\0' ||
+           program->links.count > 0 || program->ports.count > 0 || program->has_dynamic_address;
+}
+
+static const char *read_kernel_name(struct reader *reader, const char *option, const char *text)
+{
+    if (strlen(text) > HOSTNAME_MAX) {
+        build_complain(reader->build, reader->view, option, MISTAKE_TOO_LARGE,
+                       "%s: Linux allows at most %d characters", option, HOSTNAME_MAX);
+    }
+    return read_name(reader, option, text);
+}
+
+/* Docker allows a name that is too long to be looked up. */
+static void read_container_name(struct reader *reader, struct spec_host_names *host,
+                                const char *text)
+{
+    host->container_name = text;
+    if (strcspn(text, ".") <= LABEL_MAX) {
+        add_name(host, read_name(reader, "containerName", text), UINT64_MAX);
+    }
+}
+
+static void read_links(struct reader *reader, struct spec_host_names *host,
+                       struct spec_entries links)
+{
+    host->links = arena_alloc_array(reader->build->arena, links.count + 1, sizeof(*host->links));
+    host->link_count = links.count;
+    for (uint32_t i = 0; i < links.count; i++) {
+        host->links[i].name = read_name(reader, "links", expand(reader, links.items[i].name));
+        host->links[i].target = read_name(reader, "links", expand(reader, links.items[i].text));
+    }
 }
 
 static void read_node(struct reader *reader, const struct spec_group *part, sq_node node)
@@ -206,17 +248,21 @@ static void read_node(struct reader *reader, const struct spec_group *part, sq_n
     const char *hostname = expand(reader, program->hostname);
     char *own = arena_strdup(reader->build->arena, reader->build->node_names[node]);
     host->is_container = is_container(part);
+    host->has_image = spec_has_image(program);
+    host->is_dynamic = program->has_dynamic_address;
     host->names = arena_alloc_array(reader->build->arena,
-                                    2 + program->aliases.count + program->networks.count,
+                                    3 + program->aliases.count + program->networks.count,
                                     sizeof(*host->names));
     dns_name_normalize(own);
     add_name(host, own, UINT64_MAX);
     if (hostname[0] != '\0') {
-        add_name(host, read_name(reader, "hostname", hostname), UINT64_MAX);
+        add_name(host, read_kernel_name(reader, "hostname", hostname), UINT64_MAX);
     }
-    if (strlen(hostname) > HOSTNAME_MAX) {
-        build_complain(reader->build, reader->view, "hostname", MISTAKE_TOO_LARGE,
-                       "hostname: Linux allows at most %d characters", HOSTNAME_MAX);
+    if (program->domain_name[0] != '\0') {
+        read_kernel_name(reader, "domainName", expand(reader, program->domain_name));
+    }
+    if (program->container_name[0] != '\0') {
+        read_container_name(reader, host, expand(reader, program->container_name));
     }
     for (uint32_t i = 0; i < program->aliases.count; i++) {
         add_name(host, read_name(reader, "aliases", expand(reader, program->aliases.items[i])),
@@ -224,6 +270,31 @@ static void read_node(struct reader *reader, const struct spec_group *part, sq_n
     }
     read_networks(reader, host, program->networks);
     check_extra_hosts(reader, program->extra_hosts);
+    read_links(reader, host, program->links);
+    for (uint32_t i = 0; i < program->ports.count; i++) {
+        published_add(&reader->published, reader->view, node,
+                      expand(reader, program->ports.items[i]));
+    }
+}
+
+/* Docker does not know the node's name of a named container, so any other name takes precedence. */
+static void hide_node_names(struct reader *reader)
+{
+    struct spec_host_names *end = reader->hosts + reader->build->spec->node_count;
+    struct map names;
+    map_init(&names);
+    for (const struct spec_host_names *host = reader->hosts; host < end; host++) {
+        for (uint32_t i = 1; i < host->name_count; i++) {
+            map_put(&names, hash_text(host->names[i].name), 0);
+        }
+    }
+    for (struct spec_host_names *host = reader->hosts; host < end; host++) {
+        if (host->container_name != NULL &&
+            map_find(&names, hash_text(host->names[0].name)) != NULL) {
+            host->names[0].networks = 0;
+        }
+    }
+    map_release(&names);
 }
 
 static void read_entry(struct reader *reader, uint32_t index)
@@ -261,7 +332,8 @@ static void infer_subnets(struct reader *reader)
             const uint64_t bit = UINT64_C(1) << host->attachments[i].network;
             struct spec_network *network = &reader->networks[host->attachments[i].network];
             if (address != 0 && network->prefix_bits == 0) {
-                *network = (struct spec_network){network->name, address & mask_of(24), 24};
+                network->subnet = address & mask_of(24);
+                network->prefix_bits = 24;
                 inferred |= bit;
             }
             while (address != 0 && (inferred & bit) != 0 &&
@@ -269,6 +341,41 @@ static void infer_subnets(struct reader *reader)
                    (address & mask_of(network->prefix_bits)) != network->subnet) {
                 network->prefix_bits -= 8;
                 network->subnet &= mask_of(network->prefix_bits);
+            }
+        }
+    }
+}
+
+static bool is_free(const struct reader *reader, uint32_t subnet)
+{
+    for (uint32_t i = 0; i < reader->network_count; i++) {
+        const uint32_t bits = reader->networks[i].prefix_bits;
+        if (bits != 0 &&
+            ((reader->networks[i].subnet ^ subnet) & mask_of(bits < 16 ? bits : 16)) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Each network of a node with `dynamicAddress` needs a subnet. Docker uses 172.18.0.0/16 to
+ * 172.31.0.0/16 first. Further ones come from 100.64.0.0/10, which has room for all networks. */
+static void choose_subnets(struct reader *reader)
+{
+    uint64_t wanted = 0;
+    for (sq_node node = 0; node < reader->build->spec->node_count; node++) {
+        wanted |= reader->hosts[node].is_dynamic ? reader->hosts[node].networks : 0;
+    }
+    for (uint32_t i = 0; i < reader->network_count; i++) {
+        struct spec_network *network = &reader->networks[i];
+        for (uint32_t k = 0;
+             (wanted >> i & 1) != 0 && network->prefix_bits == 0 && k < 14 + SPEC_NETWORKS_MAX;
+             k++) {
+            const uint32_t subnet = (k < 14 ? 0xac12 + k : 0x6440 + k - 14) << 16;
+            if (is_free(reader, subnet)) {
+                network->subnet = subnet;
+                network->prefix_bits = 16;
+                reader->automatic |= UINT64_C(1) << i;
             }
         }
     }
@@ -309,6 +416,8 @@ static void allocate(struct reader *reader, sq_node node, struct spec_attachment
     if (network->prefix_bits == 0 || attachment->address != 0) {
         return;
     }
+    attachment->can_change =
+        reader->hosts[node].is_dynamic || (reader->automatic >> attachment->network & 1) != 0;
     do {
         attachment->address = network->subnet + 2 + (*next)++;
     } while (map_find(&reader->owners, attachment->address) != NULL);
@@ -326,6 +435,7 @@ static void assign_addresses(struct reader *reader)
     uint32_t next[SPEC_NETWORKS_MAX] = {0};
     uint32_t assigned = 0;
     infer_subnets(reader);
+    choose_subnets(reader);
     for (uint32_t pass = 0; pass < 2; pass++) {
         for (sq_node node = 0; node < build->spec->node_count && build->diag->count == 0; node++) {
             for (uint32_t i = 0; i < reader->hosts[node].attachment_count; i++) {
@@ -347,6 +457,15 @@ static void assign_addresses(struct reader *reader)
     }
 }
 
+static bool has_fixed_address(const struct spec_host_names *host)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < host->attachment_count; i++) {
+        has_any |= host->attachments[i].address != 0 && !host->attachments[i].can_change;
+    }
+    return has_any;
+}
+
 /* The fault mix may still draw such a fault, which then only restarts the node. */
 static void check_new_addresses(struct reader *reader)
 {
@@ -355,11 +474,11 @@ static void check_new_addresses(struct reader *reader)
         const struct spec_fault *fault = &build->spec->faults[i];
         for (sq_node node = 0; fault->has_new_address && node < build->spec->node_count; node++) {
             if (node_set_has(&fault->selector.nodes, node) &&
-                spec_assigned_address(&reader->hosts[node]) != 0) {
+                has_fixed_address(&reader->hosts[node])) {
                 build_complain(build, view_item(build->root, "faults", i), "newAddress",
                                MISTAKE_CONFLICTING_KEYS,
-                               "%s keeps its address, because its network has a subnet: select "
-                               "other nodes, or remove 'newAddress'",
+                               "%s has a fixed address in a subnet: select other nodes, or remove "
+                               "'newAddress'",
                                build->node_names[node]);
                 break;
             }
@@ -386,14 +505,17 @@ const struct spec_topology *containers_read(struct build *build)
         .views = arena_alloc_array(arena, spec->node_count, sizeof(*reader.views)),
     };
     map_init(&reader.owners);
+    published_init(&reader.published, build);
     for (uint32_t i = 0; i < build->entry_count; i++) {
         read_entry(&reader, i);
     }
+    hide_node_names(&reader);
     assign_addresses(&reader);
     map_release(&reader.owners);
     if (build->diag->count == 0) {
         check_new_addresses(&reader);
     }
-    const struct spec_topology topology = {reader.hosts, reader.networks};
+    struct spec_topology topology = {.hosts = reader.hosts, .networks = reader.networks};
+    published_finish(&reader.published, &topology);
     return arena_memdup(arena, &topology, sizeof(topology));
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads the options `hostname`, `aliases`, `networks` and `extraHosts` of all programs. */
+ * Reads the options for the names, networks and published ports of all programs. */
 #ifndef SQUALL_INPUT_CONTAINERS_H
 #define SQUALL_INPUT_CONTAINERS_H
 

@@ -1,51 +1,60 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The host name, aliases and networks of a service. */
+ * The names, networks and published ports of a service. */
 #include "sim/input/compose/map.h"
+
+#include "sim/base/dns_name.h"
 
 #include <string.h>
 
-#define LABEL_MAX 63 /* a longer container name cannot be looked up */
-
-static const struct yaml_node *hostname_of(struct compose_map *map, const struct yaml_node *service)
+static const struct yaml_node *container_name_of(struct compose_map *map,
+                                                 const struct yaml_node *name,
+                                                 const struct yaml_node *service)
 {
-    const struct yaml_node *host = compose_at(service, "hostname");
-    const struct yaml_node *domain = compose_at(service, "domainname");
-    if (domain == NULL) {
-        return host;
+    if (*compose_text(service, "container_name") != '\0') {
+        return compose_at(service, "container_name");
     }
-    return compose_scalar(map, domain,
-                          arena_printf(map->arena, "%s.%s",
-                                       host != NULL ? compose_text(host, "") : "${{name}}",
-                                       compose_text(domain, "")));
+    return compose_scalar(map, name,
+                          arena_printf(map->arena, "%s-%s-${{index}}",
+                                       compose_text(map->project, "name"), name->text));
 }
 
-/* The names on all networks: of the service, of its containers, and from other services' links. */
-static const struct yaml_node *aliases_of(struct compose_map *map, const struct yaml_node *name,
-                                          const struct yaml_node *service)
+/* Entries are SERVICE or SERVICE:ALIAS. */
+static const struct yaml_node *links_of(struct compose_map *map, const struct yaml_node *service)
 {
-    const char *container = compose_text(service, "container_name");
-    if (*container == '\0') {
-        container = arena_printf(map->arena, "%s-%s-${{index}}", compose_text(map->project, "name"),
-                                 name->text);
-    }
-    const struct yaml_node *aliases = compose_append(map, NULL, compose_literal(map, name));
-    if (strcmp(container, name->text) != 0 && strlen(container) <= LABEL_MAX) {
-        aliases = compose_append(map, aliases, compose_scalar(map, name, container));
-    }
-    const size_t length = strlen(name->text);
-    for (uint32_t i = 0; i < map->services->count; i++) {
-        const struct yaml_node *links = compose_at(map->services->items[i], "links");
-        for (uint32_t k = 0; links != NULL && k < links->count; k++) {
-            const char *link = compose_text(links->items[k], "");
-            if (strncmp(link, name->text, length) == 0 && link[length] == ':' &&
-                strcmp(link + length + 1, name->text) != 0) {
-                aliases = compose_append(map, aliases,
-                                         compose_scalar(map, links->items[k], link + length + 1));
-            }
+    const struct yaml_node *entries = compose_at(service, "links");
+    const struct yaml_node *links = NULL;
+    for (uint32_t i = 0; entries != NULL && i < entries->count; i++) {
+        const char *entry = compose_text(entries->items[i], "");
+        const char *colon = strchr(entry, ':');
+        if (colon != NULL) {
+            const char *target = arena_strndup(map->arena, entry, (size_t)(colon - entry));
+            links =
+                compose_with(map, links, colon + 1, compose_scalar(map, entries->items[i], target));
         }
     }
-    return aliases;
+    return links;
+}
+
+/* Docker chooses the host's port if the file does not, so no other service can know it. */
+static const struct yaml_node *ports_of(struct compose_map *map, const struct yaml_node *service)
+{
+    const struct yaml_node *entries = compose_at(service, "ports");
+    const struct yaml_node *ports = NULL;
+    for (uint32_t i = 0; entries != NULL && i < entries->count; i++) {
+        const struct yaml_node *entry = entries->items[i];
+        const char *address = compose_text(entry, "host_ip");
+        const char *published = compose_text(entry, "published");
+        const char *protocol = compose_text(entry, "protocol");
+        char *text = arena_printf(map->arena, "%s%s%s:%s/%s", address, *address != '\0' ? ":" : "",
+                                  published, compose_text(entry, "target"),
+                                  *protocol != '\0' ? protocol : "tcp");
+        dns_name_normalize(text); /* the protocol may be in upper case */
+        if (*published != '\0' && strcmp(published, "0") != 0) {
+            ports = compose_append(map, ports, compose_scalar(map, entry, text));
+        }
+    }
+    return ports;
 }
 
 static const struct yaml_node *
@@ -64,15 +73,31 @@ network_of_mode(struct compose_map *map, const struct yaml_node *name, const str
     return compose_with(map, NULL, network, yaml_sequence_new(map->arena, mode->place, NULL, 0));
 }
 
+/* Docker orders a container's networks by their names. */
+static const struct yaml_node *sorted_by_key(struct compose_map *map,
+                                             const struct yaml_node *mapping)
+{
+    const struct yaml_node *sorted = NULL;
+    while (mapping != NULL && mapping->kind == YAML_MAPPING && mapping->count > 0) {
+        uint32_t first = 0;
+        for (uint32_t i = 1; i < mapping->count; i++) {
+            first = strcmp(mapping->keys[i]->text, mapping->keys[first]->text) < 0 ? i : first;
+        }
+        sorted = yaml_with(map->arena, sorted, mapping->keys[first], mapping->items[first]);
+        mapping = yaml_with(map->arena, mapping, mapping->keys[first], NULL);
+    }
+    return sorted;
+}
+
 static const struct yaml_node *networks_of(struct compose_map *map, const struct yaml_node *name,
                                            const struct yaml_node *service)
 {
-    const struct yaml_node *own = compose_at(service, "networks");
+    const struct yaml_node *own = sorted_by_key(map, compose_at(service, "networks"));
     const struct yaml_node *networks = NULL;
     if (compose_at(service, "network_mode") != NULL) {
         return network_of_mode(map, name, compose_at(service, "network_mode"));
     }
-    for (uint32_t i = 0; own != NULL && own->kind == YAML_MAPPING && i < own->count; i++) {
+    for (uint32_t i = 0; own != NULL && i < own->count; i++) {
         const struct yaml_node *key = own->keys[i];
         const struct yaml_node *address = compose_at(own->items[i], "ipv4_address");
         const struct yaml_node *names = compose_at(own->items[i], "aliases");
@@ -86,18 +111,22 @@ static const struct yaml_node *networks_of(struct compose_map *map, const struct
             }
         }
         names = address != NULL ? compose_append(map, names, address) : names;
-        names = names != NULL ? names : yaml_sequence_new(map->arena, key->place, NULL, 0);
         const char *own_name = compose_text(network, "name");
-        const char *usual =
+        char *usual =
             arena_printf(map->arena, "%s_%s", compose_text(map->project, "name"), key->text);
         const bool is_usual = *own_name == '\0' || strcmp(own_name, usual) == 0;
+        dns_name_normalize(usual);
+        if (is_usual && dns_name_is_valid(usual)) {
+            names = compose_append(
+                map, names, compose_scalar(map, key, arena_printf(map->arena, "name=%s", usual)));
+        }
+        names = names != NULL ? names : yaml_sequence_new(map->arena, key->place, NULL, 0);
         networks = compose_with(map, networks, is_usual ? key->text : own_name, names);
     }
     return networks;
 }
 
-/* Entries are NAME=ADDRESS. The host is outside the simulation, so a name for it stays unknown, and
- * a lookup of it is reported. */
+/* Entries are NAME=ADDRESS, and a name may have several. */
 static const struct yaml_node *extra_hosts_of(struct compose_map *map,
                                               const struct yaml_node *service)
 {
@@ -107,10 +136,10 @@ static const struct yaml_node *extra_hosts_of(struct compose_map *map,
         const char *entry = compose_text(entries->items[i], "");
         const size_t length = strcspn(entry, "=");
         const char *address = entry + length + (entry[length] != '\0');
-        if (strcmp(address, "host-gateway") != 0) {
-            hosts = compose_with(map, hosts, arena_strndup(map->arena, entry, length),
-                                 compose_scalar(map, entries->items[i], address));
-        }
+        const char *name = arena_strndup(map->arena, entry, length);
+        hosts = compose_with(map, hosts, name,
+                             compose_append(map, yaml_find(hosts, name),
+                                            compose_scalar(map, entries->items[i], address)));
     }
     return hosts;
 }
@@ -120,8 +149,14 @@ const struct yaml_node *compose_add_names(struct compose_map *map, uint32_t inde
 {
     const struct yaml_node *name = map->services->keys[index];
     const struct yaml_node *service = map->services->items[index];
-    options = compose_with(map, options, "hostname", hostname_of(map, service));
-    options = compose_with(map, options, "aliases", aliases_of(map, name, service));
+    options = compose_with(map, options, "hostname", compose_at(service, "hostname"));
+    options = compose_with(map, options, "domainName", compose_at(service, "domainname"));
+    options = compose_with(map, options, "containerName", container_name_of(map, name, service));
+    options = compose_with(map, options, "aliases",
+                           compose_append(map, NULL, compose_literal(map, name)));
+    options = compose_with(map, options, "links", links_of(map, service));
+    options = compose_with(map, options, "ports", ports_of(map, service));
+    options = compose_with(map, options, "dynamicAddress", compose_scalar(map, name, "true"));
     options = compose_with(map, options, "networks", networks_of(map, name, service));
     return compose_with(map, options, "extraHosts", extra_hosts_of(map, service));
 }

@@ -10,6 +10,7 @@
 #include "sim/process/deploy/trial.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/container.h"
+#include "sim/process/host/net/hosts.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
@@ -273,6 +274,7 @@ static void refresh(struct sq_env *env)
 {
     if (env->state != NULL && process_of(env)->shm != NULL) {
         launch_update_addresses(process_of(env));
+        hosts_update(process_of(env));
     }
 }
 

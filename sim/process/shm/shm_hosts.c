@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall fills the table when a node boots. Lookups are linear, because they happen once per
- * connection and most systems have a few nodes. */
+ * squall fills the table when a node boots or an address changes. Lookups are linear, because they
+ * happen once per connection and most systems have a few nodes. */
 #include "sim/process/shm/shm_hosts.h"
 
 #define LOCALHOST 0 /* its entry */
@@ -109,8 +109,48 @@ struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_
     if (assigned != NULL ? assigned->source == 0 : host->is_isolated) {
         return (struct shm_route){hosts->host[LOCALHOST].node, number};
     }
-    return (struct shm_route){host->node,
-                              assigned != NULL || shm_address_is_loopback(address) ? 0 : number};
+    return (struct shm_route){host->node, shm_address_is_loopback(address) ? 0 : number};
+}
+
+/* The node's address in the subnet that has this broadcast address; 0: there is none. */
+static uint32_t find_broadcaster(const struct shm_hosts *hosts, uint32_t broadcast)
+{
+    for (uint32_t i = 0; i <= hosts->other_count; i++) {
+        const struct shm_own_address own =
+            i < hosts->other_count
+                ? hosts->others[i]
+                : (struct shm_own_address){shm_address_to_ipv4(shm_hosts_own(hosts)->address),
+                                           hosts->prefix_bits};
+        if (own.prefix_bits != 0 && (own.address | UINT32_MAX >> own.prefix_bits) == broadcast) {
+            return own.address;
+        }
+    }
+    return 0;
+}
+
+bool shm_is_broadcast(const struct shm_hosts *hosts, uint32_t address)
+{
+    return address == INADDR_BROADCAST || address == (SHM_NODES | ~SHM_NETMASK) ||
+           address == (INADDR_LOOPBACK | ~SHM_NETMASK) ||
+           (hosts->assigned_count > 0 && find_broadcaster(hosts, address) != 0);
+}
+
+const struct shm_published *shm_hosts_find_published(const struct shm_hosts *hosts,
+                                                     struct shm_endpoint to)
+{
+    const bool is_gateway = shm_address_equals(to.address, shm_address_from_ipv4(SHM_GATEWAY)) &&
+                            !shm_hosts_is_assigned(hosts, SHM_GATEWAY);
+    for (uint32_t i = 0; is_gateway && i < hosts->published_count; i++) {
+        if (hosts->published[i].host_port == to.port) {
+            return &hosts->published[i];
+        }
+    }
+    return NULL;
+}
+
+const char *shm_hosts_domain(const struct shm_hosts *hosts)
+{
+    return hosts->domain != 0 ? hosts->names + hosts->domain : "(none)";
 }
 
 struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_address to)
@@ -119,7 +159,7 @@ struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_ad
     const bool is_default = hosts->default_source != 0 && shm_hosts_route(hosts, to) != NULL;
     const uint32_t source = assigned != NULL ? assigned->source
                             : is_default     ? hosts->default_source
-                                             : 0;
+                                             : find_broadcaster(hosts, shm_address_route(to));
     return source != 0 ? shm_address_from_ipv4(source) : shm_hosts_own(hosts)->address;
 }
 

@@ -17,6 +17,8 @@
 #define SHM_HOST_NAMES    (1 << 18) /* bytes of all names */
 #define SHM_ASSIGNED      4096
 #define SHM_OWN_ADDRESSES 16
+#define SHM_PUBLISHED     1024
+#define SHM_GATEWAY       0xac110001 /* 172.17.0.1, which is Docker's host */
 
 struct shm_host {
     struct shm_address address; /* its first assigned one, or else its latest default one */
@@ -30,7 +32,14 @@ struct shm_host {
 struct shm_assigned {
     uint32_t address;
     uint32_t source; /* this node's address on the same network; 0: it is not on that network */
-    uint32_t host;   /* an entry */
+    uint32_t host;   /* the entry that has it, or had it last */
+};
+
+/* A TCP port of SHM_GATEWAY. */
+struct shm_published {
+    uint16_t host_port;
+    uint16_t port;
+    uint32_t host; /* an entry */
 };
 
 struct shm_own_address {
@@ -41,8 +50,9 @@ struct shm_own_address {
 struct shm_hosts {
     uint32_t count;
     uint32_t names_size;
-    uint32_t own;   /* the entry with the name and address of this node */
-    uint32_t extra; /* offset in `names` of further lines for /etc/hosts; 0: there are none */
+    uint32_t own;    /* the entry with the name and address of this node */
+    uint32_t extra;  /* offset in `names` of further lines for /etc/hosts; 0: there are none */
+    uint32_t domain; /* offset in `names` of the option `domainName`; 0: it has none */
     bool is_container;
     uint32_t default_source; /* for packets to default addresses; 0: the address of `own` */
     uint32_t other_count;
@@ -50,6 +60,8 @@ struct shm_hosts {
     struct shm_own_address others[SHM_OWN_ADDRESSES]; /* this node's further addresses */
     uint32_t assigned_count;
     struct shm_assigned assigned[SHM_ASSIGNED];
+    uint32_t published_count;
+    struct shm_published published[SHM_PUBLISHED];
     struct shm_host host[SHM_HOSTS];
     char names[SHM_HOST_NAMES];
 };
@@ -66,17 +78,13 @@ static inline struct shm_address shm_client_address(uint32_t client)
     return shm_address_from_ipv4(SHM_CLIENTS + client);
 }
 
-/* True for 255.255.255.255 and for the broadcast address of each interface. */
-static inline bool shm_is_broadcast(uint32_t address)
-{
-    return address == INADDR_BROADCAST || address == (SHM_NODES | ~SHM_NETMASK) ||
-           address == (INADDR_LOOPBACK | ~SHM_NETMASK);
-}
+/* True for 255.255.255.255 and for the broadcast address of each of the node's networks. */
+bool shm_is_broadcast(const struct shm_hosts *hosts, uint32_t address);
 
 /* True for a multicast or broadcast address. */
-static inline bool shm_is_group(uint32_t address)
+static inline bool shm_is_group(const struct shm_hosts *hosts, uint32_t address)
 {
-    return IN_MULTICAST(address) || shm_is_broadcast(address);
+    return IN_MULTICAST(address) || shm_is_broadcast(hosts, address);
 }
 
 /* Adds `localhost` to the zeroed table of a node. */
@@ -98,7 +106,7 @@ const struct shm_host *shm_hosts_route(const struct shm_hosts *hosts, struct shm
 /* The way to an address that shm_hosts_route knows. */
 struct shm_route {
     uint32_t node;    /* this node if the packets are lost, because the networks are separate */
-    uint32_t address; /* that the receiver must have as its default address; 0: any */
+    uint32_t address; /* that the receiver must have; 0: any */
 };
 
 struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_address address);
@@ -106,6 +114,11 @@ struct shm_route shm_hosts_find_route(const struct shm_hosts *hosts, struct shm_
 struct shm_address shm_hosts_source(const struct shm_hosts *hosts, struct shm_address to);
 /* True if any node has this address in a subnet. */
 bool shm_hosts_is_assigned(const struct shm_hosts *hosts, uint32_t address);
+/* The published port that a TCP connection to this endpoint reaches, or NULL. */
+const struct shm_published *shm_hosts_find_published(const struct shm_hosts *hosts,
+                                                     struct shm_endpoint to);
+/* The NIS domain name, as in uname(2). */
+const char *shm_hosts_domain(const struct shm_hosts *hosts);
 /* True if eth0 has the IPv4 address. */
 bool shm_hosts_is_own(const struct shm_hosts *hosts, struct shm_address address);
 

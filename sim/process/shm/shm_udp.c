@@ -204,7 +204,7 @@ static bool deliver_to_group(struct shm *shm, const struct shm_udp_entry *entry,
 enum shm_udp_result shm_udp_deliver(struct shm *shm, const struct shm_udp_entry *entry,
                                     const void *payload)
 {
-    if (shm_is_group(entry->header.destination)) {
+    if (shm_is_group(&shm->hosts, entry->header.destination)) {
         return deliver_to_group(shm, entry, payload) ? UDP_QUEUED : UDP_DROPPED;
     }
     const struct arrival arrival = arrival_of(entry);

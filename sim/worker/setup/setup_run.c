@@ -87,8 +87,11 @@ static uint64_t topology_key(const struct spec_topology *topology, uint32_t node
         for (uint32_t i = 0; i < host->attachment_count; i++) {
             const struct spec_network *network = &topology->networks[host->attachments[i].network];
             key = hash_mix(hash_mix(key, host->attachments[i].address), network->prefix_bits);
-            key = hash_mix(key, hash_text(network->name));
+            key = hash_mix(key, hash_text(network->dns_name));
         }
+    }
+    for (uint32_t i = 0; i < topology->published_count; i++) {
+        key = hash_mix(key, hash_bytes(&topology->published[i], sizeof(*topology->published)));
     }
     return key;
 }

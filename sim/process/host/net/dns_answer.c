@@ -92,7 +92,9 @@ static void add_host(struct process *process, struct dns_response *response,
     char name[NS_MAXDNAME];
     uint8_t data[SRV_BYTES + NS_MAXCDNAME] = {0};
     (void)snprintf(name, sizeof(name), "%s.%s",
-                   node != SQ_NODE_NONE ? program_node_name(process->env, node) : "localhost",
+                   record.name != NULL    ? record.name
+                   : node != SQ_NODE_NONE ? program_node_name(process->env, node)
+                                          : "localhost",
                    domain);
     ns_put16(SRV_WEIGHT, data + NS_INT16SZ);
     ns_put16(answer->port, data + NS_INT16SZ + NS_INT16SZ);

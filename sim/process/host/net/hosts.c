@@ -22,7 +22,8 @@ static void add_extra_hosts(struct process *process)
     struct text lines;
     text_init(&lines);
     for (uint32_t i = 0; i < extra.count; i++) {
-        text_printf(&lines, "%s\t%s\n", extra.items[i].text, extra.items[i].name);
+        text_printf(&lines, "%s\t%s\n", networks_extra_address(extra.items[i].text),
+                    extra.items[i].name);
     }
     process->shm->hosts.extra = extra.count > 0 ? add_text(process, text_of(&lines)) : 0;
     text_release(&lines);
@@ -33,16 +34,11 @@ static void add_networks(struct sq_env *env, struct shm_hosts *hosts, uint32_t e
 {
     struct shm_host *host = &hosts->host[entry];
     struct networks_interface interface;
+    host->is_assigned = false;
     for (uint32_t i = 0; networks_interface(env, host->node, i, &interface); i++) {
         host->is_isolated =
             (i == 0 || host->is_isolated) && (!interface.is_shared || interface.address != 0);
-        if (interface.address == 0) {
-            continue;
-        }
-        SHM_ASSERT(hosts->assigned_count < SHM_ASSIGNED);
-        hosts->assigned[hosts->assigned_count++] =
-            (struct shm_assigned){interface.address, interface.source, entry};
-        if (!host->is_assigned) {
+        if (interface.address != 0 && !host->is_assigned) {
             host->is_assigned = true;
             host->address = shm_address_from_ipv4(interface.address);
         }
@@ -66,18 +62,55 @@ static void add_own_addresses(struct sq_env *env, struct shm_hosts *hosts)
     }
 }
 
+/* The entries are in the order of the nodes, but nodes of other models have none. */
+static uint32_t entry_of(const struct shm_hosts *hosts, sq_node node)
+{
+    uint32_t entry = node + 1 < hosts->count ? node + 1 : hosts->count - 1;
+    while (hosts->host[entry].node != node) {
+        entry--;
+        SHM_ASSERT(entry > 0);
+    }
+    return entry;
+}
+
+/* A connection to a port that does not fit is reported, like one to an unpublished port. */
+static void add_published(struct sq_env *env, struct shm_hosts *hosts)
+{
+    struct networks_port port;
+    for (uint32_t i = 0; i < SHM_PUBLISHED && networks_published(env, i, &port); i++) {
+        hosts->published[hosts->published_count++] =
+            (struct shm_published){port.host_port, port.port, entry_of(hosts, port.node)};
+    }
+}
+
+void hosts_update(struct process *process)
+{
+    struct shm_hosts *hosts = &process->shm->hosts;
+    struct networks_interface interface;
+    for (uint32_t i = 1; i < hosts->count; i++) {
+        add_networks(process->env, hosts, i);
+    }
+    for (uint32_t i = 0; networks_assigned(process->env, i, &interface); i++) {
+        SHM_ASSERT(i < SHM_ASSIGNED);
+        hosts->assigned[i] = (struct shm_assigned){interface.address, interface.source,
+                                                   entry_of(hosts, interface.node)};
+        hosts->assigned_count = i + 1;
+    }
+}
+
 void hosts_configure(struct process *process)
 {
     struct sq_env *env = process->env;
     struct shm_hosts *hosts = &process->shm->hosts;
-    const char *hostname = program_options(env)->hostname;
+    const struct spec_program *options = program_options(env);
     hosts->is_container = networks_is_container(env);
-    if (hostname[0] != '\0') {
-        hosts->host[hosts->own].name = add_text(process, hostname);
+    if (hosts->is_container) {
+        hosts->host[hosts->own].name = add_text(
+            process, options->hostname[0] != '\0' ? options->hostname : networks_host_name(env));
     }
+    hosts->domain = options->domain_name[0] != '\0' ? add_text(process, options->domain_name) : 0;
     add_extra_hosts(process);
-    for (uint32_t i = 1; i < hosts->count; i++) {
-        add_networks(env, hosts, i);
-    }
+    hosts_update(process);
     add_own_addresses(env, hosts);
+    add_published(env, hosts);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The options `hostname`, `networks` and `extraHosts`, as the node's programs see them. */
+ * The names, networks and published ports of containers, as the node's programs see them. */
 #ifndef SQUALL_PROCESS_HOSTS_H
 #define SQUALL_PROCESS_HOSTS_H
 
@@ -8,5 +8,7 @@
 
 /* Completes the table of hosts that launch_begin has filled. */
 void hosts_configure(struct process *process);
+/* Takes over the other nodes' new addresses in subnets. */
+void hosts_update(struct process *process);
 
 #endif

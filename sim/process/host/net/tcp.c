@@ -203,16 +203,22 @@ static struct shm_inet request_ends(const struct message *message)
         .peer = {shm_address_in_family(peer, family), (uint16_t)(message->word >> PORT_BITS)}};
 }
 
-void tcp_send_request(struct process *process, uint32_t socket)
+bool tcp_send_request(struct process *process, uint32_t socket)
 {
     struct stream *stream = tcp_stream(process, socket);
     SHM_ASSERT(stream->kind == STREAM_NODE && stream->peer_id == 0);
-    const struct message request = request_message(&socket_at(process, socket)->inet, stream->id);
+    struct shm_inet ends = socket_at(process, socket)->inet;
+    if (!tcp_route_request(process, socket, &ends.peer)) {
+        tcp_fail(process, socket, ECONNREFUSED);
+        return false;
+    }
+    const struct message request = request_message(&ends, stream->id);
     kernel_abort(stream->tcp);
     open_route(process, stream);
     stream->sent = 1;
     stream->probe_ns = kernel_now(process->env);
     transmit(process, stream, &request, (struct sq_buffer){NULL, 0});
+    return true;
 }
 
 void tcp_send_probe(struct process *process, uint32_t socket)
@@ -224,8 +230,7 @@ void tcp_send_probe(struct process *process, uint32_t socket)
         (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
 }
 
-/* Ends the connection with an error. Received data stays readable. */
-static void fail(struct process *process, uint32_t socket, int error)
+void tcp_fail(struct process *process, uint32_t socket, int error)
 {
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = tcp_stream(process, socket);
@@ -262,7 +267,7 @@ void tcp_time_out(struct process *process, uint32_t socket, bool resets)
         send_unnumbered(process, stream,
                         (struct message){.kind = MESSAGE_RESET, .to = stream->peer_id});
     }
-    fail(process, socket, ETIMEDOUT);
+    tcp_fail(process, socket, ETIMEDOUT);
 }
 
 /* ----------------------------------------------------------------------------------- accepting */
@@ -377,7 +382,7 @@ void tcp_reset_client(struct process *process, uint32_t socket)
 {
     SHM_ASSERT(tcp_stream(process, socket)->kind == STREAM_CLIENT);
     traffic_client_close(tcp_stream(process, socket)->traffic);
-    fail(process, socket, ECONNRESET);
+    tcp_fail(process, socket, ECONNRESET);
 }
 
 static void receive_fin(struct process *process, struct shm_socket *own)
@@ -443,11 +448,9 @@ static bool on_open(struct process *process, sq_node from, const struct message 
         return false;
     }
     socket_at(process, socket)->tcp.is_local = from == process->env->self;
-    const uint32_t source = shm_address_route(ends.peer.address);
-    const bool is_default = !shm_address_is_loopback(ends.peer.address) &&
-                            !shm_hosts_is_assigned(&process->shm->hosts, source);
-    struct stream *stream =
-        start_stream(process, socket, (struct shm_route){from, is_default ? source : 0});
+    const uint32_t source =
+        shm_address_is_loopback(ends.peer.address) ? 0 : shm_address_route(ends.peer.address);
+    struct stream *stream = start_stream(process, socket, (struct shm_route){from, source});
     stream->peer_id = message->from;
     stream->received = 1;
     stream->traffic = traffic_accept(process->env, from, message->from);
@@ -463,7 +466,7 @@ static bool on_open(struct process *process, sq_node from, const struct message 
 static void reset(struct process *process, uint32_t socket, uint64_t peer_id)
 {
     send_reset(process, tcp_stream(process, socket)->peer, peer_id);
-    fail(process, socket, ECONNRESET);
+    tcp_fail(process, socket, ECONNRESET);
 }
 
 static void on_numbered(struct process *process, uint32_t socket, const struct message *message,
@@ -522,7 +525,7 @@ static bool receive(struct process *process, sq_node from, const struct message 
         return false;
     }
     if (message->kind == MESSAGE_RESET) {
-        fail(process, socket, ECONNRESET);
+        tcp_fail(process, socket, ECONNRESET);
         return true;
     }
     if (stream->peer_id != 0 || message->kind == MESSAGE_OPENED) {
@@ -610,7 +613,7 @@ static void on_send(struct process *process, struct shm_record_send send, struct
     process->has_sent |= stream->kind == STREAM_CLIENT ||
                          (stream->kind == STREAM_NODE && stream->peer != process->env->self);
     if (stream->kind == STREAM_CLIENT && stream->client == NULL) {
-        fail(process, socket, ECONNRESET);
+        tcp_fail(process, socket, ECONNRESET);
     } else if (stream->kind == STREAM_CLIENT) {
         open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
         process->hooks->on_client_data(process, stream->client, data.data, data.size);
@@ -630,9 +633,8 @@ static void on_send(struct process *process, struct shm_record_send send, struct
 
 static void on_connect(struct process *process, uint32_t socket)
 {
-    const struct shm_endpoint peer = socket_at(process, socket)->inet.peer;
-    struct stream *stream =
-        start_stream(process, socket, shm_hosts_find_route(&process->shm->hosts, peer.address));
+    struct shm_endpoint peer = socket_at(process, socket)->inet.peer;
+    struct stream *stream = start_stream(process, socket, tcp_route_find(process, &peer));
     stream->traffic = traffic_connect(process->env, stream->peer, stream->id, peer.port);
     tcp_send_request(process, socket);
     deliver_local(process);
@@ -718,7 +720,7 @@ static bool on_broken(struct sq_env *env, uint64_t tag, enum sq_status how)
     if (socket == 0 || (how == SQ_E_TIMEOUT && tcp_stream(process, socket)->peer_id == 0)) {
         return false;
     }
-    fail(process, socket, how == SQ_E_TIMEOUT ? ETIMEDOUT : ECONNRESET);
+    tcp_fail(process, socket, how == SQ_E_TIMEOUT ? ETIMEDOUT : ECONNRESET);
     return true;
 }
 

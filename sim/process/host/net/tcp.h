@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c and
- * tcp_flow.c. */
+ * What host/tcp.c, which exchanges the messages of TCP connections, shares with tcp_timer.c,
+ * tcp_flow.c and tcp_route.c. */
 #ifndef SQUALL_PROCESS_TCP_H
 #define SQUALL_PROCESS_TCP_H
 
@@ -44,10 +44,13 @@ struct stream {
 struct stream *tcp_stream(struct process *process, uint32_t socket);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
 uint64_t tcp_activity(const struct process *process);
-/* Sends the connection request of a socket, for the first time or again. */
-void tcp_send_request(struct process *process, uint32_t socket);
+/* Sends the connection request of a socket, for the first time or again. False: it was refused
+ * at once. */
+bool tcp_send_request(struct process *process, uint32_t socket);
 /* Asks the peer whether it still has the connection. */
 void tcp_send_probe(struct process *process, uint32_t socket);
+/* Ends the connection with an error. Received data stays readable. */
+void tcp_fail(struct process *process, uint32_t socket, int error);
 /* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
 void tcp_time_out(struct process *process, uint32_t socket, bool resets);
 
@@ -62,6 +65,12 @@ bool tcp_is_backlog_full(const struct process *process, uint32_t port, struct sh
 /* The simulated client stops or resumes reading. While it does not read, it still receives the data
  * that the window allows. It may resume only while the program is idle. */
 void tcp_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
+
+/* The way to an endpoint. For a published port, `to` becomes the node's own (tcp_route.c). */
+struct shm_route tcp_route_find(const struct process *process, struct shm_endpoint *to);
+/* The same before each connection request, and it updates the socket's stream. False: Docker's host
+ * refuses the request. */
+bool tcp_route_request(struct process *process, uint32_t socket, struct shm_endpoint *to);
 
 /* The header of the socket's segments without payload (tcp_flow.c). */
 struct flow tcp_flow_of(const struct shm_socket *socket);

@@ -4,6 +4,9 @@
  * connection request, TCP_USER_TIMEOUT, keepalive, and probes of a full receive buffer.
  * sim/core/tcp.c retransmits data. */
 #include "sim/process/host/net/tcp.h"
+#include "sim/host/program/neighbors.h"
+
+#include <errno.h>
 
 #define NS_PER_MS       INT64_C(1000000)
 #define NS_PER_S        INT64_C(1000000000)
@@ -58,6 +61,14 @@ static int64_t next_request(const struct stream *stream)
     return stream->probe_ns + (doublings < DOUBLINGS_MAX ? NS_PER_S << doublings : INTERVAL_NS_MAX);
 }
 
+/* When the last request fails, because no container has the address. */
+static int64_t unreachable_at(const struct timers *timers)
+{
+    const struct stream *stream = timers->stream;
+    const struct kernel_peer peer = {.node = stream->peer, .address = stream->address};
+    return earlier(neighbors_failure_ns(timers->process->env, peer, stream->probe_ns), SHM_NEVER);
+}
+
 static int64_t run_connecting(const struct timers *timers)
 {
     struct stream *stream = timers->stream;
@@ -67,11 +78,15 @@ static int64_t run_connecting(const struct timers *timers)
     if (timers->now_ns >= limit_ns || (is_due && stream->probes >= retries)) {
         return time_out(timers, false);
     }
-    if (is_due) {
-        stream->probes++;
-        tcp_send_request(timers->process, timers->socket);
+    if (timers->now_ns >= unreachable_at(timers)) {
+        tcp_fail(timers->process, timers->socket, EHOSTUNREACH);
+        return TIMED_OUT;
     }
-    return earlier(limit_ns, next_request(stream));
+    stream->probes += is_due;
+    if (is_due && !tcp_send_request(timers->process, timers->socket)) {
+        return TIMED_OUT;
+    }
+    return earlier(earlier(limit_ns, next_request(stream)), unreachable_at(timers));
 }
 
 /* The interval doubles, because it equals the time for which the buffer has been full. */

@@ -39,7 +39,7 @@ void udp_record(struct process *process, const void *data, size_t size)
     SHM_ASSERT(size == shm_udp_header_size(&header) + header.size);
     const struct flow flow = flow_udp(header.source_port, header.destination_port, size);
     process->has_sent = true;
-    if (!shm_is_group(header.destination)) {
+    if (!shm_is_group(hosts, header.destination)) {
         const struct shm_route route =
             shm_hosts_find_route(hosts, shm_address_from_ipv4(header.destination));
         header.kind = KERNEL_UNICAST;

@@ -102,6 +102,10 @@ long sys_uname(const long *arg)
     memset(name, 0, sizeof(*name));
     memcpy(name->sysname, "Linux", 6);
     memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));
+    if (shm->has_image || shm->hosts.domain != 0) {
+        const char *domain = shm_hosts_domain(&shm->hosts);
+        memcpy(name->domainname, domain, strnlen(domain, sizeof(name->domainname) - 1));
+    }
     memcpy(name->release, SYSTEM_RELEASE, sizeof(SYSTEM_RELEASE));
     memcpy(name->version, "#1 SMP", 7);
     memcpy(name->machine, ARCH_NAME, sizeof(ARCH_NAME));

@@ -46,6 +46,12 @@ static bool is_container_setting(const struct entry *entry)
     return shm->has_image && path_begins(path, "/etc/") && strcmp(path, "/etc/mtab") != 0;
 }
 
+/* Only a node with an image has /sys/class. */
+static bool is_hidden(uint16_t row)
+{
+    return !shm->has_image && path_begins(system_rows[row].path, "/sys/class/");
+}
+
 static bool is_wildcard(char character)
 {
     return character == ANY_PROCESS || character == ANY_THREAD || character == ANY_CPU ||
@@ -213,7 +219,7 @@ static long look_up(struct path *path, struct entry *entry)
         *entry = (struct entry){.row = row};
         const char *rest = match(name, entry);
         const enum system_type type = system_rows[row].type;
-        if (rest == NULL || (type == SYSTEM_ABSENT && is_directory(entry))) {
+        if (rest == NULL || is_hidden(row) || (type == SYSTEM_ABSENT && is_directory(entry))) {
             continue;
         }
         if (type == SYSTEM_ABSENT || !values_exist(entry)) {
@@ -571,7 +577,7 @@ static bool find_child(const struct entry *directory, uint16_t row, struct entry
     const char *path = system_rows[row].path;
     const size_t start = directory->length;
     if (strncmp(path, system_rows[directory->row].path, start + 1) != 0 ||
-        system_rows[row].type == SYSTEM_ABSENT) {
+        system_rows[row].type == SYSTEM_ABSENT || is_hidden(row)) {
         return false;
     }
     *child = *directory;

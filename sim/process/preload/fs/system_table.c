@@ -64,6 +64,12 @@ static void write_host_name(struct system_text *text)
     put(text, "\n");
 }
 
+static void write_domain_name(struct system_text *text)
+{
+    put(text, shm_hosts_domain(&shm->hosts));
+    put(text, "\n");
+}
+
 /* The first label of a container's host name is an alias, as in Docker. */
 static void put_host(struct system_text *text, const struct shm_host *host, struct shm_address own)
 {
@@ -74,7 +80,12 @@ static void put_host(struct system_text *text, const struct shm_host *host, stru
     put(text, address);
     put(text, "\t");
     put(text, name);
-    if (dot != NULL) {
+    if (shm->hosts.domain != 0 && !shm_address_is_loopback(host->address)) {
+        put(text, ".");
+        put(text, shm_hosts_domain(&shm->hosts));
+        put(text, " ");
+        system_append(text, name, dot != NULL ? (size_t)(dot - name) : strlen(name));
+    } else if (dot != NULL) {
         put(text, " ");
         system_append(text, name, (size_t)(dot - name));
     } else if (shm->dns.domain[0] != '\0' && !shm_address_is_loopback(host->address)) {
@@ -93,7 +104,11 @@ static void write_hosts(struct system_text *text)
         const struct shm_host *host = &shm->hosts.host[i];
         if (shm->dns.lists_nodes || host->node == shm_hosts_own(&shm->hosts)->node) {
             put_host(text, host, host->address);
-            if (shm->dns.has_ipv6) {
+            if (shm->has_image && shm_address_is_loopback(host->address)) {
+                put(text, "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\n"
+                          "ff00::0\tip6-mcastprefix\nff02::1\tip6-allnodes\n"
+                          "ff02::2\tip6-allrouters\n");
+            } else if (shm->dns.has_ipv6) {
                 put_host(text, host, shm_address_ipv6_of(host->address));
             }
         }
@@ -167,6 +182,17 @@ static void write_ipv6_addresses(struct system_text *text)
         put_hex(text, own.bytes[i], 2);
     }
     put(text, " 02 40 00 80     eth0\n");
+}
+
+/* The address that netlink reports. */
+static void write_hardware_address(struct system_text *text)
+{
+    put(text, "02:00");
+    for (size_t i = 0; i < sizeof(struct in_addr); i++) {
+        put(text, ":");
+        put_hex(text, shm_own_address(shm).bytes[i], 2);
+    }
+    put(text, "\n");
 }
 
 #define ZEROS "00000000000000000000000000000000"
@@ -585,7 +611,9 @@ static void write_maps(struct system_text *text)
         WRITTEN(path "/raw6", system_write_raw6), WRITTEN(path "/tcp", system_write_tcp),          \
         WRITTEN(path "/tcp6", system_write_tcp6), WRITTEN(path "/udp", system_write_udp),          \
         WRITTEN(path "/udp6", system_write_udp6), WRITTEN(path "/unix", system_write_unix)
-#define CPU "/sys/devices/system/cpu"
+#define ETH0 "/sys/class/net/eth0"
+#define LO   "/sys/class/net/lo"
+#define CPU  "/sys/devices/system/cpu"
 
 const struct system_row system_rows[] = {
     TEXT("/etc/gai.conf", ""),
@@ -636,6 +664,7 @@ const struct system_row system_rows[] = {
     TEXT("/proc/sys/fs/inotify/max_user_watches", "8192\n"),
     TEXT("/proc/sys/fs/nr_open", "4096\n"),
     TEXT("/proc/sys/kernel/cap_last_cap", "40\n"), /* libcap-ng reads it at startup */
+    WRITTEN("/proc/sys/kernel/domainname", write_domain_name),
     WRITTEN("/proc/sys/kernel/hostname", write_host_name),
     TEXT("/proc/sys/kernel/ngroups_max", "65536\n"),
     TEXT("/proc/sys/kernel/osrelease", SYSTEM_RELEASE "\n"),
@@ -653,6 +682,23 @@ const struct system_row system_rows[] = {
     TEXT("/proc/sys/vm/swappiness", "60\n"),
     WRITTEN("/proc/uptime", write_uptime),
     TEXT("/proc/version", "Linux version " SYSTEM_RELEASE " (squall) #1 SMP\n"),
+
+    TEXT(ETH0 "/addr_len", "6\n"),
+    WRITTEN(ETH0 "/address", write_hardware_address),
+    TEXT(ETH0 "/carrier", "1\n"),
+    TEXT(ETH0 "/flags", "0x1003\n"),
+    TEXT(ETH0 "/ifindex", "2\n"),
+    TEXT(ETH0 "/mtu", "1500\n"),
+    TEXT(ETH0 "/operstate", "up\n"),
+    TEXT(ETH0 "/type", "1\n"),
+    TEXT(LO "/addr_len", "6\n"),
+    TEXT(LO "/address", "00:00:00:00:00:00\n"),
+    TEXT(LO "/carrier", "1\n"),
+    TEXT(LO "/flags", "0x9\n"),
+    TEXT(LO "/ifindex", "1\n"),
+    TEXT(LO "/mtu", "65536\n"),
+    TEXT(LO "/operstate", "unknown\n"),
+    TEXT(LO "/type", "772\n"),
 
     TEXT(CPU "/cpu@/online", "1\n"),
     WRITTEN(CPU "/cpu@/topology/core_cpus_list", write_number),

@@ -104,7 +104,8 @@ long inet_read_destination(const struct shm_socket *socket, const struct socket_
 static bool may_bind(const struct shm_socket *socket, struct shm_address address)
 {
     return shm_address_is_any(address) || inet_interface_of(address) != INTERFACE_NONE ||
-           shm_address_is_multicast(address) || shm_is_broadcast(shm_address_route(address)) ||
+           shm_address_is_multicast(address) ||
+           shm_is_broadcast(&shm->hosts, shm_address_route(address)) ||
            socket->options.value[SOCKET_FREE_BIND] != 0;
 }
 

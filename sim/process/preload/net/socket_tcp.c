@@ -119,7 +119,9 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     if (error != 0) {
         return error;
     }
-    const struct shm_host *host = shm_hosts_route(&shm->hosts, peer.address);
+    const struct shm_published *published = shm_hosts_find_published(&shm->hosts, peer);
+    const struct shm_host *host = published != NULL ? &shm->hosts.host[published->host]
+                                                    : shm_hosts_route(&shm->hosts, peer.address);
     const bool is_local = host != NULL && host->node == shm_hosts_own(&shm->hosts)->node;
     if (host == NULL) {
         return inet_refuse(peer);

@@ -172,7 +172,7 @@ static long make_packet(const struct shm_socket *socket, const struct socket_cal
     long error = udp_read_control(socket, call, packet);
     error = error != 0 ? error : udp_route(socket, packet);
     if (error == 0 && !shm_address_is_multicast(packet->destination) &&
-        !shm_is_broadcast(shm_address_route(packet->destination)) &&
+        !shm_is_broadcast(&shm->hosts, shm_address_route(packet->destination)) &&
         shm_hosts_route(&shm->hosts, packet->destination) == NULL) {
         return inet_refuse(to);
     }
@@ -237,8 +237,8 @@ static void transmit(const struct shm_socket *socket, const struct udp_packet *p
     const bool is_multicast = IN_MULTICAST(header->destination);
     const enum shm_socket_option loop =
         header->is_ipv6 != 0 ? SOCKET_IPV6_MULTICAST_LOOP : SOCKET_MULTICAST_LOOP;
-    const bool loops =
-        shm_is_broadcast(header->destination) || (is_multicast && socket->options.value[loop] != 0);
+    const bool loops = shm_is_broadcast(&shm->hosts, header->destination) ||
+                       (is_multicast && socket->options.value[loop] != 0);
     const bool is_confined =
         is_multicast && (header->ttl == 0 || IN6_IS_ADDR_MC_NODELOCAL(&entry->ipv6.destination));
     uint8_t *payload = shm->net.datagram + header_size;

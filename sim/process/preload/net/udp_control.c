@@ -143,7 +143,7 @@ static void put_timestamp(const int32_t *options, struct socket_call *call, int6
 static void put_ipv4_header(const int32_t *options, struct socket_call *call,
                             const struct shm_datagram *header)
 {
-    const uint32_t local = shm_is_group(header->destination)
+    const uint32_t local = shm_is_group(&shm->hosts, header->destination)
                                ? shm_address_to_ipv4(inet_address_of(header->interface, AF_INET))
                                : header->destination;
     if (options[SOCKET_RECEIVE_PACKET_INFO] != 0) {

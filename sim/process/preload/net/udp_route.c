@@ -6,7 +6,8 @@
 
 static bool is_group(struct shm_address address)
 {
-    return shm_address_is_multicast(address) || shm_is_broadcast(shm_address_route(address));
+    return shm_address_is_multicast(address) ||
+           shm_is_broadcast(&shm->hosts, shm_address_route(address));
 }
 
 static enum shm_interface choose_interface(const struct udp_packet *packet)
@@ -79,7 +80,7 @@ long udp_route(const struct shm_socket *socket, struct udp_packet *packet)
             : !is_group(packet->destination) && !shm_uses_interface(socket, packet->interface)) {
         return -ENETUNREACH;
     }
-    return shm_is_broadcast(shm_address_route(packet->destination)) &&
+    return shm_is_broadcast(&shm->hosts, shm_address_route(packet->destination)) &&
                    socket->options.value[SOCKET_BROADCAST] == 0
                ? -EACCES
                : 0;

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the node that a connection request reaches. An address can pass to another container
+ * between two requests, and a published port leads to another port. */
+#include "sim/host/program/neighbors.h"
+#include "sim/host/program/networks.h"
+#include "sim/process/host/net/tcp.h"
+
+struct shm_route tcp_route_find(const struct process *process, struct shm_endpoint *to)
+{
+    const struct shm_hosts *hosts = &process->shm->hosts;
+    const struct shm_published *published = shm_hosts_find_published(hosts, *to);
+    if (published == NULL) {
+        return shm_hosts_find_route(hosts, to->address);
+    }
+    const struct shm_host *host = &hosts->host[published->host];
+    *to = (struct shm_endpoint){host->address, published->port};
+    return (struct shm_route){host->node, shm_address_to_ipv4(host->address)};
+}
+
+bool tcp_route_request(struct process *process, uint32_t socket, struct shm_endpoint *to)
+{
+    struct stream *stream = tcp_stream(process, socket);
+    const bool is_published = shm_hosts_find_published(&process->shm->hosts, *to) != NULL;
+    const struct shm_route route = tcp_route_find(process, to);
+    if (is_published && !networks_is_running(process->env, route.node)) {
+        return false;
+    }
+    if (route.node != stream->peer) {
+        process->shm->net.socket[socket].tcp.is_local = route.node == process->env->self;
+    }
+    stream->peer = route.node;
+    stream->address = route.address;
+    stream->flow.destination_port = to->port;
+    neighbors_use(process->env, (struct kernel_peer){.node = route.node, .address = route.address});
+    return true;
+}
