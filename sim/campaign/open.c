@@ -297,8 +297,8 @@ static void keep_error(struct opened *opened, const struct diag *diag)
     }
 }
 
-/* Opens a scenario that has been read, or NULL if reading failed. Prints and releases `diag`. */
-static int open_scenario(struct opened *opened, const struct plan_options *options,
+/* Plans a scenario that has been read, or NULL if reading failed. */
+static int plan_scenario(struct opened *opened, const struct plan_options *options,
                          struct diag *diag)
 {
     int status = EXIT_USAGE;
@@ -314,6 +314,14 @@ static int open_scenario(struct opened *opened, const struct plan_options *optio
             scenario_free(opened->scenario);
         }
     }
+    return status;
+}
+
+/* The same, but it prints and releases `diag`. */
+static int open_scenario(struct opened *opened, const struct plan_options *options,
+                         struct diag *diag)
+{
+    const int status = plan_scenario(opened, options, diag);
     if (status != EXIT_HELD) {
         keep_error(opened, diag);
     }
@@ -339,6 +347,12 @@ int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
     diag.ignores_demands = true;
     opened->scenario = scenario_parse(path, yaml, strlen(yaml), catalog_get(), &diag);
     return open_scenario(opened, options, &diag);
+}
+
+bool open_plan_silently(struct opened *opened, const char *yaml, struct diag *diag)
+{
+    opened->scenario = scenario_parse("scenario", yaml, strlen(yaml), catalog_get(), diag);
+    return plan_scenario(opened, &(struct plan_options){0}, diag) == EXIT_HELD;
 }
 
 void close_plan(struct opened *opened)

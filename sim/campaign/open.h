@@ -25,6 +25,9 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
 /* The same with the text that a results file has kept of the scenario `path`. */
 int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
                      const struct plan_options *options);
+/* For a scenario that squall wrote itself, with paths from the working directory. It prints
+ * nothing. False: `diag` says why. */
+bool open_plan_silently(struct opened *opened, const char *yaml, struct diag *diag);
 void close_plan(struct opened *opened);
 
 /* The path PREFIX/share/squall/`what` of `make install`, whether it exists or not. */

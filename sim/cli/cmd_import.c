@@ -3,25 +3,29 @@
  * squall import: converts another tool's file to a scenario, on standard output. */
 #include "sim/cli/cli.h"
 
+#include "sim/cli/import_survey.h"
 #include "sim/import/import.h"
 
 #include <argp.h>
 #include <inttypes.h>
+#include <string.h>
 
 static const char doc[] =
     "Converts another tool's faults, load, client policy or measurements to a scenario. For a "
-    "Compose file, it writes a scenario that refers to the file. Comments "
+    "Compose file, it writes an outage test that refers to the file. Comments "
     "in the scenario list every value that was not used, with its line. If the file omits a "
     "setting, the other tool's default applies. If KIND is omitted, squall detects it from the "
     "file's structure.\v"
     "Examples:\n"
     "  squall import chaos.yaml >scenario.yaml\n"
-    "  squall import compose.yaml >scenario.yaml\n"
+    "  squall import compose.yaml --allow-processes >scenario.yaml\n"
     "  squall import --part envoy.yaml\n\n"
     "Exit status: 0 on success; 2 if the file cannot be read, is not of a supported kind, or "
     "contains nothing that can be imported.";
 
-enum { KEY_HTTP = 256 };
+#define REPEATS_MAX 256
+
+enum { KEY_HTTP = 256, KEY_IMAGE_PATH, KEY_VARIABLE, KEY_ALLOW_PROCESSES };
 
 static const struct argp_option options[] = {
     {"part", 'p', NULL, 0, "print only the converted keys, for pasting into your own scenario", 0},
@@ -29,6 +33,12 @@ static const struct argp_option options[] = {
      "keep the methods, paths, headers and bodies of a k6 script's requests, for a program with "
      "'protocol: http'",
      0},
+    {"image-path", KEY_IMAGE_PATH, "PATH", 0,
+     "look for a Compose file's images in this archive or OCI layout; may be repeated", 0},
+    {"variable", KEY_VARIABLE, "NAME=VALUE", 0, "set a variable of a Compose file; may be repeated",
+     0},
+    {"allow-processes", KEY_ALLOW_PROCESSES, NULL, 0,
+     "run a Compose file's services without faults, to find their ports, pages and jobs", 0},
     {0},
 };
 
@@ -37,7 +47,22 @@ struct arguments {
     const char *file;
     bool is_part;
     bool is_http;
+    const char *image_paths[REPEATS_MAX];
+    uint32_t image_path_count;
+    const char *variables[REPEATS_MAX];
+    uint32_t variable_count;
 };
+
+static void add_value(struct argp_state *state, const char **values, uint32_t *count,
+                      const char *value)
+{
+    if (*count == REPEATS_MAX) {
+        usage_error(state, MISTAKE_TOO_MANY_ARGUMENTS, "an option can be given at most %d times",
+                    REPEATS_MAX);
+        return;
+    }
+    values[(*count)++] = value;
+}
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
@@ -48,6 +73,19 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_HTTP:
         arguments->is_http = true;
+        return 0;
+    case KEY_IMAGE_PATH:
+        add_value(state, arguments->image_paths, &arguments->image_path_count, argument);
+        return 0;
+    case KEY_VARIABLE:
+        if (argument[0] == '=' || strchr(argument, '=') == NULL) {
+            usage_error(state, MISTAKE_INVALID_VALUE, "--variable takes NAME=VALUE, not '%s'",
+                        argument);
+        }
+        add_value(state, arguments->variables, &arguments->variable_count, argument);
+        return 0;
+    case KEY_ALLOW_PROCESSES:
+        catalog_allow_programs();
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
@@ -92,12 +130,20 @@ int cmd_import(int argc, char **argv)
     uint32_t missed = 0;
     diag_init(&diag);
     text_init(&out);
-    catalog_run_nothing();
+    if (!catalog_allows_programs()) {
+        catalog_run_nothing();
+    }
     const struct import_options request = {.kind = arguments.kind,
                                            .path = arguments.file,
                                            .catalog = catalog_get(),
                                            .is_part = arguments.is_part,
-                                           .is_http = arguments.is_http};
+                                           .is_http = arguments.is_http,
+                                           .image_paths = arguments.image_paths,
+                                           .image_path_count = arguments.image_path_count,
+                                           .variables = arguments.variables,
+                                           .variable_count = arguments.variable_count,
+                                           .run_survey =
+                                               catalog_allows_programs() ? import_survey : NULL};
     const bool is_fine = import_file(&request, &out, &missed, &diag);
     if (is_fine) {
         fputs(text_of(&out), stdout);

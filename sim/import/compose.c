@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes a scenario that refers to a Compose file. Nothing is copied from the file, so it stays the
- * only description of the deployment. The scenario adds faults, and a load and a check if squall
- * has a client for one of the services. */
+ * Writes a scenario that refers to a Compose file, which stays the only description of the
+ * deployment. The scenario adds the load, the faults and the checks of deployment.h. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
+#include "sim/import/deployment.h"
+#include "sim/input/compose/compose.h"
 #include "sim/input/compose/system.h"
 
 #include <libgen.h>
@@ -14,16 +15,12 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Servers that squall has a client for, by the last part of their image's name. */
-static const struct server {
-    const char *image;
-    const char *protocol;
-    const char *workload;
-    const char *check;
-} servers[] = {
-    {"etcd", "etcd", "{type: register, recordCount: 5}", "{consistency: linearizable}"},
-    {"redis", "redis", "{recordCount: 20}", "{invariant: no-lost-acked-write}"},
-    {"valkey", "redis", "{recordCount: 20}", "{invariant: no-lost-acked-write}"},
+#define SURVEYS_MAX 6 /* each further one follows a redirect or tries another port */
+
+struct project {
+    const char *files[2];
+    uint32_t file_count;
+    const struct import_options *options;
 };
 
 bool compose_fits(const struct yaml_node *document)
@@ -41,84 +38,72 @@ static const char *quoted_path(struct import *import, const char *path)
                          arena_printf(import->arena, "%s%s", has_prefix ? "" : "./", path));
 }
 
-/* The value of `system.compose`. It includes the override file that Compose would read. */
-static const char *files_of(struct import *import)
+/* Includes the override file that Compose would read. */
+static struct project project_of(struct import *import, const struct import_options *options)
 {
     static const char *const stems[] = {"compose", "docker-compose"};
+    struct project project = {.files = {import->path}, .file_count = 1, .options = options};
     const char *slash = strrchr(import->path, '/');
     const char *base = slash == NULL ? import->path : slash + 1;
-    for (uint32_t i = 0; i < 2 * ARRAY_COUNT(stems); i++) {
+    for (uint32_t i = 0; i < 2 * ARRAY_COUNT(stems) && project.file_count == 1; i++) {
         const char *override =
             arena_printf(import->arena, "%.*s%s.override.%s", (int)(base - import->path),
                          import->path, stems[i / 2], i % 2 == 0 ? "yml" : "yaml");
         if (text_glob(arena_printf(import->arena, "%s.y*", stems[i / 2]), base) &&
             access(override, F_OK) == 0) {
-            return arena_printf(import->arena, "{files: [%s, %s]}",
-                                quoted_path(import, import->path), quoted_path(import, override));
+            project.files[project.file_count++] = override;
         }
     }
-    return quoted_path(import, import->path);
+    return project;
 }
 
-static const char *target_of(const struct yaml_node *group)
+static void put_paths(struct import *import, struct outline *parent, const char *key,
+                      const char *const *paths, uint32_t count)
 {
-    const struct yaml_node *cluster = yaml_find(group, "cluster");
-    return (cluster != NULL ? cluster : yaml_find(group, "name"))->text;
-}
-
-static const struct server *server_of(struct import *import, const struct yaml_node *group)
-{
-    const char *image = yaml_find(yaml_find(group, "options"), "image")->text;
-    image = arena_strndup(import->arena, image, strcspn(image, "@"));
-    image = strrchr(image, '/') != NULL ? strrchr(image, '/') + 1 : image;
-    image = arena_strndup(import->arena, image, strcspn(image, ":"));
-    for (uint32_t i = 0; i < ARRAY_COUNT(servers); i++) {
-        if (strcmp(image, servers[i].image) == 0) {
-            return &servers[i];
-        }
+    for (uint32_t i = 0; i < count; i++) {
+        outline_put(count == 1 ? parent : outline_list(parent, key), count == 1 ? key : NULL,
+                    quoted_path(import, paths[i]), NULL);
     }
-    return NULL;
 }
 
-static void add_workload(struct import *import, struct outline *scenario,
-                         const struct yaml_node *groups)
+/* Returns a scenario with the key `system.compose`, after the keys that a whole one starts with. */
+static struct outline *scenario_of(struct import *import, const struct project *project,
+                                   bool is_part)
 {
-    for (uint32_t i = 0; groups != NULL && i < groups->count; i++) {
-        const struct server *server = server_of(import, groups->items[i]);
-        if (server == NULL) {
-            continue;
-        }
-        const char *target = outline_quote(import->arena, target_of(groups->items[i]));
-        struct outline *group =
-            outline_at(outline_at(outline_at(scenario, "system"), "groups"), target);
-        struct outline *load = outline_at(outline_at(scenario, "load"), "clients");
-        outline_put(outline_at(group, "options"), "protocol", server->protocol,
-                    "squall's built-in client");
-        outline_put(load, "target", target, NULL);
-        outline_put(load, "rate", "20/s", NULL);
-        outline_put(load, "workload", server->workload, NULL);
-        outline_put(scenario, "client", "{timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}",
-                    NULL);
-        outline_put(outline_item(outline_list(scenario, "checks")), "always", server->check,
-                    "remove this check if the service may lose data, as a cache may");
-        return;
+    const struct import_options *options = project->options;
+    struct arena *arena = import->arena;
+    struct outline *scenario = outline_new(arena);
+    if (!is_part) {
+        char folder[PATH_MAX];
+        const char *real = realpath(import->path, folder) != NULL ? basename(dirname(folder)) : "";
+        outline_put(scenario, "squall", "2", NULL);
+        outline_put(scenario, "name", outline_name(arena, real, "compose"), NULL);
     }
-    import_note(import, "The verdict is UNKNOWN until something is checked. Antithesis test "
-                        "templates and assertions in the images are found automatically.");
-    import_note(import, "Otherwise, mark a test service with 'groups: {NAME: {options: {oneShot: "
-                        "true}}}', or add a command under 'checks'.");
+    struct outline *system = outline_at(scenario, "system");
+    if (project->file_count + options->image_path_count + options->variable_count == 1) {
+        outline_put(system, "compose", quoted_path(import, import->path),
+                    "relative to this scenario");
+        return scenario;
+    }
+    struct outline *compose = outline_at(system, "compose");
+    compose->remark = "relative to this scenario";
+    put_paths(import, compose, "files", project->files, project->file_count);
+    put_paths(import, compose, "imagePath", options->image_paths, options->image_path_count);
+    for (uint32_t i = 0; i < options->variable_count; i++) {
+        const char *text = options->variables[i];
+        const char *name = arena_strndup(arena, text, strcspn(text, "="));
+        outline_put(outline_at(compose, "variables"), outline_quote(arena, name),
+                    outline_quote(arena, text + strlen(name) + 1), NULL);
+    }
+    return scenario;
 }
 
-static void add_services(struct import *import, const struct yaml_node *groups)
+static const char *text_of_scenario(struct import *import, const struct outline *scenario)
 {
-    for (uint32_t i = 0; groups != NULL && i < groups->count; i++) {
-        const struct yaml_node *group = groups->items[i];
-        const struct yaml_node *cluster = yaml_find(group, "cluster");
-        import_note(import, "Service %s: image %s%s%s", yaml_find(group, "name")->text,
-                    yaml_find(yaml_find(group, "options"), "image")->text,
-                    cluster != NULL ? ", in the cluster " : "",
-                    cluster != NULL ? cluster->text : "");
-    }
+    struct text text;
+    text_init(&text);
+    outline_write(scenario, &text);
+    return text_finish(&text, import->arena);
 }
 
 /* Refused keys become comments, since the scenario is where the user deals with them. Returns false
@@ -139,48 +124,115 @@ static bool move_messages(struct import *import, const struct diag *from, uint32
                         entry->place.line, entry->text);
             ++*missed;
         } else {
-            (is_error ? diag_error : diag_warn)(import->diag, entry->place, entry->width,
-                                                entry->kind, "%s", entry->text);
+            const bool is_variable = text_glob("the *variable '*", entry->text);
+            (is_error ? diag_error : diag_warn)(
+                import->diag, entry->place, entry->width, entry->kind, "%s%s", entry->text,
+                is_variable ? ". 'squall import' takes --variable NAME=VALUE" : "");
         }
     }
     return import->diag->count == 0;
 }
 
-bool compose_write(struct import *import, bool is_part, struct text *out, uint32_t *missed)
+/* `variables` is the value of that key in the scenario. */
+static void publish_ports(struct deployment *deployment, const struct project *project,
+                          const struct yaml_node *variables)
 {
-    struct arena *arena = import->arena;
-    const char *files = files_of(import);
-    const char *text = arena_printf(arena, "system: {compose: %s}", files);
-    struct diag diag;
-    diag_init(&diag);
-    const struct yaml_node *tree =
-        yaml_parse(import->path, text, strlen(text), arena, import->diag);
-    tree = tree == NULL ? NULL : compose_expand(tree, ".", arena, &diag);
-    const bool is_fine = move_messages(import, &diag, missed);
-    diag_release(&diag);
-    if (!is_fine) {
-        return false;
+    const struct compose_request request = {
+        .files = project->files, .file_count = project->file_count, .variables = variables};
+    struct diag unread; /* the caller has read the same files */
+    diag_init(&unread);
+    const struct yaml_node *services =
+        yaml_find(compose_read(&request, deployment->arena, &unread), "services");
+    for (uint32_t i = 0; services != NULL && i < services->count; i++) {
+        const struct yaml_node *ports = yaml_find(services->items[i], "ports");
+        for (uint32_t k = 0; ports != NULL && k < ports->count; k++) {
+            const struct yaml_node *target = yaml_find(ports->items[k], "target");
+            const struct yaml_node *protocol = yaml_find(ports->items[k], "protocol");
+            const unsigned long port = target != NULL ? strtoul(target->text, NULL, 10) : 0;
+            if (port > 0 && port <= UINT16_MAX &&
+                (protocol == NULL || text_is_same_word(protocol->text, "tcp"))) {
+                deployment_publish(deployment, services->keys[i]->text, (uint16_t)port);
+            }
+        }
     }
-    const struct yaml_node *groups = yaml_find(yaml_find(tree, "system"), "groups");
-    struct outline *scenario = outline_new(arena);
-    if (!is_part) {
-        char folder[PATH_MAX];
-        const char *real = realpath(import->path, folder) != NULL ? basename(dirname(folder)) : "";
-        outline_put(scenario, "squall", "2", NULL);
-        outline_put(scenario, "name", outline_name(arena, real, "compose"), NULL);
-        outline_put(outline_at(scenario, "time"), "limit", "30s", NULL);
+    diag_release(&unread);
+}
+
+/* A deployment that cannot run still gets its scenario, with the guesses. */
+static void survey(struct import *import, const struct project *project,
+                   struct deployment *deployment)
+{
+    bool has_guesses = true;
+    const char *failure = NULL;
+    for (uint32_t i = 0; i < SURVEYS_MAX && has_guesses; i++) {
+        struct outline *scenario = scenario_of(import, project, false);
+        struct survey found = {0};
+        struct diag diag;
+        diag_init(&diag);
+        deployment_write_survey(deployment, scenario);
+        if (project->options->run_survey(text_of_scenario(import, scenario), import->arena, &found,
+                                         &diag)) {
+            has_guesses = deployment_learn(deployment, &found);
+            failure = found.failure;
+        } else {
+            has_guesses = false;
+            failure = arena_strdup(import->arena, diag.entries[0].text);
+        }
+        diag_release(&diag);
     }
-    outline_put(outline_at(scenario, "system"), "compose", files, "relative to this scenario");
-    if (!is_part) {
-        import_note(import,
-                    "Run this with 'squall run FILE --allow-processes'. Images come from Docker or "
-                    "Podman, or from 'compose: {files: ..., imagePath: ./images.tar}'.");
-        add_services(import, groups);
-        add_workload(import, scenario, groups);
-        outline_put(scenario, "faultMix", "true", "random crashes, pauses and network faults");
-        outline_put(scenario, "seeds", "1..20", NULL);
+    if (failure != NULL) {
+        import_note(import, "A run without faults failed, so some guesses are untested: %s",
+                    failure);
+        diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_NOT_IMPORTED,
+                  "a run without faults failed, so some guesses are untested: %s", failure);
     }
+}
+
+static void write_test(struct import *import, const struct project *project,
+                       struct deployment *deployment, struct text *out)
+{
+    import_note(import, "Run this with 'squall run FILE --allow-processes'.");
+    if (project->options->image_path_count == 0) {
+        import_note(import, "Images come from Docker or Podman, or from 'compose: {files: ..., "
+                            "imagePath: ./images.tar}'.");
+    }
+    deployment_guess(deployment);
+    if (project->options->run_survey != NULL) {
+        survey(import, project, deployment);
+    } else {
+        import_note(import, "'squall import --allow-processes' replaces the guesses by what a run "
+                            "without faults shows.");
+    }
+    struct outline *scenario = scenario_of(import, project, false);
+    deployment_write_test(deployment, scenario);
     text_add(out, text_of(&import->notes));
     outline_write(scenario, out);
-    return true;
+    deployment_write_gaps(deployment, out);
+}
+
+bool compose_write(struct import *import, const struct import_options *options, struct text *out,
+                   uint32_t *missed)
+{
+    struct arena *arena = import->arena;
+    const struct project project = project_of(import, options);
+    const char *part = text_of_scenario(import, scenario_of(import, &project, true));
+    struct diag diag;
+    diag_init(&diag);
+    const struct yaml_node *written =
+        yaml_parse("the options of 'squall import'", part, strlen(part), arena, &diag);
+    const struct yaml_node *tree =
+        written == NULL ? NULL : compose_expand(written, ".", arena, &diag);
+    const bool is_fine = move_messages(import, &diag, missed);
+    diag_release(&diag);
+    if (is_fine && options->is_part) {
+        text_add(out, text_of(&import->notes));
+        text_add(out, part);
+    } else if (is_fine) {
+        struct deployment deployment;
+        deployment_init(&deployment, yaml_find(yaml_find(tree, "system"), "groups"), arena);
+        publish_ports(&deployment, &project,
+                      yaml_find(yaml_find(yaml_find(written, "system"), "compose"), "variables"));
+        write_test(import, &project, &deployment, out);
+    }
+    return is_fine;
 }

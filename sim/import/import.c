@@ -232,7 +232,12 @@ static bool convert(struct import *import, const struct import_options *options,
                           "--http needs a k6 script, because only a script has requests");
     }
     if (kind != NULL && kind->write != NULL) {
-        return kind->write(import, options->is_part, out, missed);
+        return kind->write(import, options, out, missed);
+    }
+    if (kind != NULL && (options->image_path_count > 0 || options->variable_count > 0 ||
+                         options->run_survey != NULL)) {
+        return diag_error(import->diag, whole_file(import), 1, MISTAKE_UNSUPPORTED_FORMAT,
+                          "--image-path, --variable and --allow-processes need a Compose file");
     }
     if (kind == NULL || (options->catalog != NULL && !draft_validate(import, options->catalog))) {
         return false;

@@ -11,9 +11,12 @@
 
 #include "sim/import/account.h"
 #include "sim/import/outline.h"
+#include "sim/import/survey.h"
 #include "sim/input/diag.h"
 #include "sim/input/table/sheet.h"
 #include "sim/spec/run.h"
+
+struct import_options;
 
 struct import {
     struct arena *arena;
@@ -43,7 +46,8 @@ struct import_kind {
     bool (*fits_table)(const char *text);
     void (*read_table)(struct import *import);
     /* Replaces `read` for a file that the scenario refers to, and writes the scenario itself. */
-    bool (*write)(struct import *import, bool is_part, struct text *out, uint32_t *missed);
+    bool (*write)(struct import *import, const struct import_options *options, struct text *out,
+                  uint32_t *missed);
 };
 
 extern const struct import_kind import_kinds[]; /* ends with a NULL name */
@@ -55,6 +59,12 @@ struct import_options {
     const struct catalog *catalog; /* NULL: the scenario is not validated */
     bool is_part;                  /* write only the keys that come from the file */
     bool is_http; /* keep the requests of a k6 script, for a target with `protocol: http` */
+    /* These are for a file that the scenario refers to. */
+    const char *const *image_paths;
+    uint32_t image_path_count;
+    const char *const *variables; /* NAME=VALUE */
+    uint32_t variable_count;
+    survey_runner *run_survey; /* NULL: nothing may run */
 };
 
 /* Writes the scenario, and counts the settings that were not imported. False: `diag` has the

@@ -9,7 +9,8 @@
 bool chaos_mesh_fits(const struct yaml_node *document);
 void chaos_mesh_read(struct import *import, const struct yaml_node *documents);
 bool compose_fits(const struct yaml_node *document);
-bool compose_write(struct import *import, bool is_part, struct text *out, uint32_t *missed);
+bool compose_write(struct import *import, const struct import_options *options, struct text *out,
+                   uint32_t *missed);
 bool grpc_fits(const struct yaml_node *document);
 void grpc_read(struct import *import, const struct yaml_node *documents);
 bool k6_fits(const struct yaml_node *document);

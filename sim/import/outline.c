@@ -228,6 +228,12 @@ void outline_write(const struct outline *draft, struct text *out)
     write_children(draft, out, 0, false);
 }
 
+void outline_write_flow(const struct outline *draft, struct text *out)
+{
+    const bool is_written = add_flow(draft, out, 0);
+    ASSERT(is_written);
+}
+
 static void write_lines(struct outline_line line, struct text *out, struct vec *lines)
 {
     const struct outline *draft = line.node;

@@ -49,6 +49,8 @@ bool outline_is_empty(const struct outline *draft);
 /* Does any value come from the input? */
 bool outline_has_origin(const struct outline *draft);
 void outline_write(const struct outline *draft, struct text *out);
+/* Writes a node without comments on one line. */
+void outline_write_flow(const struct outline *draft, struct text *out);
 
 /* A line of outline_write_lines. */
 struct outline_line {

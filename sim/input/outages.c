@@ -22,7 +22,8 @@ static const struct kind {
     [OUTAGE_KILL] = {"kill", "kill", "kind: NodeChaos, action: kill", false},
     [OUTAGE_PARTITION] = {"partition", "partition",
                           "kind: NetworkChaos, action: partition, clients: true", false},
-    [OUTAGE_POWER_LOSS] = {"powerLoss", "power-loss", "kind: NodeChaos, action: power-loss", true},
+    [OUTAGE_POWER_LOSS] = {"powerLoss", "power-loss",
+                           "kind: NodeChaos, action: power-loss, unsynced: lost", true},
     [OUTAGE_RECREATE] = {"recreate", "recreate",
                          "kind: NodeChaos, action: kill, recreate: true, gracePeriod: 10s", true},
     [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss", "kind: NodeChaos, action: power-loss",
@@ -106,6 +107,9 @@ static bool may_write_to(const struct yaml_node *load, const struct yaml_node *g
         target = is_named(groups->items[i - 1], name) ? groups->items[i - 1] : target;
     }
     const char *protocol = option_of(target, "protocol");
+    if (strcmp(text_at(yaml_find(load, "workload"), "readProportion"), "100%") == 0) {
+        return false;
+    }
     if (strcmp(protocol, "http") != 0) {
         return strcmp(protocol, "client") == 0 || is_named(group, cluster_or_name(target));
     }
@@ -289,6 +293,32 @@ static const struct yaml_node *victims_of(const struct yaml_node *tree,
     return yaml_sequence_new(arena, place, names, count);
 }
 
+/* A store loses power just after it has acknowledged a write, which shows a missing sync in every
+ * seed. The loads of other programs acknowledge writes on nodes that the fault does not select. */
+static const struct yaml_node *with_start(const struct yaml_node *fault,
+                                          const struct yaml_node *tree,
+                                          const struct spec_outage *outage, struct arena *arena)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    const struct yaml_node *store = NULL;
+    for (uint32_t i = 0; i < groups->count && outage->kind == OUTAGE_POWER_LOSS; i++) {
+        const struct yaml_node *group = groups->items[i];
+        store = is_named(group, outage->service) && is_store(tree, group) ? group : store;
+    }
+    const char *start = duration_text(arena, start_ns(tree));
+    if (store == NULL) {
+        return with(arena, fault, "at", yaml_parse_own(start, arena));
+    }
+    const struct yaml_node *when = yaml_parse_own("{event: acknowledged}", arena);
+    const char *protocol = option_of(store, "protocol");
+    if (*protocol != '\0' && strcmp(protocol, "none") != 0 && strcmp(protocol, "http") != 0) {
+        when = with(arena, when, "selector", yaml_find(fault, "selector"));
+    }
+    const char *end = duration_text(arena, start_ns(tree) + setting_of(tree, "maxDuration"));
+    return with(arena, with(arena, fault, "when", when), "between",
+                yaml_parse_own(arena_printf(arena, "[%s, %s]", start, end), arena));
+}
+
 static const struct yaml_node *fault_of(const struct yaml_node *tree,
                                         const struct spec_outage *outage, struct arena *arena)
 {
@@ -302,12 +332,11 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
                                                                 duration_text(arena, most_ns));
     char name[SCHEMA_NAME_BYTES];
     schema_make_name(outage->name, name);
-    const struct yaml_node *fault =
-        yaml_parse_own(arena_printf(arena, "{name: %s, %s, at: %s, duration: %s}", name,
-                                    kind->fault, duration_text(arena, start_ns(tree)), duration),
-                       arena);
-    return with(arena, fault, "selector",
-                with(arena, NULL, "group", victims_of(tree, outage, arena)));
+    const struct yaml_node *fault = yaml_parse_own(
+        arena_printf(arena, "{name: %s, %s, duration: %s}", name, kind->fault, duration), arena);
+    fault =
+        with(arena, fault, "selector", with(arena, NULL, "group", victims_of(tree, outage, arena)));
+    return with_start(fault, tree, outage, arena);
 }
 
 /* Leaves the files of the first boot unsynced until the fault. */

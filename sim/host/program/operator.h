@@ -65,6 +65,9 @@ struct operator_ops {
     /* True if the node serves a TCP or UDP port, and all ports of `ready`. The
      * program does not notice it. */
     bool (*is_listening)(struct sq_env *env);
+    /* Reports each TCP port on which other nodes can connect. The program does not notice it. */
+    void (*list_ports)(struct sq_env *env, void (*on_port)(void *context, uint16_t port),
+                       void *context);
     /* Starts the command of a condition. */
     void (*test_ready)(struct sq_env *env, void *unused);
     /* Starts a struct session, or passes on its input and its signal. */

@@ -289,6 +289,7 @@ void operate_begin(struct process *process)
                                             .readiness = ready_observe,
                                             .report_unready = ready_report_timeout,
                                             .is_listening = ready_is_listening,
+                                            .list_ports = ready_list_ports,
                                             .test_ready = ready_run_command,
                                             .update_session = session_update,
                                             .session_need = session_need_of,

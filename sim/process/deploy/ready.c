@@ -352,6 +352,20 @@ bool ready_is_listening(struct sq_env *env)
     return is_open;
 }
 
+void ready_list_ports(struct sq_env *env, void (*on_port)(void *context, uint16_t port),
+                      void *context)
+{
+    const struct process *process = process_of(env);
+    const struct shm_net *net = process != NULL && process->shm != NULL ? &process->shm->net : NULL;
+    for (uint32_t i = 1; net != NULL && i <= net->socket_end; i++) {
+        const struct shm_socket *socket = &net->socket[i];
+        if (socket->state == SOCKET_LISTENING && shm_is_tcp(socket) &&
+            !shm_address_is_loopback(socket->inet.own.address)) {
+            on_port(context, socket->inet.own.port);
+        }
+    }
+}
+
 void ready_report_timeout(struct sq_env *env)
 {
     struct process *process = process_of(env);

@@ -25,6 +25,8 @@ void ready_fail(struct process *process, const char *what, struct signature_prog
 /* The members of struct operator_ops. */
 struct operator_readiness ready_observe(struct sq_env *env);
 bool ready_is_listening(struct sq_env *env);
+void ready_list_ports(struct sq_env *env, void (*on_port)(void *context, uint16_t port),
+                      void *context);
 void ready_report_timeout(struct sq_env *env);
 void ready_run_command(struct sq_env *env, void *unused);
 

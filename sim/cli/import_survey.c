@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/cli/import_survey.h"
+
+#include "sim/cli/cli.h"
+#include "sim/host/node.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/operator.h"
+#include "sim/spec/cluster.h"
+#include "sim/spec/interference.h"
+#include "sim/worker/runner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SEED        1
+#define LOOKUPS_MAX 8
+
+static void add_port(void *context, uint16_t port)
+{
+    struct survey_node *node = context;
+    uint32_t at = 0;
+    while (at < node->port_count && node->ports[at] < port) {
+        at++;
+    }
+    if (node->port_count < SURVEY_PORTS_MAX &&
+        (at == node->port_count || node->ports[at] != port)) {
+        memmove(&node->ports[at + 1], &node->ports[at], (node->port_count++ - at) * sizeof(port));
+        node->ports[at] = port;
+    }
+}
+
+/* Call it before the programs are ended. */
+static void add_nodes(struct world *world, struct arena *arena, struct survey *survey)
+{
+    survey->node_count = world->node_count;
+    survey->nodes = arena_alloc_array(arena, world->node_count, sizeof(*survey->nodes));
+    for (sq_node i = 0; i < world->node_count; i++) {
+        struct node *node = &world->nodes[i];
+        const struct operator_ops *ops = operator_ops_of(node);
+        survey->nodes[i] = (struct survey_node){
+            .group = arena_strdup(arena, spec_part_of(node->group, i)->name),
+            .has_completed = lifecycle_has_completed(node) && lifecycle_has_succeeded(node),
+        };
+        if (node->state == NODE_UP && ops != NULL) {
+            ops->list_ports(&node->env, add_port, &survey->nodes[i]);
+        }
+    }
+}
+
+/* The value of " NAME=" in the text of a response's note. Only a title can have spaces. */
+static const char *field_of(const char *text, const char *name, struct arena *arena)
+{
+    const char *body = strstr(text, " body=");
+    const char *at = strstr(text, name);
+    if (at == NULL || (body != NULL && body < at)) {
+        return "";
+    }
+    at += strlen(name);
+    return arena_strndup(arena, at, strcspn(at, strcmp(name, " title=") == 0 ? "" : " "));
+}
+
+static struct survey_load load_of(const struct result_call *call, const struct run_result *result,
+                                  struct arena *arena)
+{
+    struct survey_load load = {.name = arena_strdup(arena, call->caller),
+                               .sent = call->sent,
+                               .succeeded = call->ok,
+                               .location = "",
+                               .title = ""};
+    const char *subject = arena_printf(arena, "??? %s/*", call->caller);
+    uint64_t most = 0;
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        if (note->kind == NOTE_HTTP_RESPONSE && text_glob(subject, note->subject) &&
+            note->count > most) {
+            most = note->count;
+            load.status = (uint32_t)strtoul(note->subject, NULL, 10);
+            load.body_bytes = strtoull(field_of(note->text, " size=", arena), NULL, 10);
+            load.location = field_of(note->text, " location=", arena);
+            load.title = field_of(note->text, " title=", arena);
+        }
+    }
+    return load;
+}
+
+static void add_lookup(struct survey *survey, const char *name, struct arena *arena)
+{
+    bool is_new = strchr(name, '.') != NULL && survey->lookup_count < LOOKUPS_MAX;
+    for (uint32_t i = 0; i < survey->lookup_count; i++) {
+        is_new &= strcmp(survey->lookups[i], name) != 0;
+    }
+    if (is_new) {
+        survey->lookups[survey->lookup_count++] = arena_strdup(arena, name);
+    }
+}
+
+static void add_notes(const struct world *world, const struct run_result *result,
+                      struct arena *arena, struct survey *survey)
+{
+    survey->lookups = (const char **)arena_alloc_array(arena, LOOKUPS_MAX, sizeof(const char *));
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        if (note->kind == SQ_NOTE_REFUSED_LOOKUP) {
+            add_lookup(survey, note->subject, arena);
+        }
+        for (sq_node k = 0; k < world->node_count; k++) {
+            survey->nodes[k].has_data_outside_volumes |=
+                note->kind == interference_note(INTERFERENCE_DATA_OUTSIDE_VOLUMES) &&
+                strcmp(note->node, world->nodes[k].env.name) == 0;
+        }
+    }
+}
+
+static void add_result(const struct run_result *result, struct arena *arena, struct survey *survey)
+{
+    survey->cpu_ns = result->cpu_ns + result->programs_cpu_ns;
+    survey->loads = arena_alloc_array(arena, result->calls.count + 1, sizeof(*survey->loads));
+    for (uint32_t i = 0; i < result->calls.count; i++) {
+        const struct result_call *call = vec_at(&result->calls, i);
+        if (call->is_load) {
+            survey->loads[survey->load_count++] = load_of(call, result, arena);
+        }
+    }
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        const struct result_violation *violation = vec_at(&result->violations, i);
+        if (strcmp(violation->check, "process.replies") == 0 &&
+            violation->node < survey->node_count) {
+            survey->nodes[violation->node].sent_bad_reply = true;
+        }
+        if (survey->failure == NULL) {
+            survey->failure =
+                arena_printf(arena, "%s%s%s", violation->node_name,
+                             violation->node_name[0] != '\0' ? ": " : "", violation->message);
+        }
+    }
+    if (survey->failure == NULL && result->is_cut) {
+        survey->failure = arena_strdup(arena, result->reason);
+    }
+}
+
+bool import_survey(const char *scenario, struct arena *arena, struct survey *survey,
+                   struct diag *diag)
+{
+    struct opened opened;
+    if (!open_plan_silently(&opened, scenario, diag)) {
+        return false;
+    }
+    struct runner runner;
+    struct run_result result;
+    const int64_t started_ns = real_cpu_ns();
+    runner_init(&runner, NULL, 0);
+    result_init(&result);
+    runner_begin(&runner, &opened.plan.cells[0], SEED);
+    world_run(runner.world, INT64_MAX, UINT64_MAX);
+    add_nodes(runner.world, arena, survey);
+    runner_finish(&runner, real_cpu_ns() - started_ns, &result);
+    add_notes(runner.world, &result, arena, survey);
+    add_result(&result, arena, survey);
+    result_release(&result);
+    runner_release(&runner);
+    close_plan(&opened);
+    return true;
+}

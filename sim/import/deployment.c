@@ -1,0 +1,451 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A load that fails for an unknown reason stays in the plan, so that the verdict is not PASS. A
+ * load is dropped only if squall's client is the wrong one, and the scenario then names the gap. */
+#include "sim/import/deployment.h"
+
+#include "sim/base/base.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define REDIRECTS_MAX 3
+#define HTTP_PORT     80
+
+/* The usual ports of TLS, debuggers and other protocols than HTTP. */
+static const uint16_t other_ports[] = {
+    21,   22,   25,   53,   389,  443,  465,  587,  636,   993,   1025,  1433,  1521,  1883,
+    2181, 2222, 2379, 2380, 3306, 4222, 4369, 5005, 5432,  5671,  5672,  5678,  6379,  6432,
+    7687, 8443, 9042, 9092, 9229, 9230, 9300, 9443, 11211, 26379, 27017, 29092, 33060, 50051};
+
+static bool has_port(const uint16_t *ports, uint32_t count, uint16_t port)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (ports[i] == port) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_same(const char *left, const char *right)
+{
+    return left != NULL && right != NULL && strcmp(left, right) == 0;
+}
+
+static const char *text_at(const struct yaml_node *mapping, const char *key)
+{
+    const struct yaml_node *node = yaml_find(mapping, key);
+    return node != NULL ? node->text : NULL;
+}
+
+/* --------------------------------------------------------------------------------- HTTP guesses */
+
+/* The health check's port goes first, and then port 80. */
+static void add_port(struct service *service, uint16_t port)
+{
+    if (has_port(other_ports, ARRAY_COUNT(other_ports), port) ||
+        has_port(service->ports, service->port_count, port) ||
+        service->port_count == SURVEY_PORTS_MAX) {
+        return;
+    }
+    service->ports[service->port_count++] = port;
+    if (port == HTTP_PORT || (port == service->health_port && service->ports[0] != HTTP_PORT)) {
+        service->ports[service->port_count - 1] = service->ports[0];
+        service->ports[0] = port;
+    }
+}
+
+/* Splits a URL of the service itself, with or without "http://". NULL: it is another text. */
+static const char *path_of_url(const struct service *service, const char *url, uint16_t *port)
+{
+    const char *const hosts[] = {"localhost", "127.0.0.1", "0.0.0.0", service->name};
+    const bool has_scheme = text_glob("http://*", url);
+    url += has_scheme ? strlen("http://") : 0;
+    const size_t length = strcspn(url, ":/");
+    for (uint32_t i = 0; i < ARRAY_COUNT(hosts); i++) {
+        if (strlen(hosts[i]) == length && strncmp(url, hosts[i], length) == 0 &&
+            (has_scheme || strchr(url, '/') != NULL)) {
+            *port = url[length] == ':' ? (uint16_t)strtoul(url + length + 1, NULL, 10) : HTTP_PORT;
+            return strchr(url, '/') != NULL ? strchr(url, '/') : "/";
+        }
+    }
+    return NULL;
+}
+
+/* A request's path cannot have blanks, and braces would be placeholders. */
+static bool is_plain_path(const char *path)
+{
+    const char *at = path;
+    while (*at > ' ' && *at < '\x7f' && strchr("{}$\"'\\()#", *at) == NULL) {
+        at++;
+    }
+    return path[0] == '/' && path[1] != '/' && *at == '\0';
+}
+
+static void read_health_check(struct service *service, struct arena *arena)
+{
+    const struct yaml_node *check = yaml_find(yaml_find(service->group, "options"), "healthcheck");
+    for (const char **word = store_words(yaml_find(check, "test"), arena); *word != NULL; word++) {
+        const char *url = strstr(*word, "http://") != NULL ? strstr(*word, "http://") : *word;
+        uint16_t port = 0;
+        const char *path =
+            path_of_url(service, arena_strndup(arena, url, strcspn(url, "'\" )")), &port);
+        if (path != NULL && is_plain_path(path) && port != 0) {
+            service->health_port = port;
+            service->health_path = path;
+            return;
+        }
+    }
+}
+
+static void guess_requests(struct service *service)
+{
+    const bool has_path = service->port_count > 0 && service->ports[0] == service->health_port;
+    service->request_count = 0;
+    if (service->port_count > 0) {
+        service->requests[service->request_count++] = (struct service_request){.path = "/"};
+    }
+    if (has_path && strcmp(service->health_path, "/") != 0) {
+        service->requests[service->request_count++] =
+            (struct service_request){.path = service->health_path};
+    }
+}
+
+/* -------------------------------------------------------------------------- loads and clusters */
+
+static bool has_sentinel(const struct deployment *deployment)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        is_found |= deployment->services[i].store.is_sentinel;
+    }
+    return is_found;
+}
+
+/* NULL: the service gets a load. */
+static const char *why_no_load(const struct deployment *deployment, const struct service *service)
+{
+    const struct store *store = &service->store;
+    if (service->is_job) {
+        return "it is a job";
+    }
+    if (store->protocol == NULL) {
+        return !service->is_public        ? "it publishes no port"
+               : service->port_count == 0 ? "none of its ports is a likely HTTP port"
+                                          : NULL;
+    }
+    if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
+        return "it is a replica";
+    }
+    if (!store->is_member && !is_same(text_at(service->group, "nodes"), "1")) {
+        return "its replicas do not share their data";
+    }
+    return store->volatile_because != NULL && !service->is_public ? "it publishes no port" : NULL;
+}
+
+/* True if one client would use both services, and fail over between them. */
+static bool serves_with(const struct service *one, const struct service *other)
+{
+    if (one->no_load != NULL || other->no_load != NULL ||
+        !is_same(one->store.protocol != NULL ? one->store.protocol : "http",
+                 other->store.protocol != NULL ? other->store.protocol : "http")) {
+        return false;
+    }
+    if (one->store.protocol == NULL) {
+        return is_same(one->found_cluster, other->found_cluster) &&
+               one->ports[0] == other->ports[0];
+    }
+    return (one->store.is_member && other->store.is_member) ||
+           is_same(one->store.primary, other->name) || is_same(other->store.primary, one->name) ||
+           is_same(one->store.primary, other->store.primary);
+}
+
+/* A load goes to a whole cluster. So a cluster that was found by its names stays one only if its
+ * members all serve the same load, or none. */
+static const char *cluster_of(const struct deployment *deployment, const struct service *service)
+{
+    const struct service *first = NULL;
+    bool is_as_found = service->found_cluster != NULL;
+    uint32_t partners = 0;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *other = &deployment->services[i];
+        const bool is_partner = other == service || serves_with(service, other);
+        const bool are_idle = service->no_load != NULL && other->no_load != NULL;
+        first = first == NULL && is_partner ? other : first;
+        partners += is_partner;
+        is_as_found &= is_same(service->found_cluster, other->found_cluster)
+                           ? is_partner || are_idle
+                           : other == service || !is_partner;
+    }
+    if (is_as_found || partners == 1) {
+        return is_as_found ? service->found_cluster : NULL;
+    }
+    return arena_printf(deployment->arena, "%s-cluster", first->name);
+}
+
+static void plan_clusters(struct deployment *deployment)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        deployment->services[i].cluster = cluster_of(deployment, &deployment->services[i]);
+    }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        if (service->no_load == NULL && service->store.primary != NULL &&
+            service->cluster == NULL) {
+            service->no_load = "it is a replica";
+        }
+    }
+}
+
+/* The service that stands for the load of a cluster: its primary, or else its first member. */
+static const struct service *leader_of(const struct deployment *deployment,
+                                       const struct service *service)
+{
+    const struct service *leader = NULL;
+    for (uint32_t i = 0; i < deployment->service_count && service->cluster != NULL; i++) {
+        const struct service *other = &deployment->services[i];
+        if (is_same(other->cluster, service->cluster) &&
+            (leader == NULL || (leader->store.primary != NULL && other->store.primary == NULL))) {
+            leader = other;
+        }
+    }
+    return leader != NULL ? leader : service;
+}
+
+bool deployment_leads_load(const struct deployment *deployment, const struct service *service)
+{
+    return service->no_load == NULL && leader_of(deployment, service) == service;
+}
+
+const char *deployment_survey_load(const struct deployment *deployment,
+                                   const struct service *service, uint32_t request)
+{
+    return arena_printf(deployment->arena, "load-%u-%u",
+                        (uint32_t)(leader_of(deployment, service) - deployment->services), request);
+}
+
+void deployment_init(struct deployment *deployment, const struct yaml_node *groups,
+                     struct arena *arena)
+{
+    const uint32_t count = groups != NULL ? groups->count : 0;
+    *deployment = (struct deployment){
+        .arena = arena,
+        .services = arena_alloc_array(arena, count + 1, sizeof(struct service)),
+        .service_count = count,
+    };
+    for (uint32_t i = 0; i < count; i++) {
+        const struct yaml_node *group = groups->items[i];
+        struct service *service = &deployment->services[i];
+        *service = (struct service){
+            .name = text_at(group, "name"),
+            .group = group,
+            .found_cluster = text_at(group, "cluster"),
+            .store = store_of(group, arena),
+            .is_job = is_same(text_at(yaml_find(group, "options"), "oneShot"), "true"),
+        };
+        read_health_check(service, arena);
+    }
+}
+
+/* Recognizes a store in an unknown image by its port, unless the service may speak HTTP. */
+static bool find_store(const struct deployment *deployment, struct service *service, uint16_t port)
+{
+    const struct store store = store_on_port(service->group, port, deployment->arena);
+    const bool is_found = store.protocol != NULL && service->store.protocol == NULL &&
+                          !service->store.is_sentinel && service->port_count == 0;
+    service->store = is_found ? store : service->store;
+    return is_found;
+}
+
+void deployment_publish(struct deployment *deployment, const char *name, uint16_t port)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        if (is_same(service->name, name)) {
+            service->is_public = true;
+            add_port(service, port);
+            (void)find_store(deployment, service, port);
+        }
+    }
+}
+
+/* In a deployment that publishes no HTTP port, users call the services that nothing depends on. */
+static bool is_front(const struct deployment *deployment, const struct service *service)
+{
+    bool is_found = service->store.protocol == NULL && !service->is_job && !service->is_public;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *other = &deployment->services[i];
+        const struct yaml_node *after = yaml_find(yaml_find(other->group, "options"), "after");
+        is_found &= (other->is_job || yaml_find(after, service->name) == NULL) &&
+                    !(other->is_public && other->store.protocol == NULL && other->port_count > 0);
+    }
+    return is_found;
+}
+
+static void plan_load(const struct deployment *deployment, struct service *service)
+{
+    service->is_public |= service->port_count > 0;
+    service->no_load = why_no_load(deployment, service);
+    guess_requests(service);
+}
+
+void deployment_guess(struct deployment *deployment)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        if (service->health_port != 0 && is_front(deployment, service)) {
+            add_port(service, service->health_port);
+        }
+    }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        plan_load(deployment, &deployment->services[i]);
+    }
+    plan_clusters(deployment);
+}
+
+/* ------------------------------------------------------------------------------------- surveys */
+
+static const struct survey_load *load_of(const struct deployment *deployment,
+                                         const struct service *service, uint32_t request)
+{
+    static const struct survey_load none = {.location = "", .title = ""};
+    const char *name = deployment_survey_load(deployment, service, request);
+    for (uint32_t i = 0; i < deployment->survey.load_count; i++) {
+        if (is_same(deployment->survey.loads[i].name, name)) {
+            return &deployment->survey.loads[i];
+        }
+    }
+    return &none;
+}
+
+/* All nodes of the service in one. */
+static struct survey_node node_of(const struct survey *survey, const struct service *service)
+{
+    struct survey_node all = {0};
+    for (uint32_t i = 0; i < survey->node_count; i++) {
+        const struct survey_node *node = &survey->nodes[i];
+        if (is_same(node->group, service->name)) {
+            all = all.group == NULL ? *node : all;
+            all.has_completed &= node->has_completed;
+            all.has_data_outside_volumes |= node->has_data_outside_volumes;
+            all.sent_bad_reply |= node->sent_bad_reply;
+        }
+    }
+    return all;
+}
+
+/* True if the request follows a redirect. */
+static bool learn_response(const struct service *service, struct service_request *request,
+                           const struct survey_load *load)
+{
+    uint16_t port = 0;
+    const char *path =
+        load->location[0] == '/' ? load->location : path_of_url(service, load->location, &port);
+    if (load->status / 100 == 3 && path != NULL && is_plain_path(path) &&
+        !is_same(path, request->path) && request->redirects < REDIRECTS_MAX) {
+        *request = (struct service_request){.path = path, .redirects = request->redirects + 1};
+        return true;
+    }
+    request->status = load->status;
+    request->has_body = load->body_bytes > 0;
+    request->title = load->title[0] != '\0' ? load->title : NULL;
+    return false;
+}
+
+/* Moves on to the next port on which the service listens. False: there is none. */
+static bool try_next_port(struct service *service, const struct survey_node *node)
+{
+    for (uint32_t i = 1; i < service->port_count; i++) {
+        if (has_port(node->ports, node->port_count, service->ports[i])) {
+            service->port_count -= i;
+            memmove(service->ports, service->ports + i, service->port_count * sizeof(uint16_t));
+            guess_requests(service);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool learn_http(const struct deployment *deployment, struct service *service,
+                       const struct survey_node *node)
+{
+    bool has_guesses = false;
+    bool has_response = false;
+    for (uint32_t i = 0; i < service->request_count; i++) {
+        const struct survey_load *load = load_of(deployment, service, i);
+        has_response |= load->status != 0;
+        has_guesses |= learn_response(service, &service->requests[i], load);
+    }
+    service->is_confirmed = has_response && !has_guesses;
+    if (has_response || (!node->sent_bad_reply && deployment->survey.failure != NULL)) {
+        return has_guesses;
+    }
+    if (try_next_port(service, node)) {
+        return true;
+    }
+    if (has_port(node->ports, node->port_count, service->ports[0])) {
+        service->no_load =
+            arena_printf(deployment->arena, "port %u gave no HTTP response", service->ports[0]);
+    }
+    return node->sent_bad_reply; /* that failure may have ended the run */
+}
+
+static void learn_store(const struct deployment *deployment, struct service *service,
+                        const struct survey_node *node)
+{
+    service->is_confirmed = load_of(deployment, service, 0)->succeeded > 0;
+    if (!service->is_confirmed && (deployment->survey.failure == NULL || node->sent_bad_reply)) {
+        service->no_load = "it served none of squall's requests, so it may be a replica or need "
+                           "other credentials";
+    }
+}
+
+/* Finds a store, or the front of the deployment, by the ports on which it listens. */
+static bool learn_ports(const struct deployment *deployment, struct service *service,
+                        const struct survey_node *node, bool is_in_front)
+{
+    for (uint32_t i = 0; i < node->port_count; i++) {
+        if (find_store(deployment, service, node->ports[i])) {
+            plan_load(deployment, service);
+            return service->no_load == NULL;
+        }
+    }
+    for (uint32_t i = 0; i < node->port_count && is_in_front; i++) {
+        add_port(service, node->ports[i]);
+    }
+    return is_in_front && service->port_count > 0;
+}
+
+bool deployment_learn(struct deployment *deployment, const struct survey *survey)
+{
+    const bool is_first = deployment->survey.nodes == NULL;
+    bool has_guesses = false;
+    deployment->survey = *survey;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        const struct survey_node node = node_of(survey, service);
+        service->has_data_outside_volumes |= node.has_data_outside_volumes;
+        if (node.has_completed) {
+            service->is_job = true;
+            service->no_load = why_no_load(deployment, service);
+        } else if (service->no_load == NULL && service->store.protocol != NULL) {
+            learn_store(deployment, service, &node);
+        } else if (service->no_load == NULL) {
+            has_guesses |= learn_http(deployment, service, &node);
+        }
+    }
+    for (uint32_t i = 0; i < deployment->service_count && is_first; i++) {
+        struct service *service = &deployment->services[i];
+        const struct survey_node node = node_of(survey, service);
+        has_guesses |= learn_ports(deployment, service, &node, is_front(deployment, service));
+    }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        if (!service->is_public && service->port_count > 0) {
+            plan_load(deployment, service);
+        }
+    }
+    plan_clusters(deployment);
+    return has_guesses;
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Plans the test of a deployment: which services get a load, with which requests, and whose data is
+ * checked. The first plan is a guess from the groups' options, and each survey corrects it. */
+#ifndef SQUALL_IMPORT_DEPLOYMENT_H
+#define SQUALL_IMPORT_DEPLOYMENT_H
+
+#include "sim/import/outline.h"
+#include "sim/import/store.h"
+#include "sim/import/survey.h"
+
+#define SERVICE_PATHS_MAX 2 /* the root and that of the health check */
+
+struct service_request {
+    const char *path;
+    uint32_t redirects;
+    /* What a survey has seen. */
+    uint32_t status; /* 0: nothing */
+    bool has_body;
+    const char *title; /* NULL: none */
+};
+
+struct service {
+    const char *name;
+    const struct yaml_node *group;
+    const char *found_cluster; /* by its name and image; NULL: none */
+    const char *cluster;       /* in the test; NULL: none */
+    struct store store;
+    bool is_job;
+    bool is_public; /* users of the deployment call it */
+    bool has_data_outside_volumes;
+
+    uint16_t ports[SURVEY_PORTS_MAX]; /* that may speak HTTP, the most likely first */
+    uint32_t port_count;
+    uint16_t health_port; /* 0: the health check has no HTTP URL of the service itself */
+    const char *health_path;
+    struct service_request requests[SERVICE_PATHS_MAX]; /* to ports[0] */
+    uint32_t request_count;
+
+    const char *no_load; /* the reason; NULL: it or its cluster gets a load */
+    bool is_confirmed;   /* a survey has seen its load succeed */
+};
+
+struct deployment {
+    struct arena *arena;
+    struct service *services;
+    uint32_t service_count;
+    struct survey survey; /* the latest; without nodes if there was none */
+};
+
+/* `groups` is the sequence `system.groups`. */
+void deployment_init(struct deployment *deployment, const struct yaml_node *groups,
+                     struct arena *arena);
+/* Users can reach this TCP port of the service's containers. Call it before deployment_guess. */
+void deployment_publish(struct deployment *deployment, const char *name, uint16_t port);
+void deployment_guess(struct deployment *deployment);
+/* Corrects the plan. True: it has new guesses, which another survey should test. */
+bool deployment_learn(struct deployment *deployment, const struct survey *survey);
+
+/* True for the service that stands for its load: the first one of a cluster. */
+bool deployment_leads_load(const struct deployment *deployment, const struct service *service);
+/* The name of the load that surveys a request, or the service's store. */
+const char *deployment_survey_load(const struct deployment *deployment,
+                                   const struct service *service, uint32_t request);
+
+/* deployment_write.c. Both add to a scenario that has `system` already. */
+void deployment_write_survey(const struct deployment *deployment, struct outline *scenario);
+void deployment_write_test(const struct deployment *deployment, struct outline *scenario);
+/* Appends comments on the services that get no load or no durability check. */
+void deployment_write_gaps(const struct deployment *deployment, struct text *out);
+
+#endif

@@ -1,0 +1,391 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Writes the plan of a deployment's test as a scenario. The comments mark what is a guess. */
+#include "sim/import/deployment.h"
+
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+
+#include <string.h>
+
+#define SETTLE         "35s" /* the kernel writes back a file after 30 s */
+#define MINUTE_NS      (60 * NS_PER_S)
+#define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
+#define NO_SUCH_CLASS  4  /* HTTP statuses for a request that the service does not serve */
+
+static const char *quoted(const struct deployment *deployment, const char *text)
+{
+    return outline_quote(deployment->arena, text);
+}
+
+static const char *target_of(const struct service *service)
+{
+    return service->cluster != NULL ? service->cluster : service->name;
+}
+
+static bool is_same(const char *left, const char *right)
+{
+    return left == NULL || right == NULL ? left == right : strcmp(left, right) == 0;
+}
+
+static bool is_durable(const struct service *service)
+{
+    return service->store.protocol != NULL && service->store.volatile_because == NULL;
+}
+
+/* -------------------------------------------------------------------------------------- system */
+
+static struct outline *group_of(const struct deployment *deployment, struct outline *scenario,
+                                const char *name)
+{
+    return outline_at(outline_at(outline_at(scenario, "system"), "groups"),
+                      quoted(deployment, name));
+}
+
+static void put_text(const struct deployment *deployment, struct outline *parent, const char *key,
+                     const char *text)
+{
+    if (text != NULL) {
+        outline_put(parent, key, quoted(deployment, text), NULL);
+    }
+}
+
+static void put_protocol(const struct deployment *deployment, const struct service *service,
+                         struct outline *options)
+{
+    const struct store *store = &service->store;
+    const uint16_t port = store->protocol != NULL ? store->port : service->ports[0];
+    outline_put(options, "protocol", store->protocol != NULL ? store->protocol : "http", NULL);
+    if (port != 0) {
+        outline_put(options, "port", arena_printf(deployment->arena, "%u", port), NULL);
+    }
+    put_text(deployment, outline_at(options, "credentials"), "user", store->user);
+    put_text(deployment, outline_at(options, "credentials"), "password", store->password);
+    put_text(deployment, outline_at(options, "credentials"), "database", store->database);
+}
+
+static void put_system(const struct deployment *deployment, struct outline *scenario)
+{
+    struct outline *system = outline_at(scenario, "system");
+    bool restarts = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        restarts |= yaml_find(yaml_find(deployment->services[i].group, "host"), "restart") != NULL;
+    }
+    outline_put(system, "settle", SETTLE, "set-up jobs finish and files reach the disk first");
+    if (restarts) {
+        outline_put(system, "healedExits", "tolerate", "report exits that a restart policy heals");
+    }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        const struct yaml_node *options = yaml_find(service->group, "options");
+        const bool is_as_found = is_same(service->cluster, service->found_cluster);
+        if (!is_as_found) {
+            outline_put(group_of(deployment, scenario, service->name), "cluster",
+                        service->cluster != NULL ? quoted(deployment, service->cluster) : "null",
+                        NULL);
+        }
+        if (service->is_job && !is_same(yaml_find(options, "oneShot")->text, "true")) {
+            outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
+                        "oneShot", "setup", NULL);
+        }
+        if (deployment_leads_load(deployment, service)) {
+            put_protocol(deployment, service,
+                         outline_at(group_of(deployment, scenario, target_of(service)), "options"));
+        }
+    }
+}
+
+/* --------------------------------------------------------------------------------------- loads */
+
+static struct outline *add_load(const struct deployment *deployment, const struct service *service,
+                                struct outline *scenario, const char *name)
+{
+    struct outline *load = outline_at(outline_at(scenario, "load"), name);
+    outline_put(load, "target", quoted(deployment, target_of(service)), NULL);
+    outline_put(load, "rate", is_durable(service) ? "5/s" : "2/s", NULL);
+    return load;
+}
+
+static void put_client(struct outline *scenario)
+{
+    outline_put(scenario, "client", "{timeout: 3s, deadline: 3s, retry: {maxAttempts: 1}}",
+                "no retries, so that every failure shows");
+}
+
+void deployment_write_survey(const struct deployment *deployment, struct outline *scenario)
+{
+    outline_put(scenario, "time", "{warmup: 0s, limit: 4s, cpuLimit: 30m}", NULL);
+    put_system(deployment, scenario);
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        const bool is_store = service->store.protocol != NULL;
+        const uint32_t count = is_store ? 1 : service->request_count;
+        for (uint32_t k = 0; k < count && deployment_leads_load(deployment, service); k++) {
+            struct outline *load = add_load(deployment, service, scenario,
+                                            deployment_survey_load(deployment, service, k));
+            if (is_store) {
+                outline_put(load, "workload",
+                            is_durable(service) ? "{updateProportion: 100%}"
+                                                : "{readProportion: 100%}",
+                            NULL);
+            } else {
+                put_text(deployment, outline_item(outline_list(load, "requests")), "path",
+                         service->requests[k].path);
+            }
+        }
+    }
+    put_client(scenario);
+}
+
+/* The first word of a page's title. The page may have other white space, and digits may change. */
+static const char *stable_title(const struct deployment *deployment, const char *title)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    const size_t length = title != NULL ? strspn(title, letters) : 0;
+    return length > 2 ? arena_strndup(deployment->arena, title, length) : NULL;
+}
+
+static void put_request(const struct deployment *deployment, const struct service_request *request,
+                        struct outline *requests)
+{
+    struct outline *item = outline_item(requests);
+    const char *title = stable_title(deployment, request->title);
+    put_text(deployment, item, "path", request->path);
+    if (request->status / 100 == 2 && title != NULL) {
+        put_text(deployment, item, "contains", title);
+    } else if (request->status / 100 == 2 && request->has_body) {
+        outline_put(item, "minSize", "1B", NULL);
+    } else if (request->status / 100 == NO_SUCH_CLASS) {
+        outline_put(item, "success", arena_printf(deployment->arena, "[%u]", request->status),
+                    NULL);
+        item->remark = "this shows only that the server responds: add a real request";
+    } else if (request->status / 100 > NO_SUCH_CLASS) {
+        item->remark = arena_printf(deployment->arena, "this failed with %u even without faults",
+                                    request->status);
+    }
+}
+
+/* Leaves out a request that the service does not serve, if it serves another. Without a survey,
+ * only the health check's path is known to exist. */
+static void put_requests(const struct deployment *deployment, const struct service *service,
+                         struct outline *load)
+{
+    bool serves_any = false;
+    for (uint32_t i = 0; i < service->request_count; i++) {
+        serves_any |= service->requests[i].status / 100 != NO_SUCH_CLASS;
+    }
+    for (uint32_t i = 0; i < service->request_count; i++) {
+        const struct service_request *request = &service->requests[i];
+        const bool is_last = i + 1 == service->request_count;
+        const bool is_served = request->status / 100 != NO_SUCH_CLASS;
+        if (service->is_confirmed && serves_any ? is_served : is_last) {
+            put_request(deployment, request, outline_list(load, "requests"));
+        }
+    }
+}
+
+/* A load's name allows fewer characters than a service's, so two may collide. */
+static const char *load_name(const struct deployment *deployment, const struct service *service,
+                             struct outline *scenario)
+{
+    const char *name = outline_name(deployment->arena, target_of(service), "service");
+    if (outline_find(outline_at(scenario, "load"), name) == NULL) {
+        return name;
+    }
+    return arena_printf(deployment->arena, "%.40s-%u", name,
+                        (uint32_t)(service - deployment->services));
+}
+
+/* True if a load writes data that must survive. */
+static bool put_loads(const struct deployment *deployment, struct outline *scenario)
+{
+    bool has_data = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (!deployment_leads_load(deployment, service)) {
+            continue;
+        }
+        struct outline *load =
+            add_load(deployment, service, scenario, load_name(deployment, service, scenario));
+        if (service->store.protocol == NULL) {
+            put_requests(deployment, service, load);
+            load->remark = service->is_confirmed ? NULL : "a guess: check the port and the path";
+        } else {
+            outline_put(load, "workload",
+                        is_durable(service) ? "{recordCount: 20, updateProportion: 70%}"
+                                            : "{readProportion: 100%}",
+                        NULL);
+            load->remark = service->is_confirmed ? NULL : "a guess: check the protocol's options";
+        }
+        has_data |= is_durable(service);
+    }
+    return has_data;
+}
+
+/* ------------------------------------------------------------------------------------ the test */
+
+static void put_time(const struct deployment *deployment, struct outline *scenario)
+{
+    const int64_t minutes = max_i64(2 * (int64_t)deployment->service_count + 1,
+                                    CPU_PER_SURVEY * deployment->survey.cpu_ns / MINUTE_NS + 1);
+    outline_put(outline_at(scenario, "time"), "cpuLimit",
+                arena_printf(deployment->arena, "%lldm", (long long)min_i64(minutes, 1440)), NULL);
+}
+
+static void put_outages(const struct deployment *deployment, struct outline *scenario)
+{
+    struct outline *outages = outline_at(scenario, "outages");
+    const char *power = "stores";
+    const char *recreate = "stores";
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        const char *name = quoted(deployment, target_of(service));
+        if (service->is_job || (service->no_load == NULL && is_durable(service))) {
+            continue;
+        }
+        if (service->store.kind == STORE_OTHER) {
+            power = arena_printf(deployment->arena, "%s, %s", power, name);
+        }
+        if (service->has_data_outside_volumes) {
+            recreate = arena_printf(deployment->arena, "%s, %s", recreate, name);
+        }
+    }
+    outages->remark = "one case at a time; requests must succeed before and after each";
+    outline_put(outages, "kill", "all", "each service is away for 30 to 60 s");
+    outline_put(outages, "partition", "all", NULL);
+    outline_put(outages, "powerLoss", arena_printf(deployment->arena, "[%s]", power),
+                "'stores' are the services to which a load writes");
+    outline_put(outages, "recreate", arena_printf(deployment->arena, "[%s]", recreate),
+                "a new container keeps only its volumes");
+    outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
+    outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
+}
+
+static void put_lookups(const struct deployment *deployment, struct outline *scenario)
+{
+    for (uint32_t i = 0; i < deployment->survey.lookup_count; i++) {
+        const char *entry =
+            arena_printf(deployment->arena, "refused-lookup: %s", deployment->survey.lookups[i]);
+        outline_put(outline_list(scenario, "accept"), NULL, quoted(deployment, entry),
+                    "the test has no Internet");
+    }
+}
+
+void deployment_write_test(const struct deployment *deployment, struct outline *scenario)
+{
+    put_system(deployment, scenario);
+    if (put_loads(deployment, scenario)) {
+        outline_put(outline_item(outline_list(scenario, "checks")), "always",
+                    "{invariant: no-lost-acked-write}", NULL);
+    }
+    put_client(scenario);
+    put_outages(deployment, scenario);
+    put_lookups(deployment, scenario);
+    put_time(deployment, scenario);
+    outline_put(scenario, "seeds", "1..2", "more seeds try other times and random faults");
+}
+
+/* ------------------------------------------------------------------------------------ the gaps */
+
+static void add_line(struct text *out, const char *indent, const char *text)
+{
+    text_printf(out, "#%s", indent);
+    outline_add_remark(out, text);
+    text_add(out, "\n");
+}
+
+static void add_lines(const struct deployment *deployment, const struct service *service,
+                      struct text *out)
+{
+    struct arena *arena = deployment->arena;
+    const char *name = quoted(deployment, service->name);
+    const char *load = outline_name(arena, service->name, "service");
+    const char *own = service->found_cluster != NULL ? "cluster: null, " : "";
+    struct outline *options = outline_new(arena);
+    struct service guess = *service;
+    const struct survey *survey = &deployment->survey;
+    guess.ports[0] = service->port_count > 0 ? service->ports[0] : service->health_port;
+    for (uint32_t i = 0; i < survey->node_count && guess.ports[0] == 0; i++) {
+        const struct survey_node *node = &survey->nodes[i];
+        guess.ports[0] = is_same(node->group, service->name) ? node->ports[0] : 0;
+    }
+    if (service->store.kind == STORE_OTHER && service->no_load != NULL) {
+        add_line(out, "     ",
+                 arena_printf(arena,
+                              "system.groups: %s-client: {model: process, nodes: 1, options: "
+                              "{protocol: client, command: [./YOUR-CLIENT]}}",
+                              load));
+        add_line(out, "     ",
+                 arena_printf(arena, "load: %s: {target: %s-client, rate: 5/s}", load, load));
+        return;
+    }
+    if (service->no_load == NULL) {
+        add_line(out, "     ",
+                 service->store.protocol != NULL
+                     ? "in its load: workload: {updateProportion: 70%}"
+                     : "in its requests: {operation: write, method: PUT, path: \"/PATH/{key}\", "
+                       "body: \"{value}\"}, {operation: read, path: \"/PATH/{key}\"}");
+        return;
+    }
+    struct text flow;
+    text_init(&flow);
+    put_protocol(deployment, &guess, options);
+    outline_write_flow(options, &flow);
+    add_line(out, "     ",
+             arena_printf(arena, "system.groups: %s: {%soptions: %s}", name, own, text_of(&flow)));
+    add_line(out, "     ", arena_printf(arena, "load: %s: {target: %s, rate: 2/s}", load, name));
+    text_release(&flow);
+}
+
+/* Why the data of a store is not checked. NULL: it is, or the service is no store. */
+static const char *why_unchecked(const struct deployment *deployment, const struct service *service)
+{
+    const struct store *store = &service->store;
+    if (store->kind == STORE_OTHER ||
+        (store->kind == STORE_NONE && service->has_data_outside_volumes)) {
+        return service->no_load != NULL ? "squall does not speak its protocol"
+                                        : "squall does not know which requests store data";
+    }
+    if (store->protocol == NULL || store->primary != NULL ||
+        (service->cluster != NULL && service->no_load == NULL &&
+         !deployment_leads_load(deployment, service))) {
+        return NULL;
+    }
+    return store->volatile_because;
+}
+
+void deployment_write_gaps(const struct deployment *deployment, struct text *out)
+{
+    bool has_heading = false;
+    bool has_data = false;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        const char *unchecked = why_unchecked(deployment, service);
+        if (service->is_job || (service->no_load == NULL && unchecked == NULL)) {
+            continue;
+        }
+        if (!has_heading) {
+            text_add(out, "# Not tested, with the lines to add under each key:\n");
+        }
+        has_heading = true;
+        has_data |= unchecked != NULL;
+        struct text line;
+        text_init(&line);
+        text_printf(&line, "%s:", service->name);
+        if (service->no_load != NULL) {
+            text_printf(&line, " No load, because %s.", service->no_load);
+        }
+        if (unchecked != NULL) {
+            text_printf(&line, " No durability check, because %s.", unchecked);
+        }
+        add_line(out, "   ", text_of(&line));
+        text_release(&line);
+        if (service->store.primary == NULL && !service->store.is_sentinel) {
+            add_lines(deployment, service, out);
+        }
+    }
+    if (has_data) {
+        text_add(out, "#   A load that writes also needs checks: [always: {invariant: "
+                      "no-lost-acked-write}]\n");
+    }
+}

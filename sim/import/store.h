@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Recognizes a data store from the options of its group, and reads its configuration. */
+#ifndef SQUALL_IMPORT_STORE_H
+#define SQUALL_IMPORT_STORE_H
+
+#include "sim/input/yaml.h"
+
+enum store_kind {
+    STORE_NONE,
+    STORE_OTHER, /* it may keep data, and squall does not speak its protocol */
+    STORE_REDIS,
+    STORE_POSTGRES,
+    STORE_ETCD,
+};
+
+/* Absent texts are NULL. */
+struct store {
+    enum store_kind kind;
+    const char *protocol;
+    uint16_t port; /* 0: the protocol's default */
+    const char *user;
+    const char *password;
+    const char *database;
+    const char *volatile_because; /* why it is not configured to keep its data */
+    const char *primary;          /* the host that it replicates; "": an unknown one */
+    bool is_member;               /* of a cluster that it forms with others of its kind */
+    bool is_sentinel;
+};
+
+struct store store_of(const struct yaml_node *group, struct arena *arena);
+/* The same for a group that listens on `port`, whatever its image. STORE_NONE: an unknown port. */
+struct store store_on_port(const struct yaml_node *group, uint16_t port, struct arena *arena);
+/* The words of a scalar, or of all items of a sequence, split as a shell would. NULL ends them. */
+const char **store_words(const struct yaml_node *node, struct arena *arena);
+
+#endif

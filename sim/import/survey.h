@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A survey is what one short run of a deployment without faults has shown. The importer writes the
+ * scenario of that run, and the command that called it runs the scenario. */
+#ifndef SQUALL_IMPORT_SURVEY_H
+#define SQUALL_IMPORT_SURVEY_H
+
+#include "sim/base/arena.h"
+#include "sim/input/diag.h"
+
+#define SURVEY_PORTS_MAX 32
+
+struct survey_node {
+    const char *group; /* for a cluster, its part */
+    bool has_completed;
+    bool has_data_outside_volumes;
+    bool sent_bad_reply;              /* it does not speak the protocol of its load */
+    uint16_t ports[SURVEY_PORTS_MAX]; /* on which other nodes can connect, ascending */
+    uint32_t port_count;
+};
+
+struct survey_load {
+    const char *name;
+    uint64_t sent;
+    uint64_t succeeded;
+    /* The most frequent HTTP response. Absent texts are "". */
+    uint32_t status; /* 0: there was none */
+    uint64_t body_bytes;
+    const char *location;
+    const char *title;
+};
+
+struct survey {
+    const char *failure; /* why the run ended early or a program failed; NULL: neither */
+    struct survey_node *nodes;
+    uint32_t node_count;
+    struct survey_load *loads;
+    uint32_t load_count;
+    const char **lookups; /* names outside the deployment that programs looked up */
+    uint32_t lookup_count;
+    int64_t cpu_ns;
+};
+
+/* Runs the scenario, whose paths are relative to the working directory. The survey lives in
+ * `arena`. False: it could not run, and `diag` has the reason. */
+typedef bool survey_runner(const char *scenario, struct arena *arena, struct survey *survey,
+                           struct diag *diag);
+
+#endif
