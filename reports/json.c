@@ -206,7 +206,7 @@ static void add_rows(struct text *out, const struct outcome_table *table)
 {
     for (const struct table_row *row = table->first; row != NULL; row = row->next) {
         json_add_line(out, NULL, "{");
-        json_add_integer(out, "cell", row->cell);
+        json_add_optional(out, "cell", row->cell, OUTCOME_WHOLE);
         for (uint32_t i = 0; i < table->schema->column_count; i++) {
             if (table->schema->columns[i].json_key != NULL) {
                 add_value(out, &table->schema->columns[i], &row->values[i]);

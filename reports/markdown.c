@@ -11,6 +11,7 @@
 
 #include "analysis/outcome/tested.h"
 #include "analysis/outcome/findings.h"
+#include "analysis/outcome/outages.h"
 #include "analysis/story/moments.h"
 
 #include <inttypes.h>
@@ -101,6 +102,40 @@ static void add_tested(struct text *out, const struct outcome_tested *tested, si
         text_add(&table.row, i == 0 ? "\n**Tested**\n\n" : "");
         add_tagged(&table.row, "* ", tested->lines[i].topic, ": ");
         add_tagged(&table.row, "", tested->lines[i].text, "");
+        end_row(&table);
+    }
+    end_table(&table);
+}
+
+static void add_outages(struct text *out, const struct outcome *outcome, size_t end)
+{
+    const struct table_schema *schema = &outages_table;
+    const struct table_row *first = outcome_table_of(outcome, schema)->first;
+    struct table table = {.out = out, .end = end};
+    for (uint32_t line = 0; line < 2 && first != NULL; line++) {
+        text_add(&table.row, "\n|");
+        for (uint32_t i = 0; i < schema->column_count; i++) {
+            const char *title = schema->columns[i].html_title;
+            if (title != NULL) {
+                text_printf(&table.row, " %s |", line == 0 ? title : "---");
+            }
+        }
+    }
+    for (const struct table_row *row = first; row != NULL; row = row->next) {
+        text_add(&table.row, row == first ? "\n|" : "|");
+        for (uint32_t i = 0; i < schema->column_count; i++) {
+            if (schema->columns[i].type == COLUMN_COUNT) {
+                text_printf(&table.row, " %" PRId64 " |", row->values[i].count);
+            } else if (schema->columns[i].html_title != NULL) {
+                add_tagged(&table.row, " ", row->values[i].text, " |");
+            }
+        }
+        end_row(&table);
+    }
+    first = outcome_table_of(outcome, &outage_notes_table)->first;
+    for (const struct table_row *row = first; row != NULL; row = row->next) {
+        add_tagged(&table.row, row == first ? "\n* " : "* ", row->values[OUTAGE_NOTE_TEXT].text,
+                   "");
         end_row(&table);
     }
     end_table(&table);
@@ -198,6 +233,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome, size_t 
     }
     end_row(&head);
     end_table(&head);
+    add_outages(out, outcome, end);
     add_tested(out, outcome->tested, end);
     add_claims(out, outcome, end);
     add_stories(out, outcome, end);

@@ -88,8 +88,8 @@ static struct kind_count count_of(const struct kind_span *span, enum operation_k
 
 /* Sums the hypergeometric probabilities of at most, and of more than, `count.good` successes. Both
  * sums are relative to the probability of exactly that number. */
-static bool is_short(const struct kind_question *question, struct kind_count count,
-                     struct kind_count baseline)
+bool kind_recovery_is_short(const struct kind_question *question, struct kind_count count,
+                            struct kind_count baseline)
 {
     const int64_t required =
         (int64_t)(((__int128)baseline.good * question->ratio_millionths + MILLION / 2) / MILLION);
@@ -137,7 +137,7 @@ static void find_outage(const struct kind_question *question, struct kind_recove
             end = window + 1;
         }
     }
-    if (is_short(question, worst, recovery->baseline)) {
+    if (kind_recovery_is_short(question, worst, recovery->baseline)) {
         recovery->window = end;
         recovery->count = worst;
     }
@@ -159,7 +159,7 @@ static struct kind_recovery judge_kind(const struct kind_question *question,
     }
     const bool has_outage = recovery.window > question->after.from;
     const bool has_worked = 2 * recovery.baseline.good >= recovery.baseline.judged;
-    if (is_short(question, last, recovery.baseline)) {
+    if (kind_recovery_is_short(question, last, recovery.baseline)) {
         recovery.state = KIND_FAILED;
         recovery.count = last;
     } else if (last.good == 0 && has_outage) {

@@ -74,6 +74,9 @@ enum operation_kind operation_kind_of(const struct sq_operation *operation);
 /* "reads", "writes", ... */
 const char *operation_kind_name(enum operation_kind kind);
 
+/* True if `count` is SHORT. It uses only the question's ratio and significance. */
+bool kind_recovery_is_short(const struct kind_question *question, struct kind_count count,
+                            struct kind_count baseline);
 struct kind_recovery kind_recovery_judge(const struct kind_question *asked);
 /* "0 of 10 writes succeeded in time, against 12 of 12" */
 void kind_recovery_print(const struct kind_recovery *recovery, struct text *text);

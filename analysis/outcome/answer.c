@@ -251,11 +251,17 @@ static void say_baseline(struct answering *answering)
 
 /* ----------------------------------------------------------------------------------- the answer */
 
+/* The answer of an outage test includes its failed checks. */
+static bool say_checks(struct answering *answering)
+{
+    return answer_outages(answering) || answer_failed_checks(answering);
+}
+
 static void say_results(struct answering *answering, const struct outcome_claim *decisive)
 {
     const struct outcome *outcome = answering->outcome;
     const bool has_no_success = say_no_success(answering);
-    bool has_finding = answer_failed_checks(answering);
+    bool has_finding = say_checks(answering);
     has_finding |= answer_recovery(answering);
     has_finding |= answer_availability(answering);
     if (decisive != NULL) {
@@ -295,7 +301,7 @@ static void say_all(struct answering *answering)
         answer_failed_checks(answering);
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
-        answer_failed_checks(answering);
+        say_checks(answering);
     } else {
         say_results(answering, decisive);
         if (outcome->missing > 0 && (decisive == NULL || decisive->kind != OUTCOME_SEEDS)) {

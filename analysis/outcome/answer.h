@@ -63,9 +63,13 @@ struct check_phrases {
 /* NULL: the check is not built in. */
 const struct check_phrases *check_phrases_find(const char *name);
 
+/* answer_checks.c: the clause for the failure of any check. */
+const char *answer_failed_phrase(struct answering *answering, const char *name);
+
 /* Each of these adds its sentences. False: the campaign does not ask that question, and nothing was
  * added. */
 bool answer_availability(struct answering *answering);
+bool answer_outages(struct answering *answering);
 bool answer_recovery(struct answering *answering);
 bool answer_failed_checks(struct answering *answering);
 bool answer_known_bug(struct answering *answering);

@@ -27,7 +27,7 @@ static const char *passed_phrase(struct answering *answering, const char *name)
                            : arena_printf(answering->arena, "the check '%s' passed", name);
 }
 
-static const char *failed_phrase(struct answering *answering, const char *name)
+const char *answer_failed_phrase(struct answering *answering, const char *name)
 {
     const struct check_phrases *phrases = check_phrases_find(name);
     if (strncmp(name, "crash:", strlen("crash:")) == 0) {
@@ -175,7 +175,7 @@ bool answer_failed_checks(struct answering *answering)
                                             (long long)failed.lost_most);
     answer_cite(answering, question_of(chosen), chosen);
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
-               failed_phrase(answering, chosen->name), (long long)failed.violated,
+               answer_failed_phrase(answering, chosen->name), (long long)failed.violated,
                answer_total(answering, failed.runs), amount);
     if (passed.runs > 0) {
         answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
@@ -236,7 +236,7 @@ bool answer_known_bug(struct answering *answering)
         if (check->known > 0) {
             answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
             answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
-                       failed_phrase(answering, check->name), (long long)check->known,
+                       answer_failed_phrase(answering, check->name), (long long)check->known,
                        answer_total(answering, outcome->runs));
             return true;
         }

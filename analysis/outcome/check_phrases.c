@@ -5,6 +5,7 @@
 #include "analysis/outcome/answer.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/templates.h"
 
 #include <string.h>
@@ -87,6 +88,8 @@ PHRASES(watch, "watches delivered every change once and in order",
 PHRASES(writes_follow_reads, "writes followed the reads before them",
         "a write became visible without the data that its client had read");
 PHRASES(commands, "the test commands succeeded", "a test command failed");
+PHRASES(outages, "the requests of each load succeeded again in time",
+        "the requests of a load did not succeed again in time");
 PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time");
 
 const struct check_phrases *check_phrases_find(const char *name)
@@ -99,6 +102,7 @@ const struct check_phrases *check_phrases_find(const char *name)
 #include "analysis/check/check.def"
 #undef CHECK
         {SPEC_TEMPLATES_CHECK, &phrases_commands},
+        {SPEC_OUTAGE_CHECK, &phrases_outages},
         {"recovers", &phrases_recovers},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {

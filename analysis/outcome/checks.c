@@ -18,6 +18,7 @@
 #include "analysis/outcome/late_faults.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/spec/templates.h"
 
@@ -155,6 +156,12 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
         "no run had an acknowledged update on a node before it crashed; inject the fault later, "
         "select a node that holds data, start the load earlier, or run more seeds";
     const bool has_update = row->values[1].integer != 0;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    /* An outage test kills every service. Its power losses test the data of the stores. */
+    if (spec->outage != NULL && spec->outage->kind == OUTAGE_KILL &&
+        !spec_is_written(spec, spec->outage->service)) {
+        return;
+    }
     doubt_checks(judging, cell, has_update ? overwritten : too_early, EVIDENCE_READ_AFTER_CRASH,
                  has_update ? "no-read-after-crash" : "no-update-before-crash");
 }

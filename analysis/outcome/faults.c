@@ -18,6 +18,7 @@
 #include "sim/base/order.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/mix.h"
+#include "sim/spec/outage.h"
 
 #include <math.h>
 
@@ -459,6 +460,12 @@ static void take_time(struct judging *judging, uint32_t cell, const struct resul
 
 /* -------------------------------------------------------------------------------------- claims */
 
+/* An outage test asks which services matter, so a fault that nobody noticed is an answer. */
+static bool is_outage_of_unused(const struct run_spec *spec, const struct effect *effect)
+{
+    return spec->outage != NULL && spec->outage->service != NULL && effect->reach >= FAULT_BEGAN;
+}
+
 static void claim_effect(struct judging *judging, uint32_t cell, const struct effect *effect)
 {
     const int64_t runs = judging->outcome->cells[cell].runs;
@@ -489,6 +496,8 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         claim.observed = arena_printf(arena, "changed %s in %lld of %lld runs",
                                       count_things(judging, effect->fault, effect->changed),
                                       (long long)effect->changed_runs, (long long)runs);
+    } else if (is_outage_of_unused(judging->asked->cells[cell].spec, effect)) {
+        claim.observed = "changed nothing, because no tested request needs the service";
     } else if (effect->counted < runs) {
         claim.observed = arena_printf(
             arena, "was measured in only %lld of %lld runs, and changed nothing in them",

@@ -691,9 +691,9 @@ bool judging_evaluate(struct judging *judging)
 {
     begin(judging);
     load_cells(judging);
-    load_tables(judging);
     count_seeds(judging);
     judge_checks(judging);
+    load_tables(judging);
     judge_arms(judging);
     judge_expectations(judging);
     judge_quorums(judging);

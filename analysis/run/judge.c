@@ -26,6 +26,7 @@
 #include "analysis/measure/goodput_recovery.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/spec/outage_test.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -444,6 +445,13 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     for (uint32_t i = 0; i < spec->check_count && i < ROWS_MAX; i++) {
         const struct spec_check *asked = &spec->checks[i];
         if (asked->word == SPEC_SOMETIMES) {
+            continue;
+        }
+        if (spec_is_outage_check(spec, asked)) {
+            const bool is_hurried =
+                judge_outage(judge, end, result_check_row(result, asked->name));
+            is_late = is_late || is_hurried;
+            late_count += is_hurried ? 1 : 0;
             continue;
         }
         if (asked->word == SPEC_EVENTUALLY) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The state of a judge. Only judge.c and judge_observer.c include this header. */
+ * The state of a judge. Only the files judge*.c include this header. */
 #ifndef SQUALL_ANALYSIS_JUDGE_STATE_H
 #define SQUALL_ANALYSIS_JUDGE_STATE_H
 
@@ -71,6 +71,9 @@ bool judge_is_accepted(const struct judge *judge, const struct judge_finding *fi
                        const char *alias);
 /* Records a violation, unless the list is full. */
 void judge_add_violation(struct judge *judge, const struct judge_finding *finding, bool is_known);
+/* judge_outage.c: decides the check of an outage test. Returns true if it is undecided only because
+ * a random fault ended too late. */
+bool judge_outage(struct judge *judge, const struct judge_end *end, struct result_check *row);
 /* The observer that passes every event to the checkers and measures. */
 struct sq_observer judge_observer_of_all(struct judge *judge);
 

@@ -47,6 +47,8 @@ bool section_lead(struct page *page, struct err *err);
 bool section_experiment(struct page *page, struct err *err);
 bool section_fleet(struct page *page, struct err *err);
 bool section_clients(struct page *page, struct err *err);
+/* Adds the table of an outage test and its notes. False: there are none. */
+bool page_outages(struct page *page);
 bool section_prominent_tables(struct page *page, struct err *err);
 bool section_other_tables(struct page *page, struct err *err);
 bool section_system(struct page *page, struct err *err);

@@ -199,6 +199,13 @@ bool section_lead(struct page *page, struct err *err)
     }
     const struct outcome_answer *answer = &page->outcome->answer;
     const struct plot_figure *figure = NULL;
+    if (page_outages(page)) {
+        page->lead = find_figure(page, "outages");
+        if (page->lead != NULL) {
+            page_figure(page, page->lead);
+        }
+        return true;
+    }
     if (page_asks_recovery(page) && find_figure(page, "arms-") != NULL) {
         return add_recovery(page, find_figure(page, "arms-"), err);
     }

@@ -4,6 +4,7 @@
  * label follows the row's name, or takes its place. */
 #include "reports/html/page.h"
 
+#include "analysis/outcome/outages.h"
 #include "reports/text/recovery_summary.h"
 
 #include <inttypes.h>
@@ -70,7 +71,8 @@ static void add_value(struct page *page, enum column_type type, const union tabl
 static uint32_t label_index(const struct page *page, const struct outcome_table *table)
 {
     const uint32_t index = table->schema->columns[0].type == COLUMN_NAME ? 1 : 0;
-    return page->outcome->cell_count > 1 && !table->is_uniform ? index : UINT32_MAX;
+    const bool has_cells = table->first != NULL && table->first->cell != OUTCOME_WHOLE;
+    return page->outcome->cell_count > 1 && has_cells && !table->is_uniform ? index : UINT32_MAX;
 }
 
 /* The titles as table_begin takes them. */
@@ -128,10 +130,25 @@ static void add_table(struct page *page, const struct outcome_table *table)
 static void add_tables(struct page *page, bool is_prominent)
 {
     for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->table_count; i++) {
-        if (page->outcome->tables[i].schema->is_prominent == is_prominent) {
+        const struct table_schema *schema = page->outcome->tables[i].schema;
+        if (schema->is_prominent == is_prominent && schema != &outages_table &&
+            schema != &outage_notes_table) {
             add_table(page, &page->outcome->tables[i]);
         }
     }
+}
+
+bool page_outages(struct page *page)
+{
+    const struct outcome_table *notes = outcome_table_of(page->outcome, &outage_notes_table);
+    const struct outcome_table *services = outcome_table_of(page->outcome, &outages_table);
+    add_table(page, services);
+    for (const struct table_row *row = notes->first; row != NULL; row = row->next) {
+        text_add(&page->text, "<p>");
+        html_escape(&page->text, row->values[OUTAGE_NOTE_TEXT].text);
+        text_add(&page->text, "</p>\n");
+    }
+    return services->row_count + notes->row_count > 0;
 }
 
 bool section_prominent_tables(struct page *page, struct err *err)

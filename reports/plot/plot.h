@@ -32,8 +32,11 @@ struct plot_figure {
     const struct report_cell *cell; /* the configuration that it shows; NULL: several */
 };
 
+struct outcome;
+
 struct plot_context {
     struct report_data *data;
+    const struct outcome *outcome; /* NULL: the scenario could not be evaluated */
     struct report_fleet fleet;
     const char *folder;
     enum report_format format;

@@ -3,6 +3,7 @@
  * Chooses the sections of the default summary, their order, and their shares of the screen. */
 #include "reports/text/summary.h"
 
+#include "analysis/outcome/outages.h"
 #include "analysis/outcome/tested.h"
 #include "reports/text/decompose.h"
 #include "reports/text/downtime.h"
@@ -34,6 +35,22 @@ static FILE *add_list(struct screen *screen, const char *heading, enum rank rank
                                                       .rank = rank,
                                                       .entries_wanted = 1,
                                                       .entries_max = LIST_MAX});
+}
+
+/* The table of an outage test is the answer, so the screen grows with it. Returns its rows and
+ * notes. */
+static uint32_t add_outages(struct screen *screen, const struct outcome *outcome)
+{
+    const uint32_t count = outcome_table_of(outcome, &outages_table)->row_count +
+                           outcome_table_of(outcome, &outage_notes_table)->row_count;
+    struct screen_section section = {
+        .rank = RANK_ANSWER, .entries_wanted = count + 1, .entries_max = count + 1};
+    if (count > 0) {
+        text_outages(outcome, screen_add(screen, section));
+        section.heading = "";
+        text_outage_notes(outcome, screen_add(screen, section));
+    }
+    return count;
 }
 
 /* Adds the one table that answers the scenario's question, if there is one. */
@@ -115,7 +132,8 @@ static bool write_screen(struct results *results, const struct asked *asked,
                                                         .entries_wanted = 1,
                                                         .entries_max = 1}),
             "%s", outcome->answer.text);
-    bool is_fine = add_table(&screen, results, asked, outcome, err);
+    const uint32_t outage_lines = add_outages(&screen, outcome);
+    bool is_fine = outage_lines > 0 || add_table(&screen, results, asked, outcome, err);
     add_reasons(&screen, asked, outcome);
     text_tested(outcome,
                 screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,
@@ -123,7 +141,7 @@ static bool write_screen(struct results *results, const struct asked *asked,
                                                             .entries_max = TESTED_LINES_MAX}));
     is_fine = is_fine && add_warnings(&screen, results, asked, outcome, err);
     const uint32_t lines = outcome->status == EXIT_HELD ? PASS_LINES : FAILURE_LINES;
-    screen_finish(&screen, lines - COMMAND_LINES - HINT_LINES, out);
+    screen_finish(&screen, lines + outage_lines - COMMAND_LINES - HINT_LINES, out);
     fprintf(out, "\n  Add --details for all sections.%s\n",
             can_shrink(outcome) ? " To minimize a failure, change `replay` to `shrink`." : "");
     return is_fine;

@@ -10,7 +10,8 @@
 
 enum summary_length {
     /* The answer, what did not pass, and what was tested. With the lines that the command adds, a
-     * pass has at most 30 lines, and any other verdict 45. */
+     * pass has at most 30 lines, and any other verdict 45. The rows and notes of an outage test
+     * are added to that. */
     SUMMARY_SCREEN,
     SUMMARY_QUIET,   /* all that did not pass, and warnings */
     SUMMARY_DETAILS, /* all sections */

@@ -3,6 +3,7 @@
  * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
+#include "analysis/outcome/outages.h"
 #include "analysis/outcome/tested.h"
 #include "reports/text/recovery_summary.h"
 #include "reports/text/layout.h"
@@ -78,6 +79,22 @@ static void add_value(struct text *out, const struct table_column *column,
     }
 }
 
+static const char *name_of_row(const struct outcome *outcome, const struct outcome_table *table,
+                               const struct table_row *row, struct arena *arena)
+{
+    const char *name = table->schema->columns[0].type == COLUMN_NAME ? row->values[0].text : "";
+    if (row->cell == OUTCOME_WHOLE) {
+        return name;
+    }
+    const struct outcome_cell *cell = &outcome->cells[row->cell];
+    if (*name == '\0') {
+        return text_cell_name(cell);
+    }
+    return *cell->name == '\0' || table->is_uniform
+               ? name
+               : arena_printf(arena, "%s (%s)", name, cell->name);
+}
+
 static void print_table(const struct outcome *outcome, const struct outcome_table *table, FILE *out)
 {
     const struct table_schema *schema = table->schema;
@@ -101,12 +118,7 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
     const uint32_t shown = is_cut ? schema->text_rows_max : count;
     const struct table_row *row = table->first;
     for (uint32_t index = 0; index < shown; index++, row = row->next) {
-        const struct outcome_cell *cell = &outcome->cells[row->cell];
-        const char *name = schema->columns[0].type == COLUMN_NAME ? row->values[0].text : "";
-        layout_row(&layout, *name == '\0' ? text_cell_name(cell)
-                            : *cell->name == '\0' || table->is_uniform
-                                ? name
-                                : arena_printf(&layout.arena, "%s (%s)", name, cell->name));
+        layout_row(&layout, name_of_row(outcome, table, row, &layout.arena));
         for (uint32_t i = 0; i < schema->column_count; i++) {
             if (schema->columns[i].text_title != NULL) {
                 text_clear(&field);
@@ -123,10 +135,26 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
     text_release(&field);
 }
 
+void text_outages(const struct outcome *outcome, FILE *out)
+{
+    print_table(outcome, outcome_table_of(outcome, &outages_table), out);
+}
+
+void text_outage_notes(const struct outcome *outcome, FILE *out)
+{
+    const struct outcome_table *notes = outcome_table_of(outcome, &outage_notes_table);
+    for (const struct table_row *row = notes->first; row != NULL; row = row->next) {
+        fprintf(out, "%s  %s\n", row == notes->first ? "\n" : "",
+                row->values[OUTAGE_NOTE_TEXT].text);
+    }
+}
+
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     for (uint32_t i = 0; i < outcome->table_count && !is_quiet; i++) {
-        if (!outcome->tables[i].is_minor) {
+        if (outcome->tables[i].schema == &outage_notes_table) {
+            text_outage_notes(outcome, out);
+        } else if (!outcome->tables[i].is_minor) {
             print_table(outcome, &outcome->tables[i], out);
         }
     }

@@ -10,6 +10,9 @@
 
 /* Prints each table that has rows, or nothing if quiet. */
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out);
+/* Print the table of an outage test, and the sentences below it. */
+void text_outages(const struct outcome *outcome, FILE *out);
+void text_outage_notes(const struct outcome *outcome, FILE *out);
 /* Prints the section TESTED, if anything was observed. */
 void text_tested(const struct outcome *outcome, FILE *out);
 

@@ -12,6 +12,7 @@
 #include "sim/input/predicate.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/versions.h"
+#include "sim/spec/outage_test.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -116,13 +117,29 @@ static void add_check(struct build *build, struct view view, const struct spec_c
     spec->checks[spec->check_count++] = *check;
 }
 
+/* An outage test needs no entry in `checks`. The ratios are those of a default `eventually`, and
+ * serve only the recovery time of total goodput. */
+static void add_outage_check(struct build *build)
+{
+    build->spec->checks[build->spec->check_count++] =
+        (struct spec_check){.word = SPEC_EVENTUALLY,
+                            .name = SPEC_OUTAGE_CHECK,
+                            .ratio_millionths = UNITS_RATIO_ONE / 10 * 9,
+                            .within_ns = build->spec->outage->within_ns,
+                            .baseline_min = RNG_ALWAYS / 10 * 9,
+                            .place = view_at(build->root, "outages").node->place};
+}
+
 void build_checks(struct build *build)
 {
     const uint32_t count = view_count(build->root, "checks");
     const uint32_t known = count_names(build->catalog->check_names);
-    const uint32_t capacity = count + known + build_count_invariants(build) + 1;
+    const uint32_t capacity = count + known + build_count_invariants(build) + 2;
     build->spec->checks = arena_alloc_array(build->arena, capacity, sizeof(*build->spec->checks));
     build->spec->check_count = 0;
+    if (build->spec->outage != NULL) {
+        add_outage_check(build);
+    }
     for (uint32_t index = 0; index < count; index++) {
         struct view view = view_item(build->root, "checks", index);
         struct spec_check check;

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The answer of an outage test: lost data, failed recoveries and single points of failure. */
+#include "analysis/outcome/answer.h"
+
+#include "analysis/check/evidence.h"
+#include "analysis/check/names.h"
+#include "analysis/outcome/outage_review.h"
+#include "sim/spec/outage_test.h"
+
+static bool has_lost_data(const struct outage_case *outage)
+{
+    return outage->data == DATA_LOST;
+}
+
+static bool has_damaged_data(const struct outage_case *outage)
+{
+    return outage->data == DATA_DAMAGED;
+}
+
+static bool has_not_recovered(const struct outage_case *outage)
+{
+    return outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE;
+}
+
+static bool has_same_service(const struct outage_case *left, const struct outage_case *right)
+{
+    const char *a = left->spec->outage->service;
+    const char *b = right->spec->outage->service;
+    return left == right || (a != NULL && b != NULL && strcmp(a, b) == 0 &&
+                             strcmp(left->setting, right->setting) == 0);
+}
+
+/* "the kill and power loss of db, and the random faults"; NULL: no case matches. */
+static const char *list_cases(struct answering *answering, const struct outage_review *review,
+                              bool (*matches)(const struct outage_case *outage))
+{
+    struct arena *arena = answering->arena;
+    bool *is_said = arena_alloc_array(arena, review->case_count, sizeof(bool));
+    struct vec groups;
+    struct vec kinds;
+    vec_init(&groups, sizeof(const char *), UINT32_MAX);
+    vec_init(&kinds, sizeof(const char *), UINT32_MAX);
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        const struct outage_case *first = &review->cases[i];
+        for (uint32_t k = i; k < review->case_count; k++) {
+            if (!is_said[k] && matches(&review->cases[k]) &&
+                has_same_service(first, &review->cases[k])) {
+                *(const char **)vec_push(&kinds) = outage_kind_noun(review->cases[k].kind);
+                is_said[k] = true;
+            }
+        }
+        const char *service = first->spec->outage->service;
+        if (kinds.count > 0) {
+            *(const char **)vec_push(&groups) = arena_printf(
+                arena, "the %s%s%s%s", outage_list(arena, &kinds), service != NULL ? " of " : "",
+                service != NULL ? service : "",
+                *first->setting != '\0' ? arena_printf(arena, " (%s)", first->setting) : "");
+        }
+    }
+    const char *list = groups.count > 0 ? outage_list(arena, &groups) : NULL;
+    vec_release(&groups);
+    vec_release(&kinds);
+    return list;
+}
+
+/* Cites the failed claims that earlier sentences cover, and states the first of the others. */
+static void cite_failures(struct answering *answering)
+{
+    bool has_others = false;
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &answering->outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK ||
+            (claim->status != EXIT_CHECK_FAILED && !claim->is_expected)) {
+            continue;
+        }
+        if (strcmp(claim->name, SPEC_OUTAGE_CHECK) == 0) {
+            answer_cite(answering, OUTCOME_ASKS_RECOVERY, claim);
+        } else if ((checks_evidence(claim->name) & EVIDENCE_READ_BACK) != 0) {
+            answer_cite(answering, OUTCOME_ASKS_CORRECTNESS, claim);
+        } else if (!has_others) {
+            has_others = true;
+            answer_cite(answering, OUTCOME_ASKS_CORRECTNESS, claim);
+            answer_say(answering, "%s%s", answer_with(answering, claim->cell),
+                       answer_failed_phrase(answering, claim->name));
+        }
+    }
+}
+
+/* Says what held in all cases. */
+static void say_survival(struct answering *answering, const struct outage_review *review)
+{
+    const struct outage_load *slowest = review->cases[0].slowest;
+    bool is_kept = true;
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        const struct outage_case *outage = &review->cases[i];
+        slowest = outage_is_slower(outage->slowest, slowest) ? outage->slowest : slowest;
+        is_kept = is_kept && outage->data == DATA_KEPT;
+    }
+    if (slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME) {
+        const int64_t recovery_ns = slowest->worst.recovery_ns;
+        answer_say(answering, "requests recovered %s%s after %s%s",
+                   recovery_ns > 0 ? "within " : "at once",
+                   recovery_ns > 0 ? outage_seconds(answering->arena, recovery_ns) : "",
+                   review->case_count == 1
+                       ? "the outage"
+                       : arena_printf(answering->arena, "each of %u outages", review->case_count),
+                   is_kept ? ", and no acknowledged write was lost" : "");
+    } else if (is_kept) {
+        answer_say(answering, "no acknowledged write was lost");
+    }
+}
+
+static void say_single_points(struct answering *answering, const struct outage_review *review)
+{
+    struct vec names;
+    vec_init(&names, sizeof(const char *), UINT32_MAX);
+    for (uint32_t i = 0; i < review->service_count; i++) {
+        if (review->services[i].role == ROLE_SINGLE_POINT) {
+            vec_append(&names, (const void *)&review->services[i].name);
+        }
+    }
+    if (names.count > 0) {
+        const char *subject = names.count == 1 ? "point of failure is" : "points of failure are";
+        answer_say(answering, "the single %s %s", subject, outage_list(answering->arena, &names));
+    }
+    vec_release(&names);
+}
+
+bool answer_outages(struct answering *answering)
+{
+    const struct outage_review review = outage_review_load(answering->judging);
+    if (review.case_count == 0) {
+        return false;
+    }
+    const char *lost = list_cases(answering, &review, has_lost_data);
+    const char *damaged = list_cases(answering, &review, has_damaged_data);
+    const char *stuck = list_cases(answering, &review, has_not_recovered);
+    if (lost != NULL) {
+        answer_say(answering, "acknowledged writes were lost in %s", lost);
+    }
+    if (damaged != NULL) {
+        answer_say(answering, "a check of the data failed in %s", damaged);
+    }
+    if (stuck != NULL) {
+        answer_say(answering, "requests did not recover in time after %s", stuck);
+    }
+    cite_failures(answering);
+    say_survival(answering, &review);
+    say_single_points(answering, &review);
+    if (answering->outcome->status == EXIT_HELD) {
+        answer_about(answering, OUTCOME_ASKS_RECOVERY, OUTCOME_WHOLE, NULL);
+    }
+    return true;
+}

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The sentences below the table of an outage test. They name the services of each role, and give
+ * the results of the cases that concern the whole system. */
+#include "analysis/outcome/outage_review.h"
+#include "analysis/outcome/outages.h"
+#include "sim/spec/outage_test.h"
+
+static const struct table_column columns[] = {
+    [OUTAGE_NOTE_TOPIC] = {COLUMN_NAME, "topic", NULL, NULL, 0},
+    [OUTAGE_NOTE_TEXT] = {COLUMN_TEXT, "text", NULL, NULL, 0},
+};
+
+static void add_note(struct judging *judging, const char *topic, const char *text)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const union table_value values[] = {{.text = topic}, {.text = arena_one_line(arena, text)}};
+    outcome_table_add(judging->table, arena, OUTCOME_WHOLE, values, ARRAY_COUNT(values));
+}
+
+/* "db (the loads site and rows)". Users notice only the HTTP loads, if there are any. */
+static const char *with_loads(struct arena *arena, const struct outage_service *service)
+{
+    const struct outage_case *outage =
+        service->cases[service->cases[OUTAGE_KILL] != NULL ? OUTAGE_KILL : OUTAGE_PARTITION];
+    bool has_http = false;
+    enum outage_impact on_http = IMPACT_NO_REQUEST;
+    struct vec names;
+    vec_init(&names, sizeof(const char *), UINT32_MAX);
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct spec_load *load = outage->loads[i].spec;
+        const enum outage_impact impact = outage_service_impact(service, i);
+        if (impact >= IMPACT_PARTIAL) {
+            vec_append(&names, (const void *)&load->name);
+        }
+        has_http = has_http || load->requests != NULL;
+        on_http = load->requests != NULL && impact > on_http ? impact : on_http;
+    }
+    const char *remark = "";
+    if (has_http && on_http != IMPACT_NO_REQUEST && on_http < IMPACT_PARTIAL) {
+        remark = on_http == IMPACT_FAILOVER ? "; HTTP failed only briefly" : "; no HTTP load";
+    }
+    const char *noun = names.count == 1 ? "load" : "loads";
+    const char *text = arena_printf(arena, "%s (%s %s%s)", service->name, noun,
+                                    outage_list(arena, &names), remark);
+    vec_release(&names);
+    return text;
+}
+
+/* The services that have the role; NULL: none has. */
+static const char *list_role(struct arena *arena, const struct outage_review *review,
+                             enum outage_role role)
+{
+    const char *list = NULL;
+    for (uint32_t i = 0; i < review->service_count; i++) {
+        const struct outage_service *service = &review->services[i];
+        if (service->role == role) {
+            const char *name = role >= ROLE_DEGRADED ? with_loads(arena, service) : service->name;
+            list = list == NULL ? name : arena_printf(arena, "%s, %s", list, name);
+        }
+    }
+    return list;
+}
+
+static void add_roles(struct judging *judging, const struct outage_review *review)
+{
+    static const struct {
+        enum outage_role role;
+        const char *topic;
+        const char *label;
+    } rows[] = {
+        {ROLE_SINGLE_POINT, "single-point-of-failure", "Single points of failure"},
+        {ROLE_DEGRADED, "degraded", "Replicated, but some requests kept failing"},
+        {ROLE_REDUNDANT, "redundant", "Survived thanks to other replicas"},
+        {ROLE_NOT_NEEDED, "not-needed",
+         "No tested request needs these, so their outage proves nothing"},
+    };
+    struct arena *arena = &judging->outcome->arena;
+    const char *unknown = list_role(arena, review, ROLE_UNKNOWN);
+    uint32_t known = 0;
+    for (uint32_t i = 0; i < review->service_count; i++) {
+        known += review->services[i].role != ROLE_UNKNOWN ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows) && known > 0; i++) {
+        const char *list = list_role(arena, review, rows[i].role);
+        if (list == NULL && rows[i].role == ROLE_SINGLE_POINT) {
+            list = unknown == NULL ? "none among the tested services and requests"
+                                   : arena_printf(arena, "none found, but unknown for %s", unknown);
+        }
+        if (list != NULL) {
+            add_note(judging, rows[i].topic, arena_printf(arena, "%s: %s.", rows[i].label, list));
+        }
+    }
+}
+
+static const char *recovery_clause(struct arena *arena, const struct outage_load *slowest)
+{
+    const int64_t recovery = slowest != NULL ? slowest->worst.recovery : RECOVERY_UNDECIDED;
+    if (recovery == RECOVERY_IN_TIME) {
+        return slowest->worst.recovery_ns == 0
+                   ? "requests recovered at once"
+                   : arena_printf(arena, "requests recovered within %s",
+                                  outage_seconds(arena, slowest->worst.recovery_ns));
+    }
+    if (recovery < RECOVERY_LATE) {
+        return "the recovery is unknown";
+    }
+    return arena_printf(arena, "the load %s %s", slowest->spec->name,
+                        recovery == RECOVERY_NEVER
+                            ? "never recovered"
+                            : arena_printf(arena, "recovered only after %s",
+                                           outage_seconds(arena, slowest->worst.recovery_ns)));
+}
+
+static void add_case(struct judging *judging, const struct outage_case *outage)
+{
+    static const char *const data[] = {[DATA_NOT_TESTED] = "",
+                                       [DATA_KEPT] = "; data kept",
+                                       [DATA_UNKNOWN] = "; data unknown",
+                                       [DATA_DAMAGED] = "; data damaged",
+                                       [DATA_LOST] = "; data lost"};
+    struct arena *arena = &judging->outcome->arena;
+    const bool is_fresh = outage->kind == OUTAGE_FRESH;
+    add_note(
+        judging, is_fresh ? "fresh-power-loss" : "random",
+        arena_printf(arena, "%s%s: %s%s%s.",
+                     is_fresh ? "Power loss just after installation" : "Random faults",
+                     *outage->setting != '\0' ? arena_printf(arena, " (%s)", outage->setting) : "",
+                     recovery_clause(arena, outage->slowest), data[outage->data],
+                     outage->other_failure != NULL
+                         ? arena_printf(arena, "; the check %s failed", outage->other_failure)
+                         : ""));
+}
+
+static void load(struct judging *judging, uint32_t cell)
+{
+    const struct outage_review review =
+        cell == 0 ? outage_review_load(judging) : (struct outage_review){0};
+    add_roles(judging, &review);
+    for (uint32_t i = 0; i < review.case_count; i++) {
+        if (review.cases[i].kind >= OUTAGE_FRESH) {
+            add_case(judging, &review.cases[i]);
+        }
+    }
+}
+
+const struct table_schema outage_notes_table = {
+    .name = "outage_notes",
+    .columns = columns,
+    .column_count = ARRAY_COUNT(columns),
+    .load = load,
+};

@@ -1,0 +1,371 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "analysis/outcome/outage_review.h"
+
+#include "analysis/check/evidence.h"
+#include "analysis/check/names.h"
+#include "analysis/measure/goodput_recovery.h"
+#include "analysis/outcome/label.h"
+#include "sim/spec/outage_test.h"
+
+#define LOST_WRITES "no-lost-acked-write"
+
+/* --------------------------------------------------------------------------------------- loads */
+
+struct reading {
+    struct outage_case *cases;
+    struct outage_load *load; /* whose run is being read; NULL: none */
+    int64_t run_id;
+    struct load_outage run;
+};
+
+static bool recovers_later(const struct load_outage *left, const struct load_outage *right)
+{
+    return left->recovery != right->recovery ? left->recovery > right->recovery
+                                             : left->recovery_ns > right->recovery_ns;
+}
+
+static bool suffers_more(const struct load_outage *left, const struct load_outage *right)
+{
+    if (left->impact != right->impact) {
+        return left->impact > right->impact;
+    }
+    if (left->impact == IMPACT_FAILOVER) {
+        return left->failover_ns > right->failover_ns;
+    }
+    return left->impact <= IMPACT_SLOWER
+               ? left->slowest_ns > right->slowest_ns
+               : left->away_failed * right->away > right->away_failed * left->away;
+}
+
+static void end_run(struct reading *reading)
+{
+    struct outage_load *load = reading->load;
+    if (load == NULL) {
+        return;
+    }
+    const struct load_outage *run = &reading->run;
+    const struct load_outage slower =
+        !load->is_measured || recovers_later(run, &load->worst) ? *run : load->worst;
+    if (!load->is_measured || suffers_more(run, &load->worst)) {
+        load->worst = *run;
+    }
+    load->worst.recovery = slower.recovery;
+    load->worst.recovery_ns = slower.recovery_ns;
+    load->worst.observed_ns = slower.observed_ns;
+    load->worst.before = slower.before;
+    load->worst.before_failed = slower.before_failed;
+    load->is_measured = true;
+}
+
+/* cell, run, load, member, value */
+static void take_metric(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct reading *reading = judging->context;
+    const struct outage_case *outage = &reading->cases[cell];
+    struct outage_load *load = NULL;
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const bool is_named = strcmp(outage->spec->loads[i].name, row->values[2].text) == 0;
+        load = is_named ? &outage->loads[i] : load;
+    }
+    if (load != reading->load || row->values[1].integer != reading->run_id) {
+        end_run(reading);
+        *reading = (struct reading){reading->cases, load, row->values[1].integer, {0}};
+    }
+#define MEMBER(name)                                                                               \
+    if (strcmp(row->values[3].text, OUTAGE_METRIC_PREFIX #name) == 0) {                            \
+        reading->run.name = row->values[4].integer;                                                \
+    }
+    LOAD_OUTAGE_MEMBERS(MEMBER)
+#undef MEMBER
+}
+
+/* Like the check, this leaves out a run whose random faults ended too late, if another passed. */
+static void load_metrics(struct judging *judging, struct outage_case *cases)
+{
+    struct reading reading = {.cases = cases};
+    judging->context = &reading;
+    judging_ask(judging,
+                "SELECT r.cell_id, r.run_id, substr(m.name, instr(m.name, ':') + 1), "
+                "substr(m.name, 1, instr(m.name, ':') - 1), m.value FROM run r CROSS JOIN metric m "
+                "ON m.run_id=r.run_id AND m.name GLOB '" OUTAGE_METRIC_PREFIX "*:*' "
+                "WHERE NOT (r.verdict='unknown' AND EXISTS (SELECT 1 FROM metric l WHERE "
+                "l.run_id=r.run_id AND l.name='" GOODPUT_RECOVERY_METRIC_LATE "') AND EXISTS "
+                "(SELECT 1 FROM run o WHERE o.cell_id=r.cell_id AND o.verdict='pass')) "
+                "ORDER BY 1, r.seed, 3",
+                take_metric);
+    judging->context = NULL;
+    end_run(&reading);
+}
+
+bool outage_is_slower(const struct outage_load *left, const struct outage_load *right)
+{
+    static const struct load_outage undecided = {.recovery = RECOVERY_UNDECIDED, .recovery_ns = -1};
+    return recovers_later(left != NULL ? &left->worst : &undecided,
+                          right != NULL ? &right->worst : &undecided);
+}
+
+enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t load)
+{
+    const struct outage_load *own = outage != NULL ? &outage->loads[load] : NULL;
+    return own != NULL && own->is_measured && own->worst.recovery != RECOVERY_UNHEALTHY
+               ? (enum outage_impact)own->worst.impact
+               : IMPACT_NO_REQUEST;
+}
+
+/* ------------------------------------------------------------------------------------- traffic */
+
+/* cell, whether the caller is a load, caller, callee */
+static void take_call(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct outage_case *outage = &((struct outage_case *)judging->context)[cell];
+    const uint32_t count = outage->spec->group_count;
+    const uint32_t caller = row->values[1].integer != 0
+                                ? count
+                                : spec_group_of_service(outage->spec, row->values[2].text);
+    const uint32_t callee = spec_group_of_service(outage->spec, row->values[3].text);
+    if (callee < count && (row->values[1].integer != 0 || caller < count)) {
+        outage->is_called[(size_t)(caller + 1) * count + callee] = true;
+    }
+}
+
+/* `is_called` is followed by a row of callees for each group, and one for the loads. */
+static void follow_calls(const struct outage_case *outage)
+{
+    const size_t count = outage->spec->group_count;
+    bool *is_called = outage->is_called;
+    memcpy(is_called, is_called + (count + 1) * count, count);
+    for (bool has_grown = true; has_grown;) {
+        has_grown = false;
+        for (size_t i = 0; i < count * count; i++) {
+            if (is_called[i / count] && is_called[count + i] && !is_called[i % count]) {
+                is_called[i % count] = true;
+                has_grown = true;
+            }
+        }
+    }
+}
+
+/* --------------------------------------------------------------------------------------- cases */
+
+static const char *setting_of(struct arena *arena, const char *name)
+{
+    const char *setting = "";
+    for (const char *at = name; *at != '\0'; at = label_next(at)) {
+        if (strncmp(at, "outage=", strlen("outage=")) != 0) {
+            setting = arena_printf(arena, "%s%s%.*s", setting, *setting != '\0' ? " " : "",
+                                   (int)label_setting_length(at), at);
+        }
+    }
+    return setting;
+}
+
+static enum outage_data data_of(const struct check_row *row)
+{
+    if (row->violated + row->known > 0) {
+        return strcmp(row->name, LOST_WRITES) == 0 ? DATA_LOST : DATA_DAMAGED;
+    }
+    return row->unknown > 0 || row->comparisons == 0 ? DATA_UNKNOWN : DATA_KEPT;
+}
+
+static bool checks_data(const char *check)
+{
+    return (checks_evidence(check) & EVIDENCE_READ_BACK) != 0;
+}
+
+static void review_checks(struct judging *judging, uint32_t cell, struct outage_case *outage)
+{
+    for (uint32_t i = 0; i < outage->spec->check_count; i++) {
+        const struct spec_check *check = &outage->spec->checks[i];
+        const struct check_row *row = judging_find_row(judging, cell, check->name);
+        if (check->word == SPEC_ALWAYS && checks_data(check->name)) {
+            const enum outage_data data = row != NULL ? data_of(row) : DATA_UNKNOWN;
+            outage->data = data > outage->data ? data : outage->data;
+        }
+    }
+    for (uint32_t i = 0; i < judging->rows.count; i++) {
+        const struct check_row *row = vec_at(&judging->rows, i);
+        if (row->cell == cell && row->violated > 0 && !checks_data(row->name) &&
+            strcmp(row->name, SPEC_OUTAGE_CHECK) != 0) {
+            outage->other_failure = row->name;
+        }
+    }
+}
+
+static void find_slowest(struct outage_case *outage)
+{
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct outage_load *load = &outage->loads[i];
+        if (load->is_measured &&
+            (outage->slowest == NULL || outage_is_slower(load, outage->slowest))) {
+            outage->slowest = load;
+        }
+    }
+}
+
+static struct outage_case *load_cases(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const uint32_t count = judging->asked->cell_count;
+    struct outage_case *cases = arena_alloc_array(arena, count, sizeof(*cases));
+    for (uint32_t cell = 0; cell < count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        const size_t groups = spec->group_count;
+        cases[cell] = (struct outage_case){
+            .spec = spec,
+            .kind = spec->outage->kind,
+            .setting = setting_of(arena, judging->outcome->cells[cell].name),
+            .loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(struct outage_load)),
+            .is_called = arena_alloc_array(arena, (groups + 2) * groups, sizeof(bool))};
+        for (uint32_t i = 0; i < spec->load_count; i++) {
+            cases[cell].loads[i].spec = &spec->loads[i];
+        }
+    }
+    load_metrics(judging, cases);
+    judging->context = cases;
+    judging_ask(judging,
+                "SELECT cell_id, is_load, caller, callee FROM call_count WHERE sent>0 UNION SELECT "
+                "r.cell_id, h.is_load, h.caller, h.callee FROM run r CROSS JOIN hop h "
+                "USING(run_id) WHERE h.bytes_sent>0",
+                take_call);
+    judging->context = NULL;
+    for (uint32_t cell = 0; cell < count; cell++) {
+        follow_calls(&cases[cell]);
+        review_checks(judging, cell, &cases[cell]);
+        find_slowest(&cases[cell]);
+    }
+    return cases;
+}
+
+/* ------------------------------------------------------------------------------------ services */
+
+static const struct outage_case *any_case(const struct outage_service *service)
+{
+    uint32_t kind = 0;
+    while (kind + 1 < OUTAGE_FRESH && service->cases[kind] == NULL) {
+        kind++;
+    }
+    return service->cases[kind];
+}
+
+uint32_t outage_service_loads(const struct outage_service *service)
+{
+    return any_case(service)->spec->load_count;
+}
+
+enum outage_impact outage_service_impact(const struct outage_service *service, uint32_t load)
+{
+    const enum outage_impact killed = outage_impact_on(service->cases[OUTAGE_KILL], load);
+    const enum outage_impact cut_off = outage_impact_on(service->cases[OUTAGE_PARTITION], load);
+    return killed > cut_off ? killed : cut_off;
+}
+
+static enum outage_role role_of(const struct outage_service *service, bool is_called)
+{
+    enum outage_impact worst = IMPACT_NO_REQUEST;
+    for (uint32_t i = 0; i < outage_service_loads(service); i++) {
+        const enum outage_impact impact = outage_service_impact(service, i);
+        worst = impact > worst ? impact : worst;
+    }
+    const bool has_replicas = service->replicas > 1;
+    switch (worst) {
+    case IMPACT_NO_REQUEST:
+        return ROLE_UNKNOWN;
+    case IMPACT_NONE:
+        return has_replicas && is_called ? ROLE_REDUNDANT : ROLE_NOT_NEEDED;
+    case IMPACT_SLOWER:
+    case IMPACT_FAILOVER:
+        return has_replicas ? ROLE_REDUNDANT : ROLE_TOLERATED;
+    case IMPACT_PARTIAL:
+        return has_replicas ? ROLE_DEGRADED : ROLE_SINGLE_POINT;
+    case IMPACT_DOWN:
+        return ROLE_SINGLE_POINT;
+    }
+    UNREACHABLE();
+}
+
+/* A passing check says something about a service only if the checked writes can reach it. They may
+ * pass through other services if the test treats this one as a store. */
+static void conclude_service(struct outage_service *service, const struct spec_parts *at)
+{
+    bool is_called = false;
+    bool is_store = false;
+    for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
+        const struct outage_case *outage = service->cases[kind];
+        if (outage != NULL) {
+            is_called = is_called || outage->is_called[at->group];
+            is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
+            service->data = outage->data > service->data ? outage->data : service->data;
+        }
+    }
+    bool is_forwarded = false;
+    for (uint32_t i = 0; i < at->spec->load_count; i++) {
+        const struct spec_load *load = &at->spec->loads[i];
+        is_forwarded =
+            is_forwarded || (spec_load_writes(load) && load->client.target_group != at->group);
+    }
+    service->role = role_of(service, is_called);
+    if (service->data <= DATA_UNKNOWN && !spec_is_written(at->spec, at->part->name) &&
+        !(is_store && is_called && is_forwarded)) {
+        service->data = DATA_NOT_TESTED;
+    }
+}
+
+static struct outage_service service_of(const struct outage_review *review,
+                                        const struct spec_parts *at, const char *setting,
+                                        struct arena *arena)
+{
+    const struct spec_group *group = &at->spec->groups[at->group];
+    struct outage_service service = {
+        .name = *setting == '\0' ? at->part->name
+                                 : arena_printf(arena, "%s (%s)", at->part->name, setting),
+        .replicas = group->count - group->spare_count};
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        const struct outage_case *outage = &review->cases[i];
+        const char *name = outage->spec->outage->service;
+        if (name != NULL && strcmp(outage->setting, setting) == 0 &&
+            (strcmp(name, at->part->name) == 0 || strcmp(name, group->name) == 0)) {
+            ASSERT(outage->kind < OUTAGE_FRESH);
+            service.cases[outage->kind] = outage;
+        }
+    }
+    return service;
+}
+
+/* The other axes of a sweep repeat the services. */
+static void list_services(struct outage_review *review, struct arena *arena)
+{
+    struct vec services;
+    vec_init(&services, sizeof(struct outage_service), UINT32_MAX);
+    for (uint32_t i = 0; i < review->case_count; i++) {
+        const struct outage_case *outage = &review->cases[i];
+        uint32_t first = 0;
+        while (strcmp(review->cases[first].setting, outage->setting) != 0) {
+            first++;
+        }
+        for (struct spec_parts at = {.spec = outage->spec}; first == i && spec_next_part(&at);) {
+            struct outage_service service = service_of(review, &at, outage->setting, arena);
+            if (any_case(&service) != NULL) {
+                conclude_service(&service, &at);
+                vec_append(&services, &service);
+            }
+        }
+    }
+    review->service_count = services.count;
+    review->services =
+        arena_memdup(arena, services.items, services.count * sizeof(struct outage_service));
+    vec_release(&services);
+}
+
+struct outage_review outage_review_load(struct judging *judging)
+{
+    struct outage_review review = {0};
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        if (judging->asked->cells[i].spec->outage == NULL) {
+            return review;
+        }
+    }
+    review.cases = load_cases(judging);
+    review.case_count = judging->asked->cell_count;
+    list_services(&review, &judging->outcome->arena);
+    return review;
+}

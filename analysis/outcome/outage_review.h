@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Sums up the stored runs of an outage test by case and by service. Each figure is that of the
+ * worst run. The tables and the answer are written from this review, which needs the rows of the
+ * checks.
+ */
+#ifndef SQUALL_ANALYSIS_OUTAGE_REVIEW_H
+#define SQUALL_ANALYSIS_OUTAGE_REVIEW_H
+
+#include "analysis/measure/load_outage.h"
+#include "analysis/outcome/judging.h"
+#include "sim/spec/outage.h"
+
+/* In ascending order of severity. */
+enum outage_data {
+    DATA_NOT_TESTED,
+    DATA_KEPT,
+    DATA_UNKNOWN,
+    DATA_DAMAGED, /* a durability check other than no-lost-acked-write failed */
+    DATA_LOST,
+};
+
+enum outage_role {
+    ROLE_UNKNOWN,    /* no healthy load ran while one of its nodes was away */
+    ROLE_NOT_NEEDED, /* no tested request depends on it */
+    ROLE_TOLERATED,  /* it has one node, without which requests were slower or failed briefly */
+    ROLE_REDUNDANT,  /* requests reach it, and survived the loss of one of its nodes */
+    ROLE_DEGRADED,   /* it has replicas, but some requests failed while one was away */
+    ROLE_SINGLE_POINT,
+};
+
+struct outage_load {
+    const struct spec_load *spec;
+    bool is_measured; /* in some run */
+    struct load_outage worst;
+};
+
+struct outage_case {
+    const struct run_spec *spec;
+    enum spec_outage_kind kind;
+    const char *setting;               /* its label without the case: "nodes=3" or "" */
+    struct outage_load *loads;         /* as in the spec */
+    const struct outage_load *slowest; /* to recover; NULL: no load was measured */
+    enum outage_data data;
+    const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
+    bool *is_called;           /* by group: traffic leads from a load to it */
+};
+
+struct outage_service {
+    const char *name; /* with the setting of its cases: "db", "db (nodes=3)" */
+    uint32_t replicas;
+    const struct outage_case *cases[OUTAGE_FRESH]; /* by kind; NULL: there is none */
+    enum outage_role role;
+    enum outage_data data;
+};
+
+struct outage_review {
+    struct outage_case *cases; /* one for each cell */
+    uint32_t case_count;       /* 0: the scenario has no outage test */
+    struct outage_service *services;
+    uint32_t service_count;
+};
+
+/* The review belongs to the outcome's arena. */
+struct outage_review outage_review_load(struct judging *judging);
+
+/* The effect on a load. It is IMPACT_NO_REQUEST without a case, or if the load was unhealthy. */
+enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t load);
+/* The worse effect of the service's kill and its partition. */
+enum outage_impact outage_service_impact(const struct outage_service *service, uint32_t load);
+/* The number of loads in the service's cases. */
+uint32_t outage_service_loads(const struct outage_service *service);
+/* True if `left` recovered more slowly. NULL stands for an undecided recovery. */
+bool outage_is_slower(const struct outage_load *left, const struct outage_load *right);
+
+/* outage_phrases.c: words for people, in the arena. */
+/* "kill", "power loss", ... */
+const char *outage_kind_noun(enum spec_outage_kind kind);
+/* "0.4s", "12s" */
+const char *outage_seconds(struct arena *arena, int64_t ns);
+/* "100% HTTP 502", "timeouts for 3.2s", "no effect" */
+const char *outage_away_phrase(struct arena *arena, const struct load_outage *outage);
+/* "at once", "3.2s", "never"; `load` may be NULL. */
+const char *outage_recovery_phrase(struct arena *arena, const struct outage_load *load);
+/* "a, b and c" for a vector of texts, or "a, b and 3 more" for a long one. Clears the vector. */
+const char *outage_list(struct arena *arena, struct vec *items);
+
+/* Identifiers for JSON. */
+const char *outage_data_word(enum outage_data data);
+const char *outage_impact_word(enum outage_impact impact);
+const char *outage_recovery_word(const struct outage_load *load);
+
+#endif

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The check of an outage test. Each load must succeed before the faults, and again in time after
+ * them. Every load that does not recover is a violation with its own signature. */
+#include "analysis/measure/kind_recovery.h"
+#include "analysis/measure/outage_view.h"
+#include "analysis/run/judge_state.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
+#include "sim/spec/outage_test.h"
+
+#include <inttypes.h>
+
+struct verdict_on_load {
+    const char *name;
+    const struct outage_times *times;
+    struct load_outage outage;
+};
+
+static const char *requests_of(const struct load_outage *outage)
+{
+    return outage->kind < OPERATION_KIND_COUNT ? operation_kind_name(outage->kind) : "requests";
+}
+
+/* Rounded to a tenth of a second. */
+static const char *format_time(int64_t ns, char *out, size_t size)
+{
+    const int64_t step_ns = 100 * NS_PER_MS;
+    return units_format_instant((ns + step_ns / 2) / step_ns * step_ns, out, size);
+}
+
+static void violate(struct judge *judge, const struct verdict_on_load *load)
+{
+    const struct load_outage *outage = &load->outage;
+    char time[UNITS_BYTES];
+    char within[UNITS_BYTES];
+    struct text message;
+    text_init(&message);
+    text_printf(&message, "%s of the load '%s' ", requests_of(outage), load->name);
+    if (outage->recovery == RECOVERY_LATE) {
+        text_printf(&message, "succeeded again only %s after the last fault",
+                    format_time(outage->recovery_ns, time, sizeof(time)));
+    } else {
+        text_printf(&message, "still failed %s after the last fault",
+                    format_time(outage->observed_ns, time, sizeof(time)));
+    }
+    text_printf(&message, "; the limit is %s",
+                units_format_duration(judge->run.spec->outage->within_ns, within, sizeof(within)));
+    const struct check_place place = {.time = min_i64(load->times->due_ns, load->times->limit_ns),
+                                      .event = RESULT_EVENT_NONE,
+                                      .node = SQ_NODE_NONE};
+    const struct judge_finding finding = {
+        SPEC_OUTAGE_CHECK, &place, text_of(&message),
+        signature_of_name(SPEC_OUTAGE_CHECK, load->name, strlen(load->name))};
+    judge_add_violation(judge, &finding, judge_is_accepted(judge, &finding, NULL));
+    text_release(&message);
+}
+
+static void explain_doubt(const struct verdict_on_load *load, struct text *why)
+{
+    const struct load_outage *outage = &load->outage;
+    if (outage->recovery == RECOVERY_UNDECIDED) {
+        text_printf(why,
+                    "too few %s of the load '%s' followed the last fault to show a recovery. Raise "
+                    "its rate, or let it run longer",
+                    requests_of(outage), load->name);
+    } else if (outage->before == 0) {
+        text_printf(why, "no request of the load '%s' succeeded before the first fault",
+                    load->name);
+    } else {
+        text_printf(why,
+                    "%s of the load '%s' failed even before the first fault: %" PRId64
+                    " of %" PRId64
+                    " requests succeeded (most frequent error: %s). Correct the load, or "
+                    "see why with --program-log",
+                    requests_of(outage), load->name, outage->before - outage->before_failed,
+                    outage->before, outage_error_name(outage->error));
+    }
+}
+
+bool judge_outage(struct judge *judge, const struct judge_end *end, struct result_check *row)
+{
+    const struct run_spec *spec = judge->run.spec;
+    struct outage_times times;
+    if (!outage_view_times(&judge->measures, end->sim_ns, &times)) {
+        return false; /* it has compared nothing, so another run must */
+    }
+    bool is_hurried = spec->outage->kind == OUTAGE_RANDOM && times.due_ns > spec->limit_ns;
+    bool is_violated = false;
+    struct text why;
+    text_init(&why);
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        struct verdict_on_load load = {.name = spec->loads[i].name, .times = &times};
+        if (!outage_view_load(&judge->measures, i, &times, &load.outage)) {
+            continue;
+        }
+        const enum outage_recovery recovery = load.outage.recovery;
+        is_hurried = is_hurried && recovery <= RECOVERY_UNDECIDED;
+        if (recovery == RECOVERY_IN_TIME) {
+            row->comparisons++;
+        } else if (end->has_lost_program) {
+            text_add(&why, why.length == 0 ? "a refusal by squall made a program fail" : "");
+        } else if (recovery >= RECOVERY_LATE) {
+            row->comparisons++;
+            is_violated = true;
+            violate(judge, &load);
+        } else if (why.length == 0) {
+            explain_doubt(&load, &why);
+        }
+    }
+    row->is_unknown = why.length > 0 && !is_violated;
+    if (row->is_unknown) {
+        judge->undecided = judge->undecided != NULL ? judge->undecided : SPEC_OUTAGE_CHECK;
+        result_copy_text(row->why, sizeof(row->why), text_of(&why));
+    }
+    text_release(&why);
+    return row->is_unknown && is_hurried;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * How the checks and loads of a configuration relate to its case of an outage test (outage.h). */
+#ifndef SQUALL_SPEC_OUTAGE_TEST_H
+#define SQUALL_SPEC_OUTAGE_TEST_H
+
+#include "sim/spec/cluster.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/outage.h"
+
+/* Each case has an `eventually` check of this name, which judges every load separately. */
+#define SPEC_OUTAGE_CHECK "requests-recover"
+
+static inline bool spec_is_outage_check(const struct run_spec *spec, const struct spec_check *check)
+{
+    return spec->outage != NULL && check->word == SPEC_EVENTUALLY &&
+           strcmp(check->name, SPEC_OUTAGE_CHECK) == 0;
+}
+
+/* The group that has the service's nodes. For a part of a cluster, that is the cluster. */
+static inline uint32_t spec_group_of_service(const struct run_spec *spec, const char *service)
+{
+    for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+        if (strcmp(at.part->name, service) == 0 ||
+            strcmp(spec->groups[at.group].name, service) == 0) {
+            return at.group;
+        }
+    }
+    return spec->group_count;
+}
+
+/* True if the load has writes that a durability check can follow. */
+static inline bool spec_load_writes(const struct spec_load *load)
+{
+    bool writes = load->requests == NULL &&
+                  (load->is_paired || load->access_count > 0 ||
+                   load->update_proportion + load->insert_proportion + load->modify_proportion > 0);
+    for (uint32_t i = 0; load->requests != NULL && i < load->request_count; i++) {
+        writes = writes || load->requests[i].operation == SPEC_HTTP_WRITE;
+    }
+    return writes;
+}
+
+/* True if a load sends such writes directly to the service. */
+static inline bool spec_is_written(const struct run_spec *spec, const char *service)
+{
+    const uint32_t group = spec_group_of_service(spec, service);
+    bool is_written = false;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        is_written = is_written || (spec->loads[i].client.target_group == group &&
+                                    spec_load_writes(&spec->loads[i]));
+    }
+    return is_written;
+}
+
+#endif
