@@ -32,6 +32,7 @@ struct walk {
     struct import_meter meter;
     struct text path;
     struct err *err;
+    bool keeps_permissions;
     char chunk[CHUNK_BYTES];
 };
 
@@ -41,10 +42,17 @@ static bool fail(const struct walk *walk)
                      text_of(&walk->path), strerror(errno));
 }
 
-static uint32_t create(struct walk *walk, uint32_t mode, const char *target)
+/* `mode` replaces the host's. */
+static uint32_t create(struct walk *walk, const struct stat *status, uint32_t mode,
+                       const char *target)
 {
-    return tree_create(walk->tree, &(struct pack_inode){.mode = mode, .modified_s = MODIFIED_S},
-                       target);
+    const struct pack_inode attributes = {.mode = walk->keeps_permissions ? status->st_mode : mode,
+                                          .host_mode =
+                                              walk->keeps_permissions ? 0 : status->st_mode,
+                                          .user = status->st_uid,
+                                          .group = status->st_gid,
+                                          .modified_s = MODIFIED_S};
+    return tree_create(walk->tree, &attributes, target);
 }
 
 /* An entry is hashed after its content, with the content's size. */
@@ -54,6 +62,10 @@ static void hash_entry(struct walk *walk, uint32_t depth, const char *name, uint
     const uint64_t numbers[] = {depth, attributes->mode, attributes->size, strlen(name)};
     image_digest_add(&walk->hash, name, strlen(name));
     image_digest_add(&walk->hash, numbers, sizeof(numbers));
+    if (attributes->host_mode == 0) {
+        const uint32_t owner[] = {attributes->user, attributes->group};
+        image_digest_add(&walk->hash, owner, sizeof(owner));
+    }
 }
 
 static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *inode)
@@ -63,7 +75,7 @@ static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *in
     }
     const int file = open(text_of(&walk->path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     bool is_fine = file >= 0 || fail(walk);
-    *inode = create(walk, S_IFREG | ((status->st_mode & S_IXUSR) != 0 ? 0755 : 0644), NULL);
+    *inode = create(walk, status, S_IFREG | ((status->st_mode & S_IXUSR) != 0 ? 0755 : 0644), NULL);
     for (ssize_t size = 1; is_fine && size > 0;) {
         size = read(file, walk->chunk, CHUNK_BYTES);
         is_fine =
@@ -77,7 +89,7 @@ static bool copy_file(struct walk *walk, const struct stat *status, uint32_t *in
     return is_fine;
 }
 
-static bool copy_link(struct walk *walk, uint32_t *inode)
+static bool copy_link(struct walk *walk, const struct stat *status, uint32_t *inode)
 {
     const ssize_t length = readlink(text_of(&walk->path), walk->chunk, PACK_PATH_MAX);
     if (length <= 0) {
@@ -85,7 +97,7 @@ static bool copy_link(struct walk *walk, uint32_t *inode)
     }
     walk->chunk[length] = '\0';
     image_digest_add(&walk->hash, walk->chunk, (size_t)length);
-    *inode = create(walk, S_IFLNK | 0777, walk->chunk);
+    *inode = create(walk, status, S_IFLNK | 0777, walk->chunk);
     return true;
 }
 
@@ -173,16 +185,16 @@ static bool copy(struct walk *walk, uint32_t depth, uint32_t *inode, bool *is_re
         return true;
     }
     if (S_ISDIR(status.st_mode)) {
-        *inode = create(walk, S_IFDIR | 0755, NULL);
+        *inode = create(walk, &status, S_IFDIR | 0755, NULL);
         return copy_directory(walk, depth, *inode, is_results);
     }
     if (S_ISFIFO(status.st_mode) && depth > 0) {
-        *inode = create(walk, S_IFIFO | 0644, NULL);
+        *inode = create(walk, &status, S_IFIFO | 0644, NULL);
     }
-    return !S_ISLNK(status.st_mode) || copy_link(walk, inode);
+    return !S_ISLNK(status.st_mode) || copy_link(walk, &status, inode);
 }
 
-bool host_files_pack(const char *path, struct tree *tree, struct err *err)
+bool host_files_pack(const char *path, bool keeps_permissions, struct tree *tree, struct err *err)
 {
     struct walk *walk = calloc(1, sizeof(*walk));
     uint32_t root = PACK_NONE;
@@ -192,12 +204,16 @@ bool host_files_pack(const char *path, struct tree *tree, struct err *err)
     image_digest_init(&walk->hash);
     walk->meter = (struct import_meter){.action = "copying", .name = path};
     walk->err = err;
+    walk->keeps_permissions = keeps_permissions;
     text_init(&walk->path);
     text_add(&walk->path, host_view_read(path));
     if (access(text_of(&walk->path), F_OK) != 0 && errno == ENOENT) {
         diagnostics_warn(MISTAKE_UNREADABLE_FILE,
-                         "mounts: '%s' does not exist, so the node gets an empty directory", path);
-        root = create(walk, S_IFDIR | 0755, NULL);
+                         "mounts: '%s' does not exist, so the node gets an empty directory, which "
+                         "belongs to root",
+                         path);
+        root = tree_create(
+            tree, &(struct pack_inode){.mode = S_IFDIR | 0755, .modified_s = MODIFIED_S}, NULL);
     }
     bool is_fine = root != PACK_NONE || copy(walk, 0, &root, &is_results);
     if (is_fine && root == PACK_NONE) {

@@ -253,9 +253,9 @@ static uint64_t key_of_image(const struct store_request *request)
     return key;
 }
 
-static uint64_t key_of_host_files(const char *path)
+static uint64_t key_of_host_files(const char *path, bool keeps_permissions)
 {
-    return hash_mix(2, hash_text(path));
+    return hash_mix(keeps_permissions ? 3 : 2, hash_text(path));
 }
 
 const struct pack *store_opened_image(const struct store_request *request)
@@ -263,9 +263,9 @@ const struct pack *store_opened_image(const struct store_request *request)
     return find_opened(key_of_image(request));
 }
 
-const struct pack *store_opened_host_files(const char *path)
+const struct pack *store_opened_host_files(const char *path, bool keeps_permissions)
 {
-    return find_opened(key_of_host_files(path));
+    return find_opened(key_of_host_files(path, keeps_permissions));
 }
 
 bool store_next_request(const char *digest, uint32_t *at, struct store_answer *answer)
@@ -308,9 +308,9 @@ const struct pack *store_image(const struct store_request *request, struct err *
     return keep(key, &lookup.pack);
 }
 
-const struct pack *store_host_files(const char *path, struct err *err)
+const struct pack *store_host_files(const char *path, bool keeps_permissions, struct err *err)
 {
-    const uint64_t key = key_of_host_files(path);
+    const uint64_t key = key_of_host_files(path, keeps_permissions);
     struct tree tree;
     struct pack pack;
     if (find_opened(key) != NULL) {
@@ -321,7 +321,8 @@ const struct pack *store_host_files(const char *path, struct err *err)
         return NULL;
     }
     tree_init(&tree, file);
-    const bool is_open = host_files_pack(path, &tree, err) && pack_cache_reopen(file, &pack, err) &&
+    const bool is_open = host_files_pack(path, keeps_permissions, &tree, err) &&
+                         pack_cache_reopen(file, &pack, err) &&
                          pack_cache_allow_execution(&pack, err);
     tree_release(&tree);
     close(file);

@@ -19,10 +19,10 @@ bool store_is_path(const char *text);
 /* May run `docker` and `podman`. NULL: it has failed. */
 const struct pack *store_image(const struct store_request *request, struct err *err);
 /* The pack of a host file or directory (host_files.h). It is not cached. NULL: it has failed. */
-const struct pack *store_host_files(const char *path, struct err *err);
+const struct pack *store_host_files(const char *path, bool keeps_permissions, struct err *err);
 /* The results of earlier calls with the same request or path, or NULL. */
 const struct pack *store_opened_image(const struct store_request *request);
-const struct pack *store_opened_host_files(const char *path);
+const struct pack *store_opened_host_files(const char *path, bool keeps_permissions);
 
 /* A bundle holds the answers to the requests of its run. */
 struct store_answer {

@@ -100,6 +100,7 @@ uint32_t tree_create(struct tree *tree, const struct pack_inode *attributes, con
     inode->stored = (struct pack_inode){.mode = attributes->mode,
                                         .user = attributes->user,
                                         .group = attributes->group,
+                                        .host_mode = attributes->host_mode,
                                         .modified_s = attributes->modified_s};
     if (target != NULL) {
         inode->stored.offset = add_string(&tree->strings, target);

@@ -902,7 +902,7 @@ exceptions:
     reason: They need an image, which tests/cli/containers.sh and tests/image/sources.py have.
   - keys: "model.process.{mounts,readOnly,mountOptions,hostPermissions,stdinOpen,extraCapabilities} faults[].recreate"
     kinds: anywhere
-    reason: They need an image, which tests/cli/container_files.sh has.
+    reason: They need an image, which tests/cli/container_files.sh and container_mounts.sh have.
   - keys: "load.*.requests* client.retry.retryOnStatus"
     kinds: anywhere
     reason: They need an HTTP server, which tests/cli/http.sh has.

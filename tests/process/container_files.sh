@@ -33,7 +33,7 @@ image() {
 }
 
 system() {
-    is 'fd full null random sdk.jsonl shm stderr stdin stdout tty urandom zero' 'ls /dev'
+    is 'fd full mqueue null pts random sdk.jsonl shm stderr stdin stdout tty urandom zero' 'ls /dev'
     is '1:3 4' 'stat -c %t:%T /dev/null; head -c 4 /dev/urandom | wc -c'
     fails 'No space' 'cat /app/conf >/dev/full'
     is tmpfs 'stat -f -c %T /dev/shm'
@@ -83,9 +83,10 @@ read_only() {
 
 owner() {
     is '1000:1001 1000:1001 0:0' 'stat -c %u:%g /bind /bind/file /seed'
-    is '' 'touch /bind/new /missing/new /run/new; echo >>/bind/file; chgrp 7 /bind/file'
+    is '' 'touch /bind/new /run/new; echo >>/bind/file; chgrp 7 /bind/file'
     fails 'not permitted' 'chgrp 8 /bind/file'
     fails 'Permission denied' 'touch /seed/new'
+    fails 'Permission denied' 'touch /missing/new'
 }
 
 permissions() {

@@ -49,7 +49,16 @@ struct fs_point {
     enum fs_source source;
     const struct pack *pack; /* NULL: it starts empty */
     bool is_read_only;
-    uint32_t mode; /* permissions of the root directory of a tmpfs */
+    bool is_noexec;
+    bool starts_empty;      /* a volume does not get the image's files */
+    bool moves_directories; /* directories of the image can be renamed, unlike on overlayfs */
+    bool is_temporary;      /* a shared volume is a tmpfs, which lasts while a node mounts it */
+    /* These four describe a tmpfs. */
+    bool has_covered_mode; /* if the mount point exists, its mode replaces `mode` */
+    uint32_t mode;
+    struct credentials owner;
+    int64_t capacity_bytes; /* 0: the default */
+    const char *subpath;    /* the part of a shared volume that is mounted; NULL: all of it */
     /* A shared volume has a name, and starts as a copy of an inode of `seed` unless that is NULL.
      */
     const char *shared_name;
@@ -83,6 +92,8 @@ int fs_mount_container(struct sq_env *env, const struct fs_point *points, uint32
                        struct fs_container_result *result);
 /* Gives the files of bind mounts to the container's user. Only the first call of a start counts. */
 void fs_own_binds(struct sq_env *env, struct credentials user);
+/* Call it when a container's program fails. It notes if a host file's mode may be the cause. */
+void fs_on_failed_exit(struct sq_env *env);
 /* Closes everything. Stores to shared mappings stay in the page cache. The engine calls it when the
  * node crashes. */
 void fs_unmount(struct sq_env *env);

@@ -134,11 +134,14 @@ static struct disk_inode *new_root(struct fs *disk, uint32_t index)
     const struct fs_point *point = &disk->container->mounts[index].point;
     uint32_t number = point->pack != NULL ? PACK_ROOT : PACK_NONE;
     if (point->source == FS_SOURCE_VOLUME) {
-        number = pack_resolve(point->pack, point->path);
+        number = point->starts_empty ? PACK_NONE : pack_resolve(point->pack, point->path);
         number = number != PACK_NONE && S_ISDIR(pack_inode(point->pack, number)->mode) ? number
                                                                                        : PACK_NONE;
     }
-    const bool is_file = point->source == FS_SOURCE_SYSTEM_FILE || fs_point_is_shared_file(point);
+    const uint32_t part =
+        point->subpath != NULL ? pack_resolve(point->seed, point->subpath) : PACK_NONE;
+    const bool is_file = point->source == FS_SOURCE_SYSTEM_FILE || fs_point_is_shared_file(point) ||
+                         (part != PACK_NONE && !S_ISDIR(pack_inode(point->seed, part)->mode));
     struct disk_inode *root = new_point(disk, index, is_file ? S_IFREG : S_IFDIR);
     if (number != PACK_NONE) {
         fs_pack_fill(disk, root, number);
@@ -213,6 +216,38 @@ static void cover_shared(struct fs_attached *mount, const struct fs_place *place
     mount->covered_serial = inode->serial;
 }
 
+/* Makes the mount's subpath its root. Docker creates a missing one for root. */
+static int enter_subpath(struct fs_attached *mount)
+{
+    char rest[FS_PATH_SIZE];
+    const struct fs_call call = {.path = mount->point.subpath, .rest = rest};
+    const struct fs_request request = {
+        .call = &call, .file = *(struct fs_file **)vec_at(&mount->fs->files, FS_ROOT)};
+    struct fs_place place;
+    const int error = fs_walk(mount->fs, &request, FS_WALK_PARENTS | FS_WALK_FOLLOW, &place);
+    if (error != 0) {
+        return error == FS_ELSEWHERE || error == FS_OUTSIDE ? -EXDEV : error;
+    }
+    if (place.inode == NULL) {
+        const int64_t now = fs_now(mount->fs);
+        place.inode = disk_directory_install_directory(mount->fs->tree, fs_disk_place(&place));
+        place.inode->attributes = (struct disk_attributes){S_IFDIR | 0755, 0, 0, now, now, now};
+    }
+    disk_inode_reference(place.inode);
+    disk_inode_unreference(mount->fs->tree->inodes, mount->root);
+    mount->root = place.inode;
+    return 0;
+}
+
+/* The mode of the directory that a tmpfs covers in the image, if it takes that mode. */
+static uint32_t mode_of_tmpfs(const struct fs_container *container, const struct fs_attached *mount)
+{
+    const struct pack *image = container->mounts[0].point.pack;
+    const uint32_t covered =
+        mount->point.has_covered_mode ? pack_resolve(image, mount->path) : PACK_NONE;
+    return covered != PACK_NONE ? pack_inode(image, covered)->mode & 07777 : mount->point.mode;
+}
+
 /* `memory` is the number of its file system, if it is a tmpfs or a shared volume. */
 static int attach(struct fs *disk, uint32_t index, uint32_t memory)
 {
@@ -241,7 +276,10 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
         disk_inode_unreference(disk->tree->inodes, mount->root);
         mount->fs = fs_in_memory(disk, memory);
         mount->root = mount->fs->tree->root;
-        mount->root->attributes.mode = S_IFDIR | mount->point.mode;
+        mount->root->attributes.mode = S_IFDIR | mode_of_tmpfs(disk->container, mount);
+        mount->root->attributes.user = mount->point.owner.user;
+        mount->root->attributes.group = mount->point.owner.group;
+        disk_use_spec(mount->fs->disk, fs_memory_spec(disk->node, &mount->point));
         stamp(mount->root, disk->container, index);
         disk_inode_reference(mount->root);
     } else if (is_shared(&mount->point)) {
@@ -249,8 +287,9 @@ static int attach(struct fs *disk, uint32_t index, uint32_t memory)
         mount->fs = fs_in_volume(disk, memory, mount);
         mount->root = mount->fs->volume->top;
         disk_inode_reference(mount->root);
+        mount->point.is_temporary = mount->fs->volume->is_temporary;
     }
-    return 0;
+    return mount->point.subpath != NULL ? enter_subpath(mount) : 0;
 }
 
 static uint32_t depth_of(const char *path)
@@ -365,7 +404,8 @@ const struct fs_attached *fs_mount_at(const struct fs *fs, const struct disk_ino
             return mount;
         }
     }
-    return inode == fs->tree->root ? fs->attached : NULL;
+    const bool is_top = inode == fs->attached->root && disk_inode_is_directory(inode);
+    return inode == fs->tree->root || is_top ? fs->attached : NULL;
 }
 
 uint64_t fs_device_of(const struct fs *fs, const struct disk_inode *inode)
@@ -412,7 +452,8 @@ void fs_own_binds(struct sq_env *env, struct credentials user)
         struct disk_inode *inode = slot_at(fs, i);
         const struct fs_attached *mount =
             inode->is_live ? &container->mounts[inode->origin.mount] : NULL;
-        if (mount != NULL && mount->is_new && mount->point.source == FS_SOURCE_BIND) {
+        if (mount != NULL && mount->is_new && mount->point.source == FS_SOURCE_BIND &&
+            pack_inode(mount->point.pack, PACK_ROOT)->host_mode != 0) {
             inode->attributes.user = container->user.user;
             inode->attributes.group = container->user.group;
         }
@@ -448,7 +489,8 @@ int64_t fs_mount_row(struct fs *fs, const struct fs_request *request)
         const struct fs_attached *mount = &fs->container->mounts[i];
         if (!is_system(&mount->point) && index-- == 0) {
             row->device = fs_device_of(mount->fs, mount->root);
-            row->is_in_memory = is_in_memory(&mount->point);
+            row->is_in_memory = fs_is_in_memory(mount->fs);
+            row->is_noexec = mount->point.is_noexec;
             row->is_read_only = mount->point.is_read_only;
             (void)snprintf(row->point, sizeof(row->point), "%s", mount->path);
             return 0;

@@ -17,7 +17,18 @@ static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
 
 const struct spec_disk *fs_spec(const struct fs *fs)
 {
-    return fs->volume != NULL ? fs->node->disk->spec : fs->disk->spec;
+    return fs->volume != NULL && !fs_is_in_memory(fs) ? fs->node->disk->spec : fs->disk->spec;
+}
+
+const struct spec_disk *fs_memory_spec(const struct node *node, const struct fs_point *point)
+{
+    if (point->capacity_bytes == 0) {
+        return &memory_spec;
+    }
+    struct spec_disk *spec = arena_alloc(&node->world->arena, sizeof(*spec));
+    *spec = memory_spec;
+    spec->capacity_bytes = point->capacity_bytes;
+    return spec;
 }
 
 struct disk *fs_memory_disk(const struct node *node, uint32_t mount)

@@ -41,10 +41,12 @@ void fs_pack_fill(const struct fs *fs, struct disk_inode *inode, uint32_t number
     inode->origin.inode = number;
     const struct pack_inode *source = source_of(fs, inode);
     const int64_t date_ns = max_i64(min_i64(source->modified_s, SECONDS_MAX), 0) * NS_PER_S;
-    const struct credentials owner =
-        fs->container->mounts[inode->origin.mount].point.source == FS_SOURCE_BIND
-            ? fs->container->user
-            : (struct credentials){source->user, source->group};
+    struct credentials owner = {source->user, source->group};
+    if (source->host_mode != 0) {
+        owner = fs->container->mounts[inode->origin.mount].point.source == FS_SOURCE_BIND
+                    ? fs->container->user
+                    : (struct credentials){0, 0};
+    }
     /* A root directory without a change time would mark the disk as blank. */
     inode->attributes = (struct disk_attributes){.mode = source->mode,
                                                  .user = owner.user,

@@ -117,7 +117,7 @@ static int step(struct walk *walk, struct fs_place *place)
     struct fs *fs = walk->fs;
     const size_t length = strcspn(walk->at, "/");
     ASSERT(length > 0);
-    if (!fs_may(walk->call, walk->directory, X_OK)) {
+    if (fs_permit(fs, walk->call, walk->directory, X_OK) != 0) {
         return -EACCES;
     }
     if (length > DISK_NAME_BYTES_MAX) {
@@ -275,7 +275,8 @@ static const char *path_of_name(struct fs *fs, const struct disk_name *name)
     size_t start = FS_PATH_SIZE - 1;
     bool fits = true;
     fs->path[start] = '\0';
-    for (; name != NULL; name = name->parent->entry) {
+    const struct disk_inode *top = fs->volume != NULL ? fs->attached->root : NULL;
+    for (; name != NULL && name->cached != top; name = name->parent->entry) {
         fits = fits && prepend(fs, &start, name->text) && prepend(fs, &start, "/");
     }
     if (fs->container != NULL && fs->mount != FS_MOUNT_DISK) {

@@ -35,7 +35,7 @@ static void copy_inode(struct copy *copy, struct disk_inode *inode, uint32_t num
 {
     const struct pack *pack = copy->point->seed;
     const struct pack_inode *source = pack_inode(pack, number);
-    const bool is_bind = copy->point->source == FS_SOURCE_SHARED_BIND;
+    const bool is_bind = source->host_mode != 0;
     const int64_t date_ns =
         max_i64(min_i64(source->modified_s, INT64_MAX / NS_PER_S), 0) * NS_PER_S;
     inode->attributes = (struct disk_attributes){.mode = source->mode,
@@ -44,6 +44,7 @@ static void copy_inode(struct copy *copy, struct disk_inode *inode, uint32_t num
                                                  .accessed_ns = date_ns,
                                                  .modified_ns = date_ns,
                                                  .changed_ns = max_i64(date_ns, 1)};
+    inode->origin.inode = is_bind ? number : PACK_NONE;
     if (S_ISDIR(source->mode)) {
         vec_append(&copy->pending, &(struct copied){inode, number});
         return;
@@ -105,6 +106,7 @@ void fs_volume_own(struct fs_volume *volume, struct credentials user)
         return;
     }
     volume->needs_owner = false;
+    volume->owner = user;
     for (uint32_t i = 0; i <= table->slot_count; i++) {
         struct disk_inode *inode = i < table->slot_count
                                        ? *(struct disk_inode **)vec_at(&table->slots, i)
@@ -123,9 +125,11 @@ static const char *container_path(const struct fs_volume *volume, const struct n
                                   const char *label, char path[PATH_BYTES])
 {
     char whole[FS_PATH_SIZE + PATH_BYTES];
+    const struct fs_volume_user *user = &volume->users[node->index];
     const bool is_file = volume->top != volume->disk->directory.root;
-    (void)snprintf(whole, sizeof(whole), "%s%s%s", volume->users[node->index].path + 1,
-                   is_file ? "" : "/", is_file || label == NULL ? "" : label);
+    label = is_file || label == NULL ? "" : label + strnlen(label, user->subpath_length);
+    (void)snprintf(whole, sizeof(whole), "%s%s%s", user->path + 1,
+                   is_file || user->subpath_length > 0 ? "" : "/", label);
     const size_t length = strlen(whole);
     const size_t kept = (size_t)min_u64(length, PATH_BYTES - 1);
     return memcpy(path, whole + length - kept, kept + 1);
@@ -167,7 +171,22 @@ void fs_volume_report(const struct fs_volume *volume, const struct node *node,
 
 /* --------------------------------------------------------------------------------------- life */
 
-struct fs_volume *fs_volume_open(struct node *node, const struct fs_point *point)
+/* Linux mounts a new tmpfs for the first container, so the image's files are not in it. */
+static void renew(struct fs_volume *volume, const struct node *node, const struct fs_point *point)
+{
+    struct disk_directory *tree = &volume->disk->directory;
+    disk_use_spec(volume->disk, fs_memory_spec(node, point));
+    disk_directory_settle(tree, tree->sequence);
+    for (uint32_t i = tree->listing.count; i-- > 0;) {
+        disk_directory_erase(tree, *(struct disk_name **)vec_at(&tree->listing, i));
+    }
+    tree->root->attributes = (struct disk_attributes){.mode = S_IFDIR | point->mode,
+                                                      .user = point->owner.user,
+                                                      .group = point->owner.group,
+                                                      .changed_ns = 1};
+}
+
+static struct fs_volume *find_or_create(struct node *node, const struct fs_point *point)
 {
     struct world *world = node->world;
     struct fs_volume **link = &world->volumes;
@@ -184,20 +203,34 @@ struct fs_volume *fs_volume_open(struct node *node, const struct fs_point *point
     ASSERT(volume->name != NULL);
     volume->user_count = world->node_count;
     volume->filter.apply = ask_caller;
-    volume->needs_owner = point->source == FS_SOURCE_SHARED_BIND;
+    volume->seed = point->seed;
+    volume->is_temporary = point->is_temporary;
+    volume->needs_owner = point->source == FS_SOURCE_SHARED_BIND &&
+                          pack_inode(point->seed, PACK_ROOT)->host_mode != 0;
     vec_init(&volume->windows, sizeof(struct fs_window *), FS_ITEMS_MAX);
     volume->disk = disk_new(NULL);
     /* The name may be a path of the host, so it must not key the stream. */
     disk_reset(volume->disk, node->disk->spec,
                rng_keyed(world->seed, hash_text(node->env.name), hash_text(point->path),
                          hash_text("shared volume")));
-    disk_filter_add(volume->disk, &volume->filter);
+    if (!volume->is_temporary) {
+        disk_filter_add(volume->disk, &volume->filter);
+    }
     /* Inode numbers are unique in a node, whichever volumes it mounts. */
     struct disk_directory *tree = disk_tree(volume->disk, world_now(world));
     tree->inodes->serial += (FS_MOUNTS_MAX + index) << FS_MOUNT_SHIFT;
     tree->root->serial = ++tree->inodes->serial;
     volume->top = fill(tree, point);
     *link = volume;
+    return volume;
+}
+
+struct fs_volume *fs_volume_open(struct node *node, const struct fs_point *point)
+{
+    struct fs_volume *volume = find_or_create(node, point);
+    if (volume->is_temporary && volume->mounts == NULL) {
+        renew(volume, node, point);
+    }
     return volume;
 }
 
@@ -283,10 +316,14 @@ void fs_volume_enter(const struct fs *fs)
         free(user->path);
         user->path = strdup(fs->attached->path);
         ASSERT(user->path != NULL);
+        const char *subpath = fs->attached->point.subpath;
+        user->subpath_length = subpath != NULL ? strlen(subpath) : 0;
     }
     volume->caller = fs;
     volume->change_authors[fs->tree->sequence % FS_VOLUME_CHANGES] = fs_author_of(fs->node);
-    disk_use_spec(volume->disk, fs->node->disk->spec);
+    if (!volume->is_temporary) {
+        disk_use_spec(volume->disk, fs->node->disk->spec);
+    }
 }
 
 void fs_volume_on_create(const struct fs *fs, struct disk_inode *inode)
@@ -300,7 +337,7 @@ void fs_volume_on_change(const struct fs *fs, struct disk_inode *inode)
     if (fs->volume == NULL) {
         return;
     }
-    fs->volume->users[fs->node->index].has_written = true;
+    fs->volume->users[fs->node->index].has_written = !fs->volume->is_temporary;
     if (authors->latest != fs_author_of(fs->node)) {
         authors->latest = fs_author_of(fs->node);
         authors->handover = authors->sequence;

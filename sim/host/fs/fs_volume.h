@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The state of a shared volume (fs_shared.h), and its hooks in the rest of the file system. Its
- * inodes have no `origin`, because mount points and read-only mounts differ between nodes. */
+ * inodes have no mount in their `origin`, because mount points and read-only mounts differ between
+ * nodes. */
 #ifndef SQUALL_SIM_FS_VOLUME_H
 #define SQUALL_SIM_FS_VOLUME_H
 
@@ -14,7 +15,8 @@
 
 /* A node's use of a volume. It outlasts the node's crashes. */
 struct fs_volume_user {
-    char *path; /* of its latest mount; NULL: it has never mounted the volume */
+    char *path;            /* of its latest mount; NULL: it has never mounted the volume */
+    size_t subpath_length; /* of that mount */
     /* Another node's power loss has made its unsynced name changes durable at this time. */
     int64_t settled_ns;
     bool has_settled;
@@ -31,6 +33,9 @@ struct fs_volume {
     const struct fs *caller;
     struct vec windows;                         /* struct fs_window * */
     uint32_t change_authors[FS_VOLUME_CHANGES]; /* by disk_change.number, as fs_author_of */
+    const struct pack *seed;
+    struct credentials owner; /* who has taken the files of a bind mount */
+    bool is_temporary;
     uint32_t user_count;
     bool needs_owner; /* it is a bind mount whose files no container's user has taken yet */
     bool has_ended;   /* its run is over */

@@ -186,7 +186,7 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
 {
     for (struct fs_volume *volume = node->world->volumes; volume != NULL; volume = volume->next) {
         struct fs_volume_user *user = &volume->users[node->index];
-        if (user->path == NULL || lifecycle_has_completed(node)) {
+        if (user->path == NULL || volume->is_temporary || lifecycle_has_completed(node)) {
             continue;
         }
         if (!outage->is_wipe) {

@@ -77,6 +77,28 @@ int container_stop_signal(const struct spec_program *options)
     return parse_signal(image->config.stop_signal);
 }
 
+/* Reads "SYS_NICE", "cap_sys_nice" or "ALL". 0: it is no capability. */
+static uint64_t parse_capability(const char *text)
+{
+    /* In the order of their numbers. */
+    const char *name =
+        "CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP "
+        "LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER "
+        "SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE "
+        "SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP "
+        "MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF "
+        "CHECKPOINT_RESTORE ";
+    text += strncasecmp(text, "CAP_", 4) == 0 ? 4 : 0;
+    for (uint32_t number = 0; *name != '\0'; number++) {
+        const size_t length = strcspn(name, " ");
+        if (strlen(text) == length && strncasecmp(text, name, length) == 0) {
+            return CAPABILITY(number);
+        }
+        name += length + 1;
+    }
+    return strcasecmp(text, "ALL") == 0 ? ALL_CAPABILITIES : 0;
+}
+
 /* ---------------------------------------------------------------------------------- validation */
 
 const char *container_check_options(const struct spec_program *options)
@@ -101,6 +123,11 @@ const char *container_check_options(const struct spec_program *options)
     for (uint32_t i = 0; i < options->extra_groups.count; i++) {
         if (options->extra_groups.items[i][0] == '\0' || i + 1 == GROUPS_MAX) {
             return "extraGroups: write at most 63 names or numbers, none of them empty";
+        }
+    }
+    for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
+        if (parse_capability(options->extra_capabilities.items[i]) == 0) {
+            return "extraCapabilities: write names of capabilities(7), such as SYS_NICE, or ALL";
         }
     }
     return NULL;
@@ -157,6 +184,11 @@ void container_begin(struct process *process)
     shm->last_id = image != NULL ? RUNTIME_PIDS : shm->main_pid;
     if (image == NULL) {
         return;
+    }
+    settings->is_stdin_open = options->is_stdin_open;
+    settings->capabilities = CONTAINER_CAPABILITIES;
+    for (uint32_t i = 0; i < options->extra_capabilities.count; i++) {
+        settings->capabilities |= parse_capability(options->extra_capabilities.items[i]);
     }
     const char *user = or_image(options->user, image->config.user);
     const char *directory = or_image(options->working_directory, image->config.working_directory);

@@ -8,6 +8,7 @@
 #include "sim/base/hash.h"
 #include "sim/image/store.h"
 #include "sim/process/host/process.h"
+#include "sim/process/host/root.h"
 #include "sim/process/shm/shm_device.h"
 
 #include <string.h>
@@ -75,10 +76,11 @@ bool models_load_images(const struct spec_program *options, struct err *err)
     for (uint32_t i = 0; i < options->mounts.count && spec_has_image(options); i++) {
         const char *target = options->mounts.items[i].name;
         const char *path = host_path(options->mounts.items[i].text);
-        if (path != NULL && store_host_files(path, err) == NULL) {
+        if (path != NULL && store_host_files(path, options->has_host_permissions, err) == NULL) {
             return err_wrap(err, "mounts: '%.200s'", target);
         }
     }
+    root_warn(options);
     return true;
 }
 
@@ -92,11 +94,11 @@ const struct pack *images_upgrade(const struct spec_program *options)
     return require_image(options, options->upgrade_image);
 }
 
-const struct pack *images_mount(const char *source)
+const struct pack *images_mount(const char *source, bool keeps_permissions)
 {
     struct err err;
     const char *path = host_path(source);
-    const struct pack *pack = path != NULL ? store_host_files(path, &err) : NULL;
+    const struct pack *pack = path != NULL ? store_host_files(path, keeps_permissions, &err) : NULL;
     if (pack == NULL && path != NULL) {
         machine_refused("mounts: %s", err.text);
     }
@@ -121,7 +123,8 @@ void models_list_images(const struct spec_program *options,
     for (uint32_t i = 0; i < options->mounts.count; i++) {
         const char *target = options->mounts.items[i].name;
         const char *path = host_path(options->mounts.items[i].text);
-        const struct pack *pack = path != NULL ? store_opened_host_files(path) : NULL;
+        const struct pack *pack =
+            path != NULL ? store_opened_host_files(path, options->has_host_permissions) : NULL;
         if (pack != NULL) {
             on_image(context, &(struct models_image){target, pack->digest, true});
         }

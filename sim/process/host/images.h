@@ -18,9 +18,9 @@ bool images_is_host_path(const char *source);
 /* The number of the simulated device that a value of `mounts` names, such as /dev/null; 0: none. */
 uint32_t images_device(const char *source);
 /* The pack for a value in `mounts`, such as "/host/path" or "shared:/host/path". NULL: the value
- * names no host path. The pack's files belong to 0:0 and have one fixed time. Directories and
- * executable files have the mode 0755, and other files 0644. */
-const struct pack *images_mount(const char *source);
+ * names no host path. The pack's files have one fixed time. Without `keeps_permissions`,
+ * directories and executable files have the mode 0755, and other files 0644. */
+const struct pack *images_mount(const char *source, bool keeps_permissions);
 /* Mixes the digests of the image and the bind mounts into `hash`. Without any, returns `hash`. */
 uint64_t images_hash(const struct spec_program *options, uint64_t hash);
 

@@ -463,9 +463,9 @@ static void start_real(struct process *process, const struct executable *program
 static struct shm_user initial_user(const struct shm *shm)
 {
     if (shm->has_image) {
-        return (struct shm_user){.privileges = {.capabilities = CONTAINER_CAPABILITIES},
-                                 .permitted = CONTAINER_CAPABILITIES,
-                                 .bounding = CONTAINER_CAPABILITIES};
+        return (struct shm_user){.privileges = {.capabilities = shm->container.capabilities},
+                                 .permitted = shm->container.capabilities,
+                                 .bounding = shm->container.capabilities};
     }
     const struct credentials ids = SHM_NOBODY;
     return (struct shm_user){.users = {ids.user, ids.user, ids.user, ids.user},

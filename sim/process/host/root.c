@@ -5,12 +5,18 @@
 #include "sim/process/host/root.h"
 
 #include "sim/base/base.h"
+#include "sim/base/diagnostics.h"
+#include "sim/base/hash.h"
 #include "sim/base/host_view.h"
+#include "sim/base/map.h"
+#include "sim/base/mistakes.h"
 #include "sim/host/program/assertions.h"
 #include "sim/host/fs/fs.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/start_order.h"
 #include "sim/process/host/images.h"
+#include "sim/process/host/mount_options.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/shm/shm_device.h"
 
@@ -23,6 +29,8 @@
 #define MOUNTS_MAX 128 /* in the option `mounts` */
 #define TMPFS_MAX  24
 #define SHARED     "shared:"
+#define SHM_PATH   "/dev/shm"
+#define SHM_BYTES  (64 << 20) /* as in Docker */
 
 _Static_assert(TMPFS_MAX + 1 <= FS_MOUNTS_MAX - FS_MOUNTS, "/dev is a tmpfs too");
 
@@ -58,6 +66,17 @@ static uint32_t count_path(struct spec_entries map, const char *path)
         count += is_same_path(map.items[i].name, path);
     }
     return count;
+}
+
+/* The value for a path in a map, or NULL. */
+static const char *find_path(struct spec_entries map, const char *path)
+{
+    for (uint32_t i = 0; i < map.count; i++) {
+        if (is_same_path(map.items[i].name, path)) {
+            return map.items[i].text;
+        }
+    }
+    return NULL;
 }
 
 static bool is_read_only(const struct spec_program *options, const char *path)
@@ -167,6 +186,54 @@ static const char *check_mounts(struct spec_entries mounts, bool has_setup)
                : NULL;
 }
 
+static enum mount_options_kind kind_of(const struct spec_program *options, const char *path)
+{
+    const char *source = find_path(options->mounts, path);
+    if (source == NULL) {
+        return is_same_path(path, "/")        ? MOUNT_OPTIONS_IMAGE
+               : is_same_path(path, SHM_PATH) ? MOUNT_OPTIONS_TMPFS
+                                              : MOUNT_OPTIONS_OTHER;
+    }
+    if (images_is_host_path(source)) {
+        return is_shared(source) ? MOUNT_OPTIONS_SHARED_BIND : MOUNT_OPTIONS_BIND;
+    }
+    return is_shared(source)               ? MOUNT_OPTIONS_SHARED_VOLUME
+           : strcmp(source, "volume") == 0 ? MOUNT_OPTIONS_VOLUME
+           : strcmp(source, "tmpfs") == 0  ? MOUNT_OPTIONS_TMPFS
+                                           : MOUNT_OPTIONS_OTHER;
+}
+
+/* Applies the `mountOptions` of the point's path. Returns NULL or a message. */
+static const char *read_options(const struct spec_program *options, struct fs_point *point)
+{
+    const char *text = find_path(options->mount_options, point->path);
+    return text == NULL ? NULL : mount_options_read(text, kind_of(options, point->path), point);
+}
+
+/* root_check_options has accepted them. */
+static struct fs_point with_options(const struct spec_program *options, struct fs_point point)
+{
+    (void)read_options(options, &point);
+    return point;
+}
+
+static const char *check_mount_options(const struct spec_program *options)
+{
+    for (uint32_t i = 0; i < options->mount_options.count; i++) {
+        const char *path = options->mount_options.items[i].name;
+        const char *wrong = count_path(options->mount_options, path) > 1
+                                ? "it has more than one entry; keep one"
+                            : count_path(options->mounts, path) == 0 &&
+                                    kind_of(options, path) == MOUNT_OPTIONS_OTHER
+                                ? "it is neither '/', '/dev/shm' nor a path in 'mounts'"
+                                : read_options(options, &(struct fs_point){.path = path});
+        if (wrong != NULL) {
+            return message("mountOptions: '%.200s': %s", path, wrong);
+        }
+    }
+    return NULL;
+}
+
 const char *root_check_options(const struct spec_program *options)
 {
     const struct spec_entries mounts = options->mounts;
@@ -187,7 +254,7 @@ const char *root_check_options(const struct spec_program *options)
     for (uint32_t i = 0; wrong == NULL && i < options->files.count; i++) {
         wrong = check_path("files", options->files.items[i].name);
     }
-    return wrong;
+    return wrong != NULL ? wrong : check_mount_options(options);
 }
 
 /* True if another mount may hide the image's file at this path. */
@@ -202,6 +269,72 @@ static bool is_nested(struct spec_entries mounts, const char *path)
     return false;
 }
 
+/* The host file at `rest` below a mount point. PACK_NONE: there is none. */
+static uint32_t find_host_file(const struct spec_program *options, const struct spec_entry *mount,
+                               const char *rest)
+{
+    const char *subpath = with_options(options, (struct fs_point){.path = mount->name}).subpath;
+    char path[FS_PATH_SIZE];
+    (void)snprintf(path, sizeof(path), "%s%s", subpath != NULL ? subpath : "", rest);
+    return path[0] == '\0'
+               ? PACK_ROOT
+               : pack_resolve(images_mount(mount->text, options->has_host_permissions), path);
+}
+
+static bool is_source_directory(const struct spec_program *options, const struct spec_entry *mount)
+{
+    const struct pack *source = images_mount(mount->text, options->has_host_permissions);
+    if (source == NULL) {
+        return images_device(mount->text) == 0;
+    }
+    const uint32_t inode = find_host_file(options, mount, "");
+    return inode == PACK_NONE || S_ISDIR(pack_inode(source, inode)->mode);
+}
+
+/* The innermost mount that contains the path. NULL: there is none. */
+static const struct spec_entry *find_outer(struct spec_entries mounts, const char *path)
+{
+    const struct spec_entry *outer = NULL;
+    for (uint32_t i = 0; i < mounts.count; i++) {
+        const size_t length = strlen(mounts.items[i].name);
+        if (strncmp(path, mounts.items[i].name, length) == 0 && path[length] == '/' &&
+            (outer == NULL || length > strlen(outer->name))) {
+            outer = &mounts.items[i];
+        }
+    }
+    return outer;
+}
+
+void root_warn(const struct spec_program *options)
+{
+    static struct map warned; /* a command loads a scenario several times */
+    static bool is_initialized;
+    if (!spec_has_image(options) || root_check_options(options) != NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < options->mounts.count; i++) {
+        const char *path = options->mounts.items[i].name;
+        const struct spec_entry *outer = find_outer(options->mounts, path);
+        if (outer == NULL || !images_is_host_path(outer->text) ||
+            !is_read_only(options, outer->name) ||
+            find_host_file(options, outer, path + strlen(outer->name)) != PACK_NONE) {
+            continue;
+        }
+        if (!is_initialized) {
+            map_init(&warned);
+            is_initialized = true;
+        }
+        if (map_find(&warned, hash_text(path)) == NULL) {
+            map_put(&warned, hash_text(path), 0);
+            diagnostics_warn(
+                MISTAKE_UNREADABLE_FILE,
+                "mounts: Docker would not start this container, because the mount "
+                "point '%s' is missing in the read-only mount '%s'. Create it on the host",
+                path, outer->name);
+        }
+    }
+}
+
 const char *root_refuse(const struct spec_program *options)
 {
     const struct spec_entries mounts = options->mounts;
@@ -209,13 +342,11 @@ const char *root_refuse(const struct spec_program *options)
     for (uint32_t i = 0; wrong == NULL && i < mounts.count; i++) {
         const char *path = mounts.items[i].name;
         const struct pack *image = images_root(options);
-        const struct pack *source = images_mount(mounts.items[i].text);
         const uint32_t covered =
             is_nested(mounts, path) || strcmp(mounts.items[i].text, "outside") == 0
                 ? PACK_NONE
                 : pack_resolve(image, path);
-        const bool is_directory = source == NULL ? images_device(mounts.items[i].text) == 0
-                                                 : S_ISDIR(pack_inode(source, PACK_ROOT)->mode);
+        const bool is_directory = is_source_directory(options, &mounts.items[i]);
         if (covered != PACK_NONE && S_ISDIR(pack_inode(image, covered)->mode) != is_directory) {
             wrong = message(is_directory ? "mounts: '%.200s' is a file in the image, but '%.200s' "
                                            "is a directory or does not exist; mount a file"
@@ -258,7 +389,14 @@ static void add_system(struct table *table)
     add_default(table,
                 (struct fs_point){.path = "/dev", .source = FS_SOURCE_MEMORY, .mode = 01777});
     /* System V segments need it, even if another mount covers it. */
-    add(table, (struct fs_point){.path = "/dev/shm", .source = FS_SOURCE_SHM, .mode = 01777});
+    const struct spec_program *options = program_options(table->process->env);
+    struct fs_point shm = {.path = SHM_PATH, .source = FS_SOURCE_SHM, .mode = 01777};
+    if (count_path(options->mounts, SHM_PATH) == 0) {
+        shm.is_noexec = true;
+        shm.capacity_bytes = SHM_BYTES;
+        shm = with_options(options, shm);
+    }
+    add(table, shm);
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
         add_default(table, (struct fs_point){.path = files[i],
                                              .source = FS_SOURCE_SYSTEM_FILE,
@@ -278,27 +416,44 @@ static void offer_seed(struct fs_point *point, const struct pack *image, const c
     }
 }
 
-/* Compose creates all containers before it starts one, so every node offers its image. */
-static void find_seed(const struct sq_env *env, struct fs_point *point)
+static void offer_seeds(struct sq_env *env, sq_node node, struct fs_point *point)
 {
-    for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
-        const struct spec_program *options =
-            node == env->self ? program_options(env) : program_node_options(env, node);
-        for (uint32_t i = 0; options != NULL && i < options->mounts.count; i++) {
-            if (strcmp(options->mounts.items[i].text, point->shared_name) == 0) {
-                offer_seed(point, images_root(options), options->mounts.items[i].name);
+    const struct spec_program *options =
+        node == env->self ? program_options(env) : program_node_options(env, node);
+    for (uint32_t i = 0; options != NULL && i < options->mounts.count; i++) {
+        const char *path = options->mounts.items[i].name;
+        if (strcmp(options->mounts.items[i].text, point->shared_name) == 0 &&
+            !with_options(options, (struct fs_point){.path = path}).starts_empty) {
+            offer_seed(point, images_root(options), path);
+        }
+    }
+}
+
+/* Compose creates all containers before it starts one, so every node offers its image. It creates
+ * a container after those that it depends on. */
+static void find_seed(struct sq_env *env, struct fs_point *point)
+{
+    uint32_t *depths = start_order_depths(env);
+    for (uint32_t depth = 0, deepest = 0; depth <= deepest; depth++) {
+        for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
+            deepest = depths[node] > deepest ? depths[node] : deepest;
+            if (depths[node] == depth) {
+                offer_seeds(env, node, point);
             }
         }
     }
+    env->mem->free(env, depths);
 }
 
 static void describe_shared(struct sq_env *env, const char *source, struct fs_point *point)
 {
     point->shared_name = source;
-    point->seed = images_mount(source);
+    point->seed = images_mount(source, program_options(env)->has_host_permissions);
     if (point->seed == NULL) {
         point->source = FS_SOURCE_SHARED;
-        find_seed(env, point);
+        if (!point->is_temporary) {
+            find_seed(env, point);
+        }
         return;
     }
     point->source = FS_SOURCE_SHARED_BIND;
@@ -336,10 +491,11 @@ static void add_mounts(struct table *table, const struct pack *image)
     for (uint32_t i = 0; i < options->mounts.count; i++) {
         path = options->mounts.items[i].name;
         const char *source = options->mounts.items[i].text;
-        struct fs_point point = {.path = path, .is_read_only = is_read_only(options, path)};
+        struct fs_point point = with_options(
+            options, (struct fs_point){
+                         .path = path, .is_read_only = is_read_only(options, path), .mode = 01777});
         if (strcmp(source, "tmpfs") == 0) {
             point.source = FS_SOURCE_MEMORY;
-            point.mode = 01777;
         } else if (strcmp(source, "volume") == 0) {
             point.source = FS_SOURCE_VOLUME;
             point.pack = image;
@@ -349,7 +505,7 @@ static void add_mounts(struct table *table, const struct pack *image)
             point.source = FS_SOURCE_OUTSIDE;
         } else {
             point.source = FS_SOURCE_BIND;
-            point.pack = images_mount(source);
+            point.pack = images_mount(source, options->has_host_permissions);
         }
         if (!is_dropped(path, source) && device_of(options->mounts, i) == 0) {
             add(table, point);
@@ -395,6 +551,8 @@ static void fill_devices(struct process *process)
                                              .data = links[i][1],
                                              .size = strlen(links[i][1])});
     }
+    install(process, (struct fs_content){.path = "/dev/pts", .mode = S_IFDIR | 0755});
+    install(process, (struct fs_content){.path = "/dev/mqueue", .mode = S_IFDIR | 01777});
     const struct spec_entries mounts = program_options(process->env)->mounts;
     for (uint32_t i = 0; i < mounts.count; i++) {
         if (device_of(mounts, i) != 0) {
@@ -413,10 +571,11 @@ bool root_mount(struct process *process)
     struct table table = {.process = process};
     struct fs_container_result result;
     SHM_ASSERT(image != NULL);
-    add(&table, (struct fs_point){.path = "/",
-                                  .source = FS_SOURCE_IMAGE,
-                                  .pack = image,
-                                  .is_read_only = is_read_only(options, "/")});
+    add(&table,
+        with_options(options, (struct fs_point){.path = "/",
+                                                .source = FS_SOURCE_IMAGE,
+                                                .pack = image,
+                                                .is_read_only = is_read_only(options, "/")}));
     add_system(&table);
     /* Unchanged files of a volume stay in the pack of the first image. */
     const bool is_upgraded = images_upgrade(options) != NULL && operator_is_upgraded(process->env);

@@ -12,6 +12,8 @@
 const char *root_check_options(const struct spec_program *options);
 /* The same, and it checks that each mount fits the image. */
 const char *root_refuse(const struct spec_program *options);
+/* Warns of mounts that Docker would refuse, once for each. */
+void root_warn(const struct spec_program *options);
 /* Turns the mounted disk into the container's root directory. Returns true if the container is new
  * or was recreated. A failure is a host error, which does not return. */
 bool root_mount(struct process *process);

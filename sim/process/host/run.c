@@ -4,6 +4,7 @@
  * watches for a dead or stuck process, and processes the outbox. */
 #include "sim/base/host_view.h"
 #include "sim/host/env_notes.h"
+#include "sim/host/fs/fs.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
@@ -68,6 +69,9 @@ static void set_status(struct process *process, int status)
     SHM_ASSERT(WIFEXITED(status) || WIFSIGNALED(status));
     process->end_status = status;
     process->has_status = true;
+    if (WIFEXITED(status) && WEXITSTATUS(status) != 0) {
+        fs_on_failed_exit(process->env);
+    }
     spawn_describe_status(status, process->end, sizeof(process->end));
 }
 

@@ -32,7 +32,7 @@ const struct pack *sdk_library_pack(void)
         machine_refused("%s is missing; reinstall squall",
                         launch_loader() != NULL ? LIBRARY : "squall-load");
     }
-    return images_mount(path);
+    return images_mount(path, false);
 }
 
 uint64_t sdk_library_hash(uint64_t hash)

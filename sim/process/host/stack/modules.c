@@ -143,7 +143,8 @@ static bool find_in_packs(struct module *module, const struct mapped *mapped,
     bool is_found = find_in_pack(module, mapped, images_root(options), "");
     for (uint32_t i = 0; i < options->mounts.count && !is_found; i++) {
         const struct spec_entry *mount = &options->mounts.items[i];
-        is_found = find_in_pack(module, mapped, images_mount(mount->text), mount->name);
+        is_found = find_in_pack(
+            module, mapped, images_mount(mount->text, options->has_host_permissions), mount->name);
     }
     return is_found;
 }

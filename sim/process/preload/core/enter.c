@@ -4,6 +4,7 @@
  * Docker's runtime: it sets the directory and the user, and executes the program. It runs as a
  * program does, so its system calls are simulated and see the node's current files. */
 #include "sim/process/arch/arch.h"
+#include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
 #include <fcntl.h>
@@ -351,6 +352,11 @@ ARCH_ALIGNS_STACK void container_enter(void)
     find_account(&account);
     shm->files.bind_owner = account.ids;
     shm->files.has_new_bind_owner = 1;
+    /* Docker gives the pipes of the output to the container's user. */
+    for (long i = 0; i < 2 && own_process()->pid == CONTAINER_PID; i++) {
+        shm->container.pipes[i] = (struct shm_container_pipe){
+            .description = fd_index(fd_peek(i + 1)), .user = account.ids.user, .mode = 0600};
+    }
     enter_directory();
     become_user(&account);
     char **home = find_variable(variables, "HOME=");

@@ -267,7 +267,9 @@ void fd_begin(void)
         terminal_begin(input);
         return;
     }
-    if (has_console || input != 0) {
+    /* Without a console, nothing ever arrives on its socket. */
+    if (has_console || input != 0 ||
+        (shm->container.is_stdin_open && process->pid == shm->main_pid)) {
         fd_adopt(0,
                  &(struct shm_description){.kind = FD_CONSOLE, .flags = O_RDONLY, .object = input});
         shm->net.socket[input].description = fd_index(fd_peek(0));

@@ -138,13 +138,17 @@ long sys_getpriority(const long *arg)
     return NICE_MAX + 1 - shm->process[index].nice;
 }
 
-/* Any value is accepted, because it has no effect. */
+/* The value has no effect. In a container, only a privileged process may lower it. */
 long sys_setpriority(const long *arg)
 {
     const long old = sys_getpriority(arg);
     const int nice = (int)arg[2] < NICE_MAX ? (int)arg[2] : NICE_MAX;
     if (old >= 0 && priority_target(arg) == SHM_PROCESSES) { /* init */
         return -EPERM;
+    }
+    if (old >= 0 && shm->has_image && nice < shm->process[priority_target(arg)].nice &&
+        !credentials_can(CAP_SYS_NICE)) {
+        return -EACCES;
     }
     if (old >= 0) {
         shm->process[priority_target(arg)].nice = nice > -NICE_MAX - 1 ? nice : -NICE_MAX - 1;

@@ -29,9 +29,10 @@ static void put_point(struct system_text *text, const char *point)
     }
 }
 
-static void put_mount(struct listing *listing, const struct mount *mount)
+static void put_mount(struct listing *listing, const struct mount *mount, bool is_noexec)
 {
-    const char *options = mount->is_writable ? "rw,noatime" : "ro";
+    static const char *const all[2][2] = {{"ro", "ro,noexec"}, {"rw,noatime", "rw,noexec,noatime"}};
+    const char *options = all[mount->is_writable][is_noexec];
     char id[24];
     append_decimal(id, ++listing->count);
     put_words(listing->text, listing->has_details
@@ -53,14 +54,16 @@ static void put_container(struct listing *listing)
         char source[DEVICE_SIZE];
         append_decimal(stpcpy(append_decimal(device, row->device >> 8), ":"), row->device & 0xff);
         append_decimal(stpcpy(source, "/dev/sda"), row->device & 0xff);
-        put_mount(listing, &(struct mount){.point = row->point,
-                                           .type = row->is_in_memory ? "tmpfs" : "ext4",
-                                           .source = row->is_in_memory ? "tmpfs" : source,
-                                           .device = device,
-                                           .is_writable = !row->is_read_only});
+        put_mount(listing,
+                  &(struct mount){.point = row->point,
+                                  .type = row->is_in_memory ? "tmpfs" : "ext4",
+                                  .source = row->is_in_memory ? "tmpfs" : source,
+                                  .device = device,
+                                  .is_writable = !row->is_read_only},
+                  row->is_noexec);
     }
-    put_mount(listing, &mounts[MOUNT_PROC]);
-    put_mount(listing, &mounts[MOUNT_SYS]);
+    put_mount(listing, &mounts[MOUNT_PROC], false);
+    put_mount(listing, &mounts[MOUNT_SYS], false);
 }
 
 static void put_all(struct listing *listing)
@@ -71,7 +74,7 @@ static void put_all(struct listing *listing)
     }
     for (const struct mount *mount = mounts; mount < mounts + MOUNTS; mount++) {
         if (mount->type != NULL) {
-            put_mount(listing, mount);
+            put_mount(listing, mount, false);
         }
     }
 }
