@@ -112,7 +112,8 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     const struct yaml_node *changed = apply_some(written, settings, count, true, arena, diag);
     tree = changed == written ? tree : compose_expand(changed, scenario->folder, arena, diag);
     tree = tree == NULL ? NULL : apply_some(tree, settings, count, false, arena, diag);
-    return compose_expand(tree, scenario->folder, arena, diag);
+    tree = compose_expand(tree, scenario->folder, arena, diag);
+    return compose_share_among_replicas(tree, arena, diag);
 }
 
 /* Call it after all settings, which may name another file or change a program. */

@@ -84,7 +84,16 @@ services:
   volumes.target: [/y, options.mounts./y, [volume]]
   volumes.read_only: [true, options.readOnly.0, /x]
   volumes_from: [[other], other.options.mounts./cache, ['shared:other-cache']]
-  tmpfs: ['/t:size=1m', options.mounts./t, [tmpfs]]
+  volumes.volume.nocopy: [true, options.mountOptions./x, [nocopy]]
+  volumes.tmpfs.size:
+    [{volumes: [{type: tmpfs, target: /x, tmpfs: {size: 1m}}]}, options.mountOptions./x, ['noexec,mode=image,size=1m']]
+  volumes.tmpfs.mode:
+    [{volumes: [{type: tmpfs, target: /x, tmpfs: {mode: 448}}]}, options.mountOptions./x, ['noexec,mode=image,mode=700']]
+  tmpfs: ['/t:nosuid,size=1m', options.mountOptions./t, ['noexec,mode=image,size=1m']]
+  shm_size: [1gb, options.mountOptions, {/dev/shm: [size=1gb]}]
+  stdin_open: [true, options.stdinOpen, 'true']
+  tty: [true, options.stdinOpen, 'true']
+  cap_add: [[IPC_LOCK], options.extraCapabilities, [IPC_LOCK]]
   configs.source: [{configs: []}, options.readOnly, [/run/secrets/x]]
   configs.target: [/c, options.mounts./c, [./file]]
   secrets.source: [{secrets: []}, options.mounts./run/secrets/x, null]
@@ -104,13 +113,13 @@ configs:
 # The values of the other keys, by the key's last part. The default is `true`.
 VALUES = yaml.safe_load('''
 {expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
- pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s, cap_add: [IPC_LOCK],
+ pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s,
  cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
  cpuset: '0', cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
- update_config: {parallelism: 1}, shm_size: 1g, pid: host, ipc: host,
+ update_config: {parallelism: 1}, pid: host, ipc: host,
  rollback_config: {parallelism: 1}, delay: 1s, window: 1s, cpus: '1', memory: 1g, priority: 1, gw_priority: 1,
  consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},
- sysctls: {a: b}, security_opt: [a], tmpfs: {size: 1m}, uid: '1', gid: '1', devices: [/dev/a], gpus: all,
+ sysctls: {a: b}, security_opt: [a], uid: '1', gid: '1', devices: [/dev/a], gpus: all,
  uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
  dns_search: [a], post_start: [{command: a}], pre_stop: [{command: a}], mac_address: a, ipv6_address: '::2', subpath: a,
  blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}

@@ -14,6 +14,7 @@ struct compose_map {
     const char *folder;                 /* of the scenario, without symbolic links */
     const struct yaml_node *project;    /* the normalized tree */
     const struct yaml_node *services;   /* those that run */
+    const struct yaml_node *changes;    /* the scenario's, by the name of the service */
     const struct yaml_node *image_path; /* a list, or NULL */
     const struct yaml_node *ignored;    /* a list of keys, or NULL */
     bool *is_ignore_used;               /* for each of them */
@@ -58,6 +59,8 @@ const struct yaml_node *compose_group(struct compose_map *map, uint32_t index);
 
 /* Initializes and fills map->mounts. */
 void compose_collect_mounts(struct compose_map *map);
+/* Finds the bind mounts that are parts of one shared directory. */
+void compose_share_nested_mounts(struct compose_map *map);
 /* Each adds its options for the index-th service. */
 const struct yaml_node *compose_add_mounts(struct compose_map *map, uint32_t index,
                                            const struct yaml_node *options);

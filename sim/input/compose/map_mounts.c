@@ -1,15 +1,29 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The volumes, bind mounts, configs and secrets of a service. A volume or a writable bind mount is
- * shared if several nodes mount it, or one node mounts it twice. Any other mount is a private copy,
- * which is part of its node's disk. */
+ * shared if several nodes mount it, or one node mounts it twice. So are bind mounts of several
+ * services whose sources contain each other. Any other mount is a private copy, which is part of
+ * its node's disk. */
 #include "sim/input/compose/map.h"
 
 #include "sim/base/base.h"
+#include "sim/base/host_view.h"
+#include "sim/input/compose/system.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
-enum mount_kind { KIND_VOLUME, KIND_BIND, KIND_TMPFS, KIND_OUTSIDE, KIND_DEVICE };
+#define TMPFS_DEFAULTS "noexec,mode=image" /* those of Docker and its runtime */
+
+enum mount_kind {
+    KIND_VOLUME,
+    KIND_BIND,
+    KIND_TMPFS,
+    KIND_TMPFS_VOLUME,
+    KIND_OUTSIDE,
+    KIND_DEVICE
+};
 
 struct compose_mount {
     uint32_t service;
@@ -17,6 +31,8 @@ struct compose_mount {
     enum mount_kind kind;
     const char *source; /* a host path, or the name of a volume */
     const char *target;
+    const char *options; /* for `mountOptions`; NULL: none */
+    const char *shared;  /* the shared host directory that contains `source`; NULL: none */
     bool is_read_only;
     bool is_anonymous; /* each node of its service has its own */
 };
@@ -43,6 +59,56 @@ static const char *relative_path(struct compose_map *map, const char *path)
 
 /* ---------------------------------------------------------------------------------- collection */
 
+static void add_option(struct compose_map *map, struct compose_mount *mount, const char *option)
+{
+    mount->options =
+        mount->options == NULL ? option : arena_printf(map->arena, "%s,%s", mount->options, option);
+}
+
+/* Reads the options of mount(8) in `text`, which is the value of `key`. */
+static void read_tmpfs_options(struct compose_map *map, struct compose_mount *mount,
+                               const char *key, const char *text)
+{
+    static const char *const applied[] = {"exec", "noexec", "size=*", "mode=*", "uid=*", "gid=*"};
+    static const char *const harmless[] = {"",         "defaults", "suid",   "nosuid",
+                                           "dev",      "nodev",    "*atime", "*sync",
+                                           "*private", "*shared",  "*slave"};
+    for (; *text != '\0'; text += *text == ',') {
+        const char *option = arena_strndup(map->arena, text, strcspn(text, ","));
+        bool is_known = strcmp(option, "ro") == 0 || strcmp(option, "rw") == 0;
+        mount->is_read_only |= strcmp(option, "ro") == 0;
+        text += strlen(option);
+        for (uint32_t i = 0; i < ARRAY_COUNT(applied); i++) {
+            if (text_glob(applied[i], option)) {
+                add_option(map, mount, option);
+                is_known = true;
+            }
+        }
+        for (uint32_t i = 0; i < ARRAY_COUNT(harmless); i++) {
+            is_known = is_known || text_glob(harmless[i], option);
+        }
+        if (!is_known) {
+            compose_warn(map, mount->node, key,
+                         arena_printf(map->arena, "The option '%s' has no effect.", option));
+        }
+    }
+}
+
+/* The key `tmpfs` of the long syntax. Its mode is a number, which the reader has made decimal. */
+static void read_tmpfs(struct compose_map *map, struct compose_mount *mount)
+{
+    const char *size = compose_text(mount->node, "tmpfs.size");
+    const char *text = compose_text(mount->node, "tmpfs.mode");
+    const unsigned long mode = strtoul(text, NULL, 0) & 07777;
+    mount->options = TMPFS_DEFAULTS;
+    if (*size != '\0' && strcmp(size, "0") != 0) {
+        add_option(map, mount, arena_printf(map->arena, "size=%s", size));
+    }
+    if (mode != 0) {
+        add_option(map, mount, arena_printf(map->arena, "mode=%lo", mode));
+    }
+}
+
 /* Applies the top-level definition of a named volume. */
 static void read_volume(struct compose_map *map, struct compose_mount *mount)
 {
@@ -53,7 +119,9 @@ static void read_volume(struct compose_map *map, struct compose_mount *mount)
     if (*driver != '\0' && strcmp(driver, "local") != 0) {
         compose_refuse(map, compose_at(volume, "driver"), "driver", "Volumes must be local.");
     } else if (strcmp(compose_text(options, "type"), "tmpfs") == 0) {
-        mount->kind = KIND_TMPFS;
+        mount->kind = KIND_TMPFS_VOLUME;
+        mount->options = "tmpfs";
+        read_tmpfs_options(map, mount, "driver_opts", compose_text(options, "o"));
     } else if (strstr(compose_text(options, "o"), "bind") != NULL &&
                compose_text(options, "device")[0] == '/') {
         mount->kind = KIND_BIND;
@@ -62,7 +130,7 @@ static void read_volume(struct compose_map *map, struct compose_mount *mount)
         compose_refuse(map, options, "driver_opts",
                        "A volume can be a tmpfs or a bind mount, but no other file system.");
     }
-    if (mount->kind == KIND_VOLUME && *compose_text(volume, "name") != '\0') {
+    if (mount->kind != KIND_BIND && *compose_text(volume, "name") != '\0') {
         mount->source = compose_text(volume, "name");
     }
 }
@@ -120,7 +188,11 @@ static bool read_mount(struct compose_map *map, uint32_t index, const struct yam
         }
         mount->source = name;
     }
-    if (mount->kind == KIND_BIND && is_simulated_device(mount->source)) {
+    if (mount->kind == KIND_VOLUME && strcmp(compose_text(item, "volume.nocopy"), "true") == 0) {
+        add_option(map, mount, "nocopy");
+    } else if (mount->kind == KIND_TMPFS) {
+        read_tmpfs(map, mount);
+    } else if (mount->kind == KIND_BIND && is_simulated_device(mount->source)) {
         mount->kind = KIND_DEVICE;
         mount->is_read_only = false; /* Linux allows writes to a device on a read-only mount */
     } else if (mount->kind == KIND_BIND && is_host_interface(mount->source)) {
@@ -148,11 +220,14 @@ static void collect_own(struct compose_map *map, uint32_t index, struct vec *mou
     }
     for (uint32_t i = 0; tmpfs != NULL && i < tmpfs->count; i++) {
         const char *text = compose_text(tmpfs->items[i], "");
-        *(struct compose_mount *)vec_push(mounts) =
-            (struct compose_mount){.service = index,
-                                   .node = tmpfs->items[i],
-                                   .kind = KIND_TMPFS,
-                                   .target = arena_strndup(map->arena, text, strcspn(text, ":"))};
+        const size_t length = strcspn(text, ":");
+        mount = (struct compose_mount){.service = index,
+                                       .node = tmpfs->items[i],
+                                       .kind = KIND_TMPFS,
+                                       .target = arena_strndup(map->arena, text, length),
+                                       .options = TMPFS_DEFAULTS};
+        read_tmpfs_options(map, &mount, "tmpfs", text + length + (text[length] == ':'));
+        *(struct compose_mount *)vec_push(mounts) = mount;
     }
 }
 
@@ -196,6 +271,87 @@ void compose_collect_mounts(struct compose_map *map)
     }
 }
 
+/* ------------------------------------------------------------------------------ nested sources */
+
+static bool has_setup(const struct compose_map *map, const struct compose_mount *mount)
+{
+    const char *name = map->services->keys[mount->service]->text;
+    return compose_at(yaml_find(map->changes, name), "options.setup") != NULL;
+}
+
+/* False if a symbolic link leads from the outer source to the inner one. */
+static bool is_really_within(const struct compose_mount *inner, const struct compose_mount *outer)
+{
+    char one[PATH_MAX];
+    char other[PATH_MAX];
+    return host_view_realpath(inner->source, one) == NULL ||
+           (host_view_realpath(outer->source, other) != NULL && is_within(one, other) &&
+            strcmp(one + strlen(other), inner->source + strlen(outer->source)) == 0);
+}
+
+/* True if the inner mount must show what is written through the outer one. A mount of the whole
+ * project also contains the other services' configuration files and data directories. Those stay
+ * private, unless a job may generate them. */
+static bool needs_sharing(const struct compose_map *map, const struct compose_mount *inner,
+                          const struct compose_mount *outer)
+{
+    if (inner->kind != KIND_BIND || outer->kind != KIND_BIND || outer->is_read_only ||
+        inner->service == outer->service || strcmp(inner->source, outer->source) == 0 ||
+        !is_within(inner->source, outer->source) || has_setup(map, inner) ||
+        has_setup(map, outer) || !is_really_within(inner, outer)) {
+        return false;
+    }
+    const struct yaml_node *dependency =
+        yaml_find(yaml_find(map->services->items[inner->service], "depends_on"),
+                  map->services->keys[outer->service]->text);
+    char file[PATH_MAX];
+    char directory[PATH_MAX];
+    struct stat status;
+    const bool is_project = host_view_realpath(outer->node->place.file, file) != NULL &&
+                            host_view_realpath(outer->source, directory) != NULL &&
+                            is_within(file, directory);
+    return !is_project ||
+           strcmp(compose_text(dependency, "condition"), "service_completed_successfully") == 0 ||
+           (inner->is_read_only &&
+            (stat(host_view_examine(inner->source), &status) != 0 || S_ISDIR(status.st_mode)));
+}
+
+static bool share(struct compose_mount *mount, const char *directory)
+{
+    const bool is_wider = mount->shared == NULL || strlen(directory) < strlen(mount->shared);
+    mount->shared = is_wider ? directory : mount->shared;
+    return is_wider;
+}
+
+void compose_share_nested_mounts(struct compose_map *map)
+{
+    struct compose_mount *mounts = map->mounts.items;
+    bool has_changed = false;
+    for (uint32_t i = 0; i < map->mounts.count; i++) {
+        for (uint32_t k = 0; k < map->mounts.count; k++) {
+            if (needs_sharing(map, &mounts[i], &mounts[k])) {
+                share(&mounts[i], mounts[k].source);
+                share(&mounts[k], mounts[k].source);
+                has_changed = true;
+            }
+        }
+    }
+    /* All mounts of one source must agree on the outermost directory. */
+    while (has_changed) {
+        has_changed = false;
+        for (uint32_t i = 0; i < map->mounts.count; i++) {
+            struct compose_mount *mount = &mounts[i];
+            for (uint32_t k = 0; mount->kind == KIND_BIND && k < map->mounts.count; k++) {
+                if (mounts[k].shared != NULL &&
+                    (strcmp(mounts[k].source, mount->source) == 0 ||
+                     (mount->shared != NULL && strcmp(mounts[k].source, mount->shared) == 0))) {
+                    has_changed |= share(mount, mounts[k].shared);
+                }
+            }
+        }
+    }
+}
+
 /* ------------------------------------------------------------------------------------- options */
 
 static void warn_of_overlap(struct compose_map *map, const struct compose_mount *mount,
@@ -203,15 +359,15 @@ static void warn_of_overlap(struct compose_map *map, const struct compose_mount 
 {
     if (mount->kind == KIND_BIND && other->kind == KIND_BIND && !other->is_read_only &&
         mount->service != other->service && strcmp(mount->source, other->source) != 0 &&
-        is_within(other->source, mount->source)) {
+        is_within(other->source, mount->source) &&
+        (mount->shared == NULL || other->shared == NULL)) {
         compose_warn(map, mount->node, "volumes.source",
                      "The service gets a copy of this directory, so it does not see what other "
                      "services write to their mounts below it.");
     }
 }
 
-/* The value of the option `mounts`. Whether a private volume stays private with more replicas is
- * decided here, so a scenario that changes `nodes` gives each node its own. */
+/* The value of the option `mounts`. */
 static const char *source_of(struct compose_map *map, const struct compose_mount *mount)
 {
     uint64_t users = 0;
@@ -221,6 +377,9 @@ static const char *source_of(struct compose_map *map, const struct compose_mount
     }
     if (mount->kind == KIND_TMPFS || mount->kind == KIND_OUTSIDE) {
         return mount->kind == KIND_TMPFS ? "tmpfs" : "outside";
+    }
+    if (mount->kind == KIND_TMPFS_VOLUME) {
+        return arena_printf(map->arena, "shared:%s", mount->source);
     }
     for (uint32_t i = 0; i < map->mounts.count; i++) {
         const struct compose_mount *other = vec_at(&map->mounts, i);
@@ -234,14 +393,36 @@ static const char *source_of(struct compose_map *map, const struct compose_mount
     if (mount->kind == KIND_VOLUME) {
         return users > 1 ? arena_printf(map->arena, "shared:%s", mount->source) : "volume";
     }
+    if (mount->shared != NULL) {
+        return arena_printf(map->arena, "shared:%s", relative_path(map, mount->shared));
+    }
     return arena_printf(map->arena, "%s%s", users > 1 && is_written ? "shared:" : "",
                         relative_path(map, mount->source));
+}
+
+static const struct yaml_node *add_options(struct compose_map *map, const struct yaml_node *options,
+                                           struct compose_mount mount)
+{
+    if (mount.shared != NULL && strcmp(mount.shared, mount.source) != 0) {
+        add_option(map, &mount,
+                   arena_printf(map->arena, "subpath=%s", mount.source + strlen(mount.shared) + 1));
+    }
+    if (mount.options == NULL) {
+        return options;
+    }
+    const struct yaml_node *value =
+        compose_literal(map, compose_scalar(map, mount.node, mount.options));
+    return compose_with(map, options, "mountOptions",
+                        compose_with(map, yaml_find(options, "mountOptions"), mount.target, value));
 }
 
 static const struct yaml_node *add_mount(struct compose_map *map, const struct yaml_node *options,
                                          const struct compose_mount *mount, const char *source)
 {
-    const struct yaml_node *value = compose_literal(map, compose_scalar(map, mount->node, source));
+    struct yaml_node *value = arena_alloc(map->arena, sizeof(*value));
+    *value = *compose_literal(map, compose_scalar(map, mount->node, source));
+    value->is_plain = mount->is_anonymous; /* for is_common_to_replicas */
+    options = add_options(map, options, *mount);
     options = compose_with(map, options, "mounts",
                            compose_with(map, yaml_find(options, "mounts"), mount->target, value));
     return !mount->is_read_only
@@ -299,6 +480,81 @@ const struct yaml_node *compose_add_mounts(struct compose_map *map, uint32_t ind
             options = add_mount(map, options, mount, source_of(map, mount));
         }
     }
+    const struct yaml_node *shm_size = compose_at(service, "shm_size");
+    if (*compose_text(shm_size, "") != '\0' && strcmp(shm_size->text, "0") != 0 &&
+        yaml_find(yaml_find(options, "mounts"), "/dev/shm") == NULL) {
+        const char *text = arena_printf(map->arena, "size=%s", shm_size->text);
+        options = add_options(
+            map, options,
+            (struct compose_mount){.node = shm_size, .target = "/dev/shm", .options = text});
+    }
     options = add_files(map, service, "configs", "/", options);
     return add_files(map, service, "secrets", "/run/secrets/", options);
+}
+
+/* ------------------------------------------------------------------------------------ replicas */
+
+/* True for a named volume or a writable bind mount of a service that is still a private copy. */
+static bool is_common_to_replicas(const struct yaml_node *options, const struct yaml_node *target,
+                                  const struct yaml_node *source)
+{
+    if (source->kind != YAML_SCALAR || !source->is_converted || source->is_plain) {
+        return false;
+    }
+    const struct yaml_node *read_only = yaml_find(options, "readOnly");
+    for (uint32_t i = 0; read_only != NULL && i < read_only->count; i++) {
+        if (strcmp(compose_text(read_only->items[i], ""), target->text) == 0) {
+            return false;
+        }
+    }
+    return strcmp(source->text, "volume") == 0 ||
+           ((source->text[0] == '/' || source->text[0] == '.') &&
+            !is_simulated_device(source->text));
+}
+
+static const struct yaml_node *share_among_nodes(struct compose_map *map,
+                                                 const struct yaml_node *group)
+{
+    const struct yaml_node *options = compose_at(group, "options");
+    const struct yaml_node *all = compose_at(options, "mounts");
+    const struct yaml_node *mounts = all;
+    for (uint32_t i = 0; all != NULL && all->kind == YAML_MAPPING && i < all->count; i++) {
+        const struct yaml_node *source = all->items[i];
+        if (!is_common_to_replicas(options, all->keys[i], source)) {
+            continue;
+        }
+        if (compose_at(options, "setup") != NULL) {
+            diag_warn(map->diag, source->place, source->width, MISTAKE_UNENFORCED_COMPOSE_KEY,
+                      "each node gets its own copy of this mount, because the group has a 'setup'. "
+                      "On Docker, replicas share it");
+            continue;
+        }
+        const char *text =
+            strcmp(source->text, "volume") == 0
+                ? arena_printf(map->arena, "shared:%s:%u", compose_text(group, "name"), i + 1)
+                : arena_printf(map->arena, "shared:%s", source->text);
+        mounts = yaml_with(map->arena, mounts, all->keys[i], compose_scalar(map, source, text));
+    }
+    return mounts == all
+               ? group
+               : compose_with(map, group, "options", compose_with(map, options, "mounts", mounts));
+}
+
+const struct yaml_node *compose_share_among_replicas(const struct yaml_node *tree,
+                                                     struct arena *arena, struct diag *diag)
+{
+    struct compose_map map = {.arena = arena, .diag = diag};
+    const struct yaml_node *all = compose_at(tree, "system.groups");
+    const struct yaml_node *groups = all;
+    for (uint32_t i = 0; all != NULL && all->kind == YAML_SEQUENCE && i < all->count; i++) {
+        const struct yaml_node *group = all->items[i];
+        const struct yaml_node *changed = strtoull(compose_text(group, "nodes"), NULL, 10) > 1
+                                              ? share_among_nodes(&map, group)
+                                              : group;
+        groups = changed == group ? groups : yaml_with_item(arena, groups, i, changed);
+    }
+    return groups == all
+               ? tree
+               : compose_with(&map, tree, "system",
+                              compose_with(&map, yaml_find(tree, "system"), "groups", groups));
 }

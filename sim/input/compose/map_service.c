@@ -199,6 +199,12 @@ static const struct yaml_node *program_options(struct compose_map *map,
         options = compose_with(map, options, "entrypoint",
                                compose_append(map, NULL, compose_scalar(map, entrypoint, "")));
     }
+    options = compose_with(map, options, "extraCapabilities",
+                           compose_literal(map, compose_at(service, "cap_add")));
+    if (strcmp(compose_text(service, "tty"), "true") == 0 ||
+        strcmp(compose_text(service, "stdin_open"), "true") == 0) {
+        options = compose_with(map, options, "stdinOpen", compose_scalar(map, name, "true"));
+    }
     options = compose_with(map, options, "environment", environment_of(map, service));
     return compose_with(map, options, "cpus", cpus_of(map, service));
 }

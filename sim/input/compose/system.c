@@ -287,6 +287,7 @@ static const struct yaml_node *groups_of(struct compose_map *map, const struct y
                    "the services have more than %d mounts in total", MOUNTS_MAX);
         vec_clear(&map->mounts);
     }
+    compose_share_nested_mounts(map);
     for (uint32_t i = 0; i < map->services->count; i++) {
         const struct yaml_node *group = compose_group(map, i);
         if (strcmp(compose_text(group, "options.oneShot"), "true") != 0) {
@@ -438,6 +439,7 @@ const struct yaml_node *compose_expand(const struct yaml_node *tree, const char 
     }
     const struct yaml_node *clusters = NULL;
     changes = choose_services(&map, changes, &clusters);
+    map.changes = changes;
     const struct yaml_node *base = compose_with(&map, NULL, "groups", groups_of(&map, clusters));
     system = compose_with(&map, yaml_with(arena, system, key, NULL), "groups", changes);
     tree = base_groups_merge(compose_with(&map, NULL, "system", base),

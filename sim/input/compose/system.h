@@ -14,6 +14,10 @@ extern const struct schema_object compose_object;
  * is NULL or incomplete. */
 const struct yaml_node *compose_expand(const struct yaml_node *tree, const char *folder,
                                        struct arena *arena, struct diag *diag);
+/* Call it after all overrides. The nodes of a service share its named volumes and its writable bind
+ * mounts, also if only the scenario's `nodes` has replicated it. `tree` may be NULL. */
+const struct yaml_node *compose_share_among_replicas(const struct yaml_node *tree,
+                                                     struct arena *arena, struct diag *diag);
 /* Is the path of an override or an axis at or below `system.compose`? */
 bool compose_has_path(const char *path);
 /* Prints the body of docs/reference/compose-keys.md. */
