@@ -45,7 +45,7 @@ services:
   entrypoint: [[], options.entrypoint, ['']]
   command: [./file 'a b' $$HOME, options.command, [./file, a b, $HOME]]
   environment: [{environment: [A=, B, 'C=$${{name}}', D=null]}, options.environment,
-                {A: [''], C: ['$${{name}}'], D: ['null']}]
+                {A: [''], B: [], C: ['$${{name}}'], D: ['null']}]
   user: ['7:8', options.user, '7:8']
   group_add: [[mail], options.extraGroups, [mail]]
   working_dir: [/w, options.workingDirectory, /w]

@@ -404,6 +404,11 @@ static void read_items(struct build *build, uint32_t option, const struct yaml_n
         spec_program_fields[option].type == SPEC_OPTION_NETWORKS) {
         vec_append(entries, &(struct spec_entry){.name = name->text, .text = ""});
     }
+    /* An entry without a name removes the variable that its text names. */
+    if (list->count == 0 && name != NULL &&
+        strcmp(spec_program_options[option].name, "environment") == 0) {
+        vec_append(entries, &(struct spec_entry){.name = "", .text = name->text});
+    }
 }
 
 /* -------------------------------------------------------------------------------------- options */

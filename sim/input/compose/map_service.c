@@ -128,14 +128,17 @@ uint64_t compose_replicas(const struct yaml_node *service)
     return units_u64(compose_text(find_replicas(service), ""), &count, NULL) ? count : 1;
 }
 
-/* A variable without a value is left unset. */
+/* A variable without a value is unset, even if the image has it. */
 static const struct yaml_node *environment_of(struct compose_map *map,
                                               const struct yaml_node *service)
 {
     const struct yaml_node *all = compose_at(service, "environment");
     const struct yaml_node *set = all;
     for (uint32_t i = 0; all != NULL && all->kind == YAML_MAPPING && i < all->count; i++) {
-        set = yaml_is_null(all->items[i]) ? yaml_with(map->arena, set, all->keys[i], NULL) : set;
+        if (yaml_is_null(all->items[i])) {
+            set = yaml_with(map->arena, set, all->keys[i],
+                            yaml_sequence_new(map->arena, all->keys[i]->place, NULL, 0));
+        }
     }
     return compose_literal(map, set);
 }

@@ -157,6 +157,19 @@ static void add_words(struct process *process, struct start *start,
     }
 }
 
+/* `variable` is "NAME=VALUE". The option `environment` removes it with `NAME: []`. */
+static bool is_removed(const struct process *process, const char *variable)
+{
+    const struct spec_entries own = program_options(process->env)->environment;
+    const size_t length = strcspn(variable, "=");
+    bool is_one = false;
+    for (uint32_t i = 0; i < own.count; i++) {
+        is_one |= own.items[i].name[0] == '\0' && strlen(own.items[i].text) == length &&
+                  strncmp(own.items[i].text, variable, length) == 0;
+    }
+    return is_one;
+}
+
 /* An empty HOME becomes the user's home directory. */
 static void add_image_variables(struct process *process, struct start *start)
 {
@@ -166,7 +179,9 @@ static void add_image_variables(struct process *process, struct start *start)
     add_variable(process, start, "HOSTNAME", shm_hosts_name(hosts, shm_hosts_own(hosts)));
     add_variable(process, start, "HOME", "");
     for (uint32_t i = 0; i < list.count; i++, list.text = next_text(list.text)) {
-        add_variable(process, start, list.text, "");
+        if (!is_removed(process, list.text)) {
+            add_variable(process, start, list.text, "");
+        }
     }
 }
 
@@ -203,7 +218,9 @@ static void add_variables(struct process *process, struct start *start, const ch
         add_variable(process, start, at[0], at[1]);
     }
     for (uint32_t i = 0; i < variables.count; i++) {
-        add_variable(process, start, variables.items[i].name, variables.items[i].text);
+        if (variables.items[i].name[0] != '\0') {
+            add_variable(process, start, variables.items[i].name, variables.items[i].text);
+        }
     }
     keep_assertions(process, start);
     for (; further != NULL && *further != NULL; further++) {
