@@ -6,14 +6,17 @@
 #include "sim/base/diagnostics.h"
 #include "sim/base/mistakes.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/host/program/program.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define NAME_BYTES 128
+#define NAME_BYTES     128
+#define HELD_BYTES_MAX (256U << 20) /* beyond that, the boot is printed at time 0 */
 
 /* Does `name` match one of the names? */
 static bool is_named(const char *names, const char *name)
@@ -40,11 +43,40 @@ static bool is_syscall(uint64_t source, const char *line)
     return source == TRACE_DETAIL && name > 0 && text_glob("(*, 0x*, *) = *", line + name);
 }
 
+static void print_time(int64_t time_ns)
+{
+    const int64_t size_ns = time_ns < 0 ? -time_ns : time_ns;
+    char seconds[24];
+    (void)snprintf(seconds, sizeof(seconds), "%s%" PRId64, time_ns < 0 ? "-" : "",
+                   size_ns / NS_PER_S);
+    printf("%4s.%09" PRId64 "  ", seconds, size_ns % NS_PER_S);
+}
+
+static void print_held(struct log_lines *lines)
+{
+    const struct world *world = lines->world;
+    for (size_t at = 0; at < lines->held.length;) {
+        const char *line = text_of(&lines->held) + at;
+        char *rest = NULL;
+        const int64_t time_ns = strtoll(line, &rest, 10);
+        print_time(world->trace.is_starting ? 0 : time_ns - world->startup_ns);
+        puts(rest + 1);
+        at += strlen(line) + 1;
+    }
+    text_clear(&lines->held);
+    lines->dates_boot = false;
+    (void)fflush(stdout);
+}
+
 static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
                       const void *subject)
 {
-    const struct log_lines *lines = (const struct log_lines *)sink;
+    struct log_lines *lines = (struct log_lines *)sink;
+    const bool is_starting = lines->world->trace.is_starting;
     (void)number;
+    if (lines->held.length > (is_starting ? HELD_BYTES_MAX : 0)) {
+        print_held(lines);
+    }
     if (record->kind != TRACE_LOG || lines->is_silent) {
         return;
     }
@@ -52,12 +84,19 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
         return;
     }
     const char *name = trace_who(lines->world, record->node);
-    if (lines->nodes == NULL ? record->word == TRACE_PRINTED : is_named(lines->nodes, name)) {
-        printf("%4" PRId64 ".%09" PRId64 "  %-8s %s\n", record->time_ns / 1000000000,
-               record->time_ns % 1000000000, name, (const char *)subject);
-        if (!is_syscall(record->word, subject)) { /* the replay may hang and be killed */
-            (void)fflush(stdout);
-        }
+    if (lines->nodes == NULL ? record->word != TRACE_PRINTED : !is_named(lines->nodes, name)) {
+        return;
+    }
+    if (is_starting && lines->dates_boot) {
+        text_printf(&lines->held, "%" PRId64 " %-8s %s", world_now(lines->world), name,
+                    (const char *)subject);
+        text_add_bytes(&lines->held, "", 1);
+        return;
+    }
+    print_time(record->time_ns);
+    printf("%-8s %s\n", name, (const char *)subject);
+    if (!is_syscall(record->word, subject)) { /* the replay may hang and be killed */
+        (void)fflush(stdout);
     }
 }
 
@@ -72,6 +111,7 @@ bool log_lines_parse(const char *text, const char **nodes)
 void log_lines_begin(struct log_lines *lines, struct world *world, const char *nodes)
 {
     *lines = (struct log_lines){.sink = {.on_record = on_record}, .world = world, .nodes = nodes};
+    text_init(&lines->held);
     world->trace.is_detailed = nodes != NULL;
     trace_sink_add(&world->trace, &lines->sink);
 }
@@ -79,6 +119,8 @@ void log_lines_begin(struct log_lines *lines, struct world *world, const char *n
 void log_lines_end(struct log_lines *lines, struct world *world)
 {
     uint32_t node = 0;
+    print_held(lines);
+    text_release(&lines->held);
     while (lines->nodes != NULL && node < world->node_count &&
            !is_named(lines->nodes, trace_who(world, node))) {
         node++;

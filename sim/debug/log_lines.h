@@ -4,6 +4,7 @@
 #ifndef SQUALL_DEBUG_LOG_LINES_H
 #define SQUALL_DEBUG_LOG_LINES_H
 
+#include "sim/base/text.h"
 #include "sim/core/world.h"
 
 struct log_lines {
@@ -13,6 +14,9 @@ struct log_lines {
                           what they print to stdout and stderr */
     bool is_silent;
     bool hides_syscalls;
+    /* Lines of the startup phase get negative times, so they are held until its length is known. */
+    bool dates_boot;
+    struct text held; /* per line: its time, a space, its node and text, and a NUL */
 };
 
 /* Parses the value of --log, "node=n1,n2" or "all", and sets `nodes` to the names. */

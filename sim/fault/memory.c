@@ -57,9 +57,19 @@ void revert_memory(struct fault_process *process, struct node *node)
     set_limits(process->set, node);
 }
 
+static void count_kill(struct sq_env *env, void *process)
+{
+    (void)env;
+    fault_pass(process, true);
+}
+
+/* A paused node loses its process when it resumes, unless another fault has killed it by then. */
 void strike_oom_kill(struct fault_process *process, struct node *node)
 {
-    if (operator_oom_kill(node)) {
+    if (node->is_paused && operator_memory(node)->committed_bytes > 0) {
+        node_post(node, (struct item){.kind = ITEM_POST, .run = count_kill, .argument = process});
+        (void)operator_oom_kill(node);
+    } else if (operator_oom_kill(node)) {
         fault_pass(process, true);
     }
 }

@@ -22,6 +22,7 @@
 #include "sim/process/host/root.h"
 #include "sim/process/host/sdk_library.h"
 #include "sim/process/deploy/health.h"
+#include "sim/process/deploy/hooks.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/operate.h"
 #include "sim/process/host/watcher.h"
@@ -111,6 +112,7 @@ static enum sq_status boot(struct sq_env *env)
         if (!process->is_client) {
             launch_main(process);
         }
+        hooks_after_start(process);
         health_begin(process);
         ready_begin(process);
         roles_begin(process);

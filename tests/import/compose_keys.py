@@ -52,6 +52,15 @@ services:
   init: [true, options.init, 'true']
   read_only: [true, options.readOnly.0, /]
   stop_signal: [SIGINT, options.stopSignal, SIGINT]
+  stop_grace_period: [1m2.5s, options.stopGracePeriod, 1m2s]
+  post_start.command: [{post_start: [{command: a b}]}, options.postStart, {hook-1: [a, b]}]
+  post_start.user: [{post_start: [{command: a, user: u}]}, options.postStart, {hook-1: [a], hook-1.user: [u]}]
+  post_start.working_dir: [{post_start: [{command: a, working_dir: /w}]}, options.postStart, {hook-1: [a], hook-1.workingDirectory: [/w]}]
+  post_start.environment: [{post_start: [{command: a, environment: {A: b}}]}, options.postStart, {hook-1: [a], hook-1.environment: [A=b]}]
+  pre_stop.command: [{pre_stop: [{command: a b}]}, options.preStop, {hook-1: [a, b]}]
+  pre_stop.user: [{pre_stop: [{command: a, user: u}]}, options.preStop, {hook-1: [a], hook-1.user: [u]}]
+  pre_stop.working_dir: [{pre_stop: [{command: a, working_dir: /w}]}, options.preStop, {hook-1: [a], hook-1.workingDirectory: [/w]}]
+  pre_stop.environment: [{pre_stop: [{command: a, environment: {A: b}}]}, options.preStop, {hook-1: [a], hook-1.environment: [A=b]}]
   profiles: [[debug], name, null]
   scale: [2, nodes, '2']
   deploy.replicas: [3, options.mounts./x, ['shared:shop_x']]
@@ -113,7 +122,7 @@ configs:
 # The values of the other keys, by the key's last part. The default is `true`.
 VALUES = yaml.safe_load('''
 {expose: [80], labels: {a: b}, label_file: [./file], annotations: {a: b}, logging: {driver: none},
- pull_policy: always, pull_refresh_after: 1h, develop: {watch: []}, stop_grace_period: 1s,
+ pull_policy: always, pull_refresh_after: 1h, develop: {watch: []},
  cap_drop: [ALL], mem_reservation: 1g, mem_swappiness: 1, memswap_limit: 1g, oom_score_adj: 1, cpu_shares: 1,
  cpuset: '0', cgroup_parent: a, mode: '0440', placement: {constraints: [a]}, endpoint_mode: vip,
  update_config: {parallelism: 1}, pid: host, ipc: host,
@@ -121,7 +130,7 @@ VALUES = yaml.safe_load('''
  consistency: cached, bind: {propagation: shared}, mem_limit: 1g, pids_limit: 9, pids: 9, ulimits: {nofile: 9},
  sysctls: {a: b}, security_opt: [a], uid: '1', gid: '1', devices: [/dev/a], gpus: all,
  uts: host, cgroup: host, userns_mode: host, external_links: [a], provider: {type: a}, dns: [10.1.1.1], dns_opt: [a],
- dns_search: [a], post_start: [{command: a}], pre_stop: [{command: a}], mac_address: a, ipv6_address: '::2', subpath: a,
+ dns_search: [a], mac_address: a, ipv6_address: '::2', subpath: a,
  blkio_config: {weight: 10}, storage_opt: {size: 1g}, driver: bridge, driver_opts: {a: b}, name: n}
 ''')
 
@@ -153,6 +162,8 @@ def project_with(section, key, value, is_entry=False):
     project = yaml.load(BASE, yaml.CSafeLoader)
     project['services']['app']['configs'][0]['target'] = '/x-config'
     entry = next(iter(project[section].values()))
+    if key.startswith(('post_start.', 'pre_stop.')):
+        entry[key.partition('.')[0]] = [{'command': 'a'}]
     if is_entry:
         entry.update(value)
         for name in [name for name in entry if entry[name] is None]:

@@ -784,6 +784,9 @@ contexts:
   - {keys: model.facts.questions, values: ["q(X, Y)?"]}
 
   - {keys: "model.process.*", with: {system.options: {command: [./node], protocol: maelstrom}}}
+  - {keys: "system.{settle,healedExits}", with: {system.options: {command: [./node], protocol: maelstrom}}}
+  - keys: system.healedExits
+    with: {system.options.command: [sh, -c, 'sleep 0.2; exit 1'], system.host.restart: {delay: 100ms}}
   - {keys: system.cpuCosts, values: [./costs.yaml]}
   - {keys: model.process.command, values: [[./node, more]]}
   - {keys: model.process.arguments, values: [{n1: more}]}
@@ -852,11 +855,23 @@ contexts:
   - {keys: model.process.expectedExit.status, values: [2]}
   - {keys: model.process.expectedExit.log, values: [PANIC]}
   - {keys: model.process.expectedExit.after, values: [disk-error]}
+  - {keys: model.process.stopSignal, values: [SIGINT]}
   - keys: model.process.stopSignal
     with:
       system.options.command: [sh, -c, "trap '' TERM; while read -r line; do :; done"]
       "faults[].action": kill
       "faults[].gracePeriod": 50ms
+  - keys: model.process.stopGracePeriod
+    with:
+      system.options.command: [sh, -c, "trap '' TERM; while read -r line; do :; done"]
+      system.options.upgrade: [./node]
+      faults: [{name: up, kind: NodeChaos, action: upgrade, mode: all, at: 250ms}]
+    values: [50ms]
+  - {keys: model.process.postStart, values: [{greet: [echo, started]}]}
+  - keys: model.process.preStop
+    with: {"faults[].action": kill, "faults[].gracePeriod": 50ms}
+    values: [{greet: [echo, stopping]}]
+  - {keys: model.process.optionalAfter, values: [[absent]]}
   - {keys: model.process.image, values: [./absent]}
   - keys: model.process.upgrade
     with: {system.options.upgrade: [./node], faults: [{name: up, kind: NodeChaos, action: upgrade, mode: all, at: 250ms}]}

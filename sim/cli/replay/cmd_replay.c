@@ -327,6 +327,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
     struct trace_text *trace = &readers->trace;
     log_lines_begin(&readers->log, world, arguments->logged);
     readers->log.hides_syscalls = arguments->hides_syscalls;
+    readers->log.dates_boot = arguments->hides_syscalls && arguments->halt == 0;
     readers->log.is_silent = arguments->is_traced; /* they are part of that */
     if (arguments->halt != 0) {
         breakpoint_at(&readers->halt, world, arguments->halt);

@@ -74,7 +74,7 @@ bool healing_could_cover(struct sq_env *env, int status)
 {
     const struct node *node = node_of(env);
     return !healing_is_crash(status) && supervisor_will_restart(node) &&
-           (status != 0 || node->group->host.restart.is_always);
+           !lifecycle_ends_wait(env) && (status != 0 || node->group->host.restart.is_always);
 }
 
 bool healing_covers(struct sq_env *env, int status)

@@ -5,8 +5,11 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
+#include "sim/host/disk/disk_image.h"
+#include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
 #include "sim/host/program/templates.h"
@@ -16,6 +19,8 @@
 
 #define READY_TIMEOUT_NS_DEFAULT (60 * NS_PER_S)
 #define SETTLE_NS                NS_PER_S
+#define DOCKER_DELAY_NS          (100 * NS_PER_MS) /* before the first restart */
+#define DOCKER_RESET_NS          (10 * NS_PER_S)
 
 /* The state of one node. */
 struct lifecycle {
@@ -29,6 +34,9 @@ struct lifecycle {
     bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
     bool has_failed;    /* a workload has failed process.runs */
     bool has_lost_young_files;
+    bool owes_hooks;
+    bool was_healthy;
+    bool is_given_up; /* as an optional dependency */
     const struct lifecycle_failure *failure;
 };
 
@@ -107,11 +115,13 @@ static bool meets(const struct node *node, enum spec_after condition,
 {
     switch (condition) {
     case SPEC_AFTER_STARTED:
-        return node->env.incarnation > 0;
+        return node->env.incarnation > 0 &&
+               (!state_of(node)->owes_hooks || lifecycle_has_completed(node) ||
+                state_of(node)->is_given_up);
     case SPEC_AFTER_READY:
         return !node_set_has(unready, node->index);
     case SPEC_AFTER_COMPLETED:
-        return state_of(node)->has_succeeded;
+        return state_of(node)->has_succeeded || state_of(node)->is_given_up;
     }
     UNREACHABLE();
 }
@@ -152,6 +162,69 @@ const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition)
     return NULL;
 }
 
+bool lifecycle_give_up(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    const struct lifecycle service = service_of(node);
+    const uint32_t conditions = 1U << SPEC_AFTER_READY | 1U << SPEC_AFTER_COMPLETED;
+    if (!service.is_given_up &&
+        (!startup_awaits(env) || (service.order.awaited & conditions) == 0 ||
+         (service.order.required & conditions) != 0)) {
+        return false;
+    }
+    if (!service.is_given_up) {
+        program_print(env,
+                      "[squall] this optional dependency has failed, so others start without it");
+    }
+    state_of(node)->is_given_up = true;
+    startup_release(node);
+    return true;
+}
+
+bool lifecycle_is_given_up(struct sq_env *env)
+{
+    return service_of(node_of(env)).is_given_up;
+}
+
+/* Docker marks a container as unhealthy until it has restarted, and Compose looks every 500 ms. It
+ * usually misses the pauses of 100 ms and 200 ms, but not the third one. */
+bool lifecycle_ends_wait(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const struct spec_program *program = spec_program_of(node->group);
+    const struct spec_restart *restart = &node->group->host.restart;
+    return spec_has_image(program) && program->ready.count == 0 &&
+           restart->delay_ns == DOCKER_DELAY_NS && restart->reset_ns == DOCKER_RESET_NS &&
+           node->supervisor.delay_ns > DOCKER_DELAY_NS &&
+           world_now(node->world) - node->supervisor.started_ns < DOCKER_RESET_NS &&
+           !service_of(node).was_healthy && lifecycle_waiter(env, SPEC_AFTER_READY) != NULL;
+}
+
+/* ---------------------------------------------------------------------------------------- hooks */
+
+/* Neither a restart policy nor `docker start` runs the hooks again. */
+void lifecycle_on_boot(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    const struct spec_program *program = spec_program_of(node->group);
+    if (program->post_start.count > 0 && node->world->lifecycle != NULL) {
+        state_of(node)->owes_hooks |=
+            env->incarnation == 1 ||
+            (spec_has_image(program) && (node->disk->discards_layer || disk_image_is_blank(env)));
+    }
+}
+
+bool lifecycle_owes_hooks(struct sq_env *env)
+{
+    return service_of(node_of(env)).owes_hooks;
+}
+
+void lifecycle_on_hooks_done(struct sq_env *env)
+{
+    state_of(node_of(env))->owes_hooks = false;
+    startup_wake(node_of(env)->world);
+}
+
 /* ------------------------------------------------------------------------------------ readiness */
 
 int64_t lifecycle_ready_timeout_ns(struct sq_env *env)
@@ -174,6 +247,10 @@ void lifecycle_on_health(struct sq_env *env, bool is_healthy)
 {
     env->trace->sometimes(env, is_healthy ? "process.healthy" : "process.unhealthy");
     services_on_health(node_of(env), is_healthy);
+    if (is_healthy && node_of(env)->world->lifecycle != NULL) {
+        state_of(node_of(env))->was_healthy = true;
+        state_of(node_of(env))->is_given_up &= lifecycle_must_complete(env);
+    }
 }
 
 /* A program that exits until its dependency is up must not end the startup phase between tries. */
@@ -275,6 +352,9 @@ const char *lifecycle_hint(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct lifecycle service = service_of(node);
+    if (lifecycle_ends_wait(env) && !lifecycle_is_given_up(env)) {
+        return " (after 3 quick exits, `docker compose up` regards it as unhealthy and gives up)";
+    }
     if (service.has_lost_young_files) {
         return " (a power loss hit it before the files of its first boot were written back; "
                "'system.settle: 40s' waits for that)";
@@ -310,7 +390,7 @@ bool lifecycle_can_retry(struct sq_env *env)
 {
     const struct node *node = node_of(env);
     const struct lifecycle service = service_of(node);
-    return service.order.is_service && supervisor_will_restart(node) &&
+    return service.order.is_service && supervisor_will_restart(node) && !lifecycle_ends_wait(env) &&
            (spec_is_job(spec_program_of(node->group)) || startup_is_tracking(node));
 }
 

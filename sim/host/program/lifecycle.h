@@ -41,6 +41,16 @@ int64_t lifecycle_settle_ns(struct sq_env *env);
 const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition);
 /* True if the startup phase waits for the node to complete. */
 bool lifecycle_must_complete(struct sq_env *env);
+/* Call at each boot, before the node mounts its disk. */
+void lifecycle_on_boot(struct sq_env *env);
+/* True from the first start of a container until the hooks of `postStart` have ended. */
+bool lifecycle_owes_hooks(struct sq_env *env);
+void lifecycle_on_hooks_done(struct sq_env *env);
+/* The node has failed to start. True: it is an optional dependency, and nothing awaits it now. */
+bool lifecycle_give_up(struct sq_env *env);
+bool lifecycle_is_given_up(struct sq_env *env);
+/* True if an exit now makes Compose regard the node as a dependency that has failed to start. */
+bool lifecycle_ends_wait(struct sq_env *env);
 /* The node listens on a port. */
 void lifecycle_on_listen(struct sq_env *env);
 /* The node sends a packet to another node. */

@@ -345,13 +345,8 @@ static void end_grace_period(void *context, struct sched_event *event)
     }
 }
 
-void operator_stop(struct node *node, const struct spec_fault *fault)
+static void begin_grace_period(struct node *node, const struct spec_fault *fault)
 {
-    struct operator_node *own = state_of(node);
-    if (node->state != NODE_UP || own->ops == NULL) {
-        kill_now(node);
-        return;
-    }
     const int64_t grace_ns = fault->grace_ns == SPEC_GRACE_OF_NODE
                                  ? spec_program_of(node->group)->stop_grace_ns
                                  : fault->grace_ns;
@@ -361,6 +356,24 @@ void operator_stop(struct node *node, const struct spec_fault *fault)
     event->context = node;
     event->kind = TRACE_LIFE;
     event->words[0] = node->life;
+}
+
+void operator_on_hooks_done(struct sq_env *env)
+{
+    begin_grace_period(node_of(env), state_of(node_of(env))->stopping_fault);
+}
+
+void operator_stop(struct node *node, const struct spec_fault *fault)
+{
+    struct operator_node *own = state_of(node);
+    if (node->state != NODE_UP || own->ops == NULL) {
+        kill_now(node);
+        return;
+    }
+    if (spec_program_of(node->group)->pre_stop.count == 0 || node->is_paused ||
+        own->stopping_life == node->life) {
+        begin_grace_period(node, fault);
+    }
     if (own->stopping_life != node->life) {
         own->stopping_life = node->life;
         own->stopping_fault = fault;

@@ -111,6 +111,8 @@ void operator_await_ready(struct sq_env *env);
 /* `failure` completes a sentence that starts with the command's name; NULL: it has succeeded. */
 void operator_job_done(struct operator_job *job, const char *failure, const char *output,
                        size_t size);
+/* The hooks of `preStop` have ended, so the grace period begins. */
+void operator_on_hooks_done(struct sq_env *env);
 /* True if a fault has failed a disk call since the node started. */
 bool operator_has_disk_error(struct sq_env *env);
 /* The program has exited as the scenario expects. The node's restart policy applies. */

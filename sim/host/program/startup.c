@@ -142,6 +142,13 @@ bool startup_is_tracking(const struct node *node)
     return startup != NULL && node_set_has(&startup->awaited, node->index);
 }
 
+void startup_wake(struct world *world)
+{
+    if (world->startup != NULL) {
+        wake_waiting(world->startup);
+    }
+}
+
 void startup_release(struct node *node)
 {
     if (startup_is_tracking(node)) {

@@ -66,6 +66,8 @@ bool startup_begin(struct world *world);
 void startup_boot_late(struct world *world);
 /* True if the phase cannot end while the node is down. */
 bool startup_is_tracking(const struct node *node);
+/* A condition of `after` may have come true. The phase need not be running. */
+void startup_wake(struct world *world);
 /* The phase, if it is running, no longer waits for the node. */
 void startup_release(struct node *node);
 /* No event after this instant belongs to the phase. */

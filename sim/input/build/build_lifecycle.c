@@ -82,6 +82,14 @@ static void check_dependency(struct build *build, struct view options,
 
 void build_check_lifecycle(struct build *build, struct view options, const struct spec_group *group)
 {
+    const struct spec_program *program = spec_program_of(group);
+    for (uint32_t i = 0; i < program->optional_after.count; i++) {
+        if (spec_find_entry(program->after, program->optional_after.items[i]) == NULL) {
+            build_complain(build, options, "optionalAfter", MISTAKE_INVALID_OPTION,
+                           "optionalAfter: '%.100s' is not in 'after'; add it there, or remove it",
+                           program->optional_after.items[i]);
+        }
+    }
     if (spec_dependency_count(group) == 0 || build->diag->count > 0) {
         return;
     }

@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CPUS_MAX 64 /* of the option `cpus` */
+#define CPUS_MAX        64 /* of the option `cpus` */
+#define DOCKER_GRACE_NS (10 * NS_PER_S)
 /* Docker's backoff. */
 #define RESTART_DELAYS "{delay: 100ms, maxDelay: 1m, resetAfter: 10s, limit: unlimited}"
 
@@ -235,6 +236,73 @@ static const struct yaml_node *dependencies_of(struct compose_map *map,
     return after;
 }
 
+static const struct yaml_node *optional_dependencies_of(struct compose_map *map,
+                                                        const struct yaml_node *service)
+{
+    const struct yaml_node *all = compose_at(service, "depends_on");
+    const struct yaml_node *names = NULL;
+    for (uint32_t i = 0; all != NULL && all->kind == YAML_MAPPING && i < all->count; i++) {
+        if (yaml_find(map->services, all->keys[i]->text) != NULL &&
+            strcmp(compose_text(all->items[i], "required"), "false") == 0) {
+            names = compose_append(map, names, compose_literal(map, all->keys[i]));
+        }
+    }
+    return names;
+}
+
+/* Compose passes whole seconds to Docker. */
+static const struct yaml_node *grace_period_of(struct compose_map *map,
+                                               const struct yaml_node *name,
+                                               const struct yaml_node *service)
+{
+    const struct yaml_node *period = compose_at(service, "stop_grace_period");
+    int64_t ns = DOCKER_GRACE_NS;
+    if (period != NULL && !units_duration(compose_text(period, ""), &ns, NULL)) {
+        return period; /* the option's type reports it */
+    }
+    return compose_scalar(map, period != NULL ? period : name,
+                          arena_printf(map->arena, "%" PRId64 "s", ns / NS_PER_S));
+}
+
+/* A list of VARIABLE=VALUE. A variable without a value is left unset. */
+static const struct yaml_node *assignments_of(struct compose_map *map, const struct yaml_node *hook)
+{
+    const struct yaml_node *all = environment_of(map, hook);
+    const struct yaml_node *list = NULL;
+    for (uint32_t i = 0; all != NULL && all->kind == YAML_MAPPING && i < all->count; i++) {
+        const char *text =
+            arena_printf(map->arena, "%s=%s", all->keys[i]->text, compose_text(all->items[i], ""));
+        list = compose_append(map, list, compose_scalar(map, all->items[i], text));
+    }
+    return list;
+}
+
+/* The value of `postStart` or `preStop`, whose hooks are named by their positions. */
+static const struct yaml_node *hooks_of(struct compose_map *map, const struct yaml_node *list)
+{
+    const struct yaml_node *hooks = NULL;
+    for (uint32_t i = 0; list != NULL && list->kind == YAML_SEQUENCE && i < list->count; i++) {
+        const struct yaml_node *hook = list->items[i];
+        const struct yaml_node *command = compose_at(hook, "command");
+        const char *name = arena_printf(map->arena, "hook-%u", i + 1);
+        const struct rename names[] = {
+            {"command", name},
+            {"user", arena_printf(map->arena, "%s.user", name)},
+            {"working_dir", arena_printf(map->arena, "%s.workingDirectory", name)},
+            {NULL, NULL},
+        };
+        if (command == NULL || command->count == 0) {
+            diag_error(map->diag, hook->place, 1, MISTAKE_MISSING_KEY,
+                       "this hook needs a 'command'");
+            continue;
+        }
+        hooks = compose_with(map, copy_keys(map, hook, hooks, names),
+                             arena_printf(map->arena, "%s.environment", name),
+                             assignments_of(map, hook));
+    }
+    return hooks;
+}
+
 static bool is_awaited_to_complete(const struct compose_map *map, const char *name)
 {
     bool is_awaited = false;
@@ -297,6 +365,11 @@ const struct yaml_node *compose_group(struct compose_map *map, uint32_t index)
     const struct yaml_node *options = program_options(map, name, service);
     options = compose_add_names(map, index, compose_add_mounts(map, index, options));
     options = compose_with(map, options, "after", dependencies_of(map, service));
+    options = compose_with(map, options, "optionalAfter", optional_dependencies_of(map, service));
+    options =
+        compose_with(map, options, "postStart", hooks_of(map, compose_at(service, "post_start")));
+    options = compose_with(map, options, "preStop", hooks_of(map, compose_at(service, "pre_stop")));
+    options = compose_with(map, options, "stopGracePeriod", grace_period_of(map, name, service));
     options = compose_with(map, options, "healthcheck", healthcheck_of(map, service));
     options = compose_with(
         map, options, "oneShot",

@@ -381,6 +381,7 @@ static const struct reading_rule rules[] = {
     {"services.*.dns.*", drop_empty},
     {"services.*." HOOKS ".*.command", reading_expand_command},
     {"services.*." HOOKS ".*.environment", pairs},
+    {"services.*." HOOKS ".*.privileged", boolean},
     {"services.*.extends", with_service},
     {"services.*.extends.service", scalar},
     {"services.*.extends.file", local_file},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/process/deploy/operate.h"
 #include "sim/host/program/program_load.h"
+#include "sim/process/deploy/hooks.h"
 #include "sim/process/deploy/log.h"
 #include "sim/process/deploy/log_checks.h"
 #include "sim/process/deploy/pattern.h"
@@ -45,7 +46,8 @@ const char *operate_check_options(const struct spec_program *options)
     if (options->open_files > 0 && options->open_files < OPEN_FILES_MIN) {
         return "'openFiles' must be at least 32, or 0 for the default";
     }
-    return trial_refuse(options);
+    const char *wrong = hooks_check_options(options);
+    return wrong != NULL ? wrong : trial_refuse(options);
 }
 
 /* ------------------------------------------------------------------------------------ commands */
@@ -99,18 +101,28 @@ static void run_job(struct sq_env *env, void *argument)
 
 /* ----------------------------------------------------------------------------- stops and exits */
 
-void operate_stop(struct sq_env *env, void *unused)
+static void send_stop_signal(struct process *process)
 {
-    struct process *process = process_of(env);
+    struct sq_env *env = process->env;
     char event[32];
-    (void)unused;
-    process->stop_signal = container_stop_signal(program_options(env));
+    if (program_options(env)->pre_stop.count > 0) {
+        operator_on_hooks_done(env);
+    }
     const char *name = sigabbrev_np(process->stop_signal);
     (void)snprintf(event, sizeof(event), "sending SIG%s", name != NULL ? name : "RT");
     print_event(process, "squall", event);
     if (!launch_signal(process, process->shm->main_pid, process->stop_signal)) {
         env->fiber->exit(env); /* the node has no main program */
     }
+}
+
+/* A hook may stop the program itself, so the stop is orderly from here on. */
+void operate_stop(struct sq_env *env, void *unused)
+{
+    struct process *process = process_of(env);
+    (void)unused;
+    process->stop_signal = container_stop_signal(program_options(env));
+    hooks_before_stop(process, send_stop_signal);
     run_until_idle(process);
 }
 
@@ -249,6 +261,8 @@ void operate_exit(struct process *process)
         lifecycle_retry(env, &(struct lifecycle_failure){text, sign_exit(process)});
     } else if (is_healed) {
         healing_restart(env, status, &(struct lifecycle_failure){text, sign_exit(process)});
+    } else if (process->has_status && !healing_is_crash(status) && lifecycle_give_up(env)) {
+        operator_expected_exit(env);
     } else {
         lifecycle_on_failure(env);
         program_fail(env, text, sign_exit(process));
@@ -299,4 +313,5 @@ void operate_begin(struct process *process)
     process->memory = operator_memory_of(process->env);
     log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops);
+    lifecycle_on_boot(process->env);
 }

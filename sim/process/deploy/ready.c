@@ -114,7 +114,8 @@ static void report(struct process *process, const char *phrase)
     char name[READY_NAME_SIZE];
     char text[READY_NAME_SIZE + VIOLATION_BYTES];
     ready_name_waiter(process->env, name, sizeof(name));
-    (void)snprintf(text, sizeof(text), "%s %.420s%s", name, phrase, lifecycle_hint(process->env));
+    (void)snprintf(text, sizeof(text), "%s %.420s%s", name, phrase,
+                   startup_awaits(process->env) ? "" : lifecycle_hint(process->env));
     inspect_unready(process);
     log_flush(process, 0);
     ready_fail(process, text, (struct signature_program){.phrase = phrase},
@@ -233,6 +234,9 @@ static void test_health(struct process *process)
 {
     struct sq_env *env = process->env;
     char phrase[320];
+    if (health_status(process) == HEALTH_UNHEALTHY && lifecycle_give_up(env)) {
+        return;
+    }
     if (health_status(process) == HEALTH_UNHEALTHY &&
         lifecycle_waiter(env, SPEC_AFTER_READY) != NULL) {
         (void)snprintf(phrase, sizeof(phrase), PHRASE_UNHEALTHY, health_failure(process));
@@ -293,6 +297,7 @@ static void test_conditions(struct sq_env *env, void *unused)
             operate_stop(env, NULL);
         }
     } else if (env->clock->monotonic(env) >= ready_of(process)->settled_ns &&
+               !lifecycle_owes_hooks(env) &&
                (process->prepare == NULL || process->prepare(process))) {
         env->trace->log(env, "is ready");
         blame_on_progress(process);
@@ -403,7 +408,8 @@ void ready_begin(struct process *process)
     if (!rule.is_awaited && !process->is_client) {
         ready.settled_ns = env->clock->monotonic(env) + lifecycle_settle_ns(env);
     }
-    if (is_restart && ((env->incarnation == 1 && !is_join) || !rule.is_awaited)) {
+    if (is_restart &&
+        ((env->incarnation == 1 && !is_join) || !rule.is_awaited || lifecycle_is_given_up(env))) {
         return;
     }
     process->ready = env->mem->alloc(env, sizeof(ready));

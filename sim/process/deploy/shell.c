@@ -13,7 +13,6 @@
 #include <stdio.h>
 #include <sys/wait.h>
 
-#define VARIABLES_MAX  4   /* in struct shell_options */
 #define TAIL_SIZE      380 /* a violation's message has room for it */
 #define TAIL_MARK      "\n      | "
 #define CANNOT_EXECUTE 126 /* statuses of a POSIX shell */
@@ -156,19 +155,31 @@ static void on_exit_status(struct process *process, void *context, int status)
     env->mem->free(env, shell);
 }
 
+/* Both lists end with NULL. `rest` may be NULL. */
+static const char **prepend(struct sq_env *env, const char *first, const char *const *rest)
+{
+    size_t count = 0;
+    while (rest != NULL && rest[count] != NULL) {
+        count++;
+    }
+    const char **list = env->mem->alloc(env, (count + 2) * sizeof(*list));
+    list[0] = first;
+    for (size_t i = 0; i < count; i++) {
+        list[i + 1] = rest[i];
+    }
+    list[count + 1] = NULL;
+    return list;
+}
+
 int32_t shell_start(struct process *process, const struct shell_options *options)
 {
     SHM_ASSERT((options->command != NULL) != (options->words != NULL) && options->on_done != NULL);
     char main_pid[32]; /* as systemd sets it */
     (void)snprintf(main_pid, sizeof(main_pid), "MAINPID=%d", process->shm->main_pid);
-    const char *variables[VARIABLES_MAX + 2] = {main_pid};
-    for (uint32_t i = 0; options->variables != NULL && options->variables[i] != NULL; i++) {
-        SHM_ASSERT(i < VARIABLES_MAX);
-        variables[i + 1] = options->variables[i];
-    }
+    struct sq_env *env = process->env;
+    const char **variables = prepend(env, main_pid, options->variables);
     char *command = options->words == NULL ? scripts_install(process, options->command) : NULL;
     const char *const words[] = {CONTAINER_SHELL, "-c", command, NULL};
-    struct sq_env *env = process->env;
     struct shell *shell = env->mem->alloc(env, sizeof(*shell));
     *shell = (struct shell){
         .next = process->shells,
@@ -184,6 +195,7 @@ int32_t shell_start(struct process *process, const struct shell_options *options
                                          .on_exit = on_exit_status,
                                          .context = shell});
     env->mem->free(env, command);
+    env->mem->free(env, variables);
     const int32_t pid = shell->pid;
     if (pid < 0) {
         const struct shell_result result = {.failure = pid == -EAGAIN           ? PHRASE_NO_PROCESS

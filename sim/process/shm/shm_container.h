@@ -13,6 +13,10 @@
 #define CONTAINER_SHELL     "/bin/sh"
 #define CONTAINER_NAME_SIZE 256
 
+/* Variables that replace `user` and `directory` for one process. Its program does not see them. */
+#define CONTAINER_EXEC_USER      "SQUALL_EXEC_USER="
+#define CONTAINER_EXEC_DIRECTORY "SQUALL_EXEC_DIRECTORY="
+
 /* Docker's default set: CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SETPCAP,
  * NET_BIND_SERVICE, NET_RAW, SYS_CHROOT, MKNOD, AUDIT_WRITE and SETFCAP. */
 #define CONTAINER_CAPABILITIES 0xa80425fbU

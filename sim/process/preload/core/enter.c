@@ -139,6 +139,7 @@ static const char *find_line(const char *table, const char *end, const char *wan
 }
 
 struct account {
+    const char *user;               /* as the scenario or the image names it */
     char name[CONTAINER_NAME_SIZE]; /* "": /etc/passwd does not list it */
     char home[sizeof("HOME=") + PROGRAM_PATH];
     struct credentials ids;
@@ -154,7 +155,7 @@ static void copy_field(char *to, size_t size, const char *from)
 
 static void find_user(struct account *account, char table[TABLE_SIZE])
 {
-    const char *user = shm->container.user;
+    const char *user = account->user;
     const char *wanted = user[0] != '\0' && user[0] != ':' ? user : "0";
     const char *line = find_line(table, read_table("/etc/passwd", table), wanted);
     char *home = stpcpy(account->home, "HOME=");
@@ -198,7 +199,7 @@ static void add_group(struct privileges *list, uint32_t group)
 static void find_groups(struct account *account, char table[TABLE_SIZE])
 {
     const char *end = read_table("/etc/group", table);
-    const char *wanted = field(shm->container.user, 1);
+    const char *wanted = field(account->user, 1);
     account->ids.group = wanted[0] != '\0' ? find_group(table, end, wanted) : account->ids.group;
     add_group(&account->privileges, account->ids.group);
     for (const char *line = table; wanted[0] == '\0' && line < end; line += strlen(line) + 1) {
@@ -260,6 +261,19 @@ static char **find_variable(char **variables, const char *prefix)
     }
     SHM_ASSERT(*variables != NULL); /* squall always sets PATH and HOME */
     return variables;
+}
+
+/* Removes a variable, and returns its value. NULL: it is not set. */
+static const char *take_variable(char **variables, const char *prefix)
+{
+    while (*variables != NULL && !path_begins(*variables, prefix)) {
+        variables++;
+    }
+    const char *value = *variables != NULL ? *variables + strlen(prefix) : NULL;
+    for (; *variables != NULL; variables++) {
+        variables[0] = variables[1];
+    }
+    return value;
 }
 
 static bool is_executable(const char *path)
@@ -346,18 +360,26 @@ ARCH_ALIGNS_STACK void container_enter(void)
 {
     char **words = (char **)RESIDENT->stack + 1;
     char **variables = words + RESIDENT->stack[0] + 1;
-    struct account account = {.name = ""};
+    const char *user = take_variable(variables, CONTAINER_EXEC_USER);
+    const char *directory = take_variable(variables, CONTAINER_EXEC_DIRECTORY);
+    struct account account = {.user = user != NULL ? user : shm->container.user, .name = ""};
     SHM_ASSERT(shm->has_image && words[0] != NULL);
     is_required = own_process()->is_required;
     find_account(&account);
-    shm->files.bind_owner = account.ids;
-    shm->files.has_new_bind_owner = 1;
+    if (user == NULL) {
+        shm->files.bind_owner = account.ids;
+        shm->files.has_new_bind_owner = 1;
+    }
     /* Docker gives the pipes of the output to the container's user. */
     for (long i = 0; i < 2 && own_process()->pid == CONTAINER_PID; i++) {
         shm->container.pipes[i] = (struct shm_container_pipe){
             .description = fd_index(fd_peek(i + 1)), .user = account.ids.user, .mode = 0600};
     }
     enter_directory();
+    const long error = directory != NULL ? CALL(SYS_chdir, ARG(directory)) : 0;
+    if (error != 0) {
+        FAIL(CANNOT_EXECUTE, "cannot enter the directory '", directory, "': ", describe(error));
+    }
     become_user(&account);
     char **home = find_variable(variables, "HOME=");
     *home = strcmp(*home, "HOME=") == 0 ? account.home : *home;
