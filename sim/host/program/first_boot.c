@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/program/first_boot.h"
 
+#include "sim/base/order.h"
 #include "sim/host/disk/disk_image.h"
 #include "sim/host/disk/disk_state.h"
 #include "sim/host/node.h"
@@ -89,11 +90,10 @@ bool first_boot_is_cached(const struct node *node)
     return image != NULL && image->failure == NULL;
 }
 
-/* True if the kernel may not have written back the files of the first boot yet. */
-static bool are_files_young(const struct node *node)
+/* True if the kernel may not have written back files of this age yet. */
+static bool is_young(const struct node *node, int64_t age_ns)
 {
     const struct spec_disk *disk = node->disk->spec;
-    const int64_t age_ns = world_now(node->world) + spec_program_of(node->group)->settle_ns;
     return disk_written_until(node->disk, age_ns) < 0 || disk->name_age_ns == 0 ||
            age_ns < disk->name_age_ns;
 }
@@ -103,8 +103,12 @@ static bool are_files_young(const struct node *node)
 void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
 {
     const struct spec_disk *disk = node->disk->spec;
-    if (disk->data_age_ns > 0 && disk->name_age_ns > 0 && are_files_young(node) &&
-        !first_boot_is_cached(node) && disk_has_discarded(node->disk)) {
+    const int64_t now_ns = world_now(node->world);
+    const int64_t settle_ns = spec_program_of(node->group)->settle_ns;
+    /* What is still unsynced at time 0 ages from then on (startup.c). */
+    if (disk->data_age_ns > 0 && disk->name_age_ns > 0 &&
+        is_young(node, max_i64(now_ns, settle_ns)) && !first_boot_is_cached(node) &&
+        disk_has_discarded(node->disk)) {
         lifecycle_on_early_loss(node);
     }
     if (!first_boot_is_cached(node) || fault->survival == SPEC_SURVIVAL_EVERYTHING) {
@@ -112,7 +116,7 @@ void first_boot_on_power_loss(struct node *node, const struct spec_fault *fault)
     }
     const enum startup_unsynced unsynced = node->world->images[node->index]->unsynced;
     const bool is_random = fault->mixed != NULL || fault->is_swarm;
-    if (are_files_young(node) &&
+    if (is_young(node, now_ns + settle_ns) &&
         (unsynced == STARTUP_UNSYNCED_VITAL || (unsynced == STARTUP_UNSYNCED_SOME && !is_random))) {
         program_interfere(&node->env, INTERFERENCE_CACHED_FIRST_BOOT,
                           "an early power loss could not discard the unsynced data of a cached "

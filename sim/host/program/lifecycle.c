@@ -360,7 +360,7 @@ const char *lifecycle_hint(struct sq_env *env)
                "'system.settle: 40s' waits for that)";
     }
     const bool may_be_job = service.one_shot == SPEC_ONE_SHOT_AUTO && !service.has_listened &&
-                            !node->group->host.restart.is_always;
+                            !service.was_healthy && !node->group->host.restart.is_always;
     return may_be_job && fault_injections(node->world->faults) > 0
                ? " (if it is a set-up job, the option 'oneShot: setup' completes it before the "
                  "faults)"
