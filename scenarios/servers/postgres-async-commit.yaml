@@ -10,9 +10,10 @@ labels: {class: durability, tier: server}
 time: {limit: 1200ms}
 system:
   groups:
-    db: {nodes: 1}
+    db: {nodes: 1, options: {protocol: postgres}}
+    app: null  # the built-in client replaces the recipe's
 load:
-  app: {rate: 100/s, workload: {recordCount: 1000, requestDistribution: uniform}}
+  app: {target: db, rate: 100/s, workload: {recordCount: 1000, requestDistribution: uniform}}
 faults:
   - {name: blackout, kind: NodeChaos, action: power-loss, at: 750ms, duration: 100ms}
 sweep:

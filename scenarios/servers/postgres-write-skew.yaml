@@ -5,15 +5,19 @@ summary: PostgreSQL's REPEATABLE READ allows write skew
 description: >
   Is REPEATABLE READ serializable? No, it is snapshot isolation. Two transactions can each read a
   key that the other writes, and both commit (write skew, G2-item). SERIALIZABLE aborts one of them.
-  Write skew occurred in 6 of 6 runs at REPEATABLE READ, and in 0 of 5 at SERIALIZABLE.
+  Write skew occurred in 6 of 6 runs at REPEATABLE READ, and in 0 of 6 at SERIALIZABLE.
 labels: {class: consistency, tier: server}
 time: {limit: 2s}
 system:
   groups:
-    db: {nodes: 1}
-    app: {options: {copies: 3}}
+    db: {nodes: 1, options: {protocol: postgres}}
+    app: null  # the built-in client replaces the recipe's
 load:
-  app: {rate: 150/s, arrivals: poisson, workload: {type: list-append, recordCount: 4, requestDistribution: uniform, minSteps: 2, updateProportion: 40%}}
+  app:
+    target: db
+    rate: 150/s
+    arrivals: poisson
+    workload: {type: list-append, recordCount: 4, requestDistribution: uniform, minSteps: 2, updateProportion: 40%}
 faults: []
 checks:
   - always: {consistency: snapshot-isolation}

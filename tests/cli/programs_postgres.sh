@@ -1,6 +1,6 @@
 #!/bin/bash
 # `protocol: postgres`, and the option `credentials`, against real servers. The scenarios postgres-* in scenarios/servers test
-# power losses, isolation levels and standbys.
+# power losses and write skew.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -74,8 +74,13 @@ system:
         CREATE ROLE md5 LOGIN SUPERUSER PASSWORD 'two'
         REVOKE CREATE ON SCHEMA public FROM PUBLIC
         SQL
-    command: [postgres, -h, 0.0.0.0, -k, /tmp, --shared_buffers=16MB, --deadlock_timeout=5ms, --jit=off]
-    ready: {log: ready to accept connections}
+    command:  # a second node is a standby that receives nothing
+      - sh
+      - -ec
+      - |
+        [ ${{index}} = 1 ] || : >data/standby.signal
+        exec postgres -h 0.0.0.0 -k /tmp --shared_buffers=16MB --deadlock_timeout=5ms
+    ready: {log: ready to accept}
     commands:
       drop-table: psql -c 'DROP TABLE squall_kv'
       drop-database: psql template1 -c 'DROP DATABASE postgres WITH (FORCE)'
@@ -128,6 +133,10 @@ test_postgres()
     done
     # These commits are visible, although their clients got a warning or a fatal error.
     expect_outcome 99 'check("linearizable").fail == 0' -- after cancel
+
+    set -- --set system.nodes=2 --set client.route=random --set 'thresholds={}'
+    expect_outcome 0 -- run postgres "$@"
+    expect_outcome 1 'check("linearizable").fail == 1' -- run postgres "$@" --set system.options.reads=any
 
     expect_outcome 0 -- workload compare-and-set '{consistency: linearizable}' --set 'thresholds={}'
     for type in set queue log unique-ids; do
