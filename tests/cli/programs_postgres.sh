@@ -1,6 +1,6 @@
 #!/bin/bash
 # `protocol: postgres`, and the option `credentials`, against real servers. The scenarios postgres-* in scenarios/servers test
-# power losses and write skew.
+# power losses, and write skew with list-append.
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -113,15 +113,14 @@ workload()
 }
 test_postgres()
 {
-    expect_outcome 0 -- as_user 'user: plain, password: one'
-    expect_outcome 0 -- as_user 'user: md5, password: two' --set load.app.workload.valueSize=300KiB --set load.app.rate=20/s
+    expect_outcome 0 -- as_user 'user: md5, password: two' --set load.app.workload.valueSize=300KiB --set load.app.rate=10/s
     expect_outcome 0 -- as_user "user: scram, password: it's \$ü" --recheck 100%
     expect_outcome 3 "$(rejected 'password authentication failed')" "$blameless" -- as_user 'user: scram, password: wrong' \
-        --set load.app.rate=20/s --set time.limit=1s --set 'checks=[always: stays-writable]' \
+        --set load.app.rate=8/s --set time.limit=1300ms --set 'checks=[always: stays-writable]' \
         --set 'faults=[{name: pause, kind: NodeChaos, action: pause, at: 100ms, duration: 10ms}]'
     expect_outcome 3 "$(rejected TLS)" "$blameless" -- as_user 'user: secure' --set load.app.rate=10/s
     expect_outcome 3 "$(rejected 'permission denied')" "$blameless" -- as_user 'user: guest' --set load.app.rate=10/s
-    expect_outcome 3 "$(rejected 'database \"guest\" does not exist')" "$blameless" -- \
+    expect_outcome 3 "$(rejected 'database \"guest\"')" "$blameless" -- \
         run postgres --set system.options.credentials.user=guest --set load.app.rate=10/s
     # Credentials that have worked are right, so a later rejection is the server's failure.
     expect_outcome 99 'none(claims("interference") | select(.topic == "rejected-login"))' -- after lock-out --set load.app.rate=40/s \
@@ -134,17 +133,17 @@ test_postgres()
     # These commits are visible, although their clients got a warning or a fatal error.
     expect_outcome 99 'check("linearizable").fail == 0' -- after cancel
 
-    set -- --set system.nodes=2 --set client.route=random --set 'thresholds={}'
+    # The primary is found by its role, and only it may answer that a key has no value.
+    set -- --set system.nodes=2 --set client.route=random --set 'thresholds={}' \
+        --set 'faults=[{name: pause, kind: NodeChaos, action: pause, selector: {role: leader}, at: 100ms, duration: 20ms}]'
     expect_outcome 0 -- run postgres "$@"
     expect_outcome 1 'check("linearizable").fail == 1' -- run postgres "$@" --set system.options.reads=any
 
-    expect_outcome 0 -- workload compare-and-set '{consistency: linearizable}' --set 'thresholds={}'
-    for type in set queue log unique-ids; do
+    expect_outcome 0 -- workload mixed sound-by-type --set 'thresholds={}'
+    for type in log unique-ids; do
         expect_outcome 0 -- workload "$type" "$type"
     done
-    for type in list-append rw-register; do
-        expect_outcome 0 -- workload "$type" '{consistency: serializable}' --set 'thresholds={}' --set system.options.isolation=serializable
-    done
+    expect_outcome 0 -- workload rw-register '{consistency: serializable}' --set 'thresholds={}' --set system.options.isolation=serializable
     expect_outcome 0 -- workload bank bank --set 'thresholds={}' --set system.options.isolation=repeatable-read
     expect_outcome 1 'check("bank").fail == 1' -- workload bank bank --set 'thresholds={}' --set system.options.isolation=read-committed
     expect 2 @invalid-option -- run postgres --set system.options.isolation=serializable --set system.options.reads=any

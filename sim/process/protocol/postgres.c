@@ -260,10 +260,10 @@ static void postgres_timer(struct process *process, uint64_t tag)
 /* The log shows the role before the first transaction does. */
 static void postgres_read_log(struct process *process, const char *line)
 {
-    if (strstr(line, "database system is ready to accept connections") != NULL) {
+    const char *ready = strstr(line, "database system is ready to ");
+    if (ready != NULL && strstr(ready, "only") == NULL) { /* a standby is "read-only" */
         roles_suggest(process, SQ_ROLE_LEADER);
-    } else if (strstr(line, "database system is ready to accept read") != NULL ||
-               strstr(line, "entering standby mode") != NULL) {
+    } else if (ready != NULL || strstr(line, "entering standby mode") != NULL) {
         roles_suggest(process, SQ_ROLE_FOLLOWER);
     }
 }

@@ -107,12 +107,12 @@ static void answer_md5(const struct postgres_login *login, struct sq_buffer salt
 
 /* ---------------------------------------------------------------------------------------- SCRAM */
 
-static void sign(const uint8_t key[HASH_SIZE], const char *text, uint8_t signature[HASH_SIZE])
+static void sign(const uint8_t secret[HASH_SIZE], const char *text, uint8_t output[HASH_SIZE])
 {
     struct hmac_sha256_ctx context;
-    hmac_sha256_set_key(&context, HASH_SIZE, key);
+    hmac_sha256_set_key(&context, HASH_SIZE, secret);
     hmac_sha256_update(&context, strlen(text), (const uint8_t *)text);
-    hmac_sha256_digest(&context, HASH_SIZE, signature);
+    hmac_sha256_digest(&context, HASH_SIZE, output);
 }
 
 static void encode(const uint8_t hash[HASH_SIZE], char text[POSTGRES_PROOF_SIZE])

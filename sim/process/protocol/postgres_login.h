@@ -33,7 +33,7 @@ struct postgres_login {
 /* The client's next move. */
 struct postgres_login_reply {
     bool is_malformed;   /* the server has violated the protocol */
-    const char *problem; /* why the login cannot go on, or NULL */
+    const char *problem; /* why the login cannot continue, or NULL */
     size_t size;         /* 0: there is nothing to send */
     char data[2 * POSTGRES_CREDENTIAL_MAX + 128];
 };

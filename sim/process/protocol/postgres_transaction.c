@@ -154,7 +154,7 @@ void postgres_transaction_begin(struct postgres_link *link)
     send_step(link);
 }
 
-/* A client that has timed out does not go on with its transaction. */
+/* A client that has timed out does not continue its transaction. */
 void postgres_transaction_resume(struct postgres_link *link)
 {
     struct postgres_transaction *transaction = link->transaction;
