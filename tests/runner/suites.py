@@ -172,6 +172,8 @@ def soak_items(build, squall):
     yield script('soak/summary', 'tests/cli/summary.sh', squall, f'{build}/mine.so', 'servers', source='')
     for name, path in FORKED.items():
         yield script(f'soak/forks/{name}', 'tests/scenarios/forks.sh', squall, '20', path, source='')
+    minio = 'scenarios/compose/minio/minio.yml'
+    yield script('soak/compose-minio', 'tests/scenarios/soak.sh', squall, minio, source=minio, is_too_long=True)
     yield script('soak/image/large', 'tests/image/large.py', squall)
     yield script('soak/golden', 'tests/golden/golden.sh', 'check', 'build/plain/squall', targets=('build-plain',))
     yield script('soak/compose', 'tests/compose/compare.py', f'{build}/compose-print',

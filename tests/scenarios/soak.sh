@@ -8,16 +8,27 @@ cd "$(dirname "$0")/../.."
 . tests/lib.sh
 # shellcheck source=tests/outcome.sh
 . tests/outcome.sh
-out=out/soak/$(basename "$2" .yaml)
+scenario=$2
+out=out/soak/$(basename "${2%.*}")
 mkdir -p out/soak
 log=$out.log
+# A Compose example builds its image beside itself, so it runs in a copy.
+if [[ $2 = scenarios/compose/* ]]; then
+    cp -R scenarios/compose/. "$out.project"
+    scenario=$out.project/${2#scenarios/compose/}
+    if ! "${scenario%/*}/build.sh" >"$log" 2>&1; then
+        if reason=$(grep -o '[^ ]* is not installed$' "$log"); then skip "$2" "$reason"; else bad "the image of $2"; fi
+        finish
+        exit
+    fi
+fi
 case $2 in
 scenarios/start/leader-crash.yaml) options='--seed 1..1000' ;;
 # Arms that go on from a common past are what they are alone.
 scenarios/metastable/*) options='--recheck 100' ;;
 *) options=--allow-processes ;;
 esac
-if SQUALL_DIAGNOSTICS=$out.json "$1" run "$2" $options --out "$out" >"$log" 2>&1; then
+if SQUALL_DIAGNOSTICS=$out.json "$1" run "$scenario" $options --out "$out" >"$log" 2>&1; then
     good
 elif program=$(missing_program "$out.json"); then
     skip "$2" "$program is not installed"
