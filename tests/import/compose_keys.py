@@ -97,7 +97,8 @@ services:
   volumes.tmpfs.size:
     [{volumes: [{type: tmpfs, target: /x, tmpfs: {size: 1m}}]}, options.mountOptions./x, ['noexec,mode=image,size=1m']]
   volumes.tmpfs.mode:
-    [{volumes: [{type: tmpfs, target: /x, tmpfs: {mode: 448}}]}, options.mountOptions./x, ['noexec,mode=image,mode=700']]
+    [{volumes: [{type: tmpfs, target: /x, tmpfs: {mode: 448}}]}, options.mountOptions./x,
+     ['noexec,mode=image,mode=700']]
   tmpfs: ['/t:nosuid,size=1m', options.mountOptions./t, ['noexec,mode=image,size=1m']]
   shm_size: [1gb, options.mountOptions, {/dev/shm: [size=1gb]}]
   stdin_open: [true, options.stdinOpen, 'true']

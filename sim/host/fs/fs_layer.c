@@ -77,7 +77,7 @@ static uint32_t find_path(const struct fs_layer *layer, const char *path)
     return i;
 }
 
-/* Nobody expects a job or a client to keep files. */
+/* Jobs and clients are not expected to keep files. */
 static bool is_in_layer(const struct fs *fs, const struct disk_inode *inode)
 {
     if (fs->container == NULL || fs->mount != FS_MOUNT_DISK || inode->origin.mount != 0 ||

@@ -34,7 +34,7 @@ struct fs_volume {
     struct vec windows;                         /* struct fs_window * */
     uint32_t change_authors[FS_VOLUME_CHANGES]; /* by disk_change.number, as fs_author_of */
     const struct pack *seed;
-    struct credentials owner; /* who has taken the files of a bind mount */
+    struct credentials owner; /* of the initial files of a bind mount */
     bool is_temporary;
     uint32_t user_count;
     bool needs_owner; /* it is a bind mount whose files no container's user has taken yet */

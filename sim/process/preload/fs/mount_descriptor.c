@@ -68,15 +68,16 @@ static long stat_descriptor(struct path *path, const struct fs_call *call)
 {
     struct stat *status = call->data;
     const long error = fd_stat(description_of(path), status);
+    if (error == 0 && (call->flags & AT_SYMLINK_NOFOLLOW) != 0 && path_is_descriptor_link(path) &&
+        (status->st_dev == SYSTEM_DEVICE || shm->has_image)) {
+        file_show_link(status);
+        return 0;
+    }
     const struct shm_container_pipe *pipe = pipe_of(path);
     if (pipe != NULL) {
         status->st_mode = S_IFIFO | pipe->mode;
         status->st_uid = pipe->user;
         status->st_gid = pipe->group;
-    }
-    if (error == 0 && (call->flags & AT_SYMLINK_NOFOLLOW) != 0 && path_is_descriptor_link(path) &&
-        (status->st_dev == SYSTEM_DEVICE || shm->has_image)) {
-        file_show_link(status);
     }
     return error;
 }
