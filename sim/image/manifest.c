@@ -23,6 +23,7 @@
 struct search {
     struct image_archive *archive;
     const char *name;
+    bool is_tag; /* the name is only a tag */
     struct manifest *manifest;
     struct err *err;
 };
@@ -180,10 +181,16 @@ static uint32_t rank_of(const char *descriptor)
                                                                                : 1;
 }
 
+/* Beside a full name, containerd and Docker write only its tag into `ref.name`. The tag of
+ * web:alpine is not the name alpine. */
 static bool has_name(const struct search *search, const char *descriptor, const char *name)
 {
-    return name[0] == '\0' || strcmp(name, name_of(search->archive, descriptor, false)) == 0 ||
-           image_name_matches(name, name_of(search->archive, descriptor, true));
+    const char *full = name_of(search->archive, descriptor, true);
+    const char *reference = name_of(search->archive, descriptor, false);
+    const char *colon = strrchr(full, ':');
+    const bool is_tag = colon != NULL && strcmp(colon + 1, reference) == 0;
+    return name[0] == '\0' || image_name_matches(name, full) ||
+           (is_tag == search->is_tag && strcmp(name, reference) == 0);
 }
 
 static bool refuse_ambiguous(const struct search *search)
@@ -224,6 +231,28 @@ static bool choose(const struct search *search, const char *index, const char *n
     return !is_ambiguous || refuse_ambiguous(search);
 }
 
+/* Docker's containerd store saves the whole index, but only the platforms that it has pulled. */
+static bool check_saved(const struct search *search, const char *index, const char *chosen)
+{
+    const char *saved = NULL;
+    for (const char *item = json_first(json_find(index, "manifests")); item != NULL;
+         item = json_next(item)) {
+        const char *digest = string_of(search->archive, json_find(item, "digest"));
+        if (is_image(item) && image_name_is_digest(digest) &&
+            image_archive_has(search->archive, blob_name(search->archive, digest))) {
+            if (item == chosen || rank_of(item) > 0) {
+                return true;
+            }
+            saved = saved != NULL ? saved : item;
+        }
+    }
+    return saved == NULL ||
+           err_input(search->err, MISTAKE_IMAGE_PLATFORM,
+                     "only its variant for %s was saved, but squall runs only linux/" ARCHITECTURE
+                     ". Pull it with --platform linux/" ARCHITECTURE ", and save it again",
+                     platform_name(search->archive, json_find(saved, "platform")));
+}
+
 /* `document` is an index or a manifest. NULL: reading it has failed. */
 static bool descend(const struct search *search, const char *document)
 {
@@ -235,7 +264,7 @@ static bool descend(const struct search *search, const char *document)
         if (chosen == NULL || depth == INDEX_DEPTH_MAX) {
             return err_input(search->err, MISTAKE_INVALID_IMAGE, "its index leads to no image");
         }
-        document = read_blob(search, chosen);
+        document = check_saved(search, document, chosen) ? read_blob(search, chosen) : NULL;
     }
     const char *config = document != NULL ? read_blob(search, json_find(document, "config")) : NULL;
     return config != NULL && read_image(search, config, json_find(document, "layers"));
@@ -297,10 +326,11 @@ static bool find_in_archive(const struct search *search)
     return config != NULL && read_image(search, config, json_find(chosen, "Layers"));
 }
 
-bool manifest_find(struct image_archive *archive, const char *name, struct manifest *manifest,
-                   struct err *err)
+bool manifest_find(struct image_archive *archive, const char *name, bool may_be_tag,
+                   struct manifest *manifest, struct err *err)
 {
-    const struct search search = {archive, name, manifest, err};
+    const struct search search = {archive, name, false, manifest, err};
+    const struct search by_tag = {archive, name, true, manifest, err};
     const bool is_layout = image_archive_has(archive, OCI_INDEX);
     const bool is_archive = image_archive_has(archive, DOCKER_MANIFEST);
     manifest->id = NULL;
@@ -311,7 +341,8 @@ bool manifest_find(struct image_archive *archive, const char *name, struct manif
                          "layout or the output of `docker save`, not of `docker export`");
     }
     return (!is_layout || find_in_layout(&search)) &&
-           (manifest->id != NULL || !is_archive || find_in_archive(&search));
+           (manifest->id != NULL || !is_archive || find_in_archive(&search)) &&
+           (manifest->id != NULL || !is_layout || !may_be_tag || find_in_layout(&by_tag));
 }
 
 static void add_name(struct text *names, const char *name)

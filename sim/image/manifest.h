@@ -17,9 +17,10 @@ struct manifest {
     uint32_t layer_count;
 };
 
-/* `name` is a tag, an image name, NAME@DIGEST, or "" for the archive's only image. */
-bool manifest_find(struct image_archive *archive, const char *name, struct manifest *manifest,
-                   struct err *err);
+/* `name` is an image name, NAME@DIGEST, or "" for the archive's only image. With `may_be_tag`, it
+ * can also be the tag of an image, unless another image has it as its name. */
+bool manifest_find(struct image_archive *archive, const char *name, bool may_be_tag,
+                   struct manifest *manifest, struct err *err);
 /* The names of the archive's images for a message, separated by commas. */
 const char *manifest_list_names(struct image_archive *archive);
 /* Applies all layers to a new tree, and sets its configuration and digest. */

@@ -24,7 +24,7 @@
 struct lookup {
     const char *title; /* the image as the scenario names it */
     const char *name;  /* for manifest_find */
-    bool is_required;  /* an image archive without the name is an error */
+    bool is_required;  /* the scenario names the archive, which must have the image */
     bool is_found;
     struct pack pack;
     struct err *err;
@@ -38,8 +38,9 @@ static bool look_in_bundle(struct lookup *lookup, int file)
     struct image_archive archive;
     struct manifest *manifest = calloc(1, sizeof(*manifest));
     ASSERT(manifest != NULL);
-    bool is_fine = image_archive_open(&archive, file, lookup->err) &&
-                   manifest_find(&archive, lookup->name, manifest, lookup->err);
+    bool is_fine =
+        image_archive_open(&archive, file, lookup->err) &&
+        manifest_find(&archive, lookup->name, lookup->is_required, manifest, lookup->err);
     if (is_fine && manifest->id != NULL) {
         is_fine = pack_cache_import(manifest, &archive, lookup->title, &lookup->pack, lookup->err);
         lookup->is_found = is_fine;
@@ -68,7 +69,8 @@ static bool look_in_compressed(struct lookup *lookup, int file, const struct sta
 {
     const int64_t version[] = {(int64_t)status->st_dev, (int64_t)status->st_ino,
                                status->st_size,         status->st_mtim.tv_sec,
-                               status->st_ctim.tv_sec,  status->st_ctim.tv_nsec};
+                               status->st_ctim.tv_sec,  status->st_ctim.tv_nsec,
+                               lookup->is_required};
     const uint64_t key = hash_mix(hash_bytes(version, sizeof(version)), hash_text(lookup->name));
     if (look_at_alias(lookup, key)) {
         return true;

@@ -129,6 +129,31 @@ def test_platforms():
     gives('ambiguous-image', path, 'all, foreign, arm')
 
 
+def test_saved_platform():
+    """Docker's containerd store saves an index without the manifests that it has not pulled."""
+    layout = Layout()
+    absent = {'mediaType': 'application/vnd.oci.image.manifest.v1+json', 'digest': digest(b'absent'), 'size': 6}
+    variants = [{**absent, 'platform': {'os': 'linux', 'architecture': 'amd64'}},
+                {**layout.image([layer('arm')])[0], 'platform': {'os': 'linux', 'architecture': 'arm64'}}]
+    layout.name(layout.document('index.v1+json', manifests=variants), 'app:1')
+    gives('image-platform', put('saved-on-arm.tar', layout.archive()), 'linux/arm64')
+
+
+def test_tags():
+    """The tag of one image is the name of another."""
+    layout = Layout()
+    ids, paths = {}, []
+    for name in ('web:alpine', 'alpine:latest'):
+        descriptor, ids[name] = layout.image([layer(name)])
+        layout.name(descriptor, name.split(':')[1], **{'io.containerd.image.name': f'docker.io/library/{name}'})
+        paths.append(put(f'tags-{len(paths)}.tar.gz', gzip.compress(layout.archive())))
+    finds(ids['web:alpine'], paths[0] + ':alpine')
+    gives('missing-image', 'alpine', imagePath=paths[:1])
+    finds(ids['alpine:latest'], 'alpine', imagePath=paths[1:])
+    finds(ids['alpine:latest'], paths[1] + ':alpine')
+    finds(ids['web:alpine'], 'web:alpine', imagePath=paths[1:])
+
+
 def test_names():
     layout = Layout()
     descriptor, redis = layout.image([layer('redis')])
@@ -254,6 +279,7 @@ def test_limits():
     report.check(not (work / 'escaped').exists(), 'a layer has written to the host')
 
 
-for test in (test_formats, test_layer_forms, test_platforms, test_names, test_engines, test_cache, test_limits):
+for test in (test_formats, test_layer_forms, test_platforms, test_saved_platform, test_tags, test_names, test_engines,
+             test_cache, test_limits):
     test()
 sys.exit(report.finish())
