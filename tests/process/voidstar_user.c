@@ -22,6 +22,17 @@ static void (*find(const char *name))(void)
     return function;
 }
 
+/* A lease of the current generation saves further calls. */
+static bool has_leases(void)
+{
+    const uint64_t version =
+        ((uint64_t(*)(uint64_t))find("instrumentation_request_abi_version"))(2);
+    const uint64_t lease = ((uint64_t(*)(size_t, uint64_t))find("notify_coverage_v2"))(1, 0);
+    const uint64_t *generation =
+        ((const uint64_t *(*)(void))find("coverage_lease_generation_addr"))();
+    return version == 2 && lease >> 40 == *generation && (lease & 0xfffff) > 0;
+}
+
 static void emit(const char *message)
 {
     ((void (*)(const char *, size_t))find("fuzz_json_data"))(message, strlen(message));
@@ -30,6 +41,9 @@ static void emit(const char *message)
 
 int main(int count, char **words)
 {
+    if (!has_leases()) {
+        return 1;
+    }
     char message[4096];
     uint32_t guards[2] = {1, 1};
     (void)words;

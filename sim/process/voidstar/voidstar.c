@@ -19,6 +19,8 @@
 #define CHUNK_SIZE     1024
 #define DIGITS_MAX     9 /* of whole seconds */
 #define EXIT_USAGE     2
+#define ABI_VERSION    2
+#define LEASE_BITS     20 /* of the remaining hits, and of the granted ones above them */
 
 static size_t length_of(const char *text)
 {
@@ -91,6 +93,11 @@ void fuzz_json_data(const char *data, size_t size)
     send_message(data, size);
 }
 
+void fuzz_json_data_unfilterable(const char *data, size_t size)
+{
+    send_message(data, size);
+}
+
 void fuzz_flush(void)
 {
 }
@@ -145,7 +152,35 @@ bool notify_coverage(size_t edge)
     return false;
 }
 
+uint64_t instrumentation_max_abi_version(void)
+{
+    return ABI_VERSION;
+}
+
+uint64_t instrumentation_request_abi_version(uint64_t requested)
+{
+    return requested == 1 ? 1 : ABI_VERSION;
+}
+
+/* Grants the largest lease of the generation 0. */
+uint64_t notify_coverage_v2(size_t edge, uint64_t hits)
+{
+    (void)edge, (void)hits;
+    return (UINT64_C(1) << (2 * LEASE_BITS)) - 1;
+}
+
+const uint64_t *coverage_lease_generation_addr(void)
+{
+    static const uint64_t generation = 0;
+    return &generation;
+}
+
 /* NOLINTBEGIN(*-reserved-identifier,cert-dcl*) */
+void __sanitizer_cov_pcs_init(const uintptr_t *first, const uintptr_t *end)
+{
+    (void)first, (void)end;
+}
+
 void __sanitizer_cov_trace_pc_guard_init(uint32_t *first, const uint32_t *end)
 {
     for (; first < end; first++) {

@@ -14,6 +14,7 @@
 
 /* Passes one JSON object to sim/host/program/assertions.h. */
 void fuzz_json_data(const char *data, size_t size);
+void fuzz_json_data_unfilterable(const char *data, size_t size);
 void fuzz_flush(void);
 
 /* These draw from the node's simulated entropy, which the seed determines. */
@@ -31,7 +32,14 @@ _Noreturn void fuzz_exit(int status);
  * init_coverage_module returns the number of the module's first edge. */
 size_t init_coverage_module(size_t edge_count, const char *symbols);
 bool notify_coverage(size_t edge);
+/* Version 2 of the interface. A lease lets the program skip a number of reports, until the
+ * generation changes. It never does. */
+uint64_t instrumentation_max_abi_version(void);
+uint64_t instrumentation_request_abi_version(uint64_t requested);
+uint64_t notify_coverage_v2(size_t edge, uint64_t hits);
+const uint64_t *coverage_lease_generation_addr(void);
 /* NOLINTBEGIN(*-reserved-identifier,cert-dcl*): LLVM's SanitizerCoverage defines the names. */
+void __sanitizer_cov_pcs_init(const uintptr_t *first, const uintptr_t *end);
 void __sanitizer_cov_trace_pc_guard_init(uint32_t *first, const uint32_t *end);
 void __sanitizer_cov_trace_pc_guard(uint32_t *guard);
 void __sanitizer_cov_trace_pc_guard_internal(uint32_t *guard, uint64_t edge);
