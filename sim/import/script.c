@@ -39,6 +39,7 @@ struct script {
     const char *senders; /* functions of k6/http */
     uint32_t steps;      /* limits the work on constants and functions that refer to each other */
     bool has_requests;
+    bool is_in_url; /* the string that is being read is one */
 };
 
 bool script_is_k6(const char *text)
@@ -531,10 +532,31 @@ static void add_template(struct script *script, struct range code, const struct 
     text_add(out, at);
 }
 
+/* The default of `__ENV.NAME || DEFAULT` or `__ENV.NAME ?? DEFAULT`, which k6 uses unless its
+ * command line sets the variable. Any other expression stays, without its parentheses. */
+static struct range default_of(struct range range)
+{
+    while (range.begin < range.end && token_is(range.begin, "(") &&
+           token_skip(range.begin) == range.end) {
+        range = (struct range){range.begin + 1, range.end - 1};
+    }
+    while (range.end - range.begin > 5 && token_is(range.begin, "__ENV")) {
+        const struct token *sign =
+            token_is(range.begin + 1, ".") ? range.begin + 3 : token_skip(range.begin + 1);
+        if (sign + 2 >= range.end || !token_is(sign, "| ?") || sign[1].kind != TOKEN_SIGN ||
+            *sign[1].text != *sign->text) {
+            break;
+        }
+        range.begin = sign + 2;
+    }
+    return range;
+}
+
 /* Appends a concatenation of strings, templates and constants. */
 static void add_string(struct script *script, struct range code, struct range range, uint32_t depth,
                        struct text *out)
 {
+    range = script->is_in_url ? default_of(range) : range;
     bool is_known = range.begin < range.end && depth < CALL_DEPTH_MAX;
     for (const struct token *at = range.begin; at < range.end; at = token_skip(at)) {
         is_known = is_known && !token_is(at, "? | &") && ++script->steps < STEPS_MAX;
@@ -547,7 +569,9 @@ static void add_string(struct script *script, struct range code, struct range ra
         }
         const struct range meant = resolved(script, code, part);
         const struct token *first = part.begin;
-        if (meant.begin != first) {
+        const bool is_enclosed =
+            script->is_in_url && token_is(first, "(") && token_skip(first) == part.end;
+        if (meant.begin != first || is_enclosed) {
             add_string(script, code, meant, depth + 1, out);
         } else if (first + 1 == part.end && first->kind == TOKEN_COMPUTED && *first->text == '`' &&
                    first->length > 1 && memchr(first->text, '\\', first->length) == NULL) {
@@ -593,6 +617,7 @@ static const struct yaml_node *string_of(struct script *script, struct range cod
         const struct range value = resolved(script, code, (struct range){at + 4, meant.end - 1});
         is_known = add_json(local_value(script, code, value), &text);
     } else {
+        script->is_in_url = is_url;
         add_string(script, code, meant, 0, &text);
         is_known = is_url || strstr(text_of(&text), SCRIPT_UNKNOWN) == NULL;
     }

@@ -35,7 +35,15 @@ received()
 {
     squall replay web.yaml --allow-processes --seed 1 --program-log "$@" | sed -n 's/.* got //p' | paste -sd,
 }
-expect 0 '^GET /a,HEAD /b\?x=\{key\},DELETE /a,GET /a$' '!@suspicious-value' -- received
+expect 0 '^GET /a,HEAD /b\?x=\{key\},DELETE /a,GET /a$' '!@suspicious-value' '!@omitted-rows' -- received
+cat >escaped.log <<'END'
+::1 - - [31/May/2024:12:00:00 +0200] "GET /?q=\"a\\b\"\t HTTP/1.1" 200 9
+::1 - - [31/May/2024:12:00:00 +0200] "PROPFIND /files HTTP/1.1" 207 9
+::1 - - [31/May/2024:12:00:00 +0200] "GET /?q=\x22\xC3\xA9\x2 HTTP/1.1" 200 9
+::1 - - [31/May/2024:12:00:01 +0200] "OPTIONS * HTTP/1.0" 200 0
+END
+expect 0 '^GET /\?q="a\\b"%09,GET /\?q="%C3%A9\\x2,OPTIONS \*$' @omitted-rows escaped.log:2 -- \
+    received --set 'load.api.replay={file: escaped.log}'
 expect 0 '^PUT /a%20b,POST /c,GET /c$' @suspicious-value -- received --set 'load.api.replay={file: table.csv}'
 expect 0 '^GET /u/0,GET /u/1$' '!@suspicious-value' -- \
     received --set 'load.api.replay={file: keys.csv}' --set 'load.api.requests=[{path: "/u/{key}"}]'

@@ -404,7 +404,8 @@ static const char *const *split_paths(struct arena *arena, const char *text, uin
     const char **paths = arena_alloc_array(arena, *count + 1, sizeof(*paths));
     for (uint32_t i = 0; i < *count; i++) {
         const size_t length = strcspn(copy + 1, " ");
-        if (copy[1] != '/' || length > REQUEST_BYTES_MAX) {
+        const bool is_server = length == 1 && copy[1] == '*'; /* as in OPTIONS * */
+        if ((copy[1] != '/' && !is_server) || length > REQUEST_BYTES_MAX) {
             return NULL;
         }
         *copy = '\0';

@@ -2,7 +2,8 @@
  *
  * Parses access logs. Table columns are found by name, and web server lines by the brackets around
  * their time. In server lines the byte count is the response size, which is also used as the size
- * of the key's updates. Logged connections without a request ("-") are skipped.
+ * of the key's updates. Logged connections without a request ("-") are skipped. So are other
+ * methods than ACCESS_LOG_METHODS, with a warning.
  *
  * The W3C format of IIS, whose fields are named in a comment, is not supported. */
 #include "sim/input/table/access_log.h"
@@ -43,6 +44,8 @@ struct log {
     struct map sizes;               /* a key's number -> the response size of its read */
     struct text paths;              /* of the keys, each after a space */
     bool has_paths;                 /* a key looks like a URL */
+    uint32_t skipped;               /* lines of a server's log */
+    uint32_t first_skipped_line;
     /* struct spec_access. at_ns is as the log has it, and `request` is the method's index. */
     struct vec requests;
 };
@@ -94,7 +97,8 @@ static void add_path(struct log *log, const char *text, size_t length)
         at++;
     }
     log->has_paths = log->has_paths || is_url || text[0] == '/';
-    text_add(&log->paths, at < length && text[at] == '/' ? " " : " /");
+    const bool is_whole = (at < length && text[at] == '/') || (length == 1 && text[0] == '*');
+    text_add(&log->paths, is_whole ? " " : " /");
     for (; at < length && text[at] != '#' && log->paths.length <= PATHS_BYTES_MAX; at++) {
         const unsigned char byte = (unsigned char)text[at];
         if (byte > ' ' && byte < 0x7f) {
@@ -150,6 +154,40 @@ static bool read_size(struct log *log, const char *field, uint32_t *size)
     return true;
 }
 
+/* The length up to the first of these characters that no backslash escapes. */
+static size_t length_before(const char *text, const char *ends)
+{
+    size_t at = 0;
+    while (text[at] != '\0' && strchr(ends, text[at]) == NULL) {
+        at += text[at] == '\\' && text[at + 1] != '\0' ? 2 : 1;
+    }
+    return at;
+}
+
+/* Decodes the escapes of Apache (\", \\, \n) and nginx (\x22) in place. Returns the new length. */
+static size_t unescape(char *text, size_t length)
+{
+    static const char letters[] = "\"\\bnrtv";
+    static const char meanings[] = "\"\\\b\n\r\t\v";
+    size_t used = 0;
+    for (size_t at = 0; at < length; at++) {
+        const bool is_escape = text[at] == '\\' && at + 1 < length;
+        const char *letter = is_escape ? strchr(letters, text[at + 1]) : NULL;
+        if (letter != NULL) {
+            text[used++] = meanings[letter - letters];
+            at++;
+        } else if (is_escape && text[at + 1] == 'x' && at + 3 < length &&
+                   isxdigit((unsigned char)text[at + 2]) && isxdigit((unsigned char)text[at + 3])) {
+            const char digits[] = {text[at + 2], text[at + 3], '\0'};
+            text[used++] = (char)strtol(digits, NULL, 16);
+            at += 3;
+        } else {
+            text[used++] = text[at];
+        }
+    }
+    return used;
+}
+
 /* host ident user [31/May/2024:12:00:00 +0200] "GET /index.html HTTP/1.1" 200 2326 ... */
 static bool read_server_row(struct log *log, char *row)
 {
@@ -168,17 +206,21 @@ static bool read_server_row(struct log *log, char *row)
                           "'%s' is not a timestamp such as '31/May/2024:12:00:00 +0200'", time + 1);
     }
     method++;
-    const size_t method_length = strcspn(method, " \"");
-    const char *path = method + method_length + (method[method_length] == ' ' ? 1 : 0);
-    const size_t path_length = strcspn(path, " \"");
+    const size_t method_length = length_before(method, " \"");
+    char *path = method + method_length + (method[method_length] == ' ' ? 1 : 0);
+    const size_t path_length = length_before(path, " \"");
     request.kind = kind_of(method, method_length);
     request.request = method_of(method, method_length);
     if (request.kind == 0 || path_length == 0) {
+        const bool is_request = method_length > 0 && strncmp(method, "-\"", 2) != 0;
+        if (is_request && log->skipped++ == 0) {
+            log->first_skipped_line = log->place.line;
+        }
         return true;
     }
-    const char *rest = strchr(path, '"');
-    const char *bytes = rest != NULL ? strchr(rest + strspn(rest, "\" "), ' ') : NULL;
-    request.key = key_of(log, path, path_length);
+    const char *rest = path + length_before(path, "\"");
+    const char *bytes = *rest != '\0' ? strchr(rest + strspn(rest, "\" "), ' ') : NULL;
+    request.key = key_of(log, path, unescape(path, path_length));
     request.size = SPEC_ACCESS_ANY;
     if (bytes != NULL && request.kind == SQ_KV_READ && isdigit((unsigned char)bytes[1])) {
         char own[24];
@@ -271,6 +313,13 @@ static bool read_rows(struct log *log, const char *content)
         is_fine = read_server_row(log, row);
     }
     text_release(&lines);
+    if (is_fine && log->skipped > 0) {
+        diag_warn(log->diag, (struct spec_place){log->place.file, log->first_skipped_line, 1}, 1,
+                  MISTAKE_OMITTED_ROWS,
+                  "squall leaves out %" PRIu32 " of the log's lines, beginning with this one. It "
+                  "replays only GET, HEAD, OPTIONS, POST, PUT, PATCH and DELETE requests",
+                  log->skipped);
+    }
     return is_fine &&
            (log->requests.count > 0 ||
             diag_error(log->diag, log->place, 1, MISTAKE_EMPTY_FILE, "the file has no requests"));
