@@ -384,7 +384,10 @@ static void build_time(struct build *build)
     spec->window_ns = view_number(time, "window", 0);
     if (spec->warmup_ns >= spec->limit_ns) {
         build_complain(build, time, "warmup", MISTAKE_INCONSISTENT_VALUES,
-                       "the warm-up must be shorter than the run");
+                       "the warm-up must be shorter than the run, but time.warmup is %s (default: "
+                       "%s) and time.limit is %s: raise the limit, or write 'warmup: 0s'",
+                       view_text(time, "warmup"), schema_key_of(time.object, "warmup")->initial,
+                       view_text(time, "limit"));
     }
     if (spec->limit_ns / spec->window_ns > 10000000) {
         build_complain(build, time, "window", MISTAKE_TOO_MANY,

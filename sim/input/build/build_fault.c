@@ -520,6 +520,15 @@ static void check_listener(struct build *build, struct view view, const struct s
                      group->model_name, idle->option, idle->choice);
         return;
     }
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        if (spec_has_command(at.part, signal)) {
+            build_report(build, view, "signal", diag_demand, MISTAKE_UNSUPPORTED_BY_MODEL,
+                         "the selector includes the group '%s', which has no command '%s': write "
+                         "'group: %s' in the selector",
+                         group->name, signal, at.part->name);
+            return;
+        }
+    }
     const char *known = "";
     for (uint32_t i = 0; i < spec_signal_count(model); i++) {
         known = arena_printf(build->arena, "%s%s'%s'", known, i == 0 ? "" : ", ",

@@ -120,9 +120,18 @@ const char *executable_refuse(const struct spec_program *options, const char *op
 {
     static struct executable program;
     static char reason[PATH_SIZE + 320];
-    const char *wrong = command.count > 0 && !spec_has_image(options)
-                            ? executable_find(options, command.items[0], &program)
-                            : NULL;
+    if (command.count == 0 || spec_has_image(options)) {
+        return NULL;
+    }
+    /* The path would be absolute by now if the scenario's directory had the file. */
+    const char *name = command.items[0];
+    if (strncmp(name, "./", 2) == 0 || strncmp(name, "../", 3) == 0) {
+        snprintf(reason, sizeof(reason),
+                 "%s: the program '%s' was not found; the path is relative to the scenario file",
+                 option, name);
+        return reason;
+    }
+    const char *wrong = executable_find(options, name, &program);
     if (wrong == NULL) {
         return NULL;
     }
