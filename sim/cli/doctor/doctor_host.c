@@ -218,9 +218,9 @@ static bool copy_part(const struct doctor_host *host, const char *name, char cop
 const char *doctor_change_library(struct doctor_host *host)
 {
     char copy[PATH_MAX];
-    if (!copy_part(host, "squall-load", copy) || !grow(copy) ||
-        !join(copy, host->directory, "squall") || !copy_file(host->program, copy, S_IRWXU) ||
-        access(copy, X_OK) != 0) {
+    if (!copy_part(host, "libvoidstar.so", copy) || !copy_part(host, "squall-load", copy) ||
+        !grow(copy) || !join(copy, host->directory, "squall") ||
+        !copy_file(host->program, copy, S_IRWXU) || access(copy, X_OK) != 0) {
         return with_errno("cannot make a copy of squall in TMPDIR");
     }
     memcpy(host->program, copy, sizeof(copy));
