@@ -12,6 +12,7 @@
 #include "sim/base/map.h"
 #include "sim/base/mistakes.h"
 #include "sim/campaign/freshness.h"
+#include "sim/campaign/mount_changes.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
 #include "sim/campaign/stored.h"
@@ -260,6 +261,9 @@ bool shard_merge_run(struct shard_merge *joining, struct results *results, const
             .context = &stored.plan,
         };
         is_fine = add_file(joining, results, &merge, err);
+        if (!is_fine && err->id != NULL && strcmp(err->id, MISTAKE_DIFFERENT_CAMPAIGN.id) == 0) {
+            mount_changes_explain(&stored.plan, first, merge.path, err);
+        }
     }
     stored_close(&stored);
     return is_fine && conclude(joining, results, err);
