@@ -102,10 +102,13 @@ static int write_found(const struct arguments *arguments, const struct shrink_fo
 
 static int shrink(const struct arguments *arguments, const struct failure *failure)
 {
+    /* The paths of a bundle's scenario lead into the bundle, wherever the result is. */
+    const char *output = bundle_in_use() == NULL ? arguments->failure.output : NULL;
     const struct shrink_options asked = {.cell = failure->cell,
                                          .seed = failure->seed,
                                          .check = arguments->failure.check,
                                          .threshold = failure->threshold,
+                                         .output = output,
                                          .jobs = shared_options.jobs,
                                          .runs_max = arguments->runs_max,
                                          .deadline_ns = shared_options.deadline_ns,

@@ -8,6 +8,7 @@
 #include "sim/input/option.h"
 #include "sim/input/shell_scripts.h"
 
+#include <limits.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -46,4 +47,59 @@ const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const ch
                                           const char *directory, struct arena *arena)
 {
     return shell_scripts_rebase(rebase(tree, own, directory, arena), own, directory, arena);
+}
+
+/* The real path of a file's directory, with a final slash. NULL: it does not exist. */
+static const char *directory_of(const char *file, struct arena *arena)
+{
+    char real[PATH_MAX];
+    const char *slash = strrchr(file, '/');
+    const char *own = slash != NULL ? arena_strndup(arena, file, (size_t)(slash - file) + 1) : ".";
+    return host_view_realpath(own, real) == NULL
+               ? NULL
+               : arena_printf(arena, "%s%s", real, real[1] != '\0' ? "/" : "");
+}
+
+/* The relative path between two different directories, without a final slash. */
+static const char *path_between(const char *start, const char *end, struct arena *arena)
+{
+    size_t common = 0;
+    for (size_t i = 0; start[i] != '\0' && start[i] == end[i]; i++) {
+        common = start[i] == '/' ? i + 1 : common;
+    }
+    const char *path = end + common;
+    for (const char *at = strchr(start + common, '/'); at != NULL; at = strchr(at + 1, '/')) {
+        path = arena_printf(arena, "../%s", path);
+    }
+    return arena_strndup(arena, path, strlen(path) - 1);
+}
+
+/* Moves images and mounts even if the new directory has their paths too, as it has "./". */
+static const struct yaml_node *move_images(const struct yaml_node *tree, const char *directory,
+                                           struct arena *arena)
+{
+    for (uint32_t i = 0; i < tree->count; i++) {
+        const struct yaml_node *item = tree->items[i];
+        const bool is_mapping = tree->kind == YAML_MAPPING;
+        item = is_mapping && option_has_image(item)
+                   ? image_paths_rebase(item, NULL, directory, arena)
+                   : move_images(item, directory, arena);
+        if (item != tree->items[i]) {
+            tree = is_mapping ? yaml_with(arena, tree, tree->keys[i], item)
+                              : yaml_with_item(arena, tree, i, item);
+        }
+    }
+    return tree;
+}
+
+const struct yaml_node *base_paths_move(const struct yaml_node *tree, const char *from,
+                                        const char *to, struct arena *arena)
+{
+    const char *old = directory_of(from, arena);
+    const char *own = directory_of(to, arena);
+    if (old == NULL || own == NULL || strcmp(old, own) == 0) {
+        return tree;
+    }
+    const char *directory = path_between(own, old, arena);
+    return base_paths_rebase(move_images(tree, directory, arena), own, directory, arena);
 }

@@ -10,5 +10,8 @@
  * `directory` leads from there to the base. A file in `own` takes precedence. */
 const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,
                                           const char *directory, struct arena *arena);
+/* Returns the complete scenario `tree` of the file `from` with paths that fit the file `to`. */
+const struct yaml_node *base_paths_move(const struct yaml_node *tree, const char *from,
+                                        const char *to, struct arena *arena);
 
 #endif

@@ -13,6 +13,8 @@
 #include "analysis/check/check.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/input/base_paths.h"
+#include "sim/input/outages.h"
 #include "sim/search/ddmin.h"
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
@@ -275,7 +277,7 @@ static void leave_settings_out(struct shrink *shrink)
 /* Does the check need time for recovery at the end? The recovery test's verdict does too. */
 static bool needs_time(const char *name)
 {
-    bool needs = strcmp(name, "verdict") == 0;
+    bool needs = strcmp(name, "verdict") == 0 || strcmp(name, "requests-recover") == 0;
     for (uint32_t i = 0; i < CHECK_COUNT; i++) {
         needs = needs || (check_table[i].ops->needs_time && strcmp(check_table[i].name, name) == 0);
     }
@@ -344,6 +346,28 @@ static void drop_other_checks(struct shrink *shrink)
 }
 
 /* --------------------------------------------------------------------------------------- faults */
+
+/* Turns the case of an outage test into `faults` that can shrink. The key `outages` stays only if
+ * the failure needs it, and then has no cases of its own. */
+static void unfold_outage(struct shrink *shrink)
+{
+    struct arena *arena = &shrink->arena;
+    if (tree_edit_at(shrink->tree, "outages") == NULL) {
+        return;
+    }
+    char within[UNITS_BYTES];
+    units_format_duration(shrink->original->outage->within_ns, within, sizeof(within));
+    const struct yaml_node *tree = outages_expand(shrink->tree, arena);
+    const struct yaml_node *trees[] = {
+        tree_edit_drop(arena, tree, "outages"),
+        tree_edit_put(arena, tree, "outages",
+                      arena_printf(arena,
+                                   "{kill: [], partition: [], powerLoss: [], recreate: [], "
+                                   "freshPowerLoss: false, minDuration: 1s, maxDuration: 1s, "
+                                   "within: %s}",
+                                   within))};
+    shrink_attempt(shrink, trees, ARRAY_COUNT(trees), &(struct shrink_effort){.seeds = 1});
+}
 
 /* Fixes the times and targets of the injected faults. If that fails for all together, it tries each
  * fault alone. */
@@ -455,6 +479,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     shrink->tree = tree_edit_put(&shrink->arena, shrink->tree, "time.limit", limit);
     shrink_end(shrink);
     pin_all(shrink);
+    unfold_outage(shrink); /* the times of random faults no longer depend on the key */
     drop_faults(shrink, 1);
     shrink_end(shrink); /* shorter runs speed up the remaining steps */
     report_progress(shrink, options, &last);
@@ -532,6 +557,9 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
     if (shrink->has_shorter_fault && fault_count(shrink) > 0) {
         add_comment(&found->scenario, "The duration of a fault was shortened.");
     }
+    if (options->output != NULL) {
+        tree = base_paths_move(tree, spec->file, options->output, arena);
+    }
     yaml_write(tree, &found->scenario);
 }
 
@@ -588,6 +616,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
         trials_close(&opened);
     }
     if (is_valid && find_failure(&shrink, options)) {
+        unfold_outage(&shrink);
         protect(&shrink);
         unmix(&shrink);
         drop_other_checks(&shrink);
