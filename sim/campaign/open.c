@@ -14,6 +14,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
+#include "sim/input/scenario_overrides.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/program.h"
@@ -128,7 +129,8 @@ static const char *find_nearest(const char *folder, const char *name, char *near
 }
 
 /* Loads the scenario of a file or a name. On failure it returns NULL, with the error in `diag`. */
-static struct scenario *load(const char *name, struct diag *diag)
+static struct scenario *load(const char *name, const struct plan_options *options,
+                             struct diag *diag)
 {
     static char found[4096];
     char nearest[256];
@@ -141,7 +143,8 @@ static struct scenario *load(const char *name, struct diag *diag)
                    "no such file; did you mean the scenario '%s'?", nearest);
         return NULL;
     }
-    return scenario_load(file != NULL ? file : name, catalog_get(), diag); /* reports the error */
+    return scenario_load_for(file != NULL ? file : name, options->sets, options->set_count,
+                             catalog_get(), diag); /* reports the error */
 }
 
 static void prepare(const struct sq_model *model)
@@ -335,7 +338,7 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
 {
     struct diag diag;
     diag_init(&diag);
-    opened->scenario = load(path, &diag);
+    opened->scenario = load(path, options, &diag);
     return open_scenario(opened, options, &diag);
 }
 

@@ -12,11 +12,11 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/input/about.h"
+#include "sim/input/scenario_overrides.h"
 #include "sim/input/scenario_private.h"
 #include "sim/input/table/access_log.h"
 #include "sim/input/base_groups.h"
 #include "sim/input/base_paths.h"
-#include "sim/input/compose/system.h"
 #include "sim/input/edit.h"
 #include "sim/input/expand.h"
 #include "sim/input/table/samples.h"
@@ -307,8 +307,7 @@ static struct scenario *finish(struct scenario *scenario, const struct yaml_node
                                uint32_t errors_before, struct diag *diag)
 {
     tree = tree != NULL && check_root(tree, diag) ? resolve(scenario, tree, diag) : NULL;
-    scenario->system = yaml_find(tree, "system");
-    tree = compose_expand(tree, scenario->folder, &scenario->arena, diag);
+    tree = scenario_read_compose(scenario, tree, diag);
     if (tree != NULL) {
         scenario->tree = tree;
         const struct yaml_node *checked =
@@ -334,10 +333,18 @@ static struct scenario *finish(struct scenario *scenario, const struct yaml_node
 
 struct scenario *scenario_load(const char *path, const struct catalog *catalog, struct diag *diag)
 {
+    return scenario_load_for(path, NULL, 0, catalog, diag);
+}
+
+struct scenario *scenario_load_for(const char *path, const char *const *sets, uint32_t set_count,
+                                   const struct catalog *catalog, struct diag *diag)
+{
     ASSERT(path != NULL);
     ASSERT(catalog != NULL);
     uint32_t before = diag->count;
     struct scenario *scenario = scenario_new(path, catalog);
+    scenario->sets = sets;
+    scenario->set_count = set_count;
     const struct yaml_node *tree = yaml_load(scenario->file, &scenario->arena, diag);
     return finish(scenario, tree, before, diag);
 }

@@ -63,14 +63,22 @@ static const struct yaml_node *without_rival(const struct yaml_node *tree, const
     return yaml_with(arena, tree, yaml_find_key(tree, "load"), loads);
 }
 
-/* Applies the settings below `system.compose`, or all the others. */
-static const struct yaml_node *apply_some(const struct yaml_node *tree,
+/* Applies the settings on which the groups of the Compose files depend, or all the others. */
+static const struct yaml_node *apply_some(const struct scenario *scenario,
+                                          const struct yaml_node *tree,
                                           const struct scenario_setting *settings, uint32_t count,
                                           bool is_compose, struct arena *arena, struct diag *diag)
 {
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
-        if (compose_has_path(setting->path) != is_compose) {
+        const struct yaml_node *system =
+            compose_change_groups(is_compose ? yaml_find(tree, "system") : scenario->system,
+                                  setting->path, setting->value, arena);
+        if (system != NULL && is_compose) {
+            tree = yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
+        }
+        if (compose_has_path(setting->path) != is_compose ||
+            (system != NULL && yaml_is_removal(setting->value))) {
             continue;
         }
         struct err err = {0};
@@ -109,11 +117,64 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
 {
     ASSERT(scenario != NULL);
     const struct yaml_node *written = with_written_system(scenario, tree, arena);
-    const struct yaml_node *changed = apply_some(written, settings, count, true, arena, diag);
+    const struct yaml_node *changed =
+        apply_some(scenario, written, settings, count, true, arena, diag);
     tree = changed == written ? tree : compose_expand(changed, scenario->folder, arena, diag);
-    tree = tree == NULL ? NULL : apply_some(tree, settings, count, false, arena, diag);
+    tree = tree == NULL ? NULL : apply_some(scenario, tree, settings, count, false, arena, diag);
     tree = compose_expand(tree, scenario->folder, arena, diag);
     return compose_share_among_replicas(tree, arena, diag);
+}
+
+/* Applies the first values of the axes, and then the overrides. */
+static const struct yaml_node *apply_both(const struct scenario *scenario,
+                                          const struct yaml_node *tree,
+                                          const struct scenario_setting *firsts,
+                                          const struct scenario_setting *settings, uint32_t count,
+                                          struct arena *arena, struct diag *diag)
+{
+    const uint32_t total = scenario->axis_count + count;
+    struct scenario_setting *all = arena_alloc_array(arena, total + 1, sizeof(*all));
+    for (uint32_t i = 0; i < total; i++) {
+        all[i] = i < scenario->axis_count ? firsts[i] : settings[i - scenario->axis_count];
+    }
+    return apply(scenario, tree, all, total, arena, diag);
+}
+
+const struct yaml_node *scenario_read_compose(struct scenario *scenario,
+                                              const struct yaml_node *tree, struct diag *diag)
+{
+    struct arena *arena = &scenario->arena;
+    scenario->system = yaml_find(tree, "system");
+    if (yaml_find(scenario->system, "compose") == NULL) {
+        return tree;
+    }
+    for (uint32_t i = 0; i < scenario->set_count && tree != NULL; i++) {
+        const char *set = scenario->sets[i];
+        struct scenario_setting setting;
+        const bool is_group = text_glob("system.groups.*", set);
+        if (!is_group && !text_glob("system.compose*", set)) {
+            continue;
+        }
+        if (!scenario_setting_parse(scenario, set, arena, &setting, diag)) {
+            return NULL;
+        }
+        /* The plan applies each override again, which must not remove a second item of a list. */
+        if (is_group || !yaml_is_removal(setting.value)) {
+            tree = apply_some(scenario, tree, &setting, 1, true, arena, diag);
+        }
+    }
+    scenario->system = yaml_find(tree, "system");
+    const struct yaml_node *sweep = yaml_find(tree, "sweep");
+    for (uint32_t i = 0;
+         tree != NULL && sweep != NULL && sweep->kind == YAML_MAPPING && i < sweep->count; i++) {
+        const char *path = version_path_of_axis(sweep->keys[i]->text);
+        const struct yaml_node *values = sweep->items[i];
+        if (compose_has_path(path) && values->kind == YAML_SEQUENCE && values->count > 0) {
+            const struct scenario_setting first = {path, sweep->keys[i]->place, values->items[0]};
+            tree = apply_some(scenario, tree, &first, 1, true, arena, diag);
+        }
+    }
+    return compose_expand(tree, scenario->folder, arena, diag);
 }
 
 /* Call it after all settings, which may name another file or change a program. */
@@ -132,7 +193,8 @@ static const struct yaml_node *with_cpu_costs(const struct scenario *scenario,
 }
 
 /* Warns of what the settings discard on the way from `tree` to `last`. */
-static void check_discards(const struct yaml_node *tree, const struct yaml_node *last,
+static void check_discards(const struct scenario *scenario, const struct yaml_node *tree,
+                           const struct yaml_node *last,
                            const struct scenario_setting *settings, uint32_t count,
                            struct diag *diag)
 {
@@ -140,7 +202,9 @@ static void check_discards(const struct yaml_node *tree, const struct yaml_node 
     arena_init(&arena);
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
-        if (compose_has_path(setting->path)) {
+        const struct yaml_node *system =
+            compose_change_groups(scenario->system, setting->path, setting->value, &arena);
+        if (compose_has_path(setting->path) || system != NULL) {
             break; /* the groups come from other files, so the steps cannot be repeated */
         }
         struct err err = {0};
@@ -213,7 +277,7 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
         return false;
     }
     if (diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands) {
-        check_discards(file, applied, settings, count, diag);
+        check_discards(scenario, file, applied, settings, count, diag);
         effect_check(&(struct effect_cell){own, whole, spec}, diag);
     }
     struct arena scratch;
@@ -248,8 +312,7 @@ static const struct yaml_node *case_names(const struct scenario *scenario,
     diag_init(&unread);
     first_values(scenario, firsts);
     const struct yaml_node *tree =
-        apply(scenario, scenario->tree, firsts, scenario->axis_count, arena, &unread);
-    tree = tree == NULL ? NULL : apply(scenario, tree, settings, count, arena, &unread);
+        apply_both(scenario, scenario->tree, firsts, settings, count, arena, &unread);
     diag_release(&unread);
     const struct outage_cases cases = outages_cases(tree, arena);
     if (cases.count == 0) {
@@ -450,10 +513,7 @@ static const struct yaml_node *with_sweep(const struct scenario *scenario,
             sweep = with_values(arena, sweep, own->keys[axis], &axes[axis]);
         }
     }
-    tree = apply(scenario, tree, firsts, scenario->axis_count, arena, diag);
-    if (tree != NULL) {
-        tree = apply(scenario, tree, others, other_count, arena, diag);
-    }
+    tree = apply_both(scenario, tree, firsts, others, other_count, arena, diag);
     if (tree == NULL) {
         return NULL;
     }

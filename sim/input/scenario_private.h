@@ -14,6 +14,8 @@ struct scenario {
     const char *file;
     const char *folder;
     const char *base_text; /* replaces the content of the extended file; or NULL */
+    const char *const *sets; /* the overrides, while it is loaded */
+    uint32_t set_count;
     const struct catalog *catalog;
     struct version version;         /* of the file, and of overrides */
     const struct yaml_node *own;    /* the file as parsed */
@@ -32,6 +34,10 @@ struct scenario {
 /* Returns the mapping without the key. */
 const struct yaml_node *scenario_without(struct arena *arena, const struct yaml_node *tree,
                                          const char *key);
+/* Sets scenario->system, and returns the tree with the groups of its Compose files. The files may
+ * need overrides or the first values of the axes to be valid. NULL or incomplete after a report. */
+const struct yaml_node *scenario_read_compose(struct scenario *scenario,
+                                              const struct yaml_node *tree, struct diag *diag);
 bool scenario_is_fixed(const char *path);
 void scenario_check_cells(const struct scenario *whole, struct diag *diag);
 

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #define COMPOSE_PATH "system.compose"
+#define GROUPS_PATH  "system.groups."
 #define SERVICES_MAX 200
 /* Building the groups takes time and memory that are quadratic in these numbers. */
 #define ENTRIES_MAX 2000
@@ -129,6 +130,41 @@ static const struct yaml_node *changes_of(struct compose_map *map, const struct 
         changes = yaml_with(map->arena, changes, name, group);
     }
     return changes;
+}
+
+const struct yaml_node *compose_change_groups(const struct yaml_node *system, const char *path,
+                                              const struct yaml_node *value, struct arena *arena)
+{
+    if (yaml_find(system, "compose") == NULL || !text_glob(GROUPS_PATH "*", path)) {
+        return NULL;
+    }
+    const char *rest = path + strlen(GROUPS_PATH);
+    const char *name = arena_strndup(arena, rest, strcspn(rest, ".["));
+    rest += strlen(name);
+    const bool removes = *rest == '\0' && yaml_is_removal(value);
+    if (!removes && (strcmp(rest, ".options.protocol") != 0 || yaml_is_removal(value))) {
+        return NULL;
+    }
+    struct diag unread; /* compose_expand reports the same errors */
+    diag_init(&unread);
+    struct compose_map map = {.arena = arena, .diag = &unread};
+    const struct yaml_node *changes = changes_of(&map, system);
+    diag_release(&unread);
+    const struct yaml_node *old = yaml_find(changes, name);
+    if (changes == NULL || yaml_find(old, "model") != NULL ||
+        (!removes && old != NULL && old->kind != YAML_MAPPING)) {
+        return NULL;
+    }
+    const struct yaml_node *options = compose_at(old, "options");
+    if (options != NULL && options->kind != YAML_MAPPING) {
+        return NULL;
+    }
+    const struct yaml_node *change =
+        removes
+            ? value
+            : compose_with(&map, old, "options", compose_with(&map, options, "protocol", value));
+    changes = yaml_with(arena, changes, compose_scalar(&map, value, name), change);
+    return compose_with(&map, system, "groups", changes);
 }
 
 /* Returns the scenario's change to a service's group, or NULL. A change to a cluster applies to all
