@@ -34,9 +34,6 @@ static bool exists(const char *directory, const char *path, struct arena *arena)
 
 static const struct yaml_node *move_path(const struct yaml_node *node, const struct moving *how)
 {
-    if (node->kind != YAML_SCALAR) {
-        return node;
-    }
     const bool is_shared = strncmp(node->text, SHARED, strlen(SHARED)) == 0;
     const char *path = node->text + (is_shared ? strlen(SHARED) : 0);
     const size_t dots = strspn(path, ".");
@@ -53,21 +50,26 @@ static const struct yaml_node *move_path(const struct yaml_node *node, const str
                            arena_printf(how->arena, "%s%s", is_shared ? SHARED : "", moved));
 }
 
+/* A stored scenario has each value of `mounts` in a list. YAML_DEPTH_MAX limits the recursion. */
+static const struct yaml_node *move_all(const struct yaml_node *node, const struct moving *how)
+{
+    for (uint32_t i = 0; node->kind != YAML_SCALAR && i < node->count; i++) {
+        const struct yaml_node *item = move_all(node->items[i], how);
+        if (item != node->items[i]) {
+            node = node->kind == YAML_MAPPING ? yaml_with(how->arena, node, node->keys[i], item)
+                                              : yaml_with_item(how->arena, node, i, item);
+        }
+    }
+    return node->kind == YAML_SCALAR ? move_path(node, how) : node;
+}
+
 static const struct yaml_node *move_paths(const struct yaml_node *options, const struct moving *how)
 {
     for (uint32_t i = 0; i < SPEC_PROGRAM_OPTIONS && options->kind == YAML_MAPPING; i++) {
         const char *name = spec_program_options[i].name;
         const bool has_paths = (spec_program_fields[i].traits & SPEC_HOST_PATHS) != 0;
         const struct yaml_node *old = has_paths ? yaml_find(options, name) : NULL;
-        const struct yaml_node *moved = old != NULL ? move_path(old, how) : NULL;
-        for (uint32_t k = 0; moved != NULL && moved->kind != YAML_SCALAR && k < moved->count; k++) {
-            const struct yaml_node *item = move_path(moved->items[k], how);
-            if (item != moved->items[k]) {
-                moved = moved->kind == YAML_MAPPING
-                            ? yaml_with(how->arena, moved, moved->keys[k], item)
-                            : yaml_with_item(how->arena, moved, k, item);
-            }
-        }
+        const struct yaml_node *moved = old != NULL ? move_all(old, how) : NULL;
         if (moved != old) {
             options = yaml_with(how->arena, options, yaml_find_key(options, name), moved);
         }

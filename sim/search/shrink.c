@@ -20,6 +20,7 @@
 #include "sim/search/shrink_knobs.h"
 #include "sim/search/shrink_threshold.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/outage_test.h"
 #include "sim/spec/program.h"
 #include "sim/worker/story/failure_trace.h"
 
@@ -277,7 +278,7 @@ static void leave_settings_out(struct shrink *shrink)
 /* Does the check need time for recovery at the end? The recovery test's verdict does too. */
 static bool needs_time(const char *name)
 {
-    bool needs = strcmp(name, "verdict") == 0 || strcmp(name, "requests-recover") == 0;
+    bool needs = strcmp(name, "verdict") == 0 || strcmp(name, SPEC_OUTAGE_CHECK) == 0;
     for (uint32_t i = 0; i < CHECK_COUNT; i++) {
         needs = needs || (check_table[i].ops->needs_time && strcmp(check_table[i].name, name) == 0);
     }

@@ -11,7 +11,7 @@ services:
   web:
     image: "${IMAGE:?}"
     command: [sh, -c, '[ -e /data/ran ] && ${AGAIN:-true} || [ ! -e /data/ran ] && touch /data/ran && exec httpd -f -p 8080 -h /www']
-    volumes: [./site:/www, /data]
+    volumes: [./site:/www, ./site:/copy.d, /data]
     ports: ["80:8080", "443:443", "53:53/udp"]
     depends_on: [monitor]
   monitor: {image: box, privileged: true, command: [sleep, '999'], expose: [9000/tcp]}
@@ -80,7 +80,7 @@ outages: {partition: [], freshPowerLoss: false, minDuration: 1s, maxDuration: 2s
 END
 expect 0 -- squall shrink project/outages.yaml "${needed[@]}" --set system.compose.variables.AGAIN=false --seed 1 --max-runs 6 \
     --allow-processes -j1 -o elsewhere/small.yaml
-expect_json 0 '.[0].options.mounts["/www"] == ["./../project/site"]' -- groups elsewhere/small.yaml
+expect_json 0 '.[0].options.mounts | [.["/www"][0], .["/copy.d"][0]] | all(endswith("./../project/site"))' -- groups elsewhere/small.yaml
 expect_outcome 1 'claim("process.runs").status == 1' -- run elsewhere/small.yaml
 expect 0 '^faults:' '!^outages:' -- cat elsewhere/small.yaml
 
