@@ -82,6 +82,12 @@ static int compare_names(const FTSENT **left, const FTSENT **right)
     return strcmp((*left)->fts_name, (*right)->fts_name);
 }
 
+/* True for the files that the merge has just created (folder.h). */
+static bool is_of_merge(const char *name)
+{
+    return strcmp(name, ".lock") == 0 || text_glob("results.sqlite*", name);
+}
+
 /* A sentence that names the files below `source` that have changed since then, or "". */
 static const char *list_changes(const char *source, const char *since, struct arena *arena)
 {
@@ -101,6 +107,7 @@ static const char *list_changes(const char *source, const char *since, struct ar
             access(arena_printf(arena, "%s/results.sqlite", file->fts_path), F_OK) == 0) {
             (void)fts_set(walk, file, FTS_SKIP); /* mounts leave results out */
         } else if (file->fts_info == FTS_F && file->fts_statp->st_mtim.tv_sec >= start &&
+                   !is_of_merge(file->fts_name) &&
                    count++ < FILES_SHOWN) {
             const char *name = file->fts_level > 0 ? file->fts_path + strlen(source) : source;
             names = arena_printf(arena, "%s%s'%.80s'", names, count > 1 ? ", " : "",
