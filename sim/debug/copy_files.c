@@ -165,7 +165,7 @@ static void copy_entry(struct copy *copy, const struct node *node, const struct 
 static void copy_disk(struct copy *copy, const struct node *node, const struct fs_volume *volume)
 {
     struct disk *disk = volume != NULL ? volume->disk : node->disk;
-    const struct vec *listing = &disk_tree(disk, world_now(node->world))->listing;
+    const struct vec *listing = disk_directory_listing(disk_tree(disk, world_now(node->world)));
     for (uint32_t i = 0; i < listing->count; i++) {
         if (!disk_is_from_image(disk, i)) {
             copy_entry(copy, node, *(struct disk_name **)vec_at(listing, i), volume);

@@ -15,7 +15,7 @@
 #define PIECE_BYTES 65536
 #define LINE_BYTES  256
 
-bool git_bare_is_on(const struct disk *disk)
+bool git_bare_is_on(struct disk *disk)
 {
     static const char objects[] = "objects/";
     const char *name = NULL;
@@ -38,7 +38,7 @@ static bool read_line(const struct disk *disk, const char *name, char line[LINE_
     return is_there;
 }
 
-bool git_bare_tip(const struct disk *disk, char tip[GIT_BARE_NAME_SIZE])
+bool git_bare_tip(struct disk *disk, char tip[GIT_BARE_NAME_SIZE])
 {
     static const char link[] = "ref: ";
     char line[LINE_BYTES];
@@ -100,7 +100,7 @@ static bool copy_file(const struct disk *disk, const char *name, const char *fol
     return outfile_commit(&file, err);
 }
 
-bool git_bare_copy(const struct disk *disk, const char *folder, struct err *err)
+bool git_bare_copy(struct disk *disk, const char *folder, struct err *err)
 {
     static const char *const folders[] = {"objects", "refs"};
     const char *name = NULL;

@@ -10,10 +10,10 @@
 #define GIT_BARE_NAME_SIZE 41 /* hexadecimal digits, and a NUL */
 
 /* True if there is a repository at the root of the disk. */
-bool git_bare_is_on(const struct disk *disk);
+bool git_bare_is_on(struct disk *disk);
 /* Gets the commit id of HEAD. Returns false if there is no history. */
-bool git_bare_tip(const struct disk *disk, char tip[GIT_BARE_NAME_SIZE]);
+bool git_bare_tip(struct disk *disk, char tip[GIT_BARE_NAME_SIZE]);
 /* Copies the repository and all other files to a directory, as the page cache shows them. */
-bool git_bare_copy(const struct disk *disk, const char *folder, struct err *err);
+bool git_bare_copy(struct disk *disk, const char *folder, struct err *err);
 
 #endif

@@ -80,7 +80,7 @@ static void corrupt(struct disk_filter *filter, struct disk_call *call, uint32_t
 }
 
 /* Checks whether one of the fault's files already exists. */
-static void find_file(struct fault_process *process, const struct disk *disk)
+static void find_file(struct fault_process *process, struct disk *disk)
 {
     const char *name;
     for (uint32_t i = 0; (name = disk_list(disk, i)) != NULL; i++) {

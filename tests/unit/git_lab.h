@@ -46,7 +46,7 @@ __attribute__((format(printf, 2, 3))) static inline int git_lab_run(struct git_l
 }
 
 /* Copies all files of another disk next to r.git. */
-static inline void git_lab_add(const struct git_lab *lab, const struct disk *disk, const char *name)
+static inline void git_lab_add(const struct git_lab *lab, struct disk *disk, const char *name)
 {
     struct err err = {0};
     char path[80];
@@ -55,7 +55,7 @@ static inline void git_lab_add(const struct git_lab *lab, const struct disk *dis
 }
 
 /* Copies all files of the disk. They are many and small, so /dev/shm is used if possible. */
-static inline void git_lab_open(struct git_lab *lab, const struct disk *disk)
+static inline void git_lab_open(struct git_lab *lab, struct disk *disk)
 {
     snprintf(lab->folder, sizeof(lab->folder), "%s/squall-git-XXXXXX",
              access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp");

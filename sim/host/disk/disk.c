@@ -707,7 +707,7 @@ struct disk_directory *disk_tree(struct disk *disk, int64_t now_ns)
     return &disk->directory;
 }
 
-const char *disk_list(const struct disk *disk, uint32_t index)
+const char *disk_list(struct disk *disk, uint32_t index)
 {
     return disk_directory_list(&disk->directory, index);
 }

@@ -114,7 +114,7 @@ struct disk_inode *disk_file_inode(const struct disk *disk, sq_file file);
 /* The names and, through them, the inodes. Changes to them are dated `now_ns`. */
 struct disk_directory *disk_tree(struct disk *disk, int64_t now_ns);
 /* As struct sq_disk_ops.list. */
-const char *disk_list(const struct disk *disk, uint32_t index);
+const char *disk_list(struct disk *disk, uint32_t index);
 /* True if that entry of the list is an unchanged file or a directory of a container's image or of
  * its mounts. No fault reaches it, and disk_glance cannot read it. */
 bool disk_is_from_image(const struct disk *disk, uint32_t index);

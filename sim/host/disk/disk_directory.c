@@ -19,8 +19,8 @@
  * it, as fsck would move it out of sight.
  *
  * The listing is in the order in which entries were created. A rename onto an existing name
- * takes over that entry; onto a new one it makes an entry at the end. The listing is sorted by
- * the numbers of the changes, so an entry is found in it by bisection. */
+ * takes over that entry; onto a new one it makes an entry at the end. A removal leaves a gap,
+ * so that it takes constant time. */
 #include "sim/host/disk/disk_directory_names.h"
 
 #define NAMES_MAX (UINT32_C(1) << 24)
@@ -73,6 +73,7 @@ void disk_directory_reset(struct disk_directory *directory)
     }
     map_clear(&directory->by_hash);
     vec_clear(&directory->listing);
+    directory->gaps = 0;
     vec_clear(&directory->changes);
     vec_clear(&directory->scratch);
     directory->change_head = 0;
@@ -183,6 +184,7 @@ void directory_attach(struct disk_name *name)
         parent->children->previous_child = name;
     }
     parent->children = name;
+    parent->additions++;
     parent->subdirectories += disk_inode_is_directory(name->cached) ? 1 : 0;
     name->cached->links++;
     name->cached->entry = name;
@@ -213,7 +215,7 @@ void disk_directory_label_all(const struct disk_directory *directory)
 {
     for (uint32_t i = 0; i < directory->listing.count; i++) {
         const struct disk_name *name = name_at(&directory->listing, i);
-        if (name->cached->entry == name) {
+        if (name != NULL && name->cached->entry == name) {
             label(name);
         }
     }
@@ -224,35 +226,48 @@ static void find_other_entry(const struct disk_directory *directory, struct disk
 {
     for (uint32_t i = 0; inode->entry == NULL; i++) {
         struct disk_name *name = name_at(&directory->listing, i);
-        inode->entry = name->cached == inode ? name : NULL;
+        inode->entry = name != NULL && name->cached == inode ? name : NULL;
     }
     label(inode->entry);
 }
 
-/* Index in the listing of the first entry that is not older than `born`. */
-static uint32_t listing_index(const struct disk_directory *directory, uint64_t born)
+void directory_renumber(struct disk_directory *directory)
 {
-    uint32_t low = 0;
-    uint32_t high = directory->listing.count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (name_at(&directory->listing, middle)->cached_born < born) {
-            low = middle + 1;
-        } else {
-            high = middle;
+    struct disk_name **names = directory->listing.items;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < directory->listing.count; i++) {
+        if (names[i] != NULL) {
+            names[i]->listed = count;
+            names[count++] = names[i];
         }
     }
-    return low;
+    directory->listing.count = count;
+    directory->gaps = 0;
+}
+
+const struct vec *disk_directory_listing(struct disk_directory *directory)
+{
+    if (directory->gaps > 0) {
+        directory_renumber(directory);
+    }
+    return &directory->listing;
+}
+
+static void enlist(struct disk_directory *directory, struct disk_name *name)
+{
+    if (directory->gaps > directory->listing.count / 2 || directory->listing.count == NAMES_MAX) {
+        directory_renumber(directory);
+    }
+    name->listed = directory->listing.count;
+    vec_append(&directory->listing, &name);
 }
 
 static void unlist(struct disk_directory *directory, const struct disk_name *name)
 {
-    struct vec *listing = &directory->listing;
-    uint32_t index = listing_index(directory, name->cached_born);
-    ASSERT(name_at(listing, index) == name);
-    struct disk_name **names = listing->items;
-    memmove(names + index, names + index + 1, (listing->count - index - 1) * sizeof(*names));
-    listing->count--;
+    struct disk_name **slot = vec_at(&directory->listing, name->listed);
+    ASSERT(*slot == name);
+    *slot = NULL;
+    directory->gaps++;
 }
 
 void directory_set_cached(struct disk_directory *directory, struct disk_name *name,
@@ -264,7 +279,7 @@ void directory_set_cached(struct disk_directory *directory, struct disk_name *na
     }
     if (before == NULL && inode != NULL) {
         name->cached_born = born;
-        vec_append(&directory->listing, &name);
+        enlist(directory, name);
     } else if (before != NULL && inode == NULL) {
         unlist(directory, name);
     }
@@ -581,9 +596,9 @@ void disk_directory_path(struct disk_place place, bool is_directory,
     memmove(path, path + start, DISK_NAME_BYTES_MAX + 1 - start);
 }
 
-const char *disk_directory_list(const struct disk_directory *directory, uint32_t index)
+const char *disk_directory_list(struct disk_directory *directory, uint32_t index)
 {
-    if (index >= directory->listing.count) {
+    if (index >= disk_directory_listing(directory)->count) {
         return NULL;
     }
     struct disk_name *name = name_at(&directory->listing, index);

@@ -25,6 +25,7 @@ struct disk_name {
     struct disk_inode *durable;
     uint64_t cached_born; /* number of the change that created the entry */
     uint64_t durable_born;
+    uint32_t listed;  /* of a cached entry: its index in the listing */
     uint32_t changes; /* that mention it and are not durable */
     bool is_marked;   /* by who goes through the changes */
     char text[DISK_NAME_BYTES_MAX + 1];
@@ -64,7 +65,8 @@ struct disk_directory {
     struct disk_inode_table *inodes;
     struct arena *arena;
     struct map by_hash; /* hash of parent and text -> struct disk_name *, a chain */
-    struct vec listing; /* struct disk_name *: cached entries in order of cached_born */
+    struct vec listing; /* struct disk_name *: cached entries in order of cached_born, or NULL */
+    uint32_t gaps;      /* the NULLs in the listing */
     struct vec changes; /* struct disk_change; those before change_head are durable */
     struct vec scratch; /* struct disk_name * */
     struct disk_name *free;
@@ -121,7 +123,9 @@ void disk_directory_exchange(struct disk_directory *directory, struct disk_name 
                              struct disk_name *to);
 /* The path of the index-th entry of the whole tree; NULL past the end. That of a directory ends
  * with a slash. */
-const char *disk_directory_list(const struct disk_directory *directory, uint32_t index);
+const char *disk_directory_list(struct disk_directory *directory, uint32_t index);
+/* The listing without gaps. Removing an entry leaves a NULL, and moves no other entry. */
+const struct vec *disk_directory_listing(struct disk_directory *directory);
 /* The path of a place from the root, for faults and traces. A longer one loses its beginning. */
 void disk_directory_path(struct disk_place place, bool is_directory,
                          char path[DISK_NAME_BYTES_MAX + 1]);

@@ -203,6 +203,7 @@ static void remove_orphans(struct disk_directory *directory)
 
 void disk_directory_revert(struct disk_directory *directory)
 {
+    directory_renumber(directory);
     for (uint32_t i = 0; i < directory->listing.count; i++) {
         directory_detach(name_at(&directory->listing, i));
     }
@@ -226,6 +227,7 @@ void disk_directory_revert(struct disk_directory *directory)
         }
     }
     vec_sort(&directory->listing, compare_born);
+    directory_renumber(directory);
     while (disk_directory_pending(directory) > 0) {
         directory_release_change(directory, disk_directory_change(directory, 0));
         directory->change_head++;

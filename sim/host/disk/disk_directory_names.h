@@ -17,6 +17,8 @@ void directory_release_if_unused(struct disk_directory *directory, struct disk_n
 /* Adds a cached entry to its directory, and counts it as a link of its inode. */
 void directory_attach(struct disk_name *name);
 void directory_detach(const struct disk_name *name);
+/* Closes the gaps of the listing, and tells each entry its index. */
+void directory_renumber(struct disk_directory *directory);
 /* Points the cached entry to `inode` (NULL: removes it). */
 void directory_set_cached(struct disk_directory *directory, struct disk_name *name,
                           struct disk_inode *inode, uint64_t born);

@@ -121,6 +121,7 @@ struct disk_inode {
     uint32_t subdirectories;
     struct disk_name *entry;    /* one of its names; NULL: it has none, or it is the root */
     struct disk_name *children; /* of a directory */
+    uint64_t additions;         /* of a directory: how many entries it has ever got */
     struct fs_window *window;   /* its memory mappings (fs/fs_map.c); NULL: there are none */
     bool bypassed_window;       /* the content may have a change that the window lacks */
     char label[DISK_NAME_BYTES_MAX + 1]; /* the last path it had */

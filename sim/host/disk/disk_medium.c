@@ -86,6 +86,7 @@ bool disk_glance(const struct disk *disk, const char *name, struct disk_glance *
 
 bool disk_is_from_image(const struct disk *disk, uint32_t index)
 {
+    ASSERT(disk->directory.gaps == 0); /* the caller has just listed the entry */
     const struct disk_name *name = *(struct disk_name **)vec_at(&disk->directory.listing, index);
     const struct disk_origin *origin = &name->cached->origin;
     return disk_inode_is_directory(name->cached) ? origin->inode != 0 || origin->stamp != 0

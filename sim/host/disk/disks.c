@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 
-static const struct disk *disk_of(const struct world *world, sq_node node)
+static struct disk *disk_of(const struct world *world, sq_node node)
 {
     ASSERT(node < world->node_count);
     return world->nodes[node].disk;

@@ -61,7 +61,7 @@ static struct disk_name *listed_at(const struct fs *fs, uint32_t index)
 static void detach_all(struct fs *fs, bool is_stale[FS_POINTS_MAX])
 {
     struct fs_container *container = fs->container;
-    for (uint32_t i = fs->tree->listing.count; i-- > 0;) {
+    for (uint32_t i = disk_directory_listing(fs->tree)->count; i-- > 0;) {
         struct disk_name *name = listed_at(fs, i);
         struct disk_inode *inode = name->cached;
         const uint32_t index = inode->origin.mount;
@@ -83,7 +83,7 @@ static void detach_all(struct fs *fs, bool is_stale[FS_POINTS_MAX])
 static void discard(struct fs *fs, const bool is_stale[FS_POINTS_MAX])
 {
     disk_directory_settle(fs->tree, fs->tree->sequence);
-    for (uint32_t i = fs->tree->listing.count; i-- > 0;) {
+    for (uint32_t i = disk_directory_listing(fs->tree)->count; i-- > 0;) {
         if (is_stale[listed_at(fs, i)->parent->origin.mount]) {
             disk_directory_erase(fs->tree, listed_at(fs, i));
         }

@@ -297,7 +297,7 @@ const char *fs_path_of_inode(struct fs *fs, const struct disk_inode *inode)
  * find their libraries and their mode of operation from /proc/self/exe. */
 static const struct disk_name *name_of_file(const struct fs *fs, const struct fs_file *file)
 {
-    for (uint32_t i = fs->tree->listing.count; i-- > 0;) {
+    for (uint32_t i = disk_directory_listing(fs->tree)->count; i-- > 0;) {
         const struct disk_name *name = *(struct disk_name **)vec_at(&fs->tree->listing, i);
         if (name->cached == file->inode && name->parent->serial == file->name.directory &&
             strcmp(name->text, file->name.text) == 0) {

@@ -177,7 +177,7 @@ static void renew(struct fs_volume *volume, const struct node *node, const struc
     struct disk_directory *tree = &volume->disk->directory;
     disk_use_spec(volume->disk, fs_memory_spec(node, point));
     disk_directory_settle(tree, tree->sequence);
-    for (uint32_t i = tree->listing.count; i-- > 0;) {
+    for (uint32_t i = disk_directory_listing(tree)->count; i-- > 0;) {
         disk_directory_erase(tree, *(struct disk_name **)vec_at(&tree->listing, i));
     }
     tree->root->attributes = (struct disk_attributes){.mode = S_IFDIR | point->mode,

@@ -161,7 +161,7 @@ static void wipe(struct fs_volume *volume, const struct node *node, const struct
     struct disk_directory *tree = &volume->disk->directory;
     for (bool has_erased = true; has_erased;) {
         has_erased = false;
-        for (uint32_t i = tree->listing.count; i-- > 0;) {
+        for (uint32_t i = disk_directory_listing(tree)->count; i-- > 0;) {
             struct disk_name *name = *(struct disk_name **)vec_at(&tree->listing, i);
             if (is_among(name->cached->authors.creator, nodes) && name->cached->children == NULL) {
                 disk_directory_erase(tree, name);
