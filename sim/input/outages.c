@@ -13,6 +13,7 @@
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)
 
+/* A power loss discards all unsynced data, so that one seed decides. The random case tears it. */
 static const struct kind {
     const char *key; /* below `outages` */
     const char *prefix;
@@ -26,8 +27,8 @@ static const struct kind {
                            "kind: NodeChaos, action: power-loss, unsynced: lost", true},
     [OUTAGE_RECREATE] = {"recreate", "recreate",
                          "kind: NodeChaos, action: kill, recreate: true, gracePeriod: 10s", true},
-    [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss", "kind: NodeChaos, action: power-loss",
-                      true},
+    [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss",
+                      "kind: NodeChaos, action: power-loss, unsynced: lost", true},
 };
 
 /* ------------------------------------------------------------------------------ reading the tree
@@ -339,6 +340,26 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
     return with_start(fault, tree, outage, arena);
 }
 
+/* Messages about the generated fault point to the key `outages`. */
+/* NOLINTNEXTLINE(misc-no-recursion): a fault has three levels */
+static const struct yaml_node *placed(const struct yaml_node *node, struct spec_place place,
+                                      struct arena *arena)
+{
+    struct yaml_node *copy = arena_memdup(arena, node, sizeof(*node));
+    const size_t size = sizeof(const struct yaml_node *);
+    const struct yaml_node **items = arena_alloc_array(arena, node->count + 1, size);
+    const struct yaml_node **keys = arena_alloc_array(arena, node->count + 1, size);
+    for (uint32_t i = 0; i < node->count; i++) {
+        items[i] = placed(node->items[i], place, arena);
+        keys[i] = node->kind == YAML_MAPPING ? placed(node->keys[i], place, arena) : NULL;
+    }
+    copy->place = place;
+    copy->is_converted = true;
+    copy->items = items;
+    copy->keys = node->kind == YAML_MAPPING ? keys : NULL;
+    return copy;
+}
+
 /* Leaves the files of the first boot unsynced until the fault. */
 static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, struct arena *arena)
 {
@@ -369,8 +390,18 @@ const struct yaml_node *outages_expand(const struct yaml_node *tree, struct aren
         return tree;
     }
     const struct yaml_node **faults = arena_alloc_array(arena, 1, sizeof(const struct yaml_node *));
-    faults[0] = fault_of(tree, outage, arena);
+    faults[0] = placed(fault_of(tree, outage, arena), yaml_find(tree, "outages")->place, arena);
     tree = with(arena, with(arena, tree, "faultMix", NULL), "swarm", NULL);
     tree = with(arena, tree, "faults", yaml_sequence_new(arena, faults[0]->place, faults, 1));
     return outage->kind == OUTAGE_FRESH ? with_fresh_disks(tree, arena) : tree;
+}
+
+const struct yaml_node *outages_keep_case(const struct yaml_node *before,
+                                          const struct yaml_node *after, struct arena *arena)
+{
+    const struct yaml_node *name = yaml_find(yaml_find(before, "outages"), "case");
+    const struct yaml_node *outages = yaml_find(after, "outages");
+    return name == NULL || outages == NULL || yaml_find(outages, "case") != NULL
+               ? after
+               : with(arena, after, "outages", with(arena, outages, "case", name));
 }

@@ -31,5 +31,8 @@ int64_t outages_limit_ns(const struct yaml_node *tree);
 const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena);
 /* Returns the tree as its case runs it. */
 const struct yaml_node *outages_expand(const struct yaml_node *tree, struct arena *arena);
+/* A setting has replaced the whole key. The configuration must keep its case. */
+const struct yaml_node *outages_keep_case(const struct yaml_node *before,
+                                          const struct yaml_node *after, struct arena *arena);
 
 #endif

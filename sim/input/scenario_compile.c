@@ -97,6 +97,7 @@ static const struct yaml_node *apply_some(const struct scenario *scenario,
                        err_kind_or(&err, MISTAKE_INVALID_PATH), "%s", err.text);
             return NULL;
         }
+        next = strcmp(setting->path, "outages") == 0 ? outages_keep_case(tree, next, arena) : next;
         tree = without_rival(next, setting->path, arena);
     }
     return tree;

@@ -442,6 +442,19 @@ contexts:
   - {keys: "*.faultModel.actions[].name", values: [first, second, third]}
   - {keys: "*.faultModel.actions[].value", values: [node]}
   - {keys: "*.faultModel.actions[].unless", values: [reads=log, reads=lease]}
+  - keys: "outages.*"
+    with:
+      system: {groups: [{name: store, model: quorum, nodes: 3}]}
+      time.limit: 24s
+      load.*.rate: 3/s
+      faults: null
+      outages: {kill: [], partition: [], powerLoss: [], minDuration: 1s, maxDuration: 2s, within: 1s}
+  - {keys: "outages.{kill,partition,powerLoss,recreate}", values: [[store]]}
+  - {keys: "outages.{freshPowerLoss,minDuration,maxDuration,case}", with: {outages.kill: all}}
+  - {keys: outages.minDuration, values: [2s]}
+  - {keys: outages.maxDuration, values: [1s]}
+  - {keys: outages.within, with: {faultMix: {enabled: true}}, values: [1500ms]}
+  - {keys: outages.case, values: [kill-store]}
   - {keys: faultMix.enabled, with: {faultMix: {enabled: false}}, values: [true]}
   - keys: "system.groups[].faultModel"
     with: {system: {groups: [{name: store, model: quorum, nodes: 3}]}}
@@ -883,6 +896,8 @@ exceptions:
     reason: They name or describe something.
   - keys: "expect expect.verdict checks[].always.returns checks[].eventually.after"
     reason: The only possible value is the default.
+  - keys: outages.recreate
+    reason: It needs an image, which tests/cli/import_compose.sh has.
   - keys: "baseline.*"
     reason: They apply only with --baseline, which is no key.
   - keys: "system.programPath model.process.programPath"

@@ -434,6 +434,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_checks(&build);
     no_effect_check_consistency(&build);
     build_judging(&build);
+    build_outages_check_question(&build);
     build_check_spares(&build);
     build_boots(&build);
     build_baseline(&build);

@@ -127,12 +127,18 @@ void build_outages(struct build *build)
                        "the cases of 'outages' need a limit of at least %s: raise or remove it",
                        units_format_duration(limit_ns, text, sizeof(text)));
     }
-    if (view_has(build->root, "metastability")) {
-        build_complain(build, build->root, "metastability", MISTAKE_INCONSISTENT_VALUES,
-                       "a scenario cannot have both 'outages' and 'metastability': remove one");
-    }
     build->spec->outage = outages_case(build->root.node, build->arena);
     if (build->spec->outage == NULL && build->diag->count == 0) {
         refuse_case(build, view);
+    }
+}
+
+void build_outages_check_question(struct build *build)
+{
+    const struct run_spec *spec = build->spec;
+    if (spec->outage != NULL && (spec->metastability.is_asked || spec->fleet.is_asked)) {
+        build_complain(build, build->root, "outages", MISTAKE_INCONSISTENT_VALUES,
+                       "%s chooses its own runs, so it cannot have 'outages': remove one of them",
+                       spec->fleet.is_asked ? "an availability estimate" : "a recovery test");
     }
 }

@@ -8,5 +8,7 @@
 
 /* Call it after build_system, and before the faults are read. */
 void build_outages(struct build *build);
+/* Call it after build_judging. */
+void build_outages_check_question(struct build *build);
 
 #endif
