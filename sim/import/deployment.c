@@ -426,6 +426,7 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         struct service *service = &deployment->services[i];
         const struct survey_node node = node_of(survey, service);
         service->has_data_outside_volumes |= node.has_data_outside_volumes;
+        service->listening_port = node.ports[0];
         if (node.has_completed) {
             service->is_job = true;
             service->no_load = why_no_load(deployment, service);

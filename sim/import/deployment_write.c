@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#define SETTLE         "35s" /* the kernel writes back a file after 30 s */
+#define SETTLE         "40s" /* the kernel writes back a file after 30 to 35 s */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
 #define NO_SUCH_CLASS  4  /* HTTP statuses for a request that the service does not serve */
@@ -108,8 +108,10 @@ static struct outline *add_load(const struct deployment *deployment, const struc
 
 static void put_client(struct outline *scenario)
 {
-    outline_put(scenario, "client", "{timeout: 3s, deadline: 3s, retry: {maxAttempts: 1}}",
-                "no retries, so that every failure shows");
+    if (outline_find(scenario, "load") != NULL) {
+        outline_put(scenario, "client", "{timeout: 3s, deadline: 3s, retry: {maxAttempts: 1}}",
+                    "no retries hide a failure");
+    }
 }
 
 void deployment_write_survey(const struct deployment *deployment, struct outline *scenario)
@@ -246,7 +248,7 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
         if (service->store.kind == STORE_OTHER) {
             power = arena_printf(deployment->arena, "%s, %s", power, name);
         }
-        if (service->has_data_outside_volumes) {
+        if (service->has_data_outside_volumes && service->store.primary == NULL) {
             recreate = arena_printf(deployment->arena, "%s, %s", recreate, name);
         }
     }
@@ -303,12 +305,7 @@ static void add_lines(const struct deployment *deployment, const struct service 
     const char *own = service->found_cluster != NULL ? "cluster: null, " : "";
     struct outline *options = outline_new(arena);
     struct service guess = *service;
-    const struct survey *survey = &deployment->survey;
-    guess.ports[0] = service->port_count > 0 ? service->ports[0] : service->health_port;
-    for (uint32_t i = 0; i < survey->node_count && guess.ports[0] == 0; i++) {
-        const struct survey_node *node = &survey->nodes[i];
-        guess.ports[0] = is_same(node->group, service->name) ? node->ports[0] : 0;
-    }
+    guess.ports[0] = service->health_port != 0 ? service->health_port : service->listening_port;
     if (service->store.kind == STORE_OTHER && service->no_load != NULL) {
         add_line(out, "     ",
                  arena_printf(arena,
@@ -335,6 +332,12 @@ static void add_lines(const struct deployment *deployment, const struct service 
              arena_printf(arena, "system.groups: %s: {%soptions: %s}", name, own, text_of(&flow)));
     add_line(out, "     ", arena_printf(arena, "load: %s: {target: %s, rate: 2/s}", load, name));
     text_release(&flow);
+}
+
+/* False for a worker. */
+static bool may_listen(const struct deployment *deployment, const struct service *service)
+{
+    return deployment->survey.nodes == NULL || service->listening_port != 0;
 }
 
 /* Why the data of a store is not checked. NULL: it is, or the service is no store. */
@@ -380,7 +383,8 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
         }
         add_line(out, "   ", text_of(&line));
         text_release(&line);
-        if (service->store.primary == NULL && !service->store.is_sentinel) {
+        if (service->store.primary == NULL && !service->store.is_sentinel &&
+            (unchecked != NULL || may_listen(deployment, service))) {
             add_lines(deployment, service, out);
         }
     }

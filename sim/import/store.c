@@ -19,17 +19,20 @@ static const struct server {
     uint16_t port;
     const char *images;   /* last parts of their names, each between spaces */
     const char *programs; /* likewise */
+    const char *signs;    /* likewise: words of a command that no other program has */
+    const char *client;   /* of its health check */
 } servers[] = {
     {STORE_REDIS, "redis", 6379, " redis valkey redis-stack redis-stack-server ",
-     " redis-server valkey-server "},
+     " redis-server valkey-server ", " --appendonly --requirepass --replicaof --slaveof ",
+     "redis-cli"},
     {STORE_POSTGRES, "postgres", 5432, " postgres postgresql postgis pgvector timescaledb ",
-     " postgres "},
-    {STORE_ETCD, "etcd", 2379, " etcd ", " etcd "},
+     " postgres ", "", "pg_isready"},
+    {STORE_ETCD, "etcd", 2379, " etcd ", " etcd ", " --listen-client-urls ", "etcdctl"},
     {STORE_OTHER, NULL, 0,
      " mysql mariadb percona mongo mongodb cassandra scylla couchdb cockroach rabbitmq kafka "
      "cp-kafka redpanda zookeeper cp-zookeeper elasticsearch opensearch minio influxdb "
      "clickhouse-server neo4j consul ",
-     ""},
+     "", "", ""},
 };
 
 struct reader {
@@ -353,6 +356,21 @@ static struct store read_store(const struct reader *reader, const struct server 
     return store;
 }
 
+/* True if the health check runs this client, and names no other host. */
+static bool checks_itself(const struct reader *reader, const char *client)
+{
+    const struct yaml_node *test = yaml_find(yaml_find(reader->options, "healthcheck"), "test");
+    bool is_found = false;
+    for (const char **word = store_words(test, reader->arena); *word != NULL; word++) {
+        is_found |= strcmp(base_name(*word), client) == 0;
+        if (strcmp(*word, "-h") == 0 && !is_word(word[1], "localhost") &&
+            !is_word(word[1], "127.0.0.1")) {
+            return false;
+        }
+    }
+    return is_found;
+}
+
 /* A server's image also runs clients and jobs, which have another command. */
 static bool runs_server(const struct reader *reader, const struct server *server)
 {
@@ -369,9 +387,12 @@ static bool runs_server(const struct reader *reader, const struct server *server
                                 text_glob("*entrypoint.sh", words[i - 1]) ||
                                 strchr(words[i], '-') != NULL ||
                                 (has_image && i == 2 && text_glob("-*c", words[1]));
-        runs |= is_program && is_listed(reader, server->programs, base_name(words[i]));
+        const char *flag = arena_strndup(reader->arena, words[i], strcspn(words[i], "="));
+        runs |= (is_program && is_listed(reader, server->programs, base_name(words[i]))) ||
+                is_listed(reader, server->signs, flag);
     }
-    return runs;
+    return runs || (strstr(image, server->protocol != NULL ? server->protocol : " ") != NULL &&
+                    checks_itself(reader, server->client));
 }
 
 static bool has_volume(const struct reader *reader)
