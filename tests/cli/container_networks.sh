@@ -43,7 +43,8 @@ seeds: 1
 END
 }
 fault() { echo "{name: $1, kind: NodeChaos, selector: {group: $1}, $2}"; }
-replay() { squall replay shop.yaml --allow-processes --seed "${seed:-1}" --program-log "$@"; }
+replay() { replay_seed 1 "$@"; }
+replay_seed() { squall replay shop.yaml --allow-processes --program-log --seed "$@"; }
 
 # ---------------------------------------------------------------------------------------- stopped containers
 limit=100s own='extra_hosts: ["host:host-gateway"]' project 'db=$(address db) other=$(address other) end=$(($(date +%s) + 95))
@@ -88,7 +89,7 @@ host_names()
     project '' "$(fault db "action: restart, at: 1s, $2")" <<END
   db: {image: box, command: [sh, -c, 'echo "name \$\$(hostname) \$\$(address \$\$HOSTNAME)"; exec sleep 99'], $1}
 END
-    replay | grep -oE 'name [0-9a-f]{12} 172' | sort -u | wc -l
+    replay_seed 1 | grep -oE 'name [0-9a-f]{12} 172' | sort -u | wc -l
 }
 holds 'a recreated container has a new ID' test "$(host_names '' 'recreate: true')" = 2
 holds 'a restarted container keeps its ID' test "$(host_names '' 'recreate: false')" = 1
@@ -97,18 +98,20 @@ holds 'a stated host name stays' test "$(host_names 'hostname: 0123456789ab' 're
 limit=2s project 'for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo "order $(address api | xargs)"; done' <<'END'
   api: {image: box, command: [sleep, '99'], scale: 3}
 END
-orders() { seed=$1 replay | grep -o 'order .*'; }
+orders() { replay_seed "$1" | grep -o 'order .*'; }
 orders 1 >first
 holds 'each replica comes first in some answer' test "$(cut -d' ' -f2 first | sort -u | wc -l)" = 3
 holds 'a seed repeats its order' test "$(orders 1)" = "$(cat first)"
 holds 'another seed has another order' test "$(orders 2)" != "$(cat first)"
 
-limit=3s own='links: ["web:linked"]' project 'sleep 1; ask service web-1; ask link linked; ask network web.shop_default
+limit=3s own='links: ["web:linked"], hostname: own, extra_hosts: ["own:127.0.0.5"]' project 'sleep 1; head -7 /etc/hosts
+ask service web-1; ask link linked; ask network web.shop_default
 ask container shop-web-1; nslookup $(address web) | grep -o "name = .*"' <<'END'
   web: {image: box, command: [serve, web]}
   web-1: {image: box, command: [serve, web-1]}
 END
-expect 0 'service 0 web-1$' 'link 0 web$' 'network 0 web$' 'container 0 web$' 'name = shop-web-1.shop_default' -- replay
+expect 0 'service 0 web-1$' 'link 0 web$' 'network 0 web$' 'container 0 web$' 'name = shop-web-1.shop_default' \
+    '::1.localhost' '127.0.0.5.own' -- replay
 
 # The node of a single service is also SERVICE-1.
 project '' '{name: k, kind: NodeChaos, action: kill, selector: {node: test-1}, at: 1s, duration: 1s}' </dev/null

@@ -110,6 +110,7 @@ services:
   secrets.target: [s, options.mounts./run/secrets/s, [./file]]
 networks:
   name: [n, options.networks, {n: []}]
+  external: [true, options.networks, {x: []}]
   ipam: [{ipam: {config: [{subnet: 172.20.0.0/24}]}}, options.networks, {x: [172.20.0.0/24, name=shop_x]}]
 volumes:
   name: [{name: n, driver: local}, options.mounts./x, [volume]]

@@ -805,7 +805,7 @@ contexts:
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
   - {keys: "system.programPath model.process.programPath", values: [[/usr/bin]]}
-  - keys: "model.process.{hostname,containerName,aliases,networks,extraHosts,links,dynamicAddress}"
+  - keys: "model.process.{hostname,containerName,aliases,networks,extraHosts,links,ports,dynamicAddress}"
     with: {system.options.command: [sh, -c, 'getent hosts more "$(uname -n)" n2 >&2; exec "$0"', ./node]}
   - keys: model.process.openFiles
     with: {system.options.command: [sh, -c, 'ulimit -n >&2; exec "$0"', ./node]}

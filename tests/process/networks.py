@@ -61,12 +61,12 @@ def call(host, source=''):
     return replies[0]
 
 
-def broadcast(source):
+def broadcast(source, destination='255.255.255.255'):
     names = []
     with socket.socket(type=socket.SOCK_DGRAM) as client:
         client.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
         client.bind((source, 0))
-        client.sendto(b'?', ('255.255.255.255', 80))
+        client.sendto(b'?', (destination, 80))
         client.settimeout(0.02)
         try:
             while True:
@@ -135,6 +135,7 @@ def check_routes():
     for address in '192.168.5.5', '192.168.5.2', '10.0.0.6':  # the second one is the database's
         same(call(address), None)
     same(broadcast(''), ['Web.shop.example', 'worker1', 'worker2'])
+    same(broadcast('', '172.20.0.255'), ['Web.shop.example', 'worker1', 'worker2'])
     same(broadcast('10.0.0.1'), ['My_DB.v2-1', 'Web.shop.example'])
 
 

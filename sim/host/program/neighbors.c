@@ -14,7 +14,7 @@
 #define DELAY_NS     (5 * NS_PER_S)  /* delay_first_probe_time */
 #define PROBES_NS    (3 * NS_PER_S)  /* ucast_solicit or mcast_solicit, times retrans_time_ms */
 
-/* An address that the node has used while nobody had it. */
+/* An address that the node has used while no container had it. */
 struct entry {
     struct entry *next;
     uint32_t address;

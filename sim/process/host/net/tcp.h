@@ -45,7 +45,7 @@ struct stream *tcp_stream(struct process *process, uint32_t socket);
 /* A counter that grows when a connection with a program starts, fails or receives a message. */
 uint64_t tcp_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. False: it was refused
- * at once. */
+ * immediately. */
 bool tcp_send_request(struct process *process, uint32_t socket);
 /* Asks the peer whether it still has the connection. */
 void tcp_send_probe(struct process *process, uint32_t socket);

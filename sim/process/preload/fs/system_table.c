@@ -97,9 +97,11 @@ static void put_host(struct system_text *text, const struct shm_host *host, stru
     put(text, "\n");
 }
 
-/* A name in this file never reaches the name server. */
+/* A name in this file never reaches the name server. Docker puts the extra hosts before the
+ * container's own name, so that they can override it. */
 static void write_hosts(struct system_text *text)
 {
+    const char *extra = shm->hosts.extra != 0 ? shm->hosts.names + shm->hosts.extra : "";
     for (uint32_t i = 0; i < shm->hosts.count; i++) {
         const struct shm_host *host = &shm->hosts.host[i];
         if (shm->dns.lists_nodes || host->node == shm_hosts_own(&shm->hosts)->node) {
@@ -108,6 +110,7 @@ static void write_hosts(struct system_text *text)
                 put(text, "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\n"
                           "ff00::0\tip6-mcastprefix\nff02::1\tip6-allnodes\n"
                           "ff02::2\tip6-allrouters\n");
+                put(text, extra);
             } else if (shm->dns.has_ipv6) {
                 put_host(text, host, shm_address_ipv6_of(host->address));
             }
@@ -117,7 +120,7 @@ static void write_hosts(struct system_text *text)
         put_host(text, shm_hosts_own(&shm->hosts),
                  shm_address_from_ipv4(shm->hosts.others[i].address));
     }
-    put(text, shm->hosts.extra != 0 ? shm->hosts.names + shm->hosts.extra : "");
+    put(text, shm->has_image ? "" : extra);
 }
 
 static void put_setting(struct system_text *text, const char *keyword, const char *value)
