@@ -175,8 +175,10 @@ bool report_write(struct results *results, const struct report_options *options,
     take_names(&data, options->outcome);
     char version[64];
     struct err missing = {0};
-    struct plot_context context = {
-        .data = &data, .outcome = options->outcome, .folder = options->folder, .format = options->format};
+    struct plot_context context = {.data = &data,
+                                   .outcome = options->outcome,
+                                   .folder = options->folder,
+                                   .format = options->format};
     vec_init(&context.figures, sizeof(struct plot_figure), FIGURES_MAX);
     vec_init(&context.notes, sizeof(const char *), NOTES_MAX);
     context.has_gnuplot = gnuplot_version(version, sizeof(version), &missing);

@@ -166,16 +166,20 @@ static bool counts(const struct stream *stream, const struct series *series)
     return kind_recovery_is_short(&question, count, stream->baseline);
 }
 
+/* A quarter of the usual distance between failures, so that those rarely prolong a series. Two
+ * further failures allow for a baseline that was lucky. */
+static int64_t series_gap(const struct stream *stream)
+{
+    const int64_t usual = usual_failures(stream);
+    const int64_t gap = (int64_t)stream->baseline.judged / (4 * (usual + 2));
+    return usual == 0 ? SERIES_GAP_MAX : min_i64(max_i64(gap, SERIES_GAP_MIN), SERIES_GAP_MAX);
+}
+
 /* The last series that counts, among the requests since the first fault that start before
  * `until_ns`. Its `first` is that of the first such series. */
 static struct series last_series(const struct stream *stream, int64_t until_ns)
 {
-    const int64_t usual = usual_failures(stream);
-    const int64_t gap_max =
-        usual == 0
-            ? SERIES_GAP_MAX
-            : min_i64(max_i64((int64_t)stream->baseline.judged / (4 * usual), SERIES_GAP_MIN),
-                      SERIES_GAP_MAX);
+    const int64_t gap_max = series_gap(stream);
     const int64_t period_ns = until_ns > stream->times->end_ns ? stream->times->end_ns : 0;
     struct series found = {0};
     struct series open = {0};
@@ -226,7 +230,7 @@ static struct tail tail_of(const struct stream *stream, const struct series *ser
     return tail;
 }
 
-/* If some requests keep failing, the last few may succeed by chance. */
+/* If some requests keep failing, the last few may succeed at random. */
 static bool shows_end(const struct series *series, struct tail tail)
 {
     return tail.count >= TAIL_MIN && tail.count > 3 * series->gap;

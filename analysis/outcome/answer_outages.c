@@ -46,7 +46,7 @@ static const char *list_cases(struct answering *answering, const struct outage_r
         for (uint32_t k = i; k < review->case_count; k++) {
             if (!is_said[k] && matches(&review->cases[k]) &&
                 has_same_service(first, &review->cases[k])) {
-                *(const char **)vec_push(&kinds) = outage_kind_noun(review->cases[k].kind);
+                *(const char **)vec_push(&kinds) = outage_case_noun(&review->cases[k]);
                 is_said[k] = true;
             }
         }
@@ -62,6 +62,18 @@ static const char *list_cases(struct answering *answering, const struct outage_r
     vec_release(&groups);
     vec_release(&kinds);
     return list;
+}
+
+/* "in 3 of 9 configurations, " for the cells in which the claim's check failed. */
+static const char *with_failed_cells(struct answering *answering, const struct outcome_claim *claim)
+{
+    const uint32_t count = answering->outcome->cell_count;
+    bool *is_member = arena_alloc_array(answering->arena, count, sizeof(bool));
+    for (uint32_t cell = 0; cell < count; cell++) {
+        const struct check_row *row = judging_find_row(answering->judging, cell, claim->name);
+        is_member[cell] = cell == claim->cell || (row != NULL && row->violated > 0);
+    }
+    return answer_with_all(answering, is_member);
 }
 
 /* Cites the failed claims that earlier sentences cover, and states the first of the others. */
@@ -81,31 +93,36 @@ static void cite_failures(struct answering *answering)
         } else if (!has_others) {
             has_others = true;
             answer_cite(answering, OUTCOME_ASKS_CORRECTNESS, claim);
-            answer_say(answering, "%s%s", answer_with(answering, claim->cell),
+            answer_say(answering, "%s%s", with_failed_cells(answering, claim),
                        answer_failed_phrase(answering, claim->name));
         }
     }
 }
 
-/* Says what held in all cases. */
+/* Says what held in all cases, unless a run is missing, died or may have passed wrongly. */
 static void say_survival(struct answering *answering, const struct outage_review *review)
 {
     const struct outage_load *slowest = review->cases[0].slowest;
     bool is_kept = true;
     for (uint32_t i = 0; i < review->case_count; i++) {
         const struct outage_case *outage = &review->cases[i];
+        const struct outcome_cell *cell = &answering->outcome->cells[i];
+        if (cell->status == EXIT_UNKNOWN || cell->error > 0 || cell->runs == 0) {
+            return;
+        }
         slowest = outage_is_slower(outage->slowest, slowest) ? outage->slowest : slowest;
         is_kept = is_kept && outage->data == DATA_KEPT;
     }
     if (slowest != NULL && slowest->worst.recovery == RECOVERY_IN_TIME) {
         const int64_t recovery_ns = slowest->worst.recovery_ns;
-        answer_say(answering, "requests recovered %s%s after %s%s",
-                   recovery_ns > 0 ? "within " : "at once",
-                   recovery_ns > 0 ? outage_seconds(answering->arena, recovery_ns) : "",
-                   review->case_count == 1
-                       ? "the outage"
-                       : arena_printf(answering->arena, "each of %u outages", review->case_count),
-                   is_kept ? ", and no acknowledged write was lost" : "");
+        answer_say(
+            answering, "requests recovered %s%s after %s%s",
+            recovery_ns > 0 ? "within " : "immediately",
+            recovery_ns > 0 ? outage_seconds(answering->arena, recovery_ns) : "",
+            review->case_count == 1
+                ? "the fault"
+                : arena_printf(answering->arena, "the faults of all %u cases", review->case_count),
+            is_kept ? ", and no acknowledged write was lost" : "");
     } else if (is_kept) {
         answer_say(answering, "no acknowledged write was lost");
     }

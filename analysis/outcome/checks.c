@@ -157,8 +157,9 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
         "select a node that holds data, start the load earlier, or run more seeds";
     const bool has_update = row->values[1].integer != 0;
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    /* An outage test kills every service. Its power losses test the data of the stores. */
-    if (spec->outage != NULL && spec->outage->kind == OUTAGE_KILL &&
+    /* An outage test also stops services without data. Its power losses test the stores. */
+    if (spec->outage != NULL && spec->outage->service != NULL &&
+        (spec->outage->kind == OUTAGE_KILL || !has_update) &&
         !spec_is_written(spec, spec->outage->service)) {
         return;
     }

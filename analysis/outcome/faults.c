@@ -460,7 +460,7 @@ static void take_time(struct judging *judging, uint32_t cell, const struct resul
 
 /* -------------------------------------------------------------------------------------- claims */
 
-/* An outage test asks which services matter, so a fault that nobody noticed is an answer. */
+/* An outage test asks which services matter, so a fault that no client noticed is an answer. */
 static bool is_outage_of_unused(const struct run_spec *spec, const struct effect *effect)
 {
     return spec->outage != NULL && spec->outage->service != NULL && effect->reach >= FAULT_BEGAN;

@@ -11,6 +11,7 @@
 #include "sim/spec/cluster.h"
 #include "sim/spec/computation.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/outage_test.h"
 
 #include <math.h>
 
@@ -325,8 +326,12 @@ static const char *doubted_by(struct judging *judging, uint32_t cell, const stru
     for (uint32_t i = 0; i < spec->check_count && !expects_violations(asked); i++) {
         const struct spec_check *check = &spec->checks[i];
         const struct check_row *row = judging_find_row(judging, cell, check->name);
+        /* One busy second after a restart cannot overload the light loads of an outage test. */
+        const bool may_overload = spec_is_outage_check(spec, check)
+                                      ? harm->late_ns > (double)check->within_ns
+                                      : harm->peak >= PEAK_OF_RECOVERY;
         if (check->word == SPEC_EVENTUALLY && row != NULL && row->violated == 0 &&
-            (harm->peak >= PEAK_OF_RECOVERY || harm->recovered_ns > (double)check->within_ns)) {
+            (may_overload || harm->recovered_ns > (double)check->within_ns)) {
             return arena_printf(arena, "the check '%s'", check->name);
         }
     }

@@ -38,7 +38,9 @@ static const char *with_loads(struct arena *arena, const struct outage_service *
     }
     const char *remark = "";
     if (has_http && on_http != IMPACT_NO_REQUEST && on_http < IMPACT_PARTIAL) {
-        remark = on_http == IMPACT_FAILOVER ? "; HTTP failed only briefly" : "; no HTTP load";
+        remark = on_http == IMPACT_FAILOVER ? "; HTTP failed only briefly"
+                 : on_http == IMPACT_SLOWER ? "; HTTP only slower"
+                                            : "; HTTP unaffected";
     }
     const char *noun = names.count == 1 ? "load" : "loads";
     const char *text = arena_printf(arena, "%s (%s %s%s)", service->name, noun,
@@ -73,7 +75,7 @@ static void add_roles(struct judging *judging, const struct outage_review *revie
         {ROLE_DEGRADED, "degraded", "Replicated, but some requests kept failing"},
         {ROLE_REDUNDANT, "redundant", "Survived thanks to other replicas"},
         {ROLE_NOT_NEEDED, "not-needed",
-         "No tested request needs these, so their outage proves nothing"},
+         "Not needed by any tested request, which is no proof of redundancy"},
     };
     struct arena *arena = &judging->outcome->arena;
     const char *unknown = list_role(arena, review, ROLE_UNKNOWN);
@@ -98,7 +100,7 @@ static const char *recovery_clause(struct arena *arena, const struct outage_load
     const int64_t recovery = slowest != NULL ? slowest->worst.recovery : RECOVERY_UNDECIDED;
     if (recovery == RECOVERY_IN_TIME) {
         return slowest->worst.recovery_ns == 0
-                   ? "requests recovered at once"
+                   ? "requests recovered immediately"
                    : arena_printf(arena, "requests recovered within %s",
                                   outage_seconds(arena, slowest->worst.recovery_ns));
     }
@@ -121,10 +123,10 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                                        [DATA_LOST] = "; data lost"};
     struct arena *arena = &judging->outcome->arena;
     const bool is_fresh = outage->kind == OUTAGE_FRESH;
+    const char *noun = outage_case_noun(outage);
     add_note(
         judging, is_fresh ? "fresh-power-loss" : "random",
-        arena_printf(arena, "%s%s: %s%s%s.",
-                     is_fresh ? "Power loss just after installation" : "Random faults",
+        arena_printf(arena, "%c%s%s: %s%s%s.", noun[0] - 'a' + 'A', noun + 1,
                      *outage->setting != '\0' ? arena_printf(arena, " (%s)", outage->setting) : "",
                      recovery_clause(arena, outage->slowest), data[outage->data],
                      outage->other_failure != NULL

@@ -23,6 +23,13 @@ const char *outage_kind_noun(enum spec_outage_kind kind)
     return nouns[kind];
 }
 
+const char *outage_case_noun(const struct outage_case *outage)
+{
+    return outage->kind == OUTAGE_RANDOM && strcmp(outage->spec->outage->name, "random") != 0
+               ? "scenario's own faults"
+               : outage_kind_noun(outage->kind);
+}
+
 const char *outage_seconds(struct arena *arena, int64_t ns)
 {
     return arena_printf(arena, "%.*fs", ns < 10 * NS_PER_S ? 1 : 0,
@@ -75,7 +82,7 @@ const char *outage_recovery_phrase(struct arena *arena, const struct outage_load
     const int64_t recovery = load != NULL ? load->worst.recovery : RECOVERY_UNDECIDED;
     if (recovery == RECOVERY_IN_TIME || recovery == RECOVERY_LATE) {
         return load->worst.recovery_ns == 0
-                   ? "at once"
+                   ? "immediate"
                    : arena_printf(arena, "%s%s", outage_seconds(arena, load->worst.recovery_ns),
                                   recovery == RECOVERY_LATE ? ", late" : "");
     }

@@ -114,35 +114,42 @@ enum outage_impact outage_impact_on(const struct outage_case *outage, uint32_t l
 
 /* ------------------------------------------------------------------------------------- traffic */
 
-/* cell, whether the caller is a load, caller, callee */
+/* cell, caller, callee */
 static void take_call(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct outage_case *outage = &((struct outage_case *)judging->context)[cell];
-    const uint32_t count = outage->spec->group_count;
-    const uint32_t caller = row->values[1].integer != 0
-                                ? count
-                                : spec_group_of_service(outage->spec, row->values[2].text);
-    const uint32_t callee = spec_group_of_service(outage->spec, row->values[3].text);
-    if (callee < count && (row->values[1].integer != 0 || caller < count)) {
-        outage->is_called[(size_t)(caller + 1) * count + callee] = true;
+    const size_t count = outage->spec->group_count;
+    const size_t caller = spec_group_of_service(outage->spec, row->values[1].text);
+    const size_t callee = spec_group_of_service(outage->spec, row->values[2].text);
+    if (caller < count && callee < count) {
+        outage->calls[(caller * count) + callee] = true;
     }
 }
 
-/* `is_called` is followed by a row of callees for each group, and one for the loads. */
-static void follow_calls(const struct outage_case *outage)
+/* Marks the groups that the marked ones call, directly or through others. */
+static void follow_calls(const struct outage_case *outage, bool *is_marked)
 {
     const size_t count = outage->spec->group_count;
-    bool *is_called = outage->is_called;
-    memcpy(is_called, is_called + (count + 1) * count, count);
     for (bool has_grown = true; has_grown;) {
         has_grown = false;
         for (size_t i = 0; i < count * count; i++) {
-            if (is_called[i / count] && is_called[count + i] && !is_called[i % count]) {
-                is_called[i % count] = true;
+            if (outage->calls[i] && is_marked[i / count] && !is_marked[i % count]) {
+                is_marked[i % count] = true;
                 has_grown = true;
             }
         }
     }
+}
+
+static void follow_loads(const struct outage_case *outage)
+{
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct spec_load *load = &outage->spec->loads[i];
+        outage->is_called[load->client.target_group] = true;
+        outage->is_written[load->client.target_group] |= spec_load_writes(load);
+    }
+    follow_calls(outage, outage->is_called);
+    follow_calls(outage, outage->is_written);
 }
 
 /* --------------------------------------------------------------------------------------- cases */
@@ -191,10 +198,16 @@ static void review_checks(struct judging *judging, uint32_t cell, struct outage_
     }
 }
 
-static void find_slowest(struct outage_case *outage)
+/* The check does not blame the system for a program that squall made fail. */
+static void find_slowest(const struct check_row *check, struct outage_case *outage)
 {
+    const bool is_violated = check != NULL && check->violated + check->known > 0;
     for (uint32_t i = 0; i < outage->spec->load_count; i++) {
-        const struct outage_load *load = &outage->loads[i];
+        struct outage_load *load = &outage->loads[i];
+        if (load->worst.recovery >= RECOVERY_LATE && !is_violated) {
+            load->worst.recovery = RECOVERY_UNDECIDED;
+            load->worst.recovery_ns = -1;
+        }
         if (load->is_measured &&
             (outage->slowest == NULL || outage_is_slower(load, outage->slowest))) {
             outage->slowest = load;
@@ -215,7 +228,9 @@ static struct outage_case *load_cases(struct judging *judging)
             .kind = spec->outage->kind,
             .setting = setting_of(arena, judging->outcome->cells[cell].name),
             .loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(struct outage_load)),
-            .is_called = arena_alloc_array(arena, (groups + 2) * groups, sizeof(bool))};
+            .calls = arena_alloc_array(arena, groups * groups, sizeof(bool)),
+            .is_called = arena_alloc_array(arena, groups, sizeof(bool)),
+            .is_written = arena_alloc_array(arena, groups, sizeof(bool))};
         for (uint32_t i = 0; i < spec->load_count; i++) {
             cases[cell].loads[i].spec = &spec->loads[i];
         }
@@ -223,15 +238,15 @@ static struct outage_case *load_cases(struct judging *judging)
     load_metrics(judging, cases);
     judging->context = cases;
     judging_ask(judging,
-                "SELECT cell_id, is_load, caller, callee FROM call_count WHERE sent>0 UNION SELECT "
-                "r.cell_id, h.is_load, h.caller, h.callee FROM run r CROSS JOIN hop h "
-                "USING(run_id) WHERE h.bytes_sent>0",
+                "SELECT cell_id, caller, callee FROM call_count WHERE sent>0 AND NOT is_load UNION "
+                "SELECT r.cell_id, h.caller, h.callee FROM run r CROSS JOIN hop h USING(run_id) "
+                "WHERE h.bytes_sent>0 AND NOT h.is_load",
                 take_call);
     judging->context = NULL;
     for (uint32_t cell = 0; cell < count; cell++) {
-        follow_calls(&cases[cell]);
+        follow_loads(&cases[cell]);
         review_checks(judging, cell, &cases[cell]);
-        find_slowest(&cases[cell]);
+        find_slowest(judging_find_row(judging, cell, SPEC_OUTAGE_CHECK), &cases[cell]);
     }
     return cases;
 }
@@ -288,24 +303,20 @@ static enum outage_role role_of(const struct outage_service *service, bool is_ca
 static void conclude_service(struct outage_service *service, const struct spec_parts *at)
 {
     bool is_called = false;
+    bool is_written = false;
     bool is_store = false;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
         const struct outage_case *outage = service->cases[kind];
         if (outage != NULL) {
             is_called = is_called || outage->is_called[at->group];
+            is_written = is_written || outage->is_written[at->group];
             is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
             service->data = outage->data > service->data ? outage->data : service->data;
         }
     }
-    bool is_forwarded = false;
-    for (uint32_t i = 0; i < at->spec->load_count; i++) {
-        const struct spec_load *load = &at->spec->loads[i];
-        is_forwarded =
-            is_forwarded || (spec_load_writes(load) && load->client.target_group != at->group);
-    }
     service->role = role_of(service, is_called);
     if (service->data <= DATA_UNKNOWN && !spec_is_written(at->spec, at->part->name) &&
-        !(is_store && is_called && is_forwarded)) {
+        !(is_store && is_written)) {
         service->data = DATA_NOT_TESTED;
     }
 }
@@ -365,7 +376,10 @@ struct outage_review outage_review_load(struct judging *judging)
         }
     }
     review.cases = load_cases(judging);
-    review.case_count = judging->asked->cell_count;
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        review.case_count =
+            review.cases[i].slowest != NULL ? judging->asked->cell_count : review.case_count;
+    }
     list_services(&review, &judging->outcome->arena);
     return review;
 }

@@ -43,7 +43,9 @@ struct outage_case {
     const struct outage_load *slowest; /* to recover; NULL: no load was measured */
     enum outage_data data;
     const char *other_failure; /* a failed check that is about neither recovery nor data; or NULL */
-    bool *is_called;           /* by group: traffic leads from a load to it */
+    bool *calls;               /* by calling and called group */
+    bool *is_called;           /* by group: traffic leads to it from a load */
+    bool *is_written;          /* likewise from a load that writes */
 };
 
 struct outage_service {
@@ -56,7 +58,7 @@ struct outage_service {
 
 struct outage_review {
     struct outage_case *cases; /* one for each cell */
-    uint32_t case_count;       /* 0: the scenario has no outage test */
+    uint32_t case_count;       /* 0: there is no outage test, or no load met a fault */
     struct outage_service *services;
     uint32_t service_count;
 };
@@ -76,11 +78,13 @@ bool outage_is_slower(const struct outage_load *left, const struct outage_load *
 /* outage_phrases.c: words for people, in the arena. */
 /* "kill", "power loss", ... */
 const char *outage_kind_noun(enum spec_outage_kind kind);
+/* The same, but the last case may have fixed faults instead of random ones. */
+const char *outage_case_noun(const struct outage_case *outage);
 /* "0.4s", "12s" */
 const char *outage_seconds(struct arena *arena, int64_t ns);
 /* "100% HTTP 502", "timeouts for 3.2s", "no effect" */
 const char *outage_away_phrase(struct arena *arena, const struct load_outage *outage);
-/* "at once", "3.2s", "never"; `load` may be NULL. */
+/* "immediate", "3.2s", "never"; `load` may be NULL. */
 const char *outage_recovery_phrase(struct arena *arena, const struct outage_load *load);
 /* "a, b and c" for a vector of texts, or "a, b and 3 more" for a long one. Clears the vector. */
 const char *outage_list(struct arena *arena, struct vec *items);

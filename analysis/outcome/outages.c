@@ -34,7 +34,7 @@ static const struct table_column service_columns[] = {
     {COLUMN_SECONDS, "recovery_s", NULL, NULL, 0},
     {COLUMN_TEXT, "recovery_text", "recovery", "recovery", 0},
     {COLUMN_TEXT, "data", NULL, NULL, 0},
-    {COLUMN_TEXT, "data_text", "data", "data", 0},
+    [OUTAGES_DATA_TEXT] = {COLUMN_TEXT, "data_text", "data", "data", 0},
     {COLUMN_TEXT, "lost_in", NULL, NULL, 0},
 };
 

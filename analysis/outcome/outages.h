@@ -9,6 +9,7 @@
 
 /* One row for each service. Its cell is OUTCOME_WHOLE. */
 extern const struct table_schema outages_table;
+enum { OUTAGES_DATA_TEXT = 12 }; /* its last column for people */
 /* The sentences below that table. */
 extern const struct table_schema outage_notes_table;
 enum outage_note_column { OUTAGE_NOTE_TOPIC, OUTAGE_NOTE_TEXT };

@@ -220,7 +220,7 @@ static bool draw(struct plot_context *context, const struct chart *chart, struct
                 "unset key\nunset ytics\nunset grid\nset border 1\nset xtics nomirror\n"
                 "set xlabel 'seconds since the fault began'\n"
                 "set xrange [-5:%.1f]\nset yrange [%.1f:-0.5]\n"
-                "plot 'data/%s.csv' skip 1 using (0):1:2:3:($1-$4):($1+$4):5 with boxxyerror "
+                "plot 'data/%s.csv' using (0):1:2:3:($1-$4):($1+$4):5 with boxxyerror "
                 "fillstyle solid noborder linecolor rgb variable\n",
                 chart->end_s, chart->count - 0.5, figure->name);
     const struct plot_figure about = {

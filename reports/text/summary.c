@@ -43,8 +43,10 @@ static uint32_t add_outages(struct screen *screen, const struct outcome *outcome
 {
     const uint32_t count = outcome_table_of(outcome, &outages_table)->row_count +
                            outcome_table_of(outcome, &outage_notes_table)->row_count;
+    /* A table that is too wide has a second block, with its own titles. */
+    const uint32_t entries = (2 * count) + ROWS_WANTED;
     struct screen_section section = {
-        .rank = RANK_ANSWER, .entries_wanted = count + 1, .entries_max = count + 1};
+        .rank = RANK_ANSWER, .entries_wanted = entries, .entries_max = entries};
     if (count > 0) {
         text_outages(outcome, screen_add(screen, section));
         section.heading = "";

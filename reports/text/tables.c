@@ -104,7 +104,9 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
     layout_init(&layout, schema->text_title);
     for (uint32_t i = 0; i < schema->column_count; i++) {
         const enum column_type type = schema->columns[i].type;
-        const bool is_phrase = type == COLUMN_RECOVERY || type == COLUMN_WORST;
+        /* The table of an outage test stays in one piece: a long entry follows its row. */
+        const bool is_phrase = type == COLUMN_RECOVERY || type == COLUMN_WORST ||
+                               (schema == &outages_table && i == OUTAGES_DATA_TEXT);
         if (schema->columns[i].text_title != NULL) {
             layout_column(&layout,
                           is_phrase             ? LAYOUT_PHRASE

@@ -28,6 +28,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/mix.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -558,8 +559,11 @@ static void print_faults(const struct page *page)
     bool is_headed = false;
     for (uint32_t i = 0; i < page->outcome->claim_count; i++) {
         const struct outcome_claim *claim = &page->outcome->claims[i];
-        const bool is_worth =
-            claim->status != EXIT_HELD || (claim->is_open && (page->is_brief || !page->is_quiet));
+        /* The screen of an outage test has no room for each idle fault of the mix. */
+        const bool has_room = page->is_brief ? page->asked->cells[0].spec->outage == NULL ||
+                                                   !text_glob(SPEC_MIX_PREFIX "*", claim->name)
+                                             : !page->is_quiet;
+        const bool is_worth = claim->status != EXIT_HELD || (claim->is_open && has_room);
         if ((claim->kind != OUTCOME_FAULT && claim->kind != OUTCOME_LOAD) || !is_worth) {
             continue;
         }

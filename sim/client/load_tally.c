@@ -206,7 +206,11 @@ static bool has_criterion(const struct review *review, const struct counts *coun
     for (uint32_t i = 0; i < spec->check_count; i++) {
         tests_recovery = tests_recovery || spec->checks[i].word == SPEC_EVENTUALLY;
     }
-    return (tests_recovery && !is_hidden) || spec->fleet.is_asked || tally->spec->is_trigger ||
+    /* The check of an outage test judges each load, so other loads cannot hide it. */
+    const bool is_own_check =
+        spec->outage != NULL && tally->all.success_ns - counts->success_ns < PART_OUTAGE_NS_MIN;
+    return (tests_recovery && !is_hidden) || is_own_check || spec->fleet.is_asked ||
+           tally->spec->is_trigger ||
            spec_is_detector(spec, (uint32_t)(tally->spec - spec->loads)) ||
            is_checked(tally, counts) || part_measures_failures(spec, tally->spec, is_hidden);
 }

@@ -137,7 +137,7 @@ void build_checks(struct build *build)
     const uint32_t capacity = count + known + build_count_invariants(build) + 2;
     build->spec->checks = arena_alloc_array(build->arena, capacity, sizeof(*build->spec->checks));
     build->spec->check_count = 0;
-    if (build->spec->outage != NULL) {
+    if (build->spec->outage != NULL && build->spec->load_count > 0) {
         add_outage_check(build);
     }
     for (uint32_t index = 0; index < count; index++) {

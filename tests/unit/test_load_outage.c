@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The rules of an outage test, on a load of 5 requests per second. The service is away from 40 s to
+ * 80 s, requests must succeed again by 140 s, and the load ends at 150 s. */
+#include "analysis/measure/load_outage.h"
+
+#include "analysis/measure/kind_recovery.h"
+#include "sim/base/rng.h"
+#include "sim/base/units.h"
+#include "tests/unit/harness.h"
+
+#define RATE  5
+#define COUNT (150 * RATE)
+
+static struct outage_request requests[COUNT];
+static struct outage_times times;
+
+static void start(void)
+{
+    times = (struct outage_times){.start_ns = 40 * NS_PER_S,
+                                  .end_ns = 80 * NS_PER_S,
+                                  .due_ns = 140 * NS_PER_S,
+                                  .limit_ns = 150 * NS_PER_S};
+    for (int i = 0; i < COUNT; i++) {
+        const int64_t start_ns = i * NS_PER_S / RATE;
+        requests[i] = (struct outage_request){.start_ns = start_ns, .end_ns = start_ns + NS_PER_MS};
+    }
+}
+
+struct failures {
+    uint32_t from_s;
+    uint32_t until_s;
+    uint32_t every;
+};
+
+static void fail(struct failures failures)
+{
+    for (uint32_t i = failures.from_s * RATE; i < failures.until_s * RATE; i += failures.every) {
+        requests[i].has_failed = true;
+        requests[i].error = 502;
+    }
+}
+
+static struct load_outage review(void)
+{
+    return load_outage_of(requests, COUNT, &times);
+}
+
+TEST(load_outage, impacts)
+{
+    start();
+    CHECK_EQUAL(review().impact, IMPACT_NONE);
+    CHECK_EQUAL(review().recovery_ns, 0);
+    requests[COUNT / 3].end_ns += NS_PER_S;
+    CHECK_EQUAL(review().impact, IMPACT_SLOWER);
+    fail((struct failures){40, 43, 1});
+    CHECK_EQUAL(review().impact, IMPACT_FAILOVER);
+    CHECK_EQUAL(review().failover_ns, 3 * NS_PER_S + NS_PER_MS);
+    fail((struct failures){40, 80, 7});
+    CHECK_EQUAL(review().impact, IMPACT_PARTIAL);
+    fail((struct failures){40, 80, 1});
+    CHECK_EQUAL(review().impact, IMPACT_DOWN);
+    CHECK_TEXT(outage_error_name(review().error), "http-502");
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+}
+
+TEST(load_outage, requests_that_wait_for_the_service_are_an_outage)
+{
+    start();
+    for (uint32_t i = 40 * RATE; i < 80 * RATE; i++) {
+        requests[i].end_ns = times.end_ns + NS_PER_MS;
+    }
+    CHECK_EQUAL(review().impact, IMPACT_DOWN);
+    CHECK_EQUAL(review().error, OUTAGE_ERROR_WAITED);
+}
+
+TEST(load_outage, recovery_in_time_late_or_never)
+{
+    start();
+    fail((struct failures){40, 100, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    CHECK_EQUAL(review().recovery_ns, 20 * NS_PER_S + NS_PER_MS);
+    fail((struct failures){40, 143, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_LATE);
+    fail((struct failures){40, 150, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+    times.due_ns = 160 * NS_PER_S;
+    CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
+}
+
+TEST(load_outage, requests_must_keep_succeeding)
+{
+    start();
+    fail((struct failures){40, 80, 1});
+    fail((struct failures){145, 146, RATE});
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    fail((struct failures){148, 150, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+    start();
+    fail((struct failures){40, 150, 20});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+}
+
+/* The writes are too rare to form a series among all requests. */
+TEST(load_outage, reads_do_not_hide_writes)
+{
+    start();
+    for (uint32_t i = 0; i < COUNT; i += 12 * RATE) {
+        requests[i].kind = OPERATION_WRITE;
+    }
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    fail((struct failures){48, 150, 12 * RATE});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+    CHECK_EQUAL(review().kind, OPERATION_WRITE);
+}
+
+TEST(load_outage, the_baseline_must_be_healthy)
+{
+    start();
+    fail((struct failures){0, 15, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    fail((struct failures){0, 40, 5});
+    CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
+    fail((struct failures){0, 40, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
+    times.may_be_early = true;
+    CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
+    fail((struct failures){0, 150, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
+    CHECK_EQUAL(load_outage_of(NULL, 0, &times).recovery, RECOVERY_UNHEALTHY);
+}
+
+/* A system that fails 5% of its requests in the baseline has recovered when it does so again. */
+TEST(load_outage, usual_failures_are_no_outage)
+{
+    uint32_t alarms = 0;
+    uint32_t misses = 0;
+    for (uint32_t seed = 1; seed <= 200; seed++) {
+        struct rng rng = rng_stream(seed, "noise", 0, "failures");
+        start();
+        for (uint32_t i = 0; i < COUNT; i++) {
+            requests[i].has_failed = rng_below(&rng, 20) == 0;
+        }
+        fail((struct failures){40, 80, 1});
+        alarms += review().before_failed > 0 && review().recovery >= RECOVERY_LATE ? 1 : 0;
+        fail((struct failures){40, 150, 2});
+        misses += review().recovery == RECOVERY_IN_TIME ? 1 : 0;
+    }
+    CHECK_EQUAL(alarms, 0);
+    CHECK_EQUAL(misses, 0);
+}
