@@ -46,6 +46,14 @@ static bool is_container_setting(const struct entry *entry)
     return shm->has_image && path_begins(path, "/etc/") && strcmp(path, "/etc/mtab") != 0;
 }
 
+/* Docker mounts /proc/sys and /sys read-only, so a failed write there is no limit of squall. */
+static bool is_read_only(const struct entry *entry)
+{
+    const char *path = system_rows[entry->row].path;
+    return shm->has_image && !is_directory(entry) &&
+           (path_begins(path, "/proc/sys/") || path_begins(path, "/sys/"));
+}
+
 /* Only a node with an image has /sys/class. */
 static bool is_hidden(uint16_t row)
 {
@@ -462,6 +470,9 @@ static long open_system(struct path *path, const struct fs_call *call)
     }
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && is_container_setting(&entry)) {
         return open_to_change(path, &entry, call);
+    }
+    if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && is_read_only(&entry)) {
+        return credentials_self().user == 0 || (flags & O_TRUNC) != 0 ? -EROFS : -EACCES;
     }
     if ((flags & (O_ACCMODE | O_TRUNC)) != 0 && !is_thread_name(&entry)) {
         return is_directory(&entry) ? -EISDIR : outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
