@@ -331,6 +331,19 @@ static void add_node(const struct search *search, sq_node node)
     add_on_networks(search, node, UINT64_MAX);
 }
 
+/* On Docker's default bridge, a container knows only the names of those that it links to. */
+static bool knows_names_of(const struct search *search, uint32_t network, sq_node node)
+{
+    const struct spec_dns *spec = search->zone->spec;
+    const struct spec_host_names *asker = &spec->topology->hosts[search->asker];
+    bool knows = asker->container_name == NULL ||
+                 strcmp(spec->topology->networks[network].name, SPEC_DEFAULT_BRIDGE) != 0;
+    for (uint32_t i = 0; i < asker->link_count && !knows; i++) {
+        knows = networks_with_name(spec, node, asker->links[i].target) != 0;
+    }
+    return knows;
+}
+
 /* As in Docker, the answer comes from the asker's first network on which the name has a node. */
 static void add_named(const struct search *search, const char *host)
 {
@@ -343,7 +356,7 @@ static void add_named(const struct search *search, const char *host)
                 generation != UINT32_MAX && generation == state_at(search, node)->generation;
             const uint64_t networks = (is_id ? UINT64_MAX : networks_with_name(spec, node, host)) &
                                       UINT64_C(1) << asker->attachments[i].network;
-            if (networks != 0) {
+            if (networks != 0 && knows_names_of(search, asker->attachments[i].network, node)) {
                 add_on_networks(search, node, networks);
             }
         }

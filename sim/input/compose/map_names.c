@@ -4,6 +4,7 @@
 #include "sim/input/compose/map.h"
 
 #include "sim/base/dns_name.h"
+#include "sim/spec/dns.h"
 
 #include <string.h>
 
@@ -19,7 +20,7 @@ static const struct yaml_node *container_name_of(struct compose_map *map,
                                        compose_text(map->project, "name"), name->text));
 }
 
-/* Entries are SERVICE or SERVICE:ALIAS. */
+/* Entries are SERVICE or SERVICE:ALIAS. The first form adds a name only on the default bridge. */
 static const struct yaml_node *links_of(struct compose_map *map, const struct yaml_node *service)
 {
     const struct yaml_node *entries = compose_at(service, "links");
@@ -31,6 +32,8 @@ static const struct yaml_node *links_of(struct compose_map *map, const struct ya
             const char *target = arena_strndup(map->arena, entry, (size_t)(colon - entry));
             links =
                 compose_with(map, links, colon + 1, compose_scalar(map, entries->items[i], target));
+        } else if (compose_at(service, "network_mode") != NULL) {
+            links = compose_with(map, links, entry, compose_scalar(map, entries->items[i], entry));
         }
     }
     return links;
@@ -65,7 +68,7 @@ network_of_mode(struct compose_map *map, const struct yaml_node *name, const str
     if (strcmp(text, "none") == 0) {
         network = arena_printf(map->arena, "none-%s", name->text);
     } else if (strcmp(text, "bridge") == 0 || strcmp(text, "default") == 0) {
-        network = "docker-bridge";
+        network = SPEC_DEFAULT_BRIDGE;
     } else {
         compose_refuse(map, mode, "network_mode",
                        "A node cannot share its network stack with another node or the host.");
