@@ -198,6 +198,8 @@ static void plan_return(const struct fault_process *process, struct node *node)
     node->needs_new_address |= process->fault->has_new_address != 0;
     if (process->fault->is_recreated != 0) {
         disk_discard_layer(node->disk);
+    }
+    if (operator_replaces_container(node, process->fault)) {
         networks_recreate(node);
     }
 }

@@ -123,12 +123,16 @@ services "db: $serve @ post_start: [{command: [sh, -c, 'sleep 3; echo ok >/tmp/i
 expect 0 -- run
 services "app: $serve @ post_start: [{command: 'false'}]"
 fails 'postStart hook'
-# The grace period begins after the hook. A fault's own period replaces that of the service.
+# The grace period begins after the hook, which a replacement skips. A fault's own period replaces that of the service.
 services "app: trap 'echo signal; sleep 3; echo flushed; exit' 37; sleep 999 & wait @ stop_signal: SIGRTMIN+3, \
 stop_grace_period: 2s, pre_stop: [{command: sleep 1}]"
 upgrade=(--set system.groups.app.options.upgradeImage=box)
-expect 0 '^ *2\.0.* signal$' '!flushed' -- replay "${upgrade[@]}" --set "$(fault app 'action: upgrade')"
-expect 0 '^ *5\.0.* flushed' -- replay "${upgrade[@]}" --set "$(fault app 'action: upgrade, gracePeriod: 30s')"
+expect 0 '^ *1\.0.* signal$' '!flushed' -- replay "${upgrade[@]}" --set "$(fault app 'action: upgrade')"
+expect 0 '^ *4\.0.* flushed' -- replay "${upgrade[@]}" --set "$(fault app 'action: upgrade, gracePeriod: 30s')"
+expect 0 '^ *5\.0.* flushed' -- replay --set "$(fault app 'action: restart, gracePeriod: 3500ms')"
+# No fault stops a first boot that is tried for the cache.
+services "app: trap exit TERM; httpd -h /tmp; sleep 999 & wait @ pre_stop: [{command: sleep 1}], healthcheck: {test: 'true', interval: 1s}"
+expect 0 -- run
 services "app: $serve @ stop_signal: SIGNAL"
 expect 2 stopSignal -- squall check s.yaml
 

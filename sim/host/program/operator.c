@@ -358,6 +358,27 @@ static void begin_grace_period(struct node *node, const struct spec_fault *fault
     event->words[0] = node->life;
 }
 
+bool operator_replaces_container(const struct node *node, const struct spec_fault *fault)
+{
+    const bool changes_version =
+        fault->action == SPEC_ACTION_UPGRADE || fault->action == SPEC_ACTION_DOWNGRADE;
+    return fault->is_recreated != 0 ||
+           (changes_version && spec_program_of(node->group)->upgrade_image[0] != '\0');
+}
+
+/* Compose runs the hooks for `stop`, but not when `up` replaces a container. The stop that ends
+ * a cached first boot has no fault. */
+static bool has_stop_hooks(const struct node *node, const struct spec_fault *fault)
+{
+    return spec_program_of(node->group)->pre_stop.count > 0 && fault != NULL &&
+           !operator_replaces_container(node, fault);
+}
+
+bool operator_has_stop_hooks(struct sq_env *env)
+{
+    return has_stop_hooks(node_of(env), state_of(node_of(env))->stopping_fault);
+}
+
 void operator_on_hooks_done(struct sq_env *env)
 {
     begin_grace_period(node_of(env), state_of(node_of(env))->stopping_fault);
@@ -370,8 +391,7 @@ void operator_stop(struct node *node, const struct spec_fault *fault)
         kill_now(node);
         return;
     }
-    if (spec_program_of(node->group)->pre_stop.count == 0 || node->is_paused ||
-        own->stopping_life == node->life) {
+    if (!has_stop_hooks(node, fault) || node->is_paused || own->stopping_life == node->life) {
         begin_grace_period(node, fault);
     }
     if (own->stopping_life != node->life) {

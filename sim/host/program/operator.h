@@ -111,6 +111,8 @@ void operator_await_ready(struct sq_env *env);
 /* `failure` completes a sentence that starts with the command's name; NULL: it has succeeded. */
 void operator_job_done(struct operator_job *job, const char *failure, const char *output,
                        size_t size);
+/* True if the stop that has begun runs the hooks of `preStop`. */
+bool operator_has_stop_hooks(struct sq_env *env);
 /* The hooks of `preStop` have ended, so the grace period begins. */
 void operator_on_hooks_done(struct sq_env *env);
 /* True if a fault has failed a disk call since the node started. */
@@ -155,6 +157,8 @@ void operator_stop(struct node *node, const struct spec_fault *fault);
 bool operator_is_stopping(struct node *node);
 /* Selects the command of the node's next boots. False: it was selected already. */
 bool operator_set_upgraded(struct node *node, bool is_upgraded);
+/* True if the node returns from this fault as a new container. */
+bool operator_replaces_container(const struct node *node, const struct spec_fault *fault);
 struct operator_stalls *operator_stalls(struct node *node);
 struct program_memory *operator_memory(struct node *node);
 /* The most memory that the node's programs have committed; 0: it runs no server. */

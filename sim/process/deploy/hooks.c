@@ -3,6 +3,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/program/lifecycle.h"
+#include "sim/host/program/operator.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
 #include "sim/host/program/startup.h"
@@ -217,7 +218,7 @@ void hooks_after_start(struct process *process)
 void hooks_before_stop(struct process *process, void (*then)(struct process *process))
 {
     const struct spec_entries entries = program_options(process->env)->pre_stop;
-    if (entries.count == 0) {
+    if (!operator_has_stop_hooks(process->env)) {
         then(process);
     } else {
         run_all(process, (struct hooks){.option = "preStop", .entries = entries, .then = then});

@@ -105,7 +105,7 @@ static void send_stop_signal(struct process *process)
 {
     struct sq_env *env = process->env;
     char event[32];
-    if (program_options(env)->pre_stop.count > 0) {
+    if (operator_has_stop_hooks(env)) {
         operator_on_hooks_done(env);
     }
     const char *name = sigabbrev_np(process->stop_signal);
