@@ -142,6 +142,7 @@ def extra_items(build, squall, extra):
     yield script('image/layers', 'tests/image/layers.py', squall, '1', '80')
     for name in ('etcd', 'postgres', 'shop', 'zookeeper'):
         yield script(f'forks/{name}', 'tests/scenarios/forks.sh', squall, '2', FORKED[name])
+    yield script('docker', 'tests/docker/differential.py', squall)
     yield script('keys', 'tests/keys/keys.py', squall)
     yield script('matrix', 'tests/matrix/matrix.py', squall, targets=('all', 'matrix-programs'))
     yield script('machines', 'tests/platform/machines.sh', squall)
