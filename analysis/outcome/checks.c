@@ -16,6 +16,7 @@
 #include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/outcome/late_faults.h"
+#include "analysis/outcome/outage_review.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/outage_test.h"
@@ -72,7 +73,8 @@ static void take_counts(struct judging *judging, uint32_t cell, const struct res
         .unknown = values[5].integer,
         .comparisons = values[6].integer,
     };
-    made->is_idle = is_idle(asked_named(judging->asked->cells[cell].spec, made->name), made);
+    made->is_idle = is_idle(asked_named(judging->asked->cells[cell].spec, made->name), made) &&
+                    !outage_is_of_job(judging, cell);
 }
 
 static void take_example(struct judging *judging, uint32_t cell, const struct results_row *row)

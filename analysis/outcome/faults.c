@@ -14,6 +14,7 @@
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/answer.h"
+#include "analysis/outcome/outage_review.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/spec/fault_power.h"
@@ -498,6 +499,8 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
                                       (long long)effect->changed_runs, (long long)runs);
     } else if (is_outage_of_unused(judging->asked->cells[cell].spec, effect)) {
         claim.observed = "changed nothing, because no tested request needs the service";
+    } else if (outage_is_of_job(judging, cell)) {
+        claim.observed = "changed nothing, because the service is a job that had completed";
     } else if (effect->counted < runs) {
         claim.observed = arena_printf(
             arena, "was measured in only %lld of %lld runs, and changed nothing in them",

@@ -154,6 +154,32 @@ static void follow_loads(const struct outage_case *outage)
 
 /* --------------------------------------------------------------------------------------- cases */
 
+static void take_flag(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(bool *)judging->context = row->values[0].integer != 0;
+}
+
+bool outage_is_of_job(struct judging *judging, uint32_t cell)
+{
+    const struct spec_outage *outage = judging->asked->cells[cell].spec->outage;
+    void *context = judging->context;
+    bool is_job = false;
+    if (outage != NULL && outage->service != NULL) {
+        judging->context = &is_job;
+        judging_ask_cell(
+            judging,
+            arena_printf(&judging->outcome->arena,
+                         "SELECT coalesce(min(e.reach=%d AND EXISTS (SELECT 1 FROM probe p WHERE "
+                         "p.cell_id=r.cell_id AND p.name='process.completed' AND p.hits>0)), 0) FROM "
+                         "run r CROSS JOIN fault_effect e USING(run_id) WHERE r.cell_id=?1",
+                         FAULT_NO_NODE),
+            cell, take_flag);
+        judging->context = context;
+    }
+    return is_job;
+}
+
 static const char *setting_of(struct arena *arena, const char *name)
 {
     const char *setting = "";
@@ -226,6 +252,7 @@ static struct outage_case *load_cases(struct judging *judging)
         cases[cell] = (struct outage_case){
             .spec = spec,
             .kind = spec->outage->kind,
+            .is_of_job = outage_is_of_job(judging, cell),
             .setting = setting_of(arena, judging->outcome->cells[cell].name),
             .loads = arena_alloc_array(arena, spec->load_count + 1, sizeof(struct outage_load)),
             .calls = arena_alloc_array(arena, groups * groups, sizeof(bool)),
@@ -333,7 +360,7 @@ static struct outage_service service_of(const struct outage_review *review,
     for (uint32_t i = 0; i < review->case_count; i++) {
         const struct outage_case *outage = &review->cases[i];
         const char *name = outage->spec->outage->service;
-        if (name != NULL && strcmp(outage->setting, setting) == 0 &&
+        if (name != NULL && !outage->is_of_job && strcmp(outage->setting, setting) == 0 &&
             (strcmp(name, at->part->name) == 0 || strcmp(name, group->name) == 0)) {
             ASSERT(outage->kind < OUTAGE_FRESH);
             service.cases[outage->kind] = outage;

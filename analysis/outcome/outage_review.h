@@ -38,6 +38,7 @@ struct outage_load {
 struct outage_case {
     const struct run_spec *spec;
     enum spec_outage_kind kind;
+    bool is_of_job;
     const char *setting;               /* its label without the case: "nodes=3" or "" */
     struct outage_load *loads;         /* as in the spec */
     const struct outage_load *slowest; /* to recover; NULL: no load was measured */
@@ -63,6 +64,10 @@ struct outage_review {
     uint32_t service_count;
 };
 
+/* True if the cell's case found its service completed in every run. Only a run can tell a job of a
+ * Compose file from a server. Such a case tests nothing, and has no row. The part `service` still
+ * reports a program that is down without having completed. */
+bool outage_is_of_job(struct judging *judging, uint32_t cell);
 /* The review belongs to the outcome's arena. */
 struct outage_review outage_review_load(struct judging *judging);
 

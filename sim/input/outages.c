@@ -18,7 +18,7 @@ static const struct kind {
     const char *key; /* below `outages` */
     const char *prefix;
     const char *fault;
-    bool hits_all; /* every node of a service or cluster at once, and briefly */
+    bool hits_all; /* every node of a service or cluster simultaneously, and briefly */
 } kinds[] = {
     [OUTAGE_KILL] = {"kill", "kill", "kind: NodeChaos, action: kill", false},
     [OUTAGE_PARTITION] = {"partition", "partition",

@@ -89,6 +89,10 @@ expect 0 '^# +mail: ' -- cat scenario.yaml
 # The page outlives a recreation, because the command writes it again. A file that only the first container wrote does not.
 recreate() { squall run scenario.yaml --allow-processes --recheck 0% -s 1 --set outages.case=recreate-site "$@"; }
 expect_outcome 0 '.outages | map(select(.service == "site"))[0].recovery == "in-time"' -- recreate
+# Without a run, a job looks like a server. Its case tests nothing, and leaves the verdict to the others.
+expect_outcome 0 '.outages | map(.service) == ["empty"]' -- squall run scenario.yaml --allow-processes --recheck 0% -s 1 \
+    --set system.groups.job.options.oneShot=auto --set faultMix=null \
+    --set 'outages={kill: [job, empty], partition: [], recreate: [], freshPowerLoss: false, minDuration: 2s, maxDuration: 2s, within: 2s}'
 cat >compose.yaml <<'END'
 services:
   site:
