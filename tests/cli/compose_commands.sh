@@ -66,6 +66,8 @@ END
 expect_outcome 0 "$served" '.cells | length == 2' -- \
     run project/swept.yaml "${needed[@]:2}" --set system.compose.variables.AGAIN=false --seeds 1..1
 expect 0 '!@different-digest' -- squall replay out/swept --seed 1 --cell image=box:latest --allow-processes
+sed 's/^sweep: {/&load.users.rate: [5\/s, 6\/s, 7\/s], /' project/swept.yaml >project/two-axes.yaml
+expect 0 -- squall check project/two-axes.yaml "${needed[@]:2}"
 
 # ---------------------------------------------------------------------------------------------- doctor
 expect 0 '^deterministic' -- squall doctor project/shop.yaml --allow-processes -j1 "${needed[@]}"
@@ -82,7 +84,7 @@ expect 0 -- squall shrink project/outages.yaml "${needed[@]}" --set system.compo
     --allow-processes -j1 -o elsewhere/small.yaml
 expect_json 0 '.[0].options.mounts | [.["/www"][0], .["/copy.d"][0]] | all(endswith("./../project/site"))' -- groups elsewhere/small.yaml
 expect_outcome 1 'claim("process.runs").status == 1' -- run elsewhere/small.yaml
-expect 0 '^faults:' '!^outages:' -- cat elsewhere/small.yaml
+expect 0 '^1$' -- grep -c '^faults:\|^outages:' elsewhere/small.yaml
 
 # ---------------------------------------------------------------------------------------------- merge
 shard()

@@ -274,7 +274,9 @@ static bool read_project(struct compose_map *map, const struct yaml_node *node, 
         diag_error(map->diag, node->place, node->width, MISTAKE_WRONG_LENGTH,
                    "'files' needs at least one Compose file");
     }
-    map->project = map->diag->count > before ? NULL : compose_read(&request, map->arena, map->diag);
+    /* The diag does not count an error again that another configuration has had. */
+    const bool is_valid = map->diag->count == before && request.file_count > 0;
+    map->project = is_valid ? compose_read(&request, map->arena, map->diag) : NULL;
     const struct yaml_node *services = yaml_find(map->project, "services");
     if (map->project != NULL && (services == NULL || services->count == 0)) {
         diag_error(map->diag, node->place, node->width, MISTAKE_MISSING_KEY,
@@ -289,7 +291,7 @@ static bool read_project(struct compose_map *map, const struct yaml_node *node, 
     map->ignored = yaml_find(node, "ignore");
     map->is_ignore_used =
         arena_alloc_array(map->arena, map->ignored != NULL ? map->ignored->count : 0, sizeof(bool));
-    return map->diag->count == before;
+    return map->project != NULL && map->diag->count == before;
 }
 
 static void check_rest(struct compose_map *map)
