@@ -48,8 +48,8 @@ def measure(squall: str, command: list[str], work: Path) -> float:
     (work / "files.yaml").write_text(json.dumps({
         "squall": 2, "name": "files", "time": {"warmup": "0s", "limit": "1h", "cpuLimit": "10m"},
         "system": {"model": "process", "nodes": 1, "options": options}, "seeds": "1..1"}))
-    process = subprocess.Popen([squall, "run", "files.yaml", "--allow-processes", "--restart", "--recheck", "0%", "-j1"],
-                               cwd=work, env={**os.environ, "XDG_CACHE_HOME": str(work / "cache")},
+    words = [squall, "run", "files.yaml", "--allow-processes", "--restart", "--recheck", "0%", "-j1"]
+    process = subprocess.Popen(words, cwd=work, env={**os.environ, "XDG_CACHE_HOME": str(work / "cache")},
                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
