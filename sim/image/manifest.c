@@ -181,7 +181,7 @@ static uint32_t rank_of(const char *descriptor)
                                                                                : 1;
 }
 
-/* Beside a full name, containerd and Docker write only its tag into `ref.name`. The tag of
+/* Next to a full name, containerd and Docker write only its tag into `ref.name`. The tag of
  * web:alpine is not the name alpine. */
 static bool has_name(const struct search *search, const char *descriptor, const char *name)
 {

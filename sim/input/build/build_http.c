@@ -299,7 +299,7 @@ static void read_content(struct build *build, struct view view, struct spec_http
     } else if (key != NULL && request->operation == SPEC_HTTP_READ) {
         build_complain(build, view, key, MISTAKE_CONFLICTING_KEYS,
                        "'%s' would hide wrong values of 'operation: read' from the checks, which "
-                       "judge its body: remove one of the two keys",
+                       "read its body: remove one of the two keys",
                        key);
     }
 }

@@ -178,7 +178,7 @@ static void on_body(struct http_call *call, const char *data, size_t size)
     http_content_add(slot->process->env, &slot->content, data, size);
 }
 
-/* A body that squall cannot read is not held against the server. */
+/* A body that squall cannot read is not the server's mistake. */
 static bool has_wrong_content(const struct slot *slot)
 {
     const struct spec_http_request *request = slot->request;
