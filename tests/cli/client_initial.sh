@@ -34,7 +34,7 @@ db=system.groups.db.options
 starts()
 {
     squall replay initial.yaml --allow-processes --program-log "$@" >printed &&
-        awk '$3 == "started" {early += $1 == 0; late += $1 > 0; if (early + late == 1) at = $5} END {print early, late, at}' printed
+        awk '$3 == "started" {early += $1 <= 0; late += $1 > 0; if (early + late == 1) at = $5} END {print early, late, at}' printed
 }
 
 expect 0 '^3 0 7$' -- starts

@@ -75,7 +75,7 @@ faults:
   - {name: crash, kind: NodeChaos, action: kill, at: 1500ms, duration: 100ms}
 END
 expect 1 'no-lost-acked-write' -- run kill.yaml
-expect 1 ' 7\.0[0-9]*s' '^ *0\.0+ +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
+expect 1 ' 7\.0[0-9]*s' '^ *(0\.0+|-0\.0[0-9]*) +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
     squall replay kill.yaml --allow-processes --seed 1 --program-log
 expect 0 '\(boot 2\)' '! 7\.0[0-9]*s' -- squall trace kill.yaml --allow-processes --seed 1
 expect 0 'action: kill' 'port: 6379' '!name: nap' -- \

@@ -110,8 +110,8 @@ services "$mortal" "$sick"
 untested app "${brief[@]}" "${stop[@]}"
 services "$mortal" "${sick/sleep 3/sleep 1; $poll}"
 expect 0 -- run "${brief[@]}" "${stop[@]}"
-services 'db: sleep 2; mkdir /once && exit 7; sleep 999' "$sick"
-untested app "${brief[@]}" --set 'knownDefects=[{signature: "process.runs exited with status 7*", reason: known}]'
+services 'db: sleep 2; echo BUG; sleep 999' "$sick"
+untested app "${brief[@]}" --set 'system.groups.db.options.forbiddenLog={bug: BUG}' --set 'knownDefects=[{signature: bug, reason: known}]'
 
 # ---------------------------------------------------------------------------------------------- hooks and stops
 hook="{command: [sh, -c, 'echo hook \$\$(id -u) \$\$PWD \$\$A \$\$(env | grep -c SQUALL_EXEC)'], user: '7', working_dir: /tmp, environment: {A: b}}"

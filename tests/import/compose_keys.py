@@ -52,7 +52,7 @@ services:
   init: [true, options.init, 'true']
   read_only: [true, options.readOnly.0, /]
   stop_signal: [SIGINT, options.stopSignal, SIGINT]
-  stop_grace_period: [1m2.5s, options.stopGracePeriod, 1m2s]
+  stop_grace_period: [1m2.5s, options.stopGracePeriod, 62s]
   post_start.command: [{post_start: [{command: a b}]}, options.postStart, {hook-1: [a, b]}]
   post_start.user: [{post_start: [{command: a, user: u}]}, options.postStart, {hook-1: [a], hook-1.user: [u]}]
   post_start.working_dir: [{post_start: [{command: a, working_dir: /w}]}, options.postStart, {hook-1: [a], hook-1.workingDirectory: [/w]}]

@@ -797,9 +797,6 @@ contexts:
   - {keys: model.facts.questions, values: ["q(X, Y)?"]}
 
   - {keys: "model.process.*", with: {system.options: {command: [./node], protocol: maelstrom}}}
-  - {keys: "system.{settle,healedExits}", with: {system.options: {command: [./node], protocol: maelstrom}}}
-  - keys: system.healedExits
-    with: {system.options.command: [sh, -c, 'sleep 0.2; exit 1'], system.host.restart: {delay: 100ms}}
   - {keys: system.cpuCosts, values: [./costs.yaml]}
   - {keys: model.process.command, values: [[./node, more]]}
   - {keys: model.process.arguments, values: [{n1: more}]}
@@ -921,6 +918,9 @@ exceptions:
   - keys: model.process.after
     kinds: anywhere
     reason: It needs several groups of programs, which tests/cli/services.sh has.
+  - keys: "system.healedExits model.process.optionalAfter"
+    kinds: anywhere
+    reason: They need services that fail, which tests/cli/restarts.sh has.
   - keys: "system.compose*"
     kinds: anywhere
     reason: They need Compose files and images, which tests/cli/compose.sh has.

@@ -627,6 +627,21 @@ static void check_program_key(struct build *build, struct view system, const cha
     }
 }
 
+static void check_healed_exits(struct build *build, struct view system)
+{
+    bool is_set = false;
+    bool restarts = false;
+    for (struct spec_parts at = {.spec = build->spec}; spec_next_part(&at);) {
+        is_set |= spec_program_of(at.part)->tolerates_healed_exits;
+        restarts |= spec_runs_programs(at.part) && at.part->host.restart.is_on;
+    }
+    if (is_set && !restarts) {
+        const struct yaml_node *value = view_node(system, "healedExits");
+        diag_warn(build->diag, value->place, value->width, MISTAKE_NO_EFFECT,
+                  "'system.healedExits' has no effect, because no program has a restart policy");
+    }
+}
+
 void build_groups(struct build *build, struct view system)
 {
     if (view_has(system, "groups")) {
@@ -639,6 +654,7 @@ void build_groups(struct build *build, struct view system)
     check_program_key(build, system, "programPath");
     check_program_key(build, system, "settle");
     check_program_key(build, system, "healedExits");
+    check_healed_exits(build, system);
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         const struct spec_group *group = &build->spec->groups[build->entries[i].first];
         for (uint32_t part = 0; part < spec_part_count(group); part++) {

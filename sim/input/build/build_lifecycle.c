@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Checks the options `after`, `healthcheck` and `oneShot` against the other groups. */
+ * Checks the options of the life cycle against each other and against the other groups. */
 #include "sim/input/build/build_lifecycle.h"
 
 #include "sim/spec/readiness.h"
@@ -83,6 +83,11 @@ static void check_dependency(struct build *build, struct view options,
 void build_check_lifecycle(struct build *build, struct view options, const struct spec_group *group)
 {
     const struct spec_program *program = spec_program_of(group);
+    if (program->protocol == SPEC_PROTOCOL_CLIENT &&
+        program->post_start.count + program->pre_stop.count > 0) {
+        build_complain(build, options, "protocol", MISTAKE_CONFLICTING_KEYS,
+                       "a client has no main program; remove 'postStart' and 'preStop'");
+    }
     for (uint32_t i = 0; i < program->optional_after.count; i++) {
         if (spec_find_entry(program->after, program->optional_after.items[i]) == NULL) {
             build_complain(build, options, "optionalAfter", MISTAKE_INVALID_OPTION,

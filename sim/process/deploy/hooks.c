@@ -86,10 +86,6 @@ static const char *check_hooks(const char *option, struct spec_entries entries, 
 
 const char *hooks_check_options(const struct spec_program *options)
 {
-    if (options->protocol == SPEC_PROTOCOL_CLIENT &&
-        options->post_start.count + options->pre_stop.count > 0) {
-        return "protocol: a client has no main program, so remove 'postStart' and 'preStop'";
-    }
     const char *wrong = check_hooks("postStart", options->post_start, spec_has_image(options));
     return wrong != NULL ? wrong
                          : check_hooks("preStop", options->pre_stop, spec_has_image(options));
