@@ -37,10 +37,10 @@ struct spec_dns_name {
 #define SPEC_GATEWAY_NAME "host-gateway"
 #define SPEC_GATEWAY_TEXT "172.17.0.1"
 
-/* Addresses are IPv4 in host order. */
 /* The network that stands for Docker's default bridge, which has no name server. */
 #define SPEC_DEFAULT_BRIDGE "docker-bridge"
 
+/* Addresses are IPv4 in host order. */
 struct spec_network {
     const char *name;
     const char *dns_name; /* for NAME.NETWORK */
