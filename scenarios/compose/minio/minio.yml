@@ -27,5 +27,5 @@ checks:
 sweep:
   full=faults.full.value: [2, 1]
 expect: {violated: [no-lost-acked-write], cells: [full=2]}
-# With seed 3, the control also loses an object. See docs/real-bugs.md.
+# With seed 3, the control also fails. See docs/real-bugs.md.
 seeds: 1..2
