@@ -12,6 +12,8 @@
 #define SERIES_GAP_MIN      2 /* successes between two failures of a series */
 #define SERIES_GAP_MAX      50
 #define SERIES_SIGNIFICANCE 10000 /* as a reciprocal; a run has many series */
+#define LUCK_SIGNIFICANCE   50    /* likewise */
+#define STREAK_MIN          4     /* failures in a row that are no background noise */
 #define TAIL_MIN            3     /* successes that show the end of a series */
 #define KIND_DOWN_MIN       5     /* requests that show the outage of one kind */
 #define SLOW_MARGIN_NS      (250 * NS_PER_MS)
@@ -338,6 +340,28 @@ static bool is_recovery_delayed(const struct stream *all, const struct series *s
             latency_of(&all->requests[next]) > all->slow_ns);
 }
 
+/* True if the failures after the service's return are so sparse that the system may always have
+ * had them, and the baseline missed them by chance. */
+static bool may_be_usual(const struct stream *stream, const struct series *series)
+{
+    const struct kind_question question = {.ratio_millionths = UNITS_RATIO_ONE,
+                                           .significance = LUCK_SIGNIFICANCE};
+    struct kind_count count = {0};
+    uint32_t streak = 0;
+    if (series->gap == 0 || usual_failures(stream) > 0 || !has_baseline(stream)) {
+        return false;
+    }
+    for (const struct outage_request *at = series->first; at <= series->last; at++) {
+        if (is_member(stream, at) && at->start_ns >= stream->times->end_ns &&
+            (count.judged > 0 || !at->has_failed)) {
+            count.judged++;
+            count.good += at->has_failed ? 0 : 1;
+            streak = at->has_failed ? streak + 1 : 0;
+        }
+    }
+    return streak < STREAK_MIN && !kind_recovery_is_short(&question, count, stream->baseline);
+}
+
 /* Only the whole load is dense enough to tell when it recovered. One kind is late only if it was
  * seen to fail after the deadline. */
 static enum outage_recovery recovery_of(const struct stream *stream, int64_t *recovery_ns)
@@ -355,6 +379,9 @@ static enum outage_recovery recovery_of(const struct stream *stream, int64_t *re
     }
     const int64_t failed_ns = series.failures > 0 ? series.last->start_ns : 0;
     const bool is_delayed = is_whole && is_recovery_delayed(stream, &series);
+    if (failed_ns >= times->due_ns && may_be_usual(stream, &series)) {
+        return RECOVERY_UNDECIDED;
+    }
     if (failed_ns >= times->due_ns ||
         (is_delayed && tail.count > 0 && tail.first_end_ns > times->due_ns)) {
         const bool is_back = shows_end(&series, tail);

@@ -107,7 +107,8 @@ static void say_survival(struct answering *answering, const struct outage_review
     for (uint32_t i = 0; i < review->case_count; i++) {
         const struct outage_case *outage = &review->cases[i];
         const struct outcome_cell *cell = &answering->outcome->cells[i];
-        if (cell->status == EXIT_UNKNOWN || cell->error > 0 || cell->runs == 0) {
+        if (cell->status == EXIT_UNKNOWN || cell->error > 0 || cell->runs == 0 ||
+            outage->other_failure != NULL) {
             return;
         }
         slowest = outage_is_slower(outage->slowest, slowest) ? outage->slowest : slowest;

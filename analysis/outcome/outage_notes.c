@@ -123,15 +123,22 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                                        [DATA_LOST] = "; data lost"};
     struct arena *arena = &judging->outcome->arena;
     const bool is_fresh = outage->kind == OUTAGE_FRESH;
+    const bool has_failed =
+        outage->other_failure != NULL ||
+        (outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE);
     const char *noun = outage_case_noun(outage);
     add_note(
         judging, is_fresh ? "fresh-power-loss" : "random",
-        arena_printf(arena, "%c%s%s: %s%s%s.", noun[0] - 'a' + 'A', noun + 1,
-                     *outage->setting != '\0' ? arena_printf(arena, " (%s)", outage->setting) : "",
-                     recovery_clause(arena, outage->slowest), data[outage->data],
-                     outage->other_failure != NULL
-                         ? arena_printf(arena, "; the check %s failed", outage->other_failure)
-                         : ""));
+        arena_printf(
+            arena, "%c%s%s: %s%s%s.%s", noun[0] - 'a' + 'A', noun + 1,
+            *outage->setting != '\0' ? arena_printf(arena, " (%s)", outage->setting) : "",
+            recovery_clause(arena, outage->slowest), data[outage->data],
+            outage->other_failure != NULL
+                ? arena_printf(arena, "; the check %s failed", outage->other_failure)
+                : "",
+            is_fresh && has_failed
+                ? " To accept a failure in the first 35 s, set outages.freshPowerLoss to false."
+                : ""));
 }
 
 static void load(struct judging *judging, uint32_t cell)

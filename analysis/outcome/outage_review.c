@@ -162,18 +162,22 @@ static void take_flag(struct judging *judging, uint32_t cell, const struct resul
 
 bool outage_is_of_job(struct judging *judging, uint32_t cell)
 {
-    const struct spec_outage *outage = judging->asked->cells[cell].spec->outage;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct spec_group *group = spec->outage != NULL && spec->outage->service != NULL
+                                         ? spec_find_part(spec, spec->outage->service)
+                                         : NULL;
     void *context = judging->context;
     bool is_job = false;
-    if (outage != NULL && outage->service != NULL) {
+    if (group != NULL && !group->host.restart.is_always && judging->asked->cell_count > 1) {
         judging->context = &is_job;
         judging_ask_cell(
             judging,
-            arena_printf(&judging->outcome->arena,
-                         "SELECT coalesce(min(e.reach=%d AND EXISTS (SELECT 1 FROM probe p WHERE "
-                         "p.cell_id=r.cell_id AND p.name='process.completed' AND p.hits>0)), 0) FROM "
-                         "run r CROSS JOIN fault_effect e USING(run_id) WHERE r.cell_id=?1",
-                         FAULT_NO_NODE),
+            arena_printf(
+                &judging->outcome->arena,
+                "SELECT coalesce(min(e.reach=%d AND EXISTS (SELECT 1 FROM probe p WHERE "
+                "p.cell_id=r.cell_id AND p.name='process.completed' AND p.hits>0)), 0) FROM "
+                "run r CROSS JOIN fault_effect e USING(run_id) WHERE r.cell_id=?1",
+                FAULT_NO_NODE),
             cell, take_flag);
         judging->context = context;
     }
@@ -325,6 +329,18 @@ static enum outage_role role_of(const struct outage_service *service, bool is_ca
     UNREACHABLE();
 }
 
+/* True if a load that targets the service failed even before a fault. */
+static bool has_unhealthy_load(const struct outage_case *outage, uint32_t group)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < outage->spec->load_count; i++) {
+        const struct outage_load *load = &outage->loads[i];
+        is_found |= load->spec->client.target_group == group && load->is_measured &&
+                    load->worst.recovery == RECOVERY_UNHEALTHY;
+    }
+    return is_found;
+}
+
 /* A passing check says something about a service only if the checked writes can reach it. They may
  * pass through other services if the test treats this one as a store. */
 static void conclude_service(struct outage_service *service, const struct spec_parts *at)
@@ -335,6 +351,7 @@ static void conclude_service(struct outage_service *service, const struct spec_p
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
         const struct outage_case *outage = service->cases[kind];
         if (outage != NULL) {
+            service->was_unhealthy |= has_unhealthy_load(outage, at->group);
             is_called = is_called || outage->is_called[at->group];
             is_written = is_written || outage->is_written[at->group];
             is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
@@ -342,6 +359,10 @@ static void conclude_service(struct outage_service *service, const struct spec_p
         }
     }
     service->role = role_of(service, is_called);
+    if (service->was_unhealthy) {
+        service->role = service->role < ROLE_DEGRADED ? ROLE_UNKNOWN : service->role;
+        service->data = service->data == DATA_KEPT ? DATA_UNKNOWN : service->data;
+    }
     if (service->data <= DATA_UNKNOWN && !spec_is_written(at->spec, at->part->name) &&
         !(is_store && is_written)) {
         service->data = DATA_NOT_TESTED;

@@ -53,6 +53,7 @@ struct outage_service {
     const char *name; /* with the setting of its cases: "db", "db (nodes=3)" */
     uint32_t replicas;
     const struct outage_case *cases[OUTAGE_FRESH]; /* by kind; NULL: there is none */
+    bool was_unhealthy;                            /* its own load failed before the fault */
     enum outage_role role;
     enum outage_data data;
 };
@@ -65,8 +66,8 @@ struct outage_review {
 };
 
 /* True if the cell's case found its service completed in every run. Only a run can tell a job of a
- * Compose file from a server. Such a case tests nothing, and has no row. The part `service` still
- * reports a program that is down without having completed. */
+ * Compose file from a server. Such a case tests nothing, and has no row. It cannot be the only
+ * case. The part `service` still reports a program that is down without having completed. */
 bool outage_is_of_job(struct judging *judging, uint32_t cell);
 /* The review belongs to the outcome's arena. */
 struct outage_review outage_review_load(struct judging *judging);

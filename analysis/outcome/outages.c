@@ -79,7 +79,7 @@ static const char *away_text(struct arena *arena, const struct outage_service *s
                              enum spec_outage_kind kind)
 {
     const struct outage_load *load = hardest_hit(service->cases[kind]);
-    if (load == NULL) {
+    if (load == NULL || (service->was_unhealthy && load->worst.impact == IMPACT_NONE)) {
         return service->cases[kind] == NULL ? "not tested" : "unknown";
     }
     return load->worst.impact == IMPACT_NONE && service->role >= ROLE_REDUNDANT &&
@@ -126,6 +126,11 @@ static const char *recovery_text(struct arena *arena, const struct outage_servic
     const struct outage_load *slowest = slowest_of(service);
     const char *text = outage_recovery_phrase(arena, slowest);
     if (slowest == NULL || slowest->worst.recovery < RECOVERY_LATE) {
+        for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
+            if (service->cases[kind] != NULL && service->cases[kind]->other_failure != NULL) {
+                return with_cases(arena, "a check failed", 1U << kind);
+            }
+        }
         return text;
     }
     uint32_t kinds = 0;

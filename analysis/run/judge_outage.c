@@ -60,10 +60,11 @@ static void explain_doubt(const struct verdict_on_load *load, struct text *why)
 {
     const struct load_outage *outage = &load->outage;
     if (outage->recovery == RECOVERY_UNDECIDED) {
-        text_printf(why,
-                    "too few %s of the load '%s' followed the last fault to show a recovery. Raise "
-                    "its rate, or let it run longer",
-                    requests_of(outage), load->name);
+        text_printf(
+            why,
+            "too few %s of the load '%s' preceded or followed the faults to show a recovery. Raise "
+            "its rate, or let it run longer",
+            requests_of(outage), load->name);
     } else if (outage->before == 0) {
         text_printf(why, "no request of the load '%s' succeeded before the first fault",
                     load->name);

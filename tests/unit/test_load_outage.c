@@ -149,3 +149,13 @@ TEST(load_outage, usual_failures_are_no_outage)
     CHECK_EQUAL(alarms, 0);
     CHECK_EQUAL(misses, 0);
 }
+
+TEST(load_outage, a_short_baseline_does_not_blame_the_fault_for_rare_failures)
+{
+    start();
+    times.start_ns = 30 * NS_PER_S / RATE;
+    fail((struct failures){40, 150, 20});
+    CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
+    fail((struct failures){40, 150, 3});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+}
