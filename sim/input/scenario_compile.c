@@ -303,17 +303,30 @@ static void first_values(const struct scenario *scenario, struct scenario_settin
     }
 }
 
-/* The names of the outage cases that the settings leave, for the axes' first values. */
+/* Sets the axis, and what is zipped with it, to a value each. */
+static void set_axis(const struct scenario *scenario, uint32_t index, uint32_t value,
+                     struct scenario_setting *settings)
+{
+    for (uint32_t other = 0; other < scenario->axis_count; other++) {
+        const struct scenario_axis *axis = &scenario->axes[other];
+        bool is_meant =
+            other == index || (axis->zip != 0 && axis->zip == scenario->axes[index].zip);
+        if (is_meant && value < axis->value_count) {
+            settings[other].value = axis->values[value];
+        }
+    }
+}
+
+/* The names of the outage cases that the settings leave. `values` has a setting for each axis. */
 static const struct yaml_node *case_names(const struct scenario *scenario,
+                                          const struct scenario_setting *values,
                                           const struct scenario_setting *settings, uint32_t count,
                                           struct arena *arena)
 {
-    struct scenario_setting firsts[AXES_MAX];
     struct diag unread; /* compiling the cells reports the same errors */
     diag_init(&unread);
-    first_values(scenario, firsts);
     const struct yaml_node *tree =
-        apply_both(scenario, scenario->tree, firsts, settings, count, arena, &unread);
+        apply_both(scenario, scenario->tree, values, settings, count, arena, &unread);
     diag_release(&unread);
     const struct outage_cases cases = outages_cases(tree, arena);
     if (cases.count == 0) {
@@ -330,6 +343,35 @@ static const struct yaml_node *case_names(const struct scenario *scenario,
     return yaml_sequence_new(arena, place, names, only != NULL ? 1 : cases.count);
 }
 
+/* All configurations share one axis of cases, so a service that only some have would be left out.
+ * False after a report. */
+static bool check_same_cases(const struct scenario *scenario, const struct yaml_node *names,
+                             const struct scenario_setting *settings, uint32_t count,
+                             struct diag *diag)
+{
+    struct scenario_setting values[AXES_MAX];
+    struct arena arena;
+    bool is_same = true;
+    arena_init(&arena);
+    for (uint32_t index = 0; index < scenario->axis_count && is_same; index++) {
+        const struct scenario_axis *axis = &scenario->axes[index];
+        for (uint32_t value = 1; value < axis->value_count && is_same; value++) {
+            arena_reset(&arena);
+            first_values(scenario, values);
+            set_axis(scenario, index, value, values);
+            const struct yaml_node *own = case_names(scenario, values, settings, count, &arena);
+            is_same = own == NULL || (names != NULL && yaml_is_same(own, names)) ||
+                      diag_error(diag, axis->place, (uint32_t)strlen(axis->path),
+                                 MISTAKE_INCONSISTENT_VALUES,
+                                 "the values of '%s' give different cases of 'outages': run each "
+                                 "value with --set, or name the services under 'outages'",
+                                 axis->path);
+        }
+    }
+    arena_release(&arena);
+    return is_same;
+}
+
 const struct scenario *scenario_with_cases(const struct scenario *scenario,
                                            const struct scenario_setting *settings, uint32_t count,
                                            struct arena *arena, struct diag *diag)
@@ -344,7 +386,13 @@ const struct scenario *scenario_with_cases(const struct scenario *scenario,
         }
         has_key |= text_glob("outages*", scenario->axes[i].path);
     }
-    const struct yaml_node *names = has_key ? case_names(scenario, settings, count, arena) : NULL;
+    struct scenario_setting firsts[AXES_MAX];
+    first_values(scenario, firsts);
+    const struct yaml_node *names =
+        has_key ? case_names(scenario, firsts, settings, count, arena) : NULL;
+    if (has_key && !check_same_cases(scenario, names, settings, count, diag)) {
+        return NULL;
+    }
     if (names == NULL) {
         return scenario;
     }
@@ -564,20 +612,6 @@ const char *scenario_canonical(const struct scenario *scenario,
     /* Another model does not know the options of the first one. */
     tree = has_many_models(scenario) ? tree : whole;
     return diag->count == before ? print_tree(tree, arena) : NULL;
-}
-
-/* Sets the axis, and what is zipped with it, to a value each. */
-static void set_axis(const struct scenario *scenario, uint32_t index, uint32_t value,
-                     struct scenario_setting *settings)
-{
-    for (uint32_t other = 0; other < scenario->axis_count; other++) {
-        const struct scenario_axis *axis = &scenario->axes[other];
-        bool is_meant =
-            other == index || (axis->zip != 0 && axis->zip == scenario->axes[index].zip);
-        if (is_meant && value < axis->value_count) {
-            settings[other].value = axis->values[value];
-        }
-    }
 }
 
 /* Compiles the first cell, and every further value of each axis. What a plug-in may call is left to

@@ -40,6 +40,9 @@ expect 0 -- squall check tiers.yaml --set time.limit=160s
 expect 0 -- squall check tiers.yaml --set outages.maxDuration=10m
 expect 2 '@inconsistent-values' -- squall check tiers.yaml --set outages.maxDuration=10s
 expect 2 '@inconsistent-values' -- squall check tiers.yaml --set 'outages={kill: [], partition: [], powerLoss: [], freshPowerLoss: false}'
+{ cat tiers.yaml && echo 'sweep: {faultMix: [false, true]}'; } >swept.yaml
+expect 2 '@inconsistent-values' -- squall check swept.yaml
+expect 0 -- squall check swept.yaml --set faultMix=true
 expect 2 -- squall check tiers.yaml --set outages.recreate=store
 expect 2 -- squall check tiers.yaml --set 'faults=[{name: own, kind: NodeChaos, action: melt}]'
 
