@@ -9,6 +9,7 @@
 #include "sim/fault/process.h"
 
 #include "sim/fault/membership.h"
+#include "sim/fault/start_order.h"
 #include "sim/host/fs/fs_shared.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/lifecycle.h"
@@ -119,7 +120,7 @@ bool fault_can_strike_node(const struct fault_process *process, const struct nod
 
 void fault_start_again(const struct fault_set *set, struct node *node)
 {
-    if (fault_may_start(set, node)) {
+    if (fault_may_start(set, node) && !start_order_defers(node)) {
         node_boot(node);
     }
 }

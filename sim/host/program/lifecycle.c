@@ -13,6 +13,7 @@
 #include "sim/host/program/services.h"
 #include "sim/host/program/startup.h"
 #include "sim/host/program/templates.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/interference.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/readiness.h"
@@ -354,6 +355,10 @@ const char *lifecycle_hint(struct sq_env *env)
     const struct lifecycle service = service_of(node);
     if (lifecycle_ends_wait(env) && !lifecycle_is_given_up(env)) {
         return " (after 3 quick exits, `docker compose up` regards it as unhealthy and gives up)";
+    }
+    const struct spec_outage *outage = node->world->spec->outage;
+    if (service.has_lost_young_files && outage != NULL && outage->kind == OUTAGE_FRESH) {
+        return " (it lost unsynced files of its first boot)";
     }
     if (service.has_lost_young_files) {
         return " (a power loss hit it before the files of its first boot were written back; "

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/program/first_boot.h"
 #include "sim/host/program/operator.h"
 
 #include "sim/base/base.h"
@@ -15,6 +16,7 @@
 #include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program_options.h"
 #include "sim/host/program/services.h"
+#include "sim/spec/outage.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/program.h"
 
@@ -139,6 +141,12 @@ void operator_await_ready(struct sq_env *env)
     if (node->world->startup == NULL) {
         ready_watch_begin(&state_of(node)->watch, node, state_of(node)->ops);
     }
+}
+
+bool operator_tests_recreation(struct sq_env *env)
+{
+    const struct spec_outage *outage = node_of(env)->world->spec->outage;
+    return outage != NULL && outage->kind == OUTAGE_RECREATE && !first_boot_is_trial(env);
 }
 
 bool operator_awaits_ready(struct node *node)

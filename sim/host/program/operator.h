@@ -102,6 +102,8 @@ const struct spec_program *operator_previous_options(struct sq_env *env);
 struct program_memory *operator_memory_of(struct sq_env *env);
 /* True from an upgrade or a downgrade until the node has been ready. */
 bool operator_has_new_version(struct sq_env *env);
+/* True in a case of an outage test that replaces containers. */
+bool operator_tests_recreation(struct sq_env *env);
 /* True from the start of a spare until it has been ready. */
 bool operator_is_joining(struct sq_env *env);
 /* True from the start of a leave. A server may exit when its cluster has removed it. */

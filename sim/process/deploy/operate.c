@@ -214,6 +214,14 @@ static void describe_exit(struct process *process, const char *cause, char *text
                    log_last_line(process));
 }
 
+/* Docker ignores the status of a container that it replaces, and so does that case of an outage
+ * test. A crash still fails. */
+static bool is_replaced(const struct process *process, int status)
+{
+    return process->stop_signal != 0 && process->has_status && !healing_is_crash(status) &&
+           operator_tests_recreation(process->env);
+}
+
 void operate_exit(struct process *process)
 {
     SHM_ASSERT(process->end[0] != '\0');
@@ -227,6 +235,7 @@ void operate_exit(struct process *process)
     const bool is_completed = signal == 0 && process->has_status && status == 0 &&
                               lifecycle_can_complete(env) && !operator_is_leaving(env);
     const bool is_correct = is_orderly || is_expected(process, status) ||
+                            is_replaced(process, status) ||
                             (status == 0 && operator_is_leaving(env)) ||
                             (process->has_status && memory_explains_exit(process, status));
     const char *cause = memory_was_exhausted(process) ? " after a fault exhausted its memory" : "";

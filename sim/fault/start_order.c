@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/fault/start_order.h"
+
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/fault/process.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/operator.h"
+#include "sim/spec/lifecycle.h"
+#include "sim/spec/outage.h"
+
+#define POLL_NS (100 * NS_PER_MS)
+
+/* A node that has only just started has not begun to await its readiness. */
+static bool has_returned(struct node *node, enum spec_after condition)
+{
+    return lifecycle_has_completed(node) || !node_is_member(node) ||
+           (node->state == NODE_UP &&
+            world_now(node->world) - node->supervisor.started_ns >= POLL_NS &&
+            (condition != SPEC_AFTER_READY || !operator_awaits_ready(node)));
+}
+
+static bool have_dependencies_returned(const struct node *node)
+{
+    struct world *world = node->world;
+    bool have_returned = true;
+    for (uint32_t i = 0; i < spec_dependency_count(node->group); i++) {
+        const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
+        for (uint32_t k = 0; k < dependency.target->count; k++) {
+            have_returned &=
+                has_returned(&world->nodes[dependency.target->first + k], dependency.condition);
+        }
+    }
+    return have_returned;
+}
+
+static void poll_node(void *context, struct sched_event *event);
+
+static void schedule(struct node *node)
+{
+    struct sched_event *event =
+        sched_push(&node->world->sched, time_add(world_now(node->world), POLL_NS), NULL);
+    event->fire = poll_node;
+    event->context = node;
+}
+
+static void poll_node(void *context, struct sched_event *event)
+{
+    struct node *node = context;
+    (void)event;
+    if (!fault_may_start(node->world->faults, node)) {
+        return;
+    }
+    if (have_dependencies_returned(node)) {
+        node_boot(node);
+    } else if (!node->world->is_auditing) {
+        schedule(node);
+    }
+}
+
+bool start_order_defers(struct node *node)
+{
+    const struct spec_outage *outage = node->world->spec->outage;
+    const bool defers = outage != NULL && outage->kind == OUTAGE_FRESH &&
+                        !node->group->host.restart.is_on && spec_runs_programs(node->group) &&
+                        spec_dependency_count(node->group) > 0;
+    if (defers) {
+        schedule(node);
+    }
+    return defers;
+}
