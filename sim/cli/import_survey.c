@@ -39,6 +39,7 @@ static void add_nodes(struct world *world, struct arena *arena, struct survey *s
         const struct operator_ops *ops = operator_ops_of(node);
         survey->nodes[i] = (struct survey_node){
             .group = arena_strdup(arena, spec_part_of(node->group, i)->name),
+            .is_follower = node->role == SQ_ROLE_FOLLOWER,
             .has_completed = lifecycle_has_completed(node) && lifecycle_has_succeeded(node),
         };
         if (node->state == NODE_UP && ops != NULL) {
@@ -104,9 +105,29 @@ static void add_notes(const struct world *world, const struct run_result *result
             add_lookup(survey, note->subject, arena);
         }
         for (sq_node k = 0; k < world->node_count; k++) {
-            survey->nodes[k].has_data_outside_volumes |=
-                note->kind == interference_note(INTERFERENCE_DATA_OUTSIDE_VOLUMES) &&
-                strcmp(note->node, world->nodes[k].env.name) == 0;
+            if (strcmp(note->node, world->nodes[k].env.name) == 0) {
+                survey->nodes[k].has_data_outside_volumes |=
+                    note->kind == interference_note(INTERFERENCE_DATA_OUTSIDE_VOLUMES);
+                survey->nodes[k].has_rejected_login |=
+                    note->kind == interference_note(INTERFERENCE_REJECTED_LOGIN);
+            }
+        }
+    }
+}
+
+/* A hop names a cluster or its part. */
+static void add_callers(const struct world *world, const struct run_result *result,
+                        struct arena *arena, struct survey *survey)
+{
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        for (sq_node k = 0; k < world->node_count && !hop->is_load; k++) {
+            const char *cluster = world->spec->groups[world->nodes[k].group_index].name;
+            if (strcmp(hop->caller, hop->callee) != 0 && strcmp(hop->protocol, "http") == 0 &&
+                (strcmp(hop->callee, survey->nodes[k].group) == 0 ||
+                 strcmp(hop->callee, cluster) == 0)) {
+                survey->nodes[k].caller = arena_strdup(arena, hop->caller);
+            }
         }
     }
 }
@@ -155,6 +176,7 @@ bool import_survey(const char *scenario, struct arena *arena, struct survey *sur
     add_nodes(runner.world, arena, survey);
     runner_finish(&runner, real_cpu_ns() - started_ns, &result);
     add_notes(runner.world, &result, arena, survey);
+    add_callers(runner.world, &result, arena, survey);
     add_result(&result, arena, survey);
     result_release(&result);
     runner_release(&runner);

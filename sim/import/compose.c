@@ -133,18 +133,35 @@ static bool move_messages(struct import *import, const struct diag *from, uint32
     return import->diag->count == 0;
 }
 
+static bool is_internal(const struct yaml_node *project, const struct yaml_node *service)
+{
+    const struct yaml_node *own = yaml_find(service, "networks");
+    bool is_all = own != NULL && own->kind == YAML_MAPPING && own->count > 0;
+    for (uint32_t i = 0; is_all && i < own->count; i++) {
+        const struct yaml_node *flag =
+            yaml_find(yaml_find(yaml_find(project, "networks"), own->keys[i]->text), "internal");
+        is_all = flag != NULL && flag->kind == YAML_SCALAR && strcmp(flag->text, "true") == 0;
+    }
+    return is_all;
+}
+
 /* `variables` is the value of that key in the scenario. */
 static void publish_ports(struct deployment *deployment, const struct project *project,
-                          const struct yaml_node *variables)
+                          const struct yaml_node *variables, struct diag *diag)
 {
     const struct compose_request request = {
         .files = project->files, .file_count = project->file_count, .variables = variables};
     struct diag unread; /* the caller has read the same files */
     diag_init(&unread);
-    const struct yaml_node *services =
-        yaml_find(compose_read(&request, deployment->arena, &unread), "services");
+    const struct yaml_node *whole = compose_read(&request, deployment->arena, &unread);
+    const struct yaml_node *services = yaml_find(whole, "services");
     for (uint32_t i = 0; services != NULL && i < services->count; i++) {
         const struct yaml_node *ports = yaml_find(services->items[i], "ports");
+        if (ports != NULL && ports->count > 0 && is_internal(whole, services->items[i])) {
+            diag_warn(diag, ports->place, 1, MISTAKE_NO_EFFECT,
+                      "Docker publishes no port of a service whose networks are all internal");
+            continue;
+        }
         for (uint32_t k = 0; ports != NULL && k < ports->count; k++) {
             const struct yaml_node *target = yaml_find(ports->items[k], "target");
             const struct yaml_node *protocol = yaml_find(ports->items[k], "protocol");
@@ -205,6 +222,19 @@ static void write_test(struct import *import, const struct project *project,
     }
     struct outline *scenario = scenario_of(import, project, false);
     deployment_write_test(deployment, scenario);
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->has_lost_load) {
+            diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
+                      MISTAKE_MISSING_LOAD, "the service '%s' gets no load, because %s",
+                      service->name, service->no_load);
+        }
+    }
+    if (outline_find(scenario, "load") == NULL) {
+        diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1, MISTAKE_MISSING_LOAD,
+                  "no service gets a load, so the verdict is UNKNOWN unless the images have tests. "
+                  "The scenario's last comment has the lines to add");
+    }
     text_add(out, text_of(&import->notes));
     outline_write(scenario, out);
     deployment_write_gaps(deployment, out);
@@ -231,7 +261,8 @@ bool compose_write(struct import *import, const struct import_options *options, 
         struct deployment deployment;
         deployment_init(&deployment, yaml_find(yaml_find(tree, "system"), "groups"), arena);
         publish_ports(&deployment, &project,
-                      yaml_find(yaml_find(yaml_find(written, "system"), "compose"), "variables"));
+                      yaml_find(yaml_find(yaml_find(written, "system"), "compose"), "variables"),
+                      import->diag);
         write_test(import, &project, &deployment, out);
     }
     return is_fine;

@@ -144,17 +144,12 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     return store->volatile_because != NULL && !service->is_public ? "it publishes no port" : NULL;
 }
 
-/* True if one client would use both services, and fail over between them. */
+/* True if one client would use both services, and fail over between them. No HTTP client does. */
 static bool serves_with(const struct service *one, const struct service *other)
 {
     if (one->no_load != NULL || other->no_load != NULL ||
-        !is_same(one->store.protocol != NULL ? one->store.protocol : "http",
-                 other->store.protocol != NULL ? other->store.protocol : "http")) {
+        !is_same(one->store.protocol, other->store.protocol)) {
         return false;
-    }
-    if (one->store.protocol == NULL) {
-        return is_same(one->found_cluster, other->found_cluster) &&
-               one->ports[0] == other->ports[0];
     }
     return (one->store.is_member && other->store.is_member) ||
            is_same(one->store.primary, other->name) || is_same(other->store.primary, one->name) ||
@@ -182,6 +177,23 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
         return is_as_found ? service->found_cluster : NULL;
     }
     return arena_printf(deployment->arena, "%s-cluster", first->name);
+}
+
+/* Users reach numbered web servers through their proxy, even if each publishes a port. */
+static void leave_to_proxy(const struct deployment *deployment, struct service *service,
+                           const char *caller)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *proxy = &deployment->services[i];
+        const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
+        if (service->no_load == NULL && service->store.protocol == NULL &&
+            service->found_cluster != NULL && proxy->no_load == NULL &&
+            proxy->store.protocol == NULL && proxy->found_cluster == NULL &&
+            (yaml_find(after, service->name) != NULL || is_same(caller, proxy->name))) {
+            service->no_load =
+                arena_printf(deployment->arena, "users reach it through %s", proxy->name);
+        }
+    }
 }
 
 static void plan_clusters(struct deployment *deployment)
@@ -248,6 +260,23 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
     }
 }
 
+/* A pooler, such as PgBouncer, takes the login of the server behind it. Only that server's load may
+ * write, because both would use the same table. */
+static void share_login(const struct deployment *deployment, struct service *service)
+{
+    const struct yaml_node *after = yaml_find(yaml_find(service->group, "options"), "after");
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *server = &deployment->services[i];
+        if (server->store.kind == STORE_POSTGRES && yaml_find(after, server->name) != NULL) {
+            service->store.user = server->store.user;
+            service->store.password = server->store.password;
+            service->store.database = server->store.database;
+            service->store.pools = server->name;
+            service->store.volatile_because = "it is a pooler";
+        }
+    }
+}
+
 /* Recognizes a store in an unknown image by its port, unless the service may speak HTTP. */
 static bool find_store(const struct deployment *deployment, struct service *service, uint16_t port)
 {
@@ -255,6 +284,9 @@ static bool find_store(const struct deployment *deployment, struct service *serv
     const bool is_found = store.protocol != NULL && service->store.protocol == NULL &&
                           !service->store.is_sentinel && service->port_count == 0;
     service->store = is_found ? store : service->store;
+    if (is_found && store.kind == STORE_POSTGRES && store.password == NULL) {
+        share_login(deployment, service);
+    }
     return is_found;
 }
 
@@ -301,6 +333,9 @@ void deployment_guess(struct deployment *deployment)
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         plan_load(deployment, &deployment->services[i]);
     }
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        leave_to_proxy(deployment, &deployment->services[i], NULL);
+    }
     plan_clusters(deployment);
 }
 
@@ -330,6 +365,7 @@ static struct survey_node node_of(const struct survey *survey, const struct serv
             all.has_completed &= node->has_completed;
             all.has_data_outside_volumes |= node->has_data_outside_volumes;
             all.sent_bad_reply |= node->sent_bad_reply;
+            all.has_rejected_login |= node->has_rejected_login;
         }
     }
     return all;
@@ -384,9 +420,10 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
     if (try_next_port(service, node)) {
         return true;
     }
-    if (has_port(node->ports, node->port_count, service->ports[0])) {
+    if (node->sent_bad_reply) {
         service->no_load =
-            arena_printf(deployment->arena, "port %u gave no HTTP response", service->ports[0]);
+            arena_printf(deployment->arena, "port %u does not speak HTTP", service->ports[0]);
+        service->has_lost_load = true;
     }
     return node->sent_bad_reply; /* that failure may have ended the run */
 }
@@ -395,9 +432,15 @@ static void learn_store(const struct deployment *deployment, struct service *ser
                         const struct survey_node *node)
 {
     service->is_confirmed = load_of(deployment, service, 0)->succeeded > 0;
-    if (!service->is_confirmed && (deployment->survey.failure == NULL || node->sent_bad_reply)) {
-        service->no_load = "it served none of squall's requests, so it may be a replica or need "
-                           "other credentials";
+    if (service->is_confirmed) {
+        return;
+    }
+    if (node->sent_bad_reply || node->has_rejected_login) {
+        service->no_load = node->sent_bad_reply ? "it speaks another protocol than squall guessed"
+                                                : "it needs other credentials than squall found";
+        service->has_lost_load = true;
+    } else if (node->is_follower && service->cluster == NULL) {
+        service->no_load = "it is a replica";
     }
 }
 
@@ -427,7 +470,8 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         const struct survey_node node = node_of(survey, service);
         service->has_data_outside_volumes |= node.has_data_outside_volumes;
         service->listening_port = node.ports[0];
-        if (node.has_completed) {
+        /* A server that has exited is no job. Its load stays, and fails. */
+        if (node.has_completed && !service->is_public && service->store.protocol == NULL) {
             service->is_job = true;
             service->no_load = why_no_load(deployment, service);
         } else if (service->no_load == NULL && service->store.protocol != NULL) {
@@ -446,6 +490,7 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         if (!service->is_public && service->port_count > 0) {
             plan_load(deployment, service);
         }
+        leave_to_proxy(deployment, service, node_of(survey, service).caller);
     }
     plan_clusters(deployment);
     return has_guesses;

@@ -39,6 +39,7 @@ struct service {
     uint32_t request_count;
 
     const char *no_load; /* the reason; NULL: it or its cluster gets a load */
+    bool has_lost_load;  /* a survey showed that squall cannot call it */
     bool is_confirmed;   /* a survey has seen its load succeed */
 };
 

@@ -11,7 +11,6 @@
 #define SETTLE         "40s" /* the kernel writes back a file after 30 to 35 s */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
-#define NO_SUCH_CLASS  4  /* HTTP statuses for a request that the service does not serve */
 
 static const char *quoted(const struct deployment *deployment, const char *text)
 {
@@ -86,7 +85,7 @@ static void put_system(const struct deployment *deployment, struct outline *scen
         }
         if (service->is_job && !is_same(yaml_find(options, "oneShot")->text, "true")) {
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
-                        "oneShot", "setup", NULL);
+                        "oneShot", "setup", "it completed in a run without faults");
         }
         if (deployment_leads_load(deployment, service)) {
             put_protocol(deployment, service,
@@ -148,23 +147,39 @@ static const char *stable_title(const struct deployment *deployment, const char 
 }
 
 static void put_request(const struct deployment *deployment, const struct service_request *request,
-                        struct outline *requests)
+                        bool has_stable_title, struct outline *requests)
 {
     struct outline *item = outline_item(requests);
-    const char *title = stable_title(deployment, request->title);
+    const char *title = has_stable_title ? stable_title(deployment, request->title) : NULL;
     put_text(deployment, item, "path", request->path);
+    /* A proxy would keep a lasting connection on one healthy server, and hide the others. */
+    outline_put(item, "headers", "{Connection: close}", NULL);
+    outline_put(item, "success", "[2xx]", NULL);
     if (request->status / 100 == 2 && title != NULL) {
         put_text(deployment, item, "contains", title);
     } else if (request->status / 100 == 2 && request->has_body) {
         outline_put(item, "minSize", "1B", NULL);
-    } else if (request->status / 100 == NO_SUCH_CLASS) {
-        outline_put(item, "success", arena_printf(deployment->arena, "[%u]", request->status),
-                    NULL);
-        item->remark = "this shows only that the server responds: add a real request";
-    } else if (request->status / 100 > NO_SUCH_CLASS) {
-        item->remark = arena_printf(deployment->arena, "this failed with %u even without faults",
+    } else if (request->status / 100 > 2) {
+        item->remark = arena_printf(deployment->arena,
+                                    "the status was %u even without faults: name a path that works",
                                     request->status);
     }
+}
+
+/* False for a redirect that squall cannot follow, and for a client error. */
+static bool is_served(const struct service_request *request)
+{
+    return request->status / 100 != 3 && request->status / 100 != 4;
+}
+
+/* False for a proxy of several servers, whose pages may have different titles. */
+static bool has_one_page(const struct deployment *deployment, const struct service *service)
+{
+    uint32_t callees = 0;
+    for (uint32_t i = 0; i < deployment->survey.node_count; i++) {
+        callees += is_same(deployment->survey.nodes[i].caller, service->name);
+    }
+    return callees < 2;
 }
 
 /* Leaves out a request that the service does not serve, if it serves another. Without a survey,
@@ -174,14 +189,14 @@ static void put_requests(const struct deployment *deployment, const struct servi
 {
     bool serves_any = false;
     for (uint32_t i = 0; i < service->request_count; i++) {
-        serves_any |= service->requests[i].status / 100 != NO_SUCH_CLASS;
+        serves_any |= is_served(&service->requests[i]);
     }
     for (uint32_t i = 0; i < service->request_count; i++) {
         const struct service_request *request = &service->requests[i];
         const bool is_last = i + 1 == service->request_count;
-        const bool is_served = request->status / 100 != NO_SUCH_CLASS;
-        if (service->is_confirmed && serves_any ? is_served : is_last) {
-            put_request(deployment, request, outline_list(load, "requests"));
+        if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
+            put_request(deployment, request, has_one_page(deployment, service),
+                        outline_list(load, "requests"));
         }
     }
 }
@@ -211,6 +226,9 @@ static bool put_loads(const struct deployment *deployment, struct outline *scena
             add_load(deployment, service, scenario, load_name(deployment, service, scenario));
         if (service->store.protocol == NULL) {
             put_requests(deployment, service, load);
+            if (!is_same(yaml_find(service->group, "nodes")->text, "1")) {
+                outline_put(load, "client", "{route: round-robin}", "users reach every replica");
+            }
             load->remark = service->is_confirmed ? NULL : "a guess: check the port and the path";
         } else {
             outline_put(load, "workload",
@@ -349,7 +367,7 @@ static const char *why_unchecked(const struct deployment *deployment, const stru
         return service->no_load != NULL ? "squall does not speak its protocol"
                                         : "squall does not know which requests store data";
     }
-    if (store->protocol == NULL || store->primary != NULL ||
+    if (store->protocol == NULL || store->primary != NULL || store->pools != NULL ||
         (service->cluster != NULL && service->no_load == NULL &&
          !deployment_leads_load(deployment, service))) {
         return NULL;
@@ -364,7 +382,9 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         const char *unchecked = why_unchecked(deployment, service);
-        if (service->is_job || (service->no_load == NULL && unchecked == NULL)) {
+        const bool has_more_ports =
+            service->no_load == NULL && service->store.protocol == NULL && service->port_count > 1;
+        if (service->is_job || (service->no_load == NULL && unchecked == NULL && !has_more_ports)) {
             continue;
         }
         if (!has_heading) {
@@ -378,13 +398,18 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
         if (service->no_load != NULL) {
             text_printf(&line, " No load, because %s.", service->no_load);
         }
+        for (uint32_t k = 1; has_more_ports && k < service->port_count; k++) {
+            text_printf(&line, " No load on port %u.", service->ports[k]);
+        }
+        text_add(&line,
+                 has_more_ports ? " A copy of this scenario with another 'port' tests it." : "");
         if (unchecked != NULL) {
             text_printf(&line, " No durability check, because %s.", unchecked);
         }
         add_line(out, "   ", text_of(&line));
         text_release(&line);
         if (service->store.primary == NULL && !service->store.is_sentinel &&
-            (unchecked != NULL || may_listen(deployment, service))) {
+            (unchecked != NULL || (service->no_load != NULL && may_listen(deployment, service)))) {
             add_lines(deployment, service, out);
         }
     }

@@ -205,6 +205,21 @@ static uint16_t port_of(const char *text)
 
 /* --------------------------------------------------------------------------------------- Redis */
 
+static const char *either(const char *first, const char *second)
+{
+    return first != NULL ? first : second;
+}
+
+/* The official image starts in /data. */
+static const char *redis_path(const struct reader *reader, const char *path)
+{
+    const char *directory = either(text_at(reader->options, "workingDirectory"), "/data");
+    path += text_glob("./*", path) ? strlen("./") : 0;
+    return path[0] == '/' ? path
+                          : arena_printf(reader->arena, "%s/%s",
+                                         strcmp(directory, "/") == 0 ? "" : directory, path);
+}
+
 /* Returns the configuration files and then the command line, all as "--NAME", "VALUE", ... */
 static const char **redis_arguments(const struct reader *reader)
 {
@@ -213,7 +228,8 @@ static const char **redis_arguments(const struct reader *reader)
     vec_init(&words, sizeof(const char *), UINT32_MAX);
     text_init(&line);
     for (const char **word = reader->words; *word != NULL; word++) {
-        const char *rest = text_glob("/*.conf", *word) ? file_text(reader, *word) : NULL;
+        const char *rest =
+            text_glob("*.conf", *word) ? file_text(reader, redis_path(reader, *word)) : NULL;
         while (rest != NULL && text_next_line(&rest, &line)) {
             const char *text = text_of(&line) + strspn(text_of(&line), " \t");
             if (*text != '#' && *text != '\0') {
@@ -242,17 +258,17 @@ static const char *redis_setting(const struct reader *reader, const char **words
     return expanded(reader, value);
 }
 
-static const char *either(const char *first, const char *second)
-{
-    return first != NULL ? first : second;
-}
-
 static void read_redis(const struct reader *reader, struct store *store)
 {
     const char **words = redis_arguments(reader);
     const bool is_bitnami =
         strstr(either(text_at(reader->options, "image"), ""), "bitnami") != NULL;
     const char *mode = variable(reader, "REDIS_REPLICATION_MODE VALKEY_REPLICATION_MODE");
+    bool has_unread_file = false;
+    for (const char **word = reader->words; *word != NULL; word++) {
+        has_unread_file |=
+            text_glob("*.conf", *word) && file_text(reader, redis_path(reader, *word)) == NULL;
+    }
     const char *save = redis_setting(reader, words, "save");
     const char *log = redis_setting(reader, words, "appendonly");
     store->port = port_of(redis_setting(reader, words, "port"));
@@ -271,7 +287,9 @@ static void read_redis(const struct reader *reader, struct store *store)
     if (text_glob("allkeys-*", either(redis_setting(reader, words, "maxmemory-policy"), ""))) {
         store->volatile_because = "it evicts keys, as a cache does";
     } else if (!is_word(log, "yes") && (save == NULL || *save == '\0')) {
-        store->volatile_because = "its command has neither '--appendonly yes' nor '--save SECONDS'";
+        store->volatile_because =
+            has_unread_file ? "its configuration file is not mounted, so squall has not read it"
+                            : "it has neither 'appendonly yes' nor 'save SECONDS'";
     }
 }
 

@@ -24,6 +24,7 @@ struct store {
     const char *database;
     const char *volatile_because; /* why it is not configured to keep its data */
     const char *primary;          /* the host that it replicates; "": an unknown one */
+    const char *pools;            /* the server to which it forwards requests */
     bool is_member;               /* of a cluster that it forms with others of its kind */
     bool is_sentinel;
 };

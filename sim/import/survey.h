@@ -11,8 +11,11 @@
 #define SURVEY_PORTS_MAX 32
 
 struct survey_node {
-    const char *group; /* for a cluster, its part */
+    const char *group;  /* for a cluster, its part */
+    const char *caller; /* a group that has sent it HTTP requests; NULL: none */
     bool has_completed;
+    bool is_follower;
+    bool has_rejected_login;
     bool has_data_outside_volumes;
     bool sent_bad_reply;              /* it does not speak the protocol of its load */
     uint16_t ports[SURVEY_PORTS_MAX]; /* on which other nodes can connect, ascending */

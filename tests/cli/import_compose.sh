@@ -24,11 +24,17 @@ guess '{a: {image: a, ports: ["80:8080", "443:443"]}, b: {image: b}}' \
     '.load | keys == ["a"]' '.system.groups.a.options == {protocol: "http", port: 8080}' '.checks == null'
 expect 0 '^# +b: ' 'target: b' -- cat scenario.yaml
 guess '{a: {image: a, ports: [9000, 3000], healthcheck: {test: "curl -f http://localhost:3000/up || exit 1"}}}' \
-    '.system.groups.a.options.port == 3000' '.load.a.requests == [{path: "/up"}]'
+    '.system.groups.a.options.port == 3000' '.load.a.requests == [{path: "/up", headers: {Connection: "close"}, success: ["2xx"]}]'
+expect 0 '^# +a: .* 9000' -- cat scenario.yaml
 guess '{a: {image: a, healthcheck: {test: [CMD, wget, "127.0.0.1:81/up"]}}}' '.system.groups.a.options.port == 81'
 guess '{a: {image: a, ports: ["53:5353/udp", 3306]}}' '.load == null'
-guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web"]'
+guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web1", "web2"]'
+guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: b, ports: [80], depends_on: [web1, web2]}}' \
+    '.load | map(.target) == ["lb"]'
+guess '{a: {image: a, ports: [80], scale: 2}}' '.load.a.client.route == "round-robin"'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a}}' '.load | map(.target) == ["web1"]'
+guess '{a: {image: a, ports: [80], networks: [n]}}
+networks: {n: {internal: true}}' '.load == null'
 guess '{A_b: {image: a, ports: [80]}, a-b: {image: a, ports: [80]}}' '.load | map(.target) == ["A_b", "a-b"]'
 guess '{a: {image: a, restart: always}}' '.system.healedExits == "tolerate"'
 
@@ -39,6 +45,7 @@ guess '{r: {image: "redis:7", environment: {P: x}, command: [sh, -c, "redis-serv
     '.system.groups.r.options.credentials.password == "x"'
 printf '# appendonly no\nAppendOnly yes\n' >redis.conf
 guess '{r: {image: redis, command: [/etc/redis.conf], volumes: ["./redis.conf:/etc/redis.conf"]}}' "$durable"
+guess '{r: {image: redis, command: redis-server etc/redis.conf, volumes: [".:/data/etc"]}}' "$durable"
 guess '{r: {image: bitnami/redis}}' "$durable"
 for command in '[]' '[--save, ""]' '[--appendonly, "yes", --maxmemory-policy, allkeys-lru]'; do
     guess "{r: {image: redis, ports: [6379], command: $command}}" '.checks == null' '.load.r.workload.readProportion == "100%"'
@@ -52,6 +59,8 @@ guess '{r: {image: redis, command: --appendonly yes, scale: 2}}' '.load == null'
 printf 'secret\n' >password
 guess '{db: {image: "postgres:17", secrets: [p], environment: [POSTGRES_USER=u, POSTGRES_DB=d, POSTGRES_PASSWORD_FILE=/run/secrets/p]}}
 secrets: {p: {file: ./password}}' "$durable" '.system.groups.db.options.credentials == {user: "u", password: "secret", database: "d"}'
+guess '{db: {image: postgres, environment: [POSTGRES_PASSWORD=p]}, pool: {image: pool, ports: [5432], depends_on: [db]}}' \
+    '.system.groups.pool.options.credentials.password == "p"' '.load.pool.workload.readProportion == "100%"'
 guess '{db: {image: postgres, tmpfs: [/var/lib/postgresql/data]}}' '.checks == null'
 guess '{job: {image: postgres, command: [psql, -U, postgres]}}' '.load == null'
 member='{image: etcd, environment: {ETCD_INITIAL_CLUSTER: "a=x,b=y"}}'
@@ -79,30 +88,56 @@ services:
     healthcheck: {test: [CMD, wget, -qO-, "http://localhost:8080/shop"], interval: 20s, start_period: 9s, start_interval: 1s}
   empty: {image: box, ports: [80], command: [httpd, -f, -h, /tmp]}
   mail: {image: box, ports: [2525], command: [nc, -ll, -p, "2525", -e, echo, 220 ready]}
-  job: {image: box, ports: [80], command: [sh, -c, 'sleep 9; nslookup updates.example.com; true']}
+  job: {image: box, command: [sh, -c, 'sleep 9; nslookup updates.example.com; true']}
 END
 expect_json 0 '.load | keys == ["empty", "site"]' '.system.groups.site.options.port == 8080' \
-    '.load.site.requests == [{path: "/shop/", contains: "Shop"}]' '.load.empty.requests == [{path: "/", success: [404]}]' \
+    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: "Shop"}]' \
+    '.load.empty.requests | map(.success) == [["2xx"]]' \
     '.system.groups.job.options.oneShot == "setup"' '.outages.recreate == ["stores", "site"]' \
     '.accept == ["refused-lookup: updates.example.com"]' -- imported --image-path images --allow-processes
 expect 0 '^# +mail: ' -- cat scenario.yaml
-# The page outlives a recreation, because the command writes it again. A file that only the first container wrote does not.
-recreate() { squall run scenario.yaml --allow-processes --recheck 0% -s 1 --set outages.case=recreate-site "$@"; }
-expect_outcome 0 '.outages | map(select(.service == "site"))[0].recovery == "in-time"' -- recreate
-# Without a run, a job looks like a server. Its case tests nothing, and leaves the verdict to the others.
-expect_outcome 0 '.outages | map(.service) == ["empty"]' -- squall run scenario.yaml --allow-processes --recheck 0% -s 1 \
-    --set system.groups.job.options.oneShot=auto --set faultMix=null \
-    --set 'outages={kill: [job, empty], partition: [], recreate: [], freshPowerLoss: false, minDuration: 2s, maxDuration: 2s, within: 2s}'
+# one CASE OPTION...: a short run of one case.
+one()
+{
+    squall run scenario.yaml --allow-processes --recheck 0% -s 1 --set system.settle=10s --set faultMix=null \
+        --set outages.minDuration=2s --set outages.maxDuration=5s --set outages.within=15s --set "outages.case=$1" "${@:2}"
+}
+expect_outcome 3 '.outages[0] | .role == "unknown"' -- one kill-empty
+# The page outlives a recreation, because the command writes it again.
+expect_outcome 0 '.outages[0].recovery == "in-time"' -- one recreate-site --set load.empty=null
+# Without a run, a job looks like a server. Its case tests nothing.
+job=(--set load.empty=null --set system.groups.job.options.oneShot=auto)
+expect 3 -- one kill-job "${job[@]}"
+expect_outcome 0 '.outages | map(.service) == ["site"]' -- one null "${job[@]}" --set 'outages.kill=[job, site]' \
+    --set 'outages.partition=[]' --set 'outages.recreate=[]' --set outages.freshPowerLoss=false
+
+# Only the first container writes this page. `app` needs it at its start, and exits with 1 when it is stopped.
 cat >compose.yaml <<'END'
 services:
   site:
     image: box
     ports: [80]
     volumes: [/state]
-    command: [sh, -c, 'mkdir /state/done && echo hello >/root/index.html && sync /root/index.html /state; exec httpd -f -h /root']
+    command: [sh, -c, 'sleep 2; mkdir /state/done && echo hello >/root/index.html && sync /root/index.html /root /state; exec httpd -f -h /root']
+    healthcheck: {test: [CMD, wget, -qO-, localhost], interval: 3s}
+  app:
+    image: box
+    command: [sh, -c, 'trap "exit 1" TERM; wget -qO- site && sleep 999 & wait $$!']
+    depends_on: {site: {condition: service_healthy}}
 END
 imported --image-path images --allow-processes >/dev/null
-expect_outcome 1 '.outages[0].recovery == "never"' -- recreate
+expect_outcome 1 '.outages[0].recovery == "never"' -- one recreate-site
+expect 0 -- one recreate-app --set outages.recreate=app
+expect 0 -- one fresh-power-loss
+expect 1 -- one fresh-power-loss --set 'system.groups.app.host.restart={policy: always}' --set system.healedExits=fail
+
+# A server that has exited, or that never responds, keeps its load.
+cat >compose.yaml <<'END'
+services:
+  site: {image: box, ports: [80], command: [httpd]}
+  hung: {image: box, ports: [80], command: [nc, -ll, -p, "80", -e, sleep, "99"]}
+END
+expect_json 0 '.load | keys == ["hung", "site"]' -- imported --image-path images --allow-processes
 # Without the images, the guesses remain.
 DOCKER_HOST=unix://$PWD/none expect 0 '@not-imported' 'target: site' -- squall import compose.yaml --allow-processes
 
