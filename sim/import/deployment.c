@@ -138,7 +138,7 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
         return "it is a replica";
     }
-    if (!store->is_member && !is_same(text_at(service->group, "nodes"), "1")) {
+    if (store->members == NULL && !is_same(text_at(service->group, "nodes"), "1")) {
         return "its replicas do not share their data";
     }
     return store->volatile_because != NULL && !service->is_public ? "it publishes no port" : NULL;
@@ -151,7 +151,7 @@ static bool serves_with(const struct service *one, const struct service *other)
         !is_same(one->store.protocol, other->store.protocol)) {
         return false;
     }
-    return (one->store.is_member && other->store.is_member) ||
+    return is_same(one->store.members, other->store.members) ||
            is_same(one->store.primary, other->name) || is_same(other->store.primary, one->name) ||
            is_same(one->store.primary, other->store.primary);
 }

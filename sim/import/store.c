@@ -275,7 +275,7 @@ static void read_redis(const struct reader *reader, struct store *store)
     store->password = redis_setting(reader, words, "requirepass");
     store->primary =
         either(redis_setting(reader, words, "replicaof"), redis_setting(reader, words, "slaveof"));
-    store->is_member = is_word(redis_setting(reader, words, "cluster-enabled"), "yes");
+    store->members = is_word(redis_setting(reader, words, "cluster-enabled"), "yes") ? "" : NULL;
     if (is_bitnami) {
         log = either(log, either(variable(reader, "REDIS_AOF_ENABLED VALKEY_AOF_ENABLED"), "yes"));
         store->password =
@@ -337,7 +337,7 @@ static void read_etcd(const struct reader *reader, struct store *store)
         either(setting(reader, "initial-cluster"), variable(reader, "ETCD_INITIAL_CLUSTER"));
     url = url != NULL ? arena_strndup(reader->arena, url, strcspn(url, ",")) : "";
     store->port = port_of(strrchr(url, ':') != NULL ? strrchr(url, ':') + 1 : NULL);
-    store->is_member = peers != NULL && strchr(peers, ',') != NULL;
+    store->members = peers != NULL && strchr(peers, ',') != NULL ? peers : NULL;
 }
 
 /* --------------------------------------------------------------------------------- recognition */

@@ -65,6 +65,7 @@ guess '{db: {image: postgres, tmpfs: [/var/lib/postgresql/data]}}' '.checks == n
 guess '{job: {image: postgres, command: [psql, -U, postgres]}}' '.load == null'
 member='{image: etcd, environment: {ETCD_INITIAL_CLUSTER: "a=x,b=y"}}'
 guess "{a: $member, b: $member}" "$durable" '.load | map(.target) == ["a-cluster"]'
+guess "{a: $member, b: $member, c: ${member/a=x/c=z}}" '.load | map(.target) == ["a-cluster", "c"]'
 guess '{m: {image: mysql}}' '.checks == null' '.outages.powerLoss == ["stores", "m"]'
 expect 0 '^# +m: ' 'protocol: client' -- cat scenario.yaml
 
