@@ -341,7 +341,7 @@ static bool is_recovery_delayed(const struct stream *all, const struct series *s
 }
 
 /* True if the failures after the service's return are so sparse that the system may always have
- * had them, and the baseline missed them by chance. */
+ * had them, and the baseline missed them at random. */
 static bool may_be_usual(const struct stream *stream, const struct series *series)
 {
     const struct kind_question question = {.ratio_millionths = UNITS_RATIO_ONE,

@@ -19,7 +19,7 @@ struct service {
     uint32_t unhealthy_incarnation;
     uint32_t exited_incarnation;
     uint32_t completed_incarnation;
-    uint32_t failed_incarnation; /* it violated process.runs, perhaps by a known defect */
+    uint32_t failed_incarnation; /* it violated process.runs, perhaps by a known bug */
     bool has_listened;           /* at time 0, or when a fault began */
     bool is_standby; /* it was running without listening when another node of its group did */
     bool was_healthy;
