@@ -7,7 +7,6 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
 #include "sim/spec/lifecycle.h"
-#include "sim/spec/outage.h"
 
 #define POLL_NS (100 * NS_PER_MS)
 
@@ -60,10 +59,9 @@ static void poll_node(void *context, struct sched_event *event)
 
 bool start_order_defers(struct node *node)
 {
-    const struct spec_outage *outage = node->world->spec->outage;
-    const bool defers = outage != NULL && outage->kind == OUTAGE_FRESH &&
+    const bool defers = node->world->spec->outage != NULL && !node->world->is_auditing &&
                         !node->group->host.restart.is_on && spec_runs_programs(node->group) &&
-                        spec_dependency_count(node->group) > 0;
+                        !have_dependencies_returned(node);
     if (defers) {
         schedule(node);
     }
