@@ -62,6 +62,10 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                                          .status = EXIT_HELD,
                                          .is_expected = is_excused,
                                          .is_open = is_excused});
+    if (strcmp(word, NOTE_HEALED_EXIT_WORD) == 0) {
+        struct outcome_claim *claim = vec_at(&judging->claims, judging->claims.count - 1);
+        claim->value = (double)count;
+    }
 }
 
 void judge_notes(struct judging *judging)

@@ -99,7 +99,10 @@ const char *note_kind_name(uint32_t kind)
         return NOTE_HTTP_RESPONSE_WORD;
     }
     if (kind == NOTE_HEALED_EXIT) {
-        return "healed-exit";
+        return NOTE_HEALED_EXIT_WORD;
+    }
+    if (kind == NOTE_LOOPBACK_ONLY) {
+        return NOTE_LOOPBACK_ONLY_WORD;
     }
     return kind < SQ_NOTE_COUNT ? names[kind] : interference_row_of(kind - SQ_NOTE_COUNT)->word;
 }

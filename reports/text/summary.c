@@ -136,6 +136,10 @@ static bool write_screen(struct results *results, const struct asked *asked,
             "%s", outcome->answer.text);
     const uint32_t outage_lines = add_outages(&screen, outcome);
     bool is_fine = outage_lines > 0 || add_table(&screen, results, asked, outcome, err);
+    text_service_notes(outcome, screen_add(&screen, (struct screen_section){.heading = "",
+                                                                            .rank = RANK_REASON,
+                                                                            .entries_wanted = 2,
+                                                                            .entries_max = 2}));
     add_reasons(&screen, asked, outcome);
     text_tested(outcome,
                 screen_add(&screen, (struct screen_section){.rank = RANK_TESTED,

@@ -8,11 +8,12 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/spec/interference.h"
 
 #include <string.h>
 
 #define REFUSED_CALL "refused-call"
-#define NAMES_MAX    6 /* in the line of harmless refusals */
+#define NAMES_MAX    6 /* in a line of refusals, exits or ports */
 
 static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\t', " "}, {0, NULL}};
 
@@ -96,10 +97,12 @@ static enum section section_of(const struct outcome *outcome, const struct outco
     if (is_harmless(outcome, claim)) {
         return SECTION_HARMLESS;
     }
-    if (strcmp(claim->topic, "healed-exit") == 0) {
+    if (strcmp(claim->topic, NOTE_HEALED_EXIT_WORD) == 0) {
         return SECTION_HEALED;
     }
-    return strcmp(claim->topic, "server-error") == 0 ? SECTION_ERRORS : SECTION_UNMET;
+    const bool is_error = strcmp(claim->topic, "server-error") == 0 ||
+                          strcmp(claim->topic, NOTE_LOOPBACK_ONLY_WORD) == 0;
+    return is_error ? SECTION_ERRORS : SECTION_UNMET;
 }
 
 static void print_warning(const struct outcome *outcome, const struct outcome_claim *claim,
@@ -182,6 +185,57 @@ static void print_refusals(const struct outcome *outcome, enum section section, 
     }
     text_release(&text);
     map_release(&seen);
+}
+
+/* Names the notes of one kind in one line, with their counts in all cells if they have any. */
+static void print_notes(const struct outcome *outcome, const char *topic, const char *title,
+                        const char *ending, FILE *out)
+{
+    struct map totals; /* by key_of; an entry is set to UINT64_MAX once it is printed */
+    struct text text;
+    uint32_t count = 0;
+    map_init(&totals);
+    text_init(&text);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_UNMET && strcmp(claim->topic, topic) == 0) {
+            const uint64_t *total = map_find(&totals, key_of(claim));
+            map_put(&totals, key_of(claim),
+                    (total != NULL ? *total : 0) + (claim->value > 0 ? (uint64_t)claim->value : 0));
+        }
+    }
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        const uint64_t *total = map_find(&totals, key_of(claim));
+        if (total == NULL || *total == UINT64_MAX) {
+            continue;
+        }
+        if (count++ < NAMES_MAX) {
+            text_add(&text, count > 1 ? "; " : "");
+            text_add_escaped(&text, claim->name + strlen(topic) + strlen(": "), escapes);
+            if (*total > 0) {
+                text_printf(&text, " (%llu time%s)", (unsigned long long)*total,
+                            *total == 1 ? "" : "s");
+            }
+        }
+        map_put(&totals, key_of(claim), UINT64_MAX);
+    }
+    if (count > NAMES_MAX) {
+        text_printf(&text, "; %u others", count - NAMES_MAX);
+    }
+    if (count > 0) {
+        fprintf(out, "  %s: %s.%s\n", title, text_of(&text), ending);
+    }
+    text_release(&text);
+    map_release(&totals);
+}
+
+void text_service_notes(const struct outcome *outcome, FILE *out)
+{
+    print_notes(outcome, NOTE_LOOPBACK_ONLY_WORD, "Listened only on loopback",
+                " Docker forwards no connection there, so clients were refused. Listen on 0.0.0.0.",
+                out);
+    print_notes(outcome, NOTE_HEALED_EXIT_WORD, "Exited and restarted", "", out);
 }
 
 void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)

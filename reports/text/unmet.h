@@ -20,6 +20,8 @@ enum text_untested {
 
 /* Prints the parts of the scenario that no run tested. */
 void text_untested(const struct outcome *outcome, enum text_untested which, FILE *out);
+/* Prints a line for the ports that were open only on loopback, and one for the healed exits. */
+void text_service_notes(const struct outcome *outcome, FILE *out);
 /* Names the refused calls that did not decide the exit status, but may matter. */
 void text_refusals(const struct outcome *outcome, FILE *out);
 /* The warnings about interference, which belong next to the verdict. */

@@ -63,10 +63,14 @@ static inline uint32_t interference_note(enum interference_kind kind)
     return (uint32_t)SQ_NOTE_COUNT + (uint32_t)kind;
 }
 
-/* Further kinds: responses to HTTP requests (docs/reference/http.md), and exits (healing.h). */
+/* Further kinds: responses to HTTP requests (docs/reference/http.md), exits (healing.h), and
+ * clients that a container refused because it listened only on a loopback address. */
 #define NOTE_HTTP_RESPONSE      ((uint32_t)SQ_NOTE_COUNT + (uint32_t)INTERFERENCE_KIND_COUNT)
 #define NOTE_HTTP_RESPONSE_WORD "http-response"
 #define NOTE_HEALED_EXIT        (NOTE_HTTP_RESPONSE + 1)
-#define NOTE_KIND_COUNT         (NOTE_HEALED_EXIT + 1)
+#define NOTE_HEALED_EXIT_WORD   "healed-exit"
+#define NOTE_LOOPBACK_ONLY      (NOTE_HEALED_EXIT + 1)
+#define NOTE_LOOPBACK_ONLY_WORD "loopback-only"
+#define NOTE_KIND_COUNT         (NOTE_LOOPBACK_ONLY + 1)
 
 #endif

@@ -82,6 +82,33 @@ END
 expect 0 'old 0 a$' -- replay
 expect 0 'old 3 No route to host' 'new 0 a$' -- replay --set 'faults[0].newAddress=true'
 
+# ------------------------------------------------------------------------------------------------- loopback
+# listens ADDRESS: a load goes to a service that listens on this address.
+listens()
+{
+    echo "services: {web: {image: box, command: [serve, web, '$1:80'], ports: ['80:80']}}" >compose.yaml
+}
+cat >web.yaml <<'END'
+squall: 2
+name: web
+time: {warmup: 1s, limit: 3s}
+system: {compose: {files: ./compose.yaml, imagePath: ./images}, groups: {web: {options: {protocol: http, port: 80}}}}
+load: {web: {target: web, rate: 5/s, requests: [{path: /}]}}
+thresholds: {success: ['rate > 50%']}
+seeds: 1
+END
+for address in 127.0.0.1 '[::1]'; do
+    listens "$address"
+    expect 99 'loopback: web, port 80' -- env squall run web.yaml --allow-processes --restart
+done
+for address in 0.0.0.0 '[::]'; do
+    listens "$address"
+    expect 0 '!loopback' -- env squall run web.yaml --allow-processes --restart
+done
+sed -i "s|^system:.*|system: {groups: [{name: web, model: process, nodes: 1, options: \
+{imagePath: [./images], image: box, command: [serve, web, '127.0.0.1:80'], protocol: http, port: 80}}]}|" web.yaml
+expect 0 '!loopback' -- env squall run web.yaml --allow-processes --restart
+
 # ---------------------------------------------------------------------------------------------------- names
 # host_names SERVICE_KEYS FAULT_KEYS: prints how many host names the service has had.
 host_names()

@@ -62,6 +62,27 @@ services "app: sleep 15; exit 7 @ $always"
 fails 'status 7' "${tolerate[@]}" --set time.limit=29s
 services "app: mkdir /once || exec sleep 999; sleep 15; exit 7 @ $always"
 expect 0 -- run "${tolerate[@]}" --set time.limit=29s
+# Each life after a kill is long. An earlier completion does not excuse the errors.
+killed=(--set "$(fault app 'action: kill, duration: 1s')" "${tolerate[@]}")
+services "app: mkdir /once && exec sleep 999; sleep 45; exit 7 @ $always"
+fails 'status 7' "${killed[@]}" --set time.limit=70s
+services "app: mkdir /once && exec sleep 999; mkdir /twice || exec sleep 999; sleep 45; exit 7 @ $always"
+expect 0 'app, status 7 .1 time' -- env squall run s.yaml --allow-processes --restart "${killed[@]}" --set time.limit=70s
+services "app: mkdir /once && exit; mkdir /twice && exec sleep 999; sleep 2; exit 7 @ $always"
+fails 'status 7' "${killed[@]}"
+
+# A worker or server that was steady only exits with 0 after a kill. The controls recover, or recycle themselves by design.
+killed+=(--set system.settle=40s)
+for start in true 'httpd -p 9000'; do
+    services "app: $start; mkdir /once && exec sleep 999; sleep 15 @ $always"
+    untested app "${killed[@]}" --set time.limit=30s
+    services "app: $start; mkdir /once && exec sleep 999; mkdir /twice || exec sleep 999 @ $always"
+    expect_outcome 0 'claim("healed-exit: app, status 0").value == 1' -- run "${killed[@]}"
+done
+for life in 3 60; do
+    services "app: sleep $life @ $always"
+    expect 0 -- run "${killed[@]}" --set time.limit=65s
+done
 
 # Without the key, the policy covers the status 0, and exits until a dependency has started.
 services "app: httpd -p 9000; sleep 3 @ $always"

@@ -9,6 +9,7 @@
 #include "sim/host/program/program.h"
 #include "sim/host/program/services.h"
 #include "sim/spec/interference.h"
+#include "sim/spec/lifecycle.h"
 
 #include <signal.h>
 #include <sys/wait.h>
@@ -85,27 +86,28 @@ bool healing_covers(struct sq_env *env, int status)
             awaits_dependency(node));
 }
 
-static void record_error(struct node *node, const struct lifecycle_failure *failure)
+void healing_on_fault(const struct node *node)
 {
-    struct world *world = node->world;
     struct healing *healing = services_healing(node);
-    const uint64_t injections = fault_injections(world->faults);
-    const bool is_disturbed = fault_can_delay(world->faults);
-    if (!is_disturbed && !healing->was_disturbed && injections == healing->injections) {
-        healing->calm_uptime_ns = max_i64(healing->calm_uptime_ns, uptime_ns(node));
+    if (!healing->has_met_fault && node->state == NODE_UP &&
+        uptime_ns(node) > time_add(healing->cycle_ns, healing->cycle_ns)) {
+        healing->steady_ns = uptime_ns(node);
     }
-    if (was_refused_by_starter(node)) {
-        healing->waiting_incarnation = node->env.incarnation;
-    }
-    healing->injections = injections;
-    healing->was_disturbed = is_disturbed;
-    healing->late_errors += world->is_auditing ? 1 : 0;
-    healing->failure = lifecycle_copy_failure(world, failure);
+    healing->has_met_fault = true;
+    healing->fault_ns = world_now(node->world);
 }
 
-void healing_restart(struct sq_env *env, int status, const struct lifecycle_failure *failure)
+/* The time that the node took to exit, or 0 if a new fault may have cut its life short. */
+static int64_t calm_life_ns(const struct node *node)
 {
-    struct node *node = node_of(env);
+    const struct healing *healing = services_healing(node);
+    const bool is_calm =
+        !healing->has_met_fault || node->supervisor.started_ns >= healing->fault_ns;
+    return is_calm ? uptime_ns(node) : 0;
+}
+
+static void note_exit(const struct node *node, int status)
+{
     struct world *world = node->world;
     const char *group = spec_part_of(&world->spec->groups[node->group_index], node->index)->name;
     const int code = WIFSIGNALED(status) ? SIGNAL_STATUS + WTERMSIG(status) : WEXITSTATUS(status);
@@ -114,6 +116,43 @@ void healing_restart(struct sq_env *env, int status, const struct lifecycle_fail
     (void)snprintf(subject, sizeof(subject), "%s, status %d", group, code);
     (void)snprintf(text, sizeof(text), "exited with status %d, and was restarted", code);
     notes_add(&world->notes, NOTE_HEALED_EXIT, node->index, subject, text);
+}
+
+/* With `oneShot: auto`, each exit of a worker with status 0 is a completion. */
+void healing_on_success(struct sq_env *env, bool is_completion)
+{
+    const struct node *node = node_of(env);
+    struct healing *healing = services_healing(node);
+    const bool recycles = healing_could_cover(env, 0) && !spec_is_job(spec_program_of(node->group));
+    healing->cycle_ns = max_i64(healing->cycle_ns, calm_life_ns(node));
+    healing->quits_early = recycles && uptime_ns(node) < healing->steady_ns;
+    if (healing->quits_early) {
+        healing->healed_incarnation = env->incarnation;
+    }
+    if (is_completion) {
+        healing->failure = NULL;
+    }
+    if (is_completion && recycles && node->world->startup == NULL) {
+        note_exit(node, 0);
+    }
+}
+
+static void record_error(struct node *node, const struct lifecycle_failure *failure)
+{
+    struct world *world = node->world;
+    struct healing *healing = services_healing(node);
+    healing->calm_uptime_ns = max_i64(healing->calm_uptime_ns, calm_life_ns(node));
+    if (was_refused_by_starter(node)) {
+        healing->waiting_incarnation = node->env.incarnation;
+    }
+    healing->late_errors += world->is_auditing ? 1 : 0;
+    healing->failure = lifecycle_copy_failure(world, failure);
+}
+
+void healing_restart(struct sq_env *env, int status, const struct lifecycle_failure *failure)
+{
+    struct node *node = node_of(env);
+    note_exit(node, status);
     env->trace->sometimes(env, "process.healed-exit");
     services_healing(node)->healed_incarnation = env->incarnation;
     if (status != 0) {
@@ -124,17 +163,25 @@ void healing_restart(struct sq_env *env, int status, const struct lifecycle_fail
 
 /* ----------------------------------------------------------------------------- the end of a run */
 
-/* A node that has failed without any fault may do so periodically. */
+/* A node that has exited without a new fault may do so periodically. */
+static int64_t proof_ns(int64_t life_ns)
+{
+    return max_i64(STABLE_NS, time_add(life_ns, life_ns));
+}
+
+/* The uptime that shows that the node's exits have ended. */
 static int64_t stable_ns(const struct node *node)
 {
-    const int64_t calm_ns = services_healing(node)->calm_uptime_ns;
-    return max_i64(STABLE_NS, time_add(calm_ns, calm_ns));
+    const struct healing *healing = services_healing(node);
+    return max_i64(healing->failure != NULL ? proof_ns(healing->calm_uptime_ns) : 0,
+                   healing->quits_early ? min_i64(healing->steady_ns, proof_ns(healing->cycle_ns))
+                                        : 0);
 }
 
 bool healing_is_unstable(const struct node *node)
 {
     const struct healing *healing = services_healing(node);
-    return healing->failure != NULL && !lifecycle_has_succeeded(node) &&
+    return (healing->failure != NULL || healing->quits_early) &&
            (node->state == NODE_DOWN ? healing->healed_incarnation == node->env.incarnation
                                      : uptime_ns(node) < stable_ns(node));
 }
@@ -142,7 +189,8 @@ bool healing_is_unstable(const struct node *node)
 /* The node's backoff can follow that of a dependency. */
 int64_t healing_delay_ns(const struct node *node)
 {
-    const int64_t once_ns = time_add(node->group->host.restart.delay_max_ns, stable_ns(node));
+    const int64_t once_ns =
+        time_add(node->group->host.restart.delay_max_ns, max_i64(STABLE_NS, stable_ns(node)));
     return services_healing(node)->healed_incarnation != 0 ? time_add(once_ns, once_ns) : 0;
 }
 
@@ -151,7 +199,8 @@ void healing_report_loop(struct node *node)
     const struct healing *healing = services_healing(node);
     struct world *world = node->world;
     char duration[32];
-    if (!healing_is_unstable(node) || healing->late_errors < LOOP_ERRORS_MIN) {
+    if (healing->failure == NULL || !healing_is_unstable(node) ||
+        healing->late_errors < LOOP_ERRORS_MIN) {
         return;
     }
     units_format_duration((world_now(world) - world->limit_ns) / NS_PER_S * NS_PER_S, duration,

@@ -7,7 +7,9 @@
  *   - with `system.healedExits: tolerate`, any other exit with an error.
  *
  * A crash is never healed. A node that has exited with an error must be stable at the end of the
- * run, for which services.h waits. lifecycle.h handles jobs, and exits before time 0. */
+ * run, for which services.h waits. So must one that ran steadily until the first fault, and has
+ * since exited with status 0 after a shorter life. lifecycle.h handles jobs, and exits before
+ * time 0. */
 #ifndef SQUALL_SIM_HEALING_H
 #define SQUALL_SIM_HEALING_H
 
@@ -21,9 +23,12 @@ struct healing {
     uint32_t waiting_incarnation; /* the latest that exited after such a refusal */
     uint32_t healed_incarnation;  /* the latest whose exit was healed */
     uint32_t late_errors;         /* exits with an error after the time limit */
-    uint64_t injections;          /* at the latest exit */
-    bool was_disturbed;           /* likewise: a fault was active */
-    int64_t calm_uptime_ns;       /* the longest time from a start to an error that no fault met */
+    bool has_met_fault;
+    int64_t fault_ns;       /* when the latest fault of the run began */
+    int64_t calm_uptime_ns; /* the longest life that ended with an error, and in which none began */
+    int64_t cycle_ns;       /* the same for the status 0 */
+    int64_t steady_ns;      /* its uptime at the first fault; 0: it was recycling itself by then */
+    bool quits_early;       /* its latest exit with status 0 came sooner than that */
     const struct lifecycle_failure *failure; /* the latest exit with an error; NULL: none */
 };
 
@@ -37,6 +42,8 @@ bool healing_is_crash(int status);
 bool healing_covers(struct sq_env *env, int status);
 /* True if `healedExits: tolerate` would cover the exit. */
 bool healing_could_cover(struct sq_env *env, int status);
+/* Call for each completion and each covered exit with status 0, even before time 0. */
+void healing_on_success(struct sq_env *env, bool is_completion);
 /* Reports a covered exit, and ends the node's process. */
 _Noreturn void healing_restart(struct sq_env *env, int status,
                                const struct lifecycle_failure *failure);
@@ -44,7 +51,9 @@ _Noreturn void healing_restart(struct sq_env *env, int status,
 /* ------------------------------------------------------------------------------ for the engine */
 
 void healing_on_connect(struct node *node, sq_node peer, bool is_accepted);
-/* True if the node has exited with an error, and has not run for long enough since. */
+/* Call before each injection of a fault, whichever node it affects. */
+void healing_on_fault(const struct node *node);
+/* True if the node has exited with an error or too early, and has not run for long enough since. */
 bool healing_is_unstable(const struct node *node);
 /* The time that the node may need beyond its `readyTimeout`, to return and to prove stable. */
 int64_t healing_delay_ns(const struct node *node);

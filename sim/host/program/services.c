@@ -119,6 +119,9 @@ void services_start(const struct world *world)
 void services_on_fault(const struct world *world)
 {
     note_listeners(world, false);
+    for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
+        healing_on_fault(&world->nodes[i]);
+    }
 }
 
 /* A server may stop when its disk fails or its memory runs out, and wait for an operator. */
@@ -193,6 +196,15 @@ void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted)
         node_set_add(&service_of(node)->callees, peer);
         healing_on_connect(node, peer, is_accepted);
     }
+}
+
+void services_on_loopback_refusal(struct sq_env *env, uint32_t port)
+{
+    const struct node *node = node_of(env);
+    char subject[NOTES_SUBJECT_SIZE];
+    (void)snprintf(subject, sizeof(subject), "%s, port %u", group_of(node)->name, port);
+    notes_add(&node->world->notes, NOTE_LOOPBACK_ONLY, node->index, subject,
+              "refused a client, because it listened only on a loopback address");
 }
 
 /* -------------------------------------------------------------------------- the state of a node */

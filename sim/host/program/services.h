@@ -33,6 +33,8 @@ void services_on_completion(struct sq_env *env, bool has_peers);
 void services_on_violation(const struct node *node, const char *name);
 /* Another node has accepted or refused a connection of this one. */
 void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
+/* A simulated client was refused, because the node listens on that port only on loopback. */
+void services_on_loopback_refusal(struct sq_env *env, uint32_t port);
 struct healing *services_healing(const struct node *node);
 
 /* Two closing steps (sim/run.c). The first waits for broken nodes. The second records the state of

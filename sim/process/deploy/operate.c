@@ -246,6 +246,9 @@ void operate_exit(struct process *process)
     print_event(process, "squall", text);
     describe_exit(process, cause, text, sizeof(text));
     const bool is_healed = signal == 0 && process->has_status && healing_covers(env, status);
+    if (is_completed || (is_healed && status == 0 && !is_correct)) {
+        healing_on_success(env, is_completed);
+    }
     if (!is_correct && !is_completed && (!is_healed || can_retry(process, status))) {
         (void)inspect_blame_crash(process);
     }

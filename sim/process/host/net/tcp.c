@@ -288,7 +288,8 @@ static uint32_t match_of(const struct shm_socket *socket, const struct shm_inet 
     return is_client ? 1U + (socket->family == AF_INET) : 0;
 }
 
-/* Among equal listeners (SO_REUSEPORT), a hash of the source decides. NULL: nothing listens. */
+/* Among equal listeners (SO_REUSEPORT), a hash of the source decides. One that is hidden from a
+ * client comes last. NULL: nothing listens. */
 static struct shm_socket *find_listener(const struct process *process, const struct shm_inet *ends,
                                         bool is_client)
 {
@@ -299,7 +300,8 @@ static struct shm_socket *find_listener(const struct process *process, const str
     for (uint32_t i = 1; i <= process->shm->net.listener_end; i++) {
         const uint64_t match = match_of(socket_at(process, i), ends, is_client);
         uint64_t source = peer | i;
-        const uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
+        uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
+        score = match > 0 && is_client && tcp_is_hidden(process, socket_at(process, i)) ? 1 : score;
         if (score > best_score) {
             best = socket_at(process, i);
             best_score = score;
@@ -348,6 +350,10 @@ uint32_t tcp_open_client(struct process *process, uint32_t port, struct shm_addr
 {
     struct shm_inet ends = client_ends(process, port, source);
     struct shm_socket *listener = find_listener(process, &ends, true);
+    if (listener != NULL && tcp_is_hidden(process, listener)) {
+        services_on_loopback_refusal(process->env, port);
+        listener = NULL;
+    }
     if (listener != NULL && listener->inet.own.address.family == AF_INET6) {
         ends.own.address = shm_address_ipv6_of(ends.own.address);
         ends.peer.address = shm_address_ipv6_of(source);

@@ -84,4 +84,12 @@ bool tcp_timer_run(struct process *process, uint32_t socket);
 /* The same with the state and the options that the socket had in the last call. */
 bool tcp_timer_rerun(struct process *process, uint32_t socket);
 
+/* True if the simulated clients cannot reach the listener. Docker forwards a published port to the
+ * container's own address. */
+static inline bool tcp_is_hidden(const struct process *process, const struct shm_socket *listener)
+{
+    return program_options(process->env)->container_name[0] != '\0' &&
+           shm_address_is_loopback(listener->inet.own.address);
+}
+
 #endif
