@@ -28,7 +28,8 @@ static bool has_port(const uint16_t *ports, uint32_t count, uint16_t port)
     return false;
 }
 
-static bool is_same(const char *left, const char *right)
+/* An absent text matches nothing. */
+static bool matches(const char *left, const char *right)
 {
     return left != NULL && right != NULL && strcmp(left, right) == 0;
 }
@@ -138,7 +139,7 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
         return "it is a replica";
     }
-    if (store->members == NULL && !is_same(text_at(service->group, "nodes"), "1")) {
+    if (store->members == NULL && !matches(text_at(service->group, "nodes"), "1")) {
         return "its replicas do not share their data";
     }
     return store->volatile_because != NULL && !service->is_public ? "it publishes no port" : NULL;
@@ -148,12 +149,12 @@ static const char *why_no_load(const struct deployment *deployment, const struct
 static bool serves_with(const struct service *one, const struct service *other)
 {
     if (one->no_load != NULL || other->no_load != NULL ||
-        !is_same(one->store.protocol, other->store.protocol)) {
+        !matches(one->store.protocol, other->store.protocol)) {
         return false;
     }
-    return is_same(one->store.members, other->store.members) ||
-           is_same(one->store.primary, other->name) || is_same(other->store.primary, one->name) ||
-           is_same(one->store.primary, other->store.primary);
+    return matches(one->store.members, other->store.members) ||
+           matches(one->store.primary, other->name) || matches(other->store.primary, one->name) ||
+           matches(one->store.primary, other->store.primary);
 }
 
 /* A load goes to a whole cluster. So a cluster that was found by its names stays one only if its
@@ -169,7 +170,7 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
         const bool are_idle = service->no_load != NULL && other->no_load != NULL;
         first = first == NULL && is_partner ? other : first;
         partners += is_partner;
-        is_as_found &= is_same(service->found_cluster, other->found_cluster)
+        is_as_found &= matches(service->found_cluster, other->found_cluster)
                            ? is_partner || are_idle
                            : other == service || !is_partner;
     }
@@ -189,7 +190,7 @@ static void leave_to_proxy(const struct deployment *deployment, struct service *
         if (service->no_load == NULL && service->store.protocol == NULL &&
             service->found_cluster != NULL && proxy->no_load == NULL &&
             proxy->store.protocol == NULL && proxy->found_cluster == NULL &&
-            (yaml_find(after, service->name) != NULL || is_same(caller, proxy->name))) {
+            (yaml_find(after, service->name) != NULL || matches(caller, proxy->name))) {
             service->no_load =
                 arena_printf(deployment->arena, "users reach it through %s", proxy->name);
         }
@@ -217,7 +218,7 @@ static const struct service *leader_of(const struct deployment *deployment,
     const struct service *leader = NULL;
     for (uint32_t i = 0; i < deployment->service_count && service->cluster != NULL; i++) {
         const struct service *other = &deployment->services[i];
-        if (is_same(other->cluster, service->cluster) &&
+        if (matches(other->cluster, service->cluster) &&
             (leader == NULL || (leader->store.primary != NULL && other->store.primary == NULL))) {
             leader = other;
         }
@@ -254,7 +255,7 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
             .group = group,
             .found_cluster = text_at(group, "cluster"),
             .store = store_of(group, arena),
-            .is_job = is_same(text_at(yaml_find(group, "options"), "oneShot"), "true"),
+            .is_job = matches(text_at(yaml_find(group, "options"), "oneShot"), "true"),
         };
         read_health_check(service, arena);
     }
@@ -294,7 +295,7 @@ void deployment_publish(struct deployment *deployment, const char *name, uint16_
 {
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         struct service *service = &deployment->services[i];
-        if (is_same(service->name, name)) {
+        if (matches(service->name, name)) {
             service->is_public = true;
             add_port(service, port);
             (void)find_store(deployment, service, port);
@@ -347,7 +348,7 @@ static const struct survey_load *load_of(const struct deployment *deployment,
     static const struct survey_load none = {.location = "", .title = ""};
     const char *name = deployment_survey_load(deployment, service, request);
     for (uint32_t i = 0; i < deployment->survey.load_count; i++) {
-        if (is_same(deployment->survey.loads[i].name, name)) {
+        if (matches(deployment->survey.loads[i].name, name)) {
             return &deployment->survey.loads[i];
         }
     }
@@ -360,7 +361,7 @@ static struct survey_node node_of(const struct survey *survey, const struct serv
     struct survey_node all = {0};
     for (uint32_t i = 0; i < survey->node_count; i++) {
         const struct survey_node *node = &survey->nodes[i];
-        if (is_same(node->group, service->name)) {
+        if (matches(node->group, service->name)) {
             all = all.group == NULL ? *node : all;
             all.has_completed &= node->has_completed;
             all.has_data_outside_volumes |= node->has_data_outside_volumes;
@@ -379,7 +380,7 @@ static bool learn_response(const struct service *service, struct service_request
     const char *path =
         load->location[0] == '/' ? load->location : path_of_url(service, load->location, &port);
     if (load->status / 100 == 3 && path != NULL && is_plain_path(path) &&
-        !is_same(path, request->path) && request->redirects < REDIRECTS_MAX) {
+        !matches(path, request->path) && request->redirects < REDIRECTS_MAX) {
         *request = (struct service_request){.path = path, .redirects = request->redirects + 1};
         return true;
     }

@@ -119,7 +119,7 @@ services:
     image: box
     ports: [80]
     volumes: [/state]
-    command: [sh, -c, 'sleep 2; mkdir /state/done && echo hello >/root/index.html && sync /root/index.html /root /state; exec httpd -f -h /root']
+    command: [sh, -c, 'sleep 2; mkdir /state/done /w && echo hello >/w/index.html && sync /w/index.html /w /state; mkdir -p /w; exec httpd -f -h /w']
     healthcheck: {test: [CMD, wget, -qO-, localhost], interval: 3s}
   app:
     image: box

@@ -1,5 +1,5 @@
 # Restart policies. Each service prints the numbers of its starts, and stays at the fourth.
-# squall fails a run in which a service ends for good while the deployment starts, so such a first start lasts longer.
+# squall fails a run in which a service ends permanently while the deployment starts, so such a first start lasts longer.
 x-fails: &fails ['n=$$(count /starts); say start $$n; [ $$n = 4 ] && stay; exit 1']
 x-ends: &ends ['n=$$(count /starts); say start $$n; [ $$n = 1 ] && sleep 8; [ $$n = 4 ] && stay; exit 1']
 x-succeeds: &succeeds ['n=$$(count /starts); say start $$n; [ $$n = 4 ] && stay; exit 0']
