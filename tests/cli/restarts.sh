@@ -95,6 +95,16 @@ fails 'status 7'
 services "app: mkdir /once && exit 134; $serve @ $always"
 fails 'status 134'
 
+# A second published port does not return after a kill. In the controls it is not published, or another service takes it over.
+killed=(--set "$(fault app 'action: kill, duration: 1s')" --set system.groups.app.options.readyTimeout=3s)
+leader="app: mkdir /once && httpd -p 9000; $serve @ ports: ['80:80', '9000:9000']"
+services "$leader"
+untested app "${killed[@]}"
+services "${leader/, \'9000:9000\'/}"
+expect 0 -- run "${killed[@]}"
+services "$leader" "db: sleep 3; httpd -p 9000; $serve @ ports: ['9001:9000']"
+expect 0 -- run "${killed[@]}"
+
 # ---------------------------------------------------------------------------------------------- jobs and settling
 services "$db" 'app: sleep 2; timeout 1 wget -qO- db || exit 1'
 fails 'status 1' "${outage[@]}"

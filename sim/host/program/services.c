@@ -9,6 +9,7 @@
 #include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
+#include "sim/spec/dns.h"
 #include "sim/spec/lifecycle.h"
 
 #define POLL_NS   (100 * NS_PER_MS)
@@ -35,6 +36,7 @@ struct services {
     bool has_violation; /* which no entry of `knownDefects` can cover */
     bool is_recorded;
     bool is_waiting;
+    bool *was_open; /* by published port, at the first fault; NULL: none has begun */
     struct service nodes[];
 };
 
@@ -89,6 +91,35 @@ static bool is_listening(struct node *node)
     return node->state == NODE_UP && ops != NULL && ops->is_listening(&node->env);
 }
 
+struct port_search {
+    uint16_t port;
+    bool is_found;
+};
+
+static void compare_port(void *context, uint16_t port)
+{
+    struct port_search *search = context;
+    search->is_found |= port == search->port;
+}
+
+static bool is_open(const struct world *world, const struct spec_published *published)
+{
+    struct node *node = &world->nodes[published->node];
+    const struct operator_ops *ops = operator_ops_of(node);
+    struct port_search search = {.port = published->port};
+    if (node->state == NODE_UP && ops != NULL) {
+        ops->list_ports(&node->env, compare_port, &search);
+    }
+    return search.is_found;
+}
+
+static const struct spec_topology *topology_of(const struct world *world)
+{
+    static const struct spec_topology none;
+    const struct spec_dns *dns = world->spec->dns;
+    return dns != NULL && dns->topology != NULL ? dns->topology : &none;
+}
+
 /* --------------------------------------------------------------------------------------- events */
 
 /* A port that is open only while a program initializes itself does not count. */
@@ -116,8 +147,23 @@ void services_start(const struct world *world)
     note_listeners(world, true);
 }
 
-void services_on_fault(const struct world *world)
+static void note_published_ports(struct world *world)
 {
+    const struct spec_topology *topology = topology_of(world);
+    if (world->services == NULL || world->services->was_open != NULL ||
+        topology->published_count == 0) {
+        return;
+    }
+    world->services->was_open =
+        arena_alloc_array(&world->arena, topology->published_count, sizeof(bool));
+    for (uint32_t i = 0; i < topology->published_count; i++) {
+        world->services->was_open[i] = is_open(world, &topology->published[i]);
+    }
+}
+
+void services_on_fault(struct world *world)
+{
+    note_published_ports(world);
     note_listeners(world, false);
     for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
         healing_on_fault(&world->nodes[i]);
@@ -276,6 +322,33 @@ static bool has_stopped_listening(struct node *node)
     return silent > standbys;
 }
 
+/* Some ports are open only on a leader. */
+static bool was_taken_over(const struct world *world, uint16_t port)
+{
+    const struct spec_topology *topology = topology_of(world);
+    for (uint32_t i = 0; i < topology->published_count; i++) {
+        if (topology->published[i].port == port && !world->services->was_open[i] &&
+            is_open(world, &topology->published[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_closed_published_port(const struct node *node)
+{
+    const struct world *world = node->world;
+    const struct spec_topology *topology = topology_of(world);
+    for (uint32_t i = 0; world->services->was_open != NULL && i < topology->published_count; i++) {
+        const struct spec_published *published = &topology->published[i];
+        if (published->node == node->index && world->services->was_open[i] &&
+            !is_open(world, published) && !was_taken_over(world, published->port)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A recovery test and an availability estimate need runs of a fixed length. */
 static bool can_wait(const struct world *world)
 {
@@ -293,7 +366,12 @@ static const char *find_running_defect(struct node *node)
     if (service->unhealthy_incarnation == node->env.incarnation) {
         return "was failing its health check";
     }
-    return has_stopped_listening(node) ? "had stopped listening" : NULL;
+    if (has_stopped_listening(node)) {
+        return "had stopped listening";
+    }
+    return is_listening(node) && has_closed_published_port(node)
+               ? "had stopped listening on one of its published ports"
+               : NULL;
 }
 
 /* Completes a sentence that starts with the node's name. NULL: the node is not broken, or it might

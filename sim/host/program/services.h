@@ -22,7 +22,7 @@ struct services *services_new(struct world *world);
 
 /* Call at time 0, before each injection of a fault, and before the time limit ends the faults. */
 void services_start(const struct world *world);
-void services_on_fault(const struct world *world);
+void services_on_fault(struct world *world);
 void services_on_time_limit(const struct world *world);
 void services_on_health(const struct node *node, bool is_healthy);
 /* The program has exited by itself, which is no failure. */
