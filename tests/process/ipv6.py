@@ -143,6 +143,9 @@ def interfaces():
     data = route.recv(4096)
     assert [struct.unpack('16xBB2xI4x16s', data[at:at + 44]) for at in (0, 44)] == [
         (AF_INET6, 128, 1, socket.inet_pton(AF_INET6, '::1')), (AF_INET6, 64, 2, socket.inet_pton(AF_INET6, N1))]
+    route = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)
+    route.send(struct.pack('IHHII', 32, 18, 0x301, 2, 0) + bytes(16))  # dump the links
+    assert route.recv(4096).count(struct.pack('HH', 4 + 24 * 8, 23)) == 2  # each has IFLA_STATS64
     with open('/proc/net/if_inet6') as table:
         assert table.read().split()[6:] == [socket.inet_pton(AF_INET6, N1).hex(), '02', '40', '00', '80', 'eth0']
     assert [error_of(bound, SOCK_DGRAM, 0, host) for host in (N1, N2)] == [0, errno.EADDRNOTAVAIL]

@@ -17,6 +17,8 @@
 #define INTERFACES    INTERFACE_ETHERNET
 #define PREFIX_BITS   8 /* of SHM_NETMASK */
 #define HARDWARE_SIZE 6
+#define LINK_COUNTERS 24 /* of struct rtnl_link_stats64 in Linux 5.10, whatever the headers have   \
+                          */
 #define RESPONSE_SIZE 2048
 
 struct interface {
@@ -124,6 +126,9 @@ static void add_link(struct response *response, const struct interface *interfac
     add_attribute(response, IFLA_IFNAME, interface->name, strlen(interface->name) + 1);
     add_attribute(response, IFLA_MTU, &interface->mtu, sizeof(interface->mtu));
     add_attribute(response, IFLA_ADDRESS, interface->hardware, HARDWARE_SIZE);
+    /* Linux always sends the counters, and monitoring agents rely on that. squall keeps none. */
+    static const uint64_t counters[LINK_COUNTERS];
+    add_attribute(response, IFLA_STATS64, counters, sizeof(counters));
 }
 
 static void add_address(struct response *response, const struct interface *interface)
