@@ -180,17 +180,30 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
     return arena_printf(deployment->arena, "%s-cluster", first->name);
 }
 
-/* Users reach numbered web servers through their proxy, even if each publishes a port. */
-static void leave_to_proxy(const struct deployment *deployment, struct service *service,
-                           const char *caller)
+/* True if the proxy depends on a member of the cluster, or a survey saw it call one. */
+static bool is_proxy_of(const struct deployment *deployment, const struct service *proxy,
+                        const char *cluster)
 {
+    const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
+    bool is_found = false;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *member = &deployment->services[i];
+        is_found |=
+            matches(member->found_cluster, cluster) &&
+            (yaml_find(after, member->name) != NULL || matches(member->caller, proxy->name));
+    }
+    return is_found && proxy->no_load == NULL && proxy->store.protocol == NULL &&
+           proxy->found_cluster == NULL;
+}
+
+/* Users reach numbered web servers through their proxy, even if each publishes a port. */
+static void leave_to_proxy(const struct deployment *deployment, struct service *service)
+{
+    const bool may_be_behind = service->store.protocol == NULL && service->found_cluster != NULL;
+    for (uint32_t i = 0; i < deployment->service_count && may_be_behind && service->no_load == NULL;
+         i++) {
         const struct service *proxy = &deployment->services[i];
-        const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
-        if (service->no_load == NULL && service->store.protocol == NULL &&
-            service->found_cluster != NULL && proxy->no_load == NULL &&
-            proxy->store.protocol == NULL && proxy->found_cluster == NULL &&
-            (yaml_find(after, service->name) != NULL || matches(caller, proxy->name))) {
+        if (is_proxy_of(deployment, proxy, service->found_cluster)) {
             service->no_load =
                 arena_printf(deployment->arena, "users reach it through %s", proxy->name);
         }
@@ -199,6 +212,9 @@ static void leave_to_proxy(const struct deployment *deployment, struct service *
 
 static void plan_clusters(struct deployment *deployment)
 {
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        leave_to_proxy(deployment, &deployment->services[i]);
+    }
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         deployment->services[i].cluster = cluster_of(deployment, &deployment->services[i]);
     }
@@ -334,9 +350,6 @@ void deployment_guess(struct deployment *deployment)
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         plan_load(deployment, &deployment->services[i]);
     }
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        leave_to_proxy(deployment, &deployment->services[i], NULL);
-    }
     plan_clusters(deployment);
 }
 
@@ -471,6 +484,7 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         const struct survey_node node = node_of(survey, service);
         service->has_data_outside_volumes |= node.has_data_outside_volumes;
         service->listening_port = node.ports[0];
+        service->caller = node.caller;
         /* A server that has exited is no job. Its load stays, and fails. */
         if (node.has_completed && !service->is_public && service->store.protocol == NULL) {
             service->is_job = true;
@@ -491,7 +505,6 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         if (!service->is_public && service->port_count > 0) {
             plan_load(deployment, service);
         }
-        leave_to_proxy(deployment, service, node_of(survey, service).caller);
     }
     plan_clusters(deployment);
     return has_guesses;

@@ -34,6 +34,7 @@ struct service {
     uint32_t port_count;
     uint16_t health_port; /* 0: the health check has no HTTP URL of the service itself */
     const char *health_path;
+    const char *caller;      /* a service that a survey saw send it requests; NULL: none */
     uint16_t listening_port; /* the lowest that a survey has seen; 0: none */
     struct service_request requests[SERVICE_PATHS_MAX]; /* to ports[0] */
     uint32_t request_count;

@@ -105,6 +105,16 @@ static struct outline *add_load(const struct deployment *deployment, const struc
     return load;
 }
 
+/* A proxy would keep a lasting connection on one healthy server, and hide the others. */
+static struct outline *add_request(const struct deployment *deployment, struct outline *requests,
+                                   const char *path)
+{
+    struct outline *item = outline_item(requests);
+    put_text(deployment, item, "path", path);
+    outline_put(item, "headers", "{Connection: close}", NULL);
+    return item;
+}
+
 static void put_client(struct outline *scenario)
 {
     if (outline_find(scenario, "load") != NULL) {
@@ -130,8 +140,7 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
                                                 : "{readProportion: 100%}",
                             NULL);
             } else {
-                put_text(deployment, outline_item(outline_list(load, "requests")), "path",
-                         service->requests[k].path);
+                add_request(deployment, outline_list(load, "requests"), service->requests[k].path);
             }
         }
     }
@@ -149,11 +158,8 @@ static const char *stable_title(const struct deployment *deployment, const char 
 static void put_request(const struct deployment *deployment, const struct service_request *request,
                         bool has_stable_title, struct outline *requests)
 {
-    struct outline *item = outline_item(requests);
+    struct outline *item = add_request(deployment, requests, request->path);
     const char *title = has_stable_title ? stable_title(deployment, request->title) : NULL;
-    put_text(deployment, item, "path", request->path);
-    /* A proxy would keep a lasting connection on one healthy server, and hide the others. */
-    outline_put(item, "headers", "{Connection: close}", NULL);
     outline_put(item, "success", "[2xx]", NULL);
     if (request->status / 100 == 2 && title != NULL) {
         put_text(deployment, item, "contains", title);

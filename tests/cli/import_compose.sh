@@ -29,7 +29,7 @@ expect 0 '^# +a: .* 9000' -- cat scenario.yaml
 guess '{a: {image: a, healthcheck: {test: [CMD, wget, "127.0.0.1:81/up"]}}}' '.system.groups.a.options.port == 81'
 guess '{a: {image: a, ports: ["53:5353/udp", 3306]}}' '.load == null'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web1", "web2"]'
-guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: b, ports: [80], depends_on: [web1, web2]}}' \
+guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: b, ports: [80], depends_on: [web2]}}' \
     '.load | map(.target) == ["lb"]'
 guess '{a: {image: a, ports: [80], scale: 2}}' '.load.a.client.route == "round-robin"'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a}}' '.load | map(.target) == ["web1"]'
