@@ -240,7 +240,8 @@ static bool shows_end(const struct series *series, struct tail tail)
 
 /* -------------------------------------------------------------------- while the service is away */
 
-/* The most frequent error of the requests since the first fault that start before `until_ns`. */
+/* The most frequent error of the requests since the first fault that start before `until_ns`. With
+ * the start of that fault, it is that of the earlier requests. */
 static int64_t commonest_error(const struct stream *stream, int64_t until_ns)
 {
     uint32_t tally[STATUS_FAILURE_COUNT] = {0};
@@ -248,7 +249,8 @@ static int64_t commonest_error(const struct stream *stream, int64_t until_ns)
     int64_t error = OUTAGE_ERROR_WAITED;
     for (uint32_t i = 0; i < stream->count && stream->requests[i].start_ns < until_ns; i++) {
         const struct outage_request *request = &stream->requests[i];
-        if (request->has_failed && !is_before(stream, request)) {
+        if (request->has_failed &&
+            (until_ns == stream->times->start_ns || !is_before(stream, request))) {
             const uint32_t seen = ++tally[slot_of(request->error)];
             error = seen > most ? request->error : error;
             most = seen > most ? seen : most;
@@ -440,6 +442,9 @@ struct load_outage load_outage_of(const struct outage_request *requests, uint32_
     };
     judge_impact(&all, &outage);
     judge_recovery(&all, &outage);
+    if (outage.recovery == RECOVERY_UNHEALTHY && outage.before_failed > 0) {
+        outage.error = commonest_error(&all, times->start_ns);
+    }
     return outage;
 }
 

@@ -280,7 +280,10 @@ static const char *missing_event(struct judging *judging, const struct spec_even
                                        [SPEC_EVENT_ROLE] = "event",
                                        [SPEC_EVENT_SEEN] = "event",
                                        [SPEC_EVENT_FSYNC] = "fsync",
-                                       [SPEC_EVENT_IO] = "io"};
+                                       [SPEC_EVENT_IO] = "io",
+                                       [SPEC_EVENT_RESTART] = "event",
+                                       [SPEC_EVENT_ACKNOWLEDGED] = "event",
+                                       [SPEC_EVENT_DISK_ERROR] = "event"};
     struct arena *arena = &judging->outcome->arena;
     const char *count = when->count == 1
                             ? ""

@@ -9,7 +9,8 @@
 #include <string.h>
 
 /* A power loss and a recreation test the data, so the service need not stay away for long. */
-#define BRIEF "5s"
+#define BRIEF         "5s"
+#define REPEAT_NS_MIN (4 * NS_PER_S)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)
 
@@ -294,8 +295,9 @@ static const struct yaml_node *victims_of(const struct yaml_node *tree,
     return yaml_sequence_new(arena, place, names, count);
 }
 
-/* A store loses power just after it has acknowledged a write, which shows a missing sync in every
- * seed. The loads of other programs acknowledge writes on nodes that the fault does not select. */
+/* A store loses power just after it has acknowledged a write. That is repeated, because a store
+ * that syncs on a timer may just have done so. The loads of other programs acknowledge writes on
+ * nodes that the fault does not select. */
 static const struct yaml_node *with_start(const struct yaml_node *fault,
                                           const struct yaml_node *tree,
                                           const struct spec_outage *outage, struct arena *arena)
@@ -310,12 +312,14 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
     if (store == NULL) {
         return with(arena, fault, "at", yaml_parse_own(start, arena));
     }
-    const struct yaml_node *when = yaml_parse_own("{event: acknowledged}", arena);
+    const struct yaml_node *when =
+        yaml_parse_own("{event: acknowledged, again: true, ignoreFor: {min: 1s, max: 3s}}", arena);
     const char *protocol = option_of(store, "protocol");
     if (*protocol != '\0' && strcmp(protocol, "none") != 0 && strcmp(protocol, "http") != 0) {
         when = with(arena, when, "selector", yaml_find(fault, "selector"));
     }
-    const char *end = duration_text(arena, start_ns(tree) + setting_of(tree, "maxDuration"));
+    const char *end =
+        duration_text(arena, start_ns(tree) + REPEAT_NS_MIN + setting_of(tree, "maxDuration") / 3);
     return with(arena, with(arena, fault, "when", when), "between",
                 yaml_parse_own(arena_printf(arena, "[%s, %s]", start, end), arena));
 }

@@ -16,7 +16,7 @@ enum spec_outage_kind {
     OUTAGE_RANDOM,     /* "random": `faultMix` or `swarm`. "faults": only those of `faults`. */
 };
 
-/* Every kind but OUTAGE_RANDOM has exactly one fault, which is injected once. */
+/* Every kind but OUTAGE_RANDOM has exactly one fault, which only a power loss repeats. */
 struct spec_outage {
     enum spec_outage_kind kind;
     const char *name; /* of the case, such as "kill-db" */

@@ -123,6 +123,7 @@ TEST(load_outage, the_baseline_must_be_healthy)
     CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
     fail((struct failures){0, 40, 1});
     CHECK_EQUAL(review().recovery, RECOVERY_UNHEALTHY);
+    CHECK_EQUAL(review().error, 502);
     times.may_be_early = true;
     CHECK_EQUAL(review().recovery, RECOVERY_IN_TIME);
     fail((struct failures){0, 150, 1});
