@@ -58,7 +58,6 @@ static const struct sq_name names[] = {
      "every command of an Antithesis test template exits with status 0"},
     {SQ_NAME_PROBE, "process.expected-exit",
      "a program exited as the option 'expectedExit' allows, or for lack of memory"},
-    {SQ_NAME_PROBE, "process.healed-exit", "a program exited, and its restart policy covered that"},
     {SQ_NAME_PROBE, "process.allocation-failed", "a memory fault made an allocation fail"},
     {SQ_NAME_PROBE, "process.oom-kill", "a memory fault killed a process"},
     {SQ_NAME_PROBE, "process.joined", "a spare node joined its cluster and became ready"},

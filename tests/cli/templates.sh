@@ -13,11 +13,11 @@ add() {
 run() {
     squall run shop.yaml --allow-processes --jobs 1 "$@"
 }
-# events SEED ARGUMENT...: replays a seed, and prints what the programs wrote as [{time, command, word}].
+# events SEED ARGUMENT...: replays a seed, and prints what the programs wrote as [{time, command, word}]. The boot has the time 0.
 events() {
     squall replay shop.yaml --allow-processes --program-log --seed "$@" >replay.txt
-    jq -Rn '[inputs | capture("^ *(?<time>[0-9.]+) +\\S+ (\\[\\w+/(?<command>\\w+)\\] )?(?<word>begin|end|beat|boot|ready)$") |
-        .time |= tonumber]' replay.txt
+    jq -Rn '[inputs | capture("^ *(?<time>-?[0-9.]+) +\\S+ (\\[\\w+/(?<command>\\w+)\\] )?(?<word>begin|end|beat|boot|ready)$") |
+        .time |= ([tonumber, 0] | max)]' replay.txt
 }
 # `running` yields the commands that run after each event. `times` lists when a command or main program printed a word.
 functions='def running: foreach (.[] | select(.command)) as $e ([];
