@@ -133,6 +133,9 @@ bool networks_on_start(struct node *node)
 /* A killed container sends its FINs once, and its namespace is gone before a retransmission. */
 void networks_on_stop(struct node *node, bool is_killed)
 {
+    if (net_is_stopped(node->world->net)) { /* the run is over, and its spec may be gone */
+        return;
+    }
     const struct spec_host_names *host = host_of(node);
     if (host != NULL) {
         leases_stop(leases_of(node), node->index);
