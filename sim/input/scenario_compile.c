@@ -379,6 +379,12 @@ const struct scenario *scenario_with_cases(const struct scenario *scenario,
     bool has_key = yaml_find(scenario->tree, "outages") != NULL;
     for (uint32_t i = 0; i < count; i++) {
         has_key |= text_glob("outages*", settings[i].path);
+        if (strcmp(settings[i].path, OUTAGES_CASE_PATH) == 0 &&
+            yaml_is_removal(settings[i].value)) { /* that would leave only the first case */
+            diag_error(diag, settings[i].place, 1, MISTAKE_FIXED_KEY,
+                       "'%s' cannot be removed: omit it to run all cases", OUTAGES_CASE_PATH);
+            return NULL;
+        }
     }
     for (uint32_t i = 0; i < scenario->axis_count; i++) {
         if (strcmp(scenario->axes[i].path, OUTAGES_CASE_PATH) == 0) {

@@ -97,19 +97,20 @@ expect_json 0 '.load | keys == ["empty", "site"]' '.system.groups.site.options.p
     '.system.groups.job.options.oneShot == "setup"' '.outages.recreate == ["stores", "site"]' \
     '.accept == ["refused-lookup: updates.example.com"]' -- imported --image-path images --allow-processes
 expect 0 '^# +mail: ' -- cat scenario.yaml
-# one CASE OPTION...: a short run of one case.
-one()
+short()
 {
     squall run scenario.yaml --allow-processes --recheck 0% -s 1 --set system.settle=10s --set faultMix=null \
-        --set outages.minDuration=2s --set outages.maxDuration=5s --set outages.within=15s --set "outages.case=$1" "${@:2}"
+        --set outages.minDuration=2s --set outages.maxDuration=5s --set outages.within=15s "$@"
 }
+# one CASE OPTION...
+one() { short --set "outages.case=$1" "${@:2}"; }
 expect_outcome 3 '.outages[0] | .role == "unknown"' -- one kill-empty
 # The page outlives a recreation, because the command writes it again.
 expect_outcome 0 '.outages[0].recovery == "in-time"' -- one recreate-site --set load.empty=null
 # Without a run, a job looks like a server. Its case tests nothing.
 job=(--set load.empty=null --set system.groups.job.options.oneShot=auto)
 expect 3 -- one kill-job "${job[@]}"
-expect_outcome 0 '.outages | map(.service) == ["site"]' -- one null "${job[@]}" --set 'outages.kill=[job, site]' \
+expect_outcome 0 '.outages | map(.service) == ["site"]' -- short "${job[@]}" --set 'outages.kill=[job, site]' \
     --set 'outages.partition=[]' --set 'outages.recreate=[]' --set outages.freshPowerLoss=false
 
 # Only the first container writes this page. `app` needs it at its start, and exits with 1 when it is stopped.

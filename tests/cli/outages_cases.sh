@@ -34,6 +34,7 @@ expect_json 0 '. == []' -- cases tiers.yaml --set outages=null
 
 # ------------------------------------------------------------------------------------------------- refusals
 expect 2 '@unknown-value' 'kill-store' -- squall check tiers.yaml --set outages.case=kill-db
+expect 2 '@fixed-key' -- squall check tiers.yaml --set outages.case=null
 expect 2 '@unknown-group=store' -- squall check tiers.yaml --set outages.kill=stor
 expect 2 '@run-too-short' '160s' -- squall check tiers.yaml --set time.limit=159s
 expect 0 -- squall check tiers.yaml --set time.limit=160s
