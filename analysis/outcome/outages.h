@@ -37,16 +37,17 @@ enum outage_load_column {
     OUTAGE_LOAD_COLUMNS
 };
 
-/* Every outcome has all tables, which may be empty. */
+/* A table that the outcome lacks has no rows. */
 static inline const struct outcome_table *outcome_table_of(const struct outcome *outcome,
                                                            const struct table_schema *schema)
 {
-    const struct outcome_table *table = outcome->tables;
-    while (table->schema != schema) {
-        table++;
-        ASSERT(table < outcome->tables + outcome->table_count);
+    static const struct outcome_table empty = {.schema = &outages_table};
+    for (uint32_t i = 0; i < outcome->table_count; i++) {
+        if (outcome->tables[i].schema == schema) {
+            return &outcome->tables[i];
+        }
     }
-    return table;
+    return &empty;
 }
 
 #endif

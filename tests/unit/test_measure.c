@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
+#include "sim/spec/outage.h"
 #include "tests/unit/result_metric.h"
 
 #include <string.h>
@@ -25,6 +26,8 @@ static struct spec_load loads[] = {
     {.name = "there", .duration_ns = INT64_MAX, .region = 1},
     {.name = "sharded", .duration_ns = INT64_MAX, .client = {.copies = 4}},
 };
+static const struct spec_outage outage = {.kind = OUTAGE_KILL, .within_ns = NS_PER_S};
+static struct spec_fault stop = {.name = "kill"};
 static const struct sq_node_info nodes[] = {{.name = "n1", .group_size = 2},
                                             {.name = "n2", .group_size = 2}};
 
@@ -44,6 +47,7 @@ static struct run_spec spec_of_all(void)
         .loads = loads,
         .load_count = ARRAY_COUNT(loads),
         .group_count = 4,
+        .outage = &outage,
         .thresholds = asked,
         .threshold_count = ARRAY_COUNT(asked),
         .availability = {.window_ns = NS_PER_S,
@@ -148,7 +152,7 @@ TEST(measure, every_row_puts_something_into_the_result)
     static struct measures measures;
     struct kv_history history;
     struct run_result result;
-    const struct run_spec spec = spec_of_all();
+    struct run_spec spec = spec_of_all();
     measures_init(&measures);
     kv_history_init(&history);
     result_init(&result);
@@ -156,6 +160,10 @@ TEST(measure, every_row_puts_something_into_the_result)
     measures_begin(&measures, &spec, nodes, &history);
     CHECK_EQUAL(measures.active_count, MEASURE_COUNT);
     play(&measures, &history);
+    spec.faults = &stop;
+    spec.fault_count = 1;
+    measure_outage_view.on_fault(&measures.all[MEASURE_outage_view],
+                                 &(struct sq_fault_event){.start = NS_PER_S, .end = INT64_MAX});
     take(&measures);
     ask_shards(&measures, &spec);
     for (uint32_t i = 0; i < 2; i++) { /* the first starts again */
@@ -181,6 +189,7 @@ TEST(measure, every_row_puts_something_into_the_result)
     CHECK(metric_of(&result, "whole_shards") == 1. / 3);
     CHECK(metric_of(&result, "shards_out") == 1. / 3);
     CHECK(metric_of(&result, "outage_ns") == 1e6);
+    CHECK(metric_of(&result, "outage.away_ns:there") == 9e9);
     CHECK(metric_of(&result, "gone") == 1); /* endings */
     CHECK(metric_of(&result, "gray_up_up_s") > 0);
     REQUIRE(result.regions.count == 1);
