@@ -17,7 +17,8 @@ if [[ $2 = scenarios/compose/* ]]; then
     cp -R scenarios/compose/. "$out.project"
     scenario=$out.project/${2#scenarios/compose/}
     if ! "${scenario%/*}/build.sh" >"$log" 2>&1; then
-        if reason=$(grep -o '[^ ]* is not installed$' "$log"); then skip "$2" "$reason"; else bad "the image of $2"; fi # not squall's wording
+        reason=$(grep -o '[^ ]* is not installed$' "$log") # not squall's wording
+        if [ -n "$reason" ]; then skip "$2" "$reason"; else bad "the image of $2"; fi
         finish
         exit
     fi
