@@ -17,8 +17,8 @@ if [[ $2 = scenarios/compose/* ]]; then
     cp -R scenarios/compose/. "$out.project"
     scenario=$out.project/${2#scenarios/compose/}
     if ! "${scenario%/*}/build.sh" >"$log" 2>&1; then
-        reason=$(grep -o '[^ ]* is not installed$' "$log") # not squall's wording
-        if [ -n "$reason" ]; then skip "$2" "$reason"; else bad "the image of $2"; fi
+        grep -o '[^ ]* is not installed$' "$log" >"$log.reason" # not squall's wording
+        if [ -s "$log.reason" ]; then skip "$2" "$(cat "$log.reason")"; else bad "the image of $2"; fi
         finish
         exit
     fi
