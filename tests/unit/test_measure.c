@@ -47,7 +47,6 @@ static struct run_spec spec_of_all(void)
         .loads = loads,
         .load_count = ARRAY_COUNT(loads),
         .group_count = 4,
-        .outage = &outage,
         .thresholds = asked,
         .threshold_count = ARRAY_COUNT(asked),
         .availability = {.window_ns = NS_PER_S,
@@ -153,6 +152,7 @@ TEST(measure, every_row_puts_something_into_the_result)
     struct kv_history history;
     struct run_result result;
     struct run_spec spec = spec_of_all();
+    spec.outage = &outage;
     measures_init(&measures);
     kv_history_init(&history);
     result_init(&result);
