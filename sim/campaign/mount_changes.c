@@ -107,8 +107,7 @@ static const char *list_changes(const char *source, const char *since, struct ar
             access(arena_printf(arena, "%s/results.sqlite", file->fts_path), F_OK) == 0) {
             (void)fts_set(walk, file, FTS_SKIP); /* mounts leave results out */
         } else if (file->fts_info == FTS_F && file->fts_statp->st_mtim.tv_sec >= start &&
-                   !is_of_merge(file->fts_name) &&
-                   count++ < FILES_SHOWN) {
+                   !is_of_merge(file->fts_name) && count++ < FILES_SHOWN) {
             const char *name = file->fts_level > 0 ? file->fts_path + strlen(source) : source;
             names = arena_printf(arena, "%s%s'%.80s'", names, count > 1 ? ", " : "",
                                  arena_one_line(arena, name + (*name == '/' && name != source)));

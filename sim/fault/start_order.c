@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/fault/start_order.h"
 
+#include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/process.h"
@@ -25,6 +26,7 @@ static bool have_dependencies_returned(const struct node *node)
     bool have_returned = true;
     for (uint32_t i = 0; i < spec_dependency_count(node->group); i++) {
         const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
+        ASSERT(dependency.target != NULL);
         for (uint32_t k = 0; k < dependency.target->count; k++) {
             have_returned &=
                 has_returned(&world->nodes[dependency.target->first + k], dependency.condition);

@@ -7,7 +7,10 @@
 imported()
 {
     squall import compose.yaml "$@" >scenario.yaml || return
-    squall check scenario.yaml >check.log 2>&1 && ! grep -q warning check.log || { cat check.log >&2 && return 1; }
+    if ! squall check scenario.yaml >check.log 2>&1 || grep -q warning check.log; then
+        cat check.log >&2
+        return 1
+    fi
     python3 -c 'import json, yaml; print(json.dumps(yaml.safe_load(open("scenario.yaml"))))'
 }
 # guess SERVICES FILTER...
@@ -41,6 +44,7 @@ guess '{a: {image: a, restart: always}}' '.system.healedExits == "tolerate"'
 # ------------------------------------------------------------------------------------------------- stores
 guess '{r: {image: redis, command: redis-server --appendonly yes --requirepass "a b" --port 7000}}' "$durable" \
     '.system.groups.r.options == {protocol: "redis", port: 7000, credentials: {password: "a b"}}'
+# shellcheck disable=SC2016 # the variable is the container's
 guess '{r: {image: "redis:7", environment: {P: x}, command: [sh, -c, "redis-server --save 20 1 --requirepass $$P"]}}' "$durable" \
     '.system.groups.r.options.credentials.password == "x"'
 printf '# appendonly no\nAppendOnly yes\n' >redis.conf

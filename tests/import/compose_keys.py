@@ -55,12 +55,16 @@ services:
   stop_grace_period: [1m2.5s, options.stopGracePeriod, 62s]
   post_start.command: [{post_start: [{command: a b}]}, options.postStart, {hook-1: [a, b]}]
   post_start.user: [{post_start: [{command: a, user: u}]}, options.postStart, {hook-1: [a], hook-1.user: [u]}]
-  post_start.working_dir: [{post_start: [{command: a, working_dir: /w}]}, options.postStart, {hook-1: [a], hook-1.workingDirectory: [/w]}]
-  post_start.environment: [{post_start: [{command: a, environment: {A: b}}]}, options.postStart, {hook-1: [a], hook-1.environment: [A=b]}]
+  post_start.working_dir: [{post_start: [{command: a, working_dir: /w}]},
+    options.postStart, {hook-1: [a], hook-1.workingDirectory: [/w]}]
+  post_start.environment: [{post_start: [{command: a, environment: {A: b}}]},
+    options.postStart, {hook-1: [a], hook-1.environment: [A=b]}]
   pre_stop.command: [{pre_stop: [{command: a b}]}, options.preStop, {hook-1: [a, b]}]
   pre_stop.user: [{pre_stop: [{command: a, user: u}]}, options.preStop, {hook-1: [a], hook-1.user: [u]}]
-  pre_stop.working_dir: [{pre_stop: [{command: a, working_dir: /w}]}, options.preStop, {hook-1: [a], hook-1.workingDirectory: [/w]}]
-  pre_stop.environment: [{pre_stop: [{command: a, environment: {A: b}}]}, options.preStop, {hook-1: [a], hook-1.environment: [A=b]}]
+  pre_stop.working_dir: [{pre_stop: [{command: a, working_dir: /w}]},
+    options.preStop, {hook-1: [a], hook-1.workingDirectory: [/w]}]
+  pre_stop.environment: [{pre_stop: [{command: a, environment: {A: b}}]},
+    options.preStop, {hook-1: [a], hook-1.environment: [A=b]}]
   profiles: [[debug], name, null]
   scale: [2, nodes, '2']
   deploy.replicas: [3, options.mounts./x, ['shared:shop_x']]

@@ -17,8 +17,9 @@
 #define INTERFACES    INTERFACE_ETHERNET
 #define PREFIX_BITS   8 /* of SHM_NETMASK */
 #define HARDWARE_SIZE 6
-#define LINK_COUNTERS 24 /* of struct rtnl_link_stats64 in Linux 5.10, whatever the headers have   \
-                          */
+#define LINK_COUNTERS                                                                              \
+    24 /* of struct rtnl_link_stats64 in Linux 5.10, whatever the headers have                     \
+        */
 #define RESPONSE_SIZE 2048
 
 struct interface {
