@@ -445,6 +445,14 @@ struct load_outage load_outage_of(const struct outage_request *requests, uint32_
     if (outage.recovery == RECOVERY_UNHEALTHY && outage.before_failed > 0) {
         outage.error = commonest_error(&all, times->start_ns);
     }
+    /* The load itself may have used up a quota, so such failures say nothing about the fault. */
+    if (outage.recovery >= RECOVERY_LATE &&
+        commonest_error(&all, INT64_MAX) == OUTAGE_ERROR_RATE_LIMIT) {
+        outage.recovery = RECOVERY_UNDECIDED;
+        outage.recovery_ns = -1;
+        outage.impact = outage.error == OUTAGE_ERROR_RATE_LIMIT ? IMPACT_NO_REQUEST : outage.impact;
+        outage.error = OUTAGE_ERROR_RATE_LIMIT;
+    }
     return outage;
 }
 

@@ -58,7 +58,8 @@ struct load_outage {
     uint32_t kind;
 };
 
-#define OUTAGE_ERROR_WAITED (-1) /* the request succeeded, but only after the service was back */
+#define OUTAGE_ERROR_WAITED     (-1) /* a success, but only after the service was back */
+#define OUTAGE_ERROR_RATE_LIMIT 429  /* the HTTP status */
 
 struct outage_request {
     int64_t start_ns;

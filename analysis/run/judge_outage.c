@@ -59,7 +59,11 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
 static void explain_doubt(const struct verdict_on_load *load, struct text *why)
 {
     const struct load_outage *outage = &load->outage;
-    if (outage->recovery == RECOVERY_UNDECIDED) {
+    if (outage->recovery == RECOVERY_UNDECIDED && outage->error == OUTAGE_ERROR_RATE_LIMIT) {
+        text_printf(
+            why, "the load '%s' kept getting HTTP 429, which may be a rate limit. Lower its rate",
+            load->name);
+    } else if (outage->recovery == RECOVERY_UNDECIDED) {
         text_printf(
             why,
             "too few %s of the load '%s' preceded or followed the faults to show a recovery. Raise "

@@ -160,3 +160,15 @@ TEST(load_outage, a_short_baseline_does_not_blame_the_fault_for_rare_failures)
     fail((struct failures){40, 150, 3});
     CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
 }
+
+TEST(load_outage, a_rate_limit_is_not_blamed_on_the_fault)
+{
+    start();
+    fail((struct failures){50, 150, 1});
+    CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
+    for (uint32_t i = 0; i < COUNT; i++) {
+        requests[i].error = 429;
+    }
+    CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
+    CHECK_EQUAL(review().impact, IMPACT_NO_REQUEST);
+}
