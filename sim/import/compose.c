@@ -160,6 +160,7 @@ static void publish_ports(struct deployment *deployment, const struct project *p
         if (ports != NULL && ports->count > 0 && is_internal(whole, services->items[i])) {
             diag_warn(diag, ports->place, 1, MISTAKE_NO_EFFECT,
                       "Docker publishes no port of a service whose networks are all internal");
+            deployment_hide(deployment, services->keys[i]->text);
             continue;
         }
         for (uint32_t k = 0; ports != NULL && k < ports->count; k++) {
@@ -213,6 +214,7 @@ static void write_test(struct import *import, const struct project *project,
         import_note(import, "Images come from Docker or Podman, or from 'compose: {files: ..., "
                             "imagePath: ./images.tar}'.");
     }
+    deployment->will_survey = project->options->run_survey != NULL;
     deployment_guess(deployment);
     if (project->options->run_survey != NULL) {
         survey(import, project, deployment);
@@ -224,6 +226,12 @@ static void write_test(struct import *import, const struct project *project,
     deployment_write_test(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
+        if (service->closed_port != 0) {
+            diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
+                      MISTAKE_MISSING_LOAD,
+                      "the service '%s' does not listen on its published port %u", service->name,
+                      service->closed_port);
+        }
         if (service->has_lost_load) {
             diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
                       MISTAKE_MISSING_LOAD, "the service '%s' gets no load, because %s",

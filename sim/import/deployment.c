@@ -5,12 +5,15 @@
 #include "sim/import/deployment.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
+#include "sim/base/units.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define REDIRECTS_MAX 3
-#define HTTP_PORT     80
+#define REDIRECTS_MAX      3
+#define HEALTH_INTERVAL_NS (30 * NS_PER_S) /* Docker's default */
+#define HTTP_PORT          80
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
@@ -131,6 +134,9 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (service->is_job) {
         return "it is a job";
     }
+    if (store->protocol == NULL && service->is_unreachable) {
+        return "Docker publishes no port on an internal network";
+    }
     if (store->protocol == NULL) {
         return !service->is_public        ? "it publishes no port"
                : service->port_count == 0 ? "none of its ports is a likely HTTP port"
@@ -142,7 +148,13 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (store->members == NULL && !matches(text_at(service->group, "nodes"), "1")) {
         return "its replicas do not share their data";
     }
-    return store->volatile_because != NULL && !service->is_public ? "it publishes no port" : NULL;
+    const struct service *primary = service; /* whose load a replica shares */
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        primary = matches(store->primary, deployment->services[i].name) ? &deployment->services[i]
+                                                                        : primary;
+    }
+    return primary->store.volatile_because != NULL && !primary->is_public ? "it publishes no port"
+                                                                          : NULL;
 }
 
 /* True if one client would use both services, and fail over between them. No HTTP client does. */
@@ -180,11 +192,25 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
     return arena_printf(deployment->arena, "%s-cluster", first->name);
 }
 
-/* True if the proxy depends on a member of the cluster, or a survey saw it call one. */
+static bool looks_like_proxy(const struct service *service)
+{
+    static const char *const words[] = {"nginx", "proxy", "traefik", "caddy", "envoy"};
+    const char *image = text_at(yaml_find(service->group, "options"), "image");
+    bool is_found = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        is_found |= strstr(service->name, words[i]) != NULL || strstr(image, words[i]) != NULL;
+    }
+    return is_found;
+}
+
+/* True if a survey saw the proxy call a member of the cluster. Without a survey, it must look like
+ * a proxy and depend on one. */
 static bool is_proxy_of(const struct deployment *deployment, const struct service *proxy,
                         const char *cluster)
 {
-    const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
+    const struct yaml_node *after = !deployment->will_survey && looks_like_proxy(proxy)
+                                        ? yaml_find(yaml_find(proxy->group, "options"), "after")
+                                        : NULL;
     bool is_found = false;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *member = &deployment->services[i];
@@ -254,6 +280,65 @@ const char *deployment_survey_load(const struct deployment *deployment,
                         (uint32_t)(leader_of(deployment, service) - deployment->services), request);
 }
 
+static bool lists(const struct yaml_node *node, const char *text)
+{
+    bool is_found = node != NULL && matches(node->text, text);
+    for (uint32_t i = 0; node != NULL && i < node->count; i++) {
+        is_found |= matches(node->items[i]->text, text);
+    }
+    return is_found;
+}
+
+/* A replica may name its primary by an alias, a container's name or a fixed address. */
+static const char *service_named(const struct deployment *deployment, const char *host)
+{
+    for (uint32_t i = 0; i < deployment->service_count && host != NULL; i++) {
+        const struct yaml_node *options = yaml_find(deployment->services[i].group, "options");
+        const struct yaml_node *networks = yaml_find(options, "networks");
+        bool is_named = lists(yaml_find(options, "containerName"), host) ||
+                        lists(yaml_find(options, "hostname"), host) ||
+                        lists(yaml_find(options, "aliases"), host);
+        for (uint32_t k = 0; networks != NULL && k < networks->count; k++) {
+            is_named |= lists(networks->items[k], host);
+        }
+        if (is_named) {
+            return deployment->services[i].name;
+        }
+    }
+    return host;
+}
+
+int64_t deployment_start_ns(const struct deployment *deployment)
+{
+    const uint32_t count = deployment->service_count;
+    int64_t *start_ns = arena_alloc_array(deployment->arena, count + 1, sizeof(*start_ns));
+    int64_t longest_ns = 0;
+    /* Each round follows the chains of dependencies by at least one step. */
+    bool has_grown = true;
+    for (uint32_t round = 0; round < count && has_grown; round++) {
+        has_grown = false;
+        for (uint32_t i = 0; i < count * count; i++) {
+            const struct service *needed = &deployment->services[i % count];
+            const struct yaml_node *own =
+                yaml_find(deployment->services[i / count].group, "options");
+            const char *condition = text_at(yaml_find(own, "after"), needed->name);
+            const char *text =
+                text_at(yaml_find(yaml_find(needed->group, "options"), "healthcheck"), "interval");
+            int64_t wait_ns = 0;
+            if (matches(condition, "ready") &&
+                (text == NULL || !units_duration(text, &wait_ns, NULL))) {
+                wait_ns = HEALTH_INTERVAL_NS;
+            }
+            if (condition != NULL && start_ns[i % count] + wait_ns > start_ns[i / count]) {
+                start_ns[i / count] = start_ns[i % count] + wait_ns;
+                longest_ns = max_i64(longest_ns, start_ns[i / count]);
+                has_grown = true;
+            }
+        }
+    }
+    return longest_ns;
+}
+
 void deployment_init(struct deployment *deployment, const struct yaml_node *groups,
                      struct arena *arena)
 {
@@ -274,6 +359,10 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
             .is_job = matches(text_at(yaml_find(group, "options"), "oneShot"), "true"),
         };
         read_health_check(service, arena);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        struct store *store = &deployment->services[i].store;
+        store->primary = service_named(deployment, store->primary);
     }
 }
 
@@ -316,6 +405,13 @@ void deployment_publish(struct deployment *deployment, const char *name, uint16_
             add_port(service, port);
             (void)find_store(deployment, service, port);
         }
+    }
+}
+
+void deployment_hide(struct deployment *deployment, const char *name)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        deployment->services[i].is_unreachable |= matches(deployment->services[i].name, name);
     }
 }
 
@@ -431,7 +527,12 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
     if (has_response || (!node->sent_bad_reply && deployment->survey.failure != NULL)) {
         return has_guesses;
     }
-    if (try_next_port(service, node)) {
+    /* A service that lacks its main port is broken, and its load must show that. */
+    const uint16_t port = service->ports[0];
+    const bool is_closed = !has_port(node->ports, node->port_count, port);
+    if (!(is_closed && (port == HTTP_PORT || port == service->health_port)) &&
+        try_next_port(service, node)) {
+        service->closed_port = is_closed ? port : service->closed_port;
         return true;
     }
     if (node->sent_bad_reply) {
@@ -489,6 +590,8 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         if (node.has_completed && !service->is_public && service->store.protocol == NULL) {
             service->is_job = true;
             service->no_load = why_no_load(deployment, service);
+        } else if (node.has_completed && service->store.protocol != NULL) {
+            service->no_load = NULL;
         } else if (service->no_load == NULL && service->store.protocol != NULL) {
             learn_store(deployment, service, &node);
         } else if (service->no_load == NULL) {

@@ -27,7 +27,8 @@ struct service {
     const char *cluster;       /* in the test; NULL: none */
     struct store store;
     bool is_job;
-    bool is_public; /* users of the deployment call it */
+    bool is_unreachable; /* it publishes ports, but only on internal networks */
+    bool is_public;      /* users of the deployment call it */
     bool has_data_outside_volumes;
 
     uint16_t ports[SURVEY_PORTS_MAX]; /* that may speak HTTP, the most likely first */
@@ -35,6 +36,7 @@ struct service {
     uint16_t health_port; /* 0: the health check has no HTTP URL of the service itself */
     const char *health_path;
     const char *caller;      /* a service that a survey saw send it requests; NULL: none */
+    uint16_t closed_port;    /* published, but a survey found no listener; 0: none */
     uint16_t listening_port; /* the lowest that a survey has seen; 0: none */
     struct service_request requests[SERVICE_PATHS_MAX]; /* to ports[0] */
     uint32_t request_count;
@@ -49,6 +51,7 @@ struct deployment {
     struct service *services;
     uint32_t service_count;
     struct survey survey; /* the latest; without nodes if there was none */
+    bool will_survey;
 };
 
 /* `groups` is the sequence `system.groups`. */
@@ -56,12 +59,16 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
                      struct arena *arena);
 /* Users can reach this TCP port of the service's containers. Call it before deployment_guess. */
 void deployment_publish(struct deployment *deployment, const char *name, uint16_t port);
+/* The service publishes ports that no user can reach. Call it before deployment_guess. */
+void deployment_hide(struct deployment *deployment, const char *name);
 void deployment_guess(struct deployment *deployment);
 /* Corrects the plan. True: it has new guesses, which another survey should test. */
 bool deployment_learn(struct deployment *deployment, const struct survey *survey);
 
 /* True for the service that stands for its load: the first one of a cluster. */
 bool deployment_leads_load(const struct deployment *deployment, const struct service *service);
+/* The longest time for which `docker compose up` waits for health checks, one after another. */
+int64_t deployment_start_ns(const struct deployment *deployment);
 /* The name of the load that surveys a request, or the service's store. */
 const char *deployment_survey_load(const struct deployment *deployment,
                                    const struct service *service, uint32_t request);

@@ -8,7 +8,9 @@
 
 #include <string.h>
 
-#define SETTLE         "40s" /* the kernel writes back a file after 30 to 35 s */
+#define SETTLE         "40s"           /* the kernel writes back a file after 30 to 35 s */
+#define WITHIN_NS      (75 * NS_PER_S) /* the default of `outages.within` */
+#define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
 
@@ -203,6 +205,10 @@ static void put_requests(const struct deployment *deployment, const struct servi
         if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
             put_request(deployment, request, has_one_page(deployment, service),
                         outline_list(load, "requests"));
+        } else if (service->is_confirmed && serves_any) {
+            outline_list(load, "requests")->remark =
+                arena_printf(deployment->arena, "%s is not tested, because its status was %u",
+                             request->path, request->status);
         }
     }
 }
@@ -284,6 +290,13 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
     outline_put(outages, "recreate", arena_printf(deployment->arena, "[%s]", recreate),
                 "a new container keeps only its volumes");
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
+    const int64_t within_ns = deployment_start_ns(deployment) + BOOT_NS;
+    if (within_ns > WITHIN_NS) {
+        outline_put(outages, "within",
+                    arena_printf(deployment->arena, "%llds",
+                                 (long long)min_i64(within_ns / NS_PER_S, 86400)),
+                    "services wait for each other's health checks");
+    }
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 
@@ -415,6 +428,7 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
         add_line(out, "   ", text_of(&line));
         text_release(&line);
         if (service->store.primary == NULL && !service->store.is_sentinel &&
+            !service->is_unreachable &&
             (unchecked != NULL || (service->no_load != NULL && may_listen(deployment, service)))) {
             add_lines(deployment, service, out);
         }

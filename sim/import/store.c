@@ -5,6 +5,7 @@
 #include "sim/import/store.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/input/source.h"
@@ -337,7 +338,13 @@ static void read_etcd(const struct reader *reader, struct store *store)
         either(setting(reader, "initial-cluster"), variable(reader, "ETCD_INITIAL_CLUSTER"));
     url = url != NULL ? arena_strndup(reader->arena, url, strcspn(url, ",")) : "";
     store->port = port_of(strrchr(url, ':') != NULL ? strrchr(url, ':') + 1 : NULL);
-    store->members = peers != NULL && strchr(peers, ',') != NULL ? peers : NULL;
+    if (peers != NULL && strchr(peers, ',') != NULL) {
+        unsigned long long sum = 0; /* the members may list each other in any order */
+        for (; *(peers += strspn(peers, ", ")) != '\0'; peers += strcspn(peers, ", ")) {
+            sum += hash_text(arena_strndup(reader->arena, peers, strcspn(peers, ", ")));
+        }
+        store->members = arena_printf(reader->arena, "%llx", sum);
+    }
 }
 
 /* --------------------------------------------------------------------------------- recognition */
@@ -403,8 +410,8 @@ static bool runs_server(const struct reader *reader, const struct server *server
         /* In "psql -U postgres" and "wait-for etcd", the word is an argument. */
         const bool is_program = i == 0 || strcmp(words[i - 1], "exec") == 0 ||
                                 text_glob("*entrypoint.sh", words[i - 1]) ||
-                                strchr(words[i], '-') != NULL ||
-                                (has_image && i == 2 && text_glob("-*c", words[1]));
+                                (has_image && strchr(words[i], '-') != NULL) ||
+                                (i == 2 && text_glob("-*c", words[1]));
         const char *flag = arena_strndup(reader->arena, words[i], strcspn(words[i], "="));
         runs |= (is_program && is_listed(reader, server->programs, base_name(words[i]))) ||
                 is_listed(reader, server->signs, flag);

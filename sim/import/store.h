@@ -25,7 +25,7 @@ struct store {
     const char *volatile_because; /* why it is not configured to keep its data */
     const char *primary;          /* the host that it replicates; "": an unknown one */
     const char *pools;            /* the server to which it forwards requests */
-    const char *members;          /* of its cluster, as it lists them; "": it does not list them */
+    const char *members;          /* equal for the members of one cluster */
     bool is_sentinel;
 };
 

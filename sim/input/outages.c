@@ -10,6 +10,7 @@
 
 /* A power loss and a recreation test the data, so the service need not stay away for long. */
 #define BRIEF         "5s"
+#define GRACE_NS      (10 * NS_PER_S) /* Docker's default */
 #define REPEAT_NS_MIN (4 * NS_PER_S)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)
@@ -26,8 +27,8 @@ static const struct kind {
                           "kind: NetworkChaos, action: partition, clients: true", false},
     [OUTAGE_POWER_LOSS] = {"powerLoss", "power-loss",
                            "kind: NodeChaos, action: power-loss, unsynced: lost", true},
-    [OUTAGE_RECREATE] = {"recreate", "recreate",
-                         "kind: NodeChaos, action: kill, recreate: true, gracePeriod: 10s", true},
+    [OUTAGE_RECREATE] = {"recreate", "recreate", "kind: NodeChaos, action: kill, recreate: true",
+                         true},
     [OUTAGE_FRESH] = {"freshPowerLoss", "fresh-power-loss",
                       "kind: NodeChaos, action: power-loss, unsynced: lost", true},
 };
@@ -324,6 +325,22 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
                 yaml_parse_own(arena_printf(arena, "[%s, %s]", start, end), arena));
 }
 
+/* The longest `stopGracePeriod` of the service. */
+static int64_t grace_ns(const struct yaml_node *tree, const struct spec_outage *outage)
+{
+    const struct yaml_node *groups = groups_of(tree);
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        int64_t ns = 0;
+        if (!units_duration(option_of(groups->items[i], "stopGracePeriod"), &ns, NULL)) {
+            ns = GRACE_NS;
+        }
+        longest_ns =
+            is_named(groups->items[i], outage->service) && ns > longest_ns ? ns : longest_ns;
+    }
+    return longest_ns;
+}
+
 static const struct yaml_node *fault_of(const struct yaml_node *tree,
                                         const struct spec_outage *outage, struct arena *arena)
 {
@@ -341,6 +358,10 @@ static const struct yaml_node *fault_of(const struct yaml_node *tree,
         arena_printf(arena, "{name: %s, %s, duration: %s}", name, kind->fault, duration), arena);
     fault =
         with(arena, fault, "selector", with(arena, NULL, "group", victims_of(tree, outage, arena)));
+    if (outage->kind == OUTAGE_RECREATE) {
+        fault = with(arena, fault, "gracePeriod",
+                     yaml_parse_own(duration_text(arena, grace_ns(tree, outage)), arena));
+    }
     return with_start(fault, tree, outage, arena);
 }
 

@@ -32,8 +32,13 @@ expect 0 '^# +a: .* 9000' -- cat scenario.yaml
 guess '{a: {image: a, healthcheck: {test: [CMD, wget, "127.0.0.1:81/up"]}}}' '.system.groups.a.options.port == 81'
 guess '{a: {image: a, ports: ["53:5353/udp", 3306]}}' '.load == null'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web1", "web2"]'
-guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: b, ports: [80], depends_on: [web2]}}' \
+guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: nginx, ports: [80], depends_on: [web2]}}' \
     '.load | map(.target) == ["lb"]'
+guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, ui: {image: b, ports: [80], depends_on: [web2]}}' '.load | length == 3'
+checked='image: a, healthcheck: {test: [CMD, "true"]}'
+guess "{a: {$checked}, b: {$checked, depends_on: {a: {condition: service_healthy}}}, c: {image: a, depends_on: {b: {condition: service_healthy}}}}" \
+    '.outages.within == "100s"'
+guess '{a: {image: a, ports: [80], command: [wait-for, redis-server]}}' '.system.groups.a.options.protocol == "http"'
 guess '{a: {image: a, ports: [80], scale: 2}}' '.load.a.client.route == "round-robin"'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a}}' '.load | map(.target) == ["web1"]'
 guess '{a: {image: a, ports: [80], networks: [n]}}
@@ -59,6 +64,8 @@ pair='r1: {image: redis, command: --appendonly yes}, r2: {image: redis, command:
 guess "{$pair}}" '.load | map(.target) == ["r1", "r2"]'
 guess "{$pair --replicaof r1 6379}}" '.load | map(.target) == ["r1"]'
 guess "{$pair --replicaof r1 6379}, s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
+guess "{r1: {image: redis, container_name: main, command: --appendonly yes}, r2: {image: redis, command: --replicaof main 6379},
+    s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
 guess '{r: {image: redis, command: --appendonly yes, scale: 2}}' '.load == null'
 printf 'secret\n' >password
 guess '{db: {image: "postgres:17", secrets: [p], environment: [POSTGRES_USER=u, POSTGRES_DB=d, POSTGRES_PASSWORD_FILE=/run/secrets/p]}}
@@ -68,7 +75,7 @@ guess '{db: {image: postgres, environment: [POSTGRES_PASSWORD=p]}, pool: {image:
 guess '{db: {image: postgres, tmpfs: [/var/lib/postgresql/data]}}' '.checks == null'
 guess '{job: {image: postgres, command: [psql, -U, postgres]}}' '.load == null'
 member='{image: etcd, environment: {ETCD_INITIAL_CLUSTER: "a=x,b=y"}}'
-guess "{a: $member, b: $member}" "$durable" '.load | map(.target) == ["a-cluster"]'
+guess "{a: $member, b: ${member/a=x,b=y/b=y,a=x}}" "$durable" '.load | map(.target) == ["a-cluster"]'
 guess "{a: $member, b: $member, c: ${member/a=x/c=z}}" '.load | map(.target) == ["a-cluster", "c"]'
 guess '{m: {image: mysql}}' '.checks == null' '.outages.powerLoss == ["stores", "m"]'
 expect 0 '^# +m: ' 'protocol: client' -- cat scenario.yaml
@@ -141,9 +148,10 @@ expect 1 -- one fresh-power-loss --set 'system.groups.app.host.restart={policy: 
 cat >compose.yaml <<'END'
 services:
   site: {image: box, ports: [80], command: [httpd]}
+  half: {image: box, ports: [80, 9090], command: [httpd, -f, -p, "9090"]}
   hung: {image: box, ports: [80], command: [nc, -ll, -p, "80", -e, sleep, "99"]}
 END
-expect_json 0 '.load | keys == ["hung", "site"]' -- imported --image-path images --allow-processes
+expect_json 0 '.load | keys == ["half", "hung", "site"]' '.system.groups.half.options.port == 80' -- imported --image-path images --allow-processes
 # Without the images, the guesses remain.
 DOCKER_HOST=unix://$PWD/none expect 0 '@not-imported' 'target: site' -- squall import compose.yaml --allow-processes
 
