@@ -12,27 +12,20 @@
 #define POLL_NS (100 * NS_PER_MS)
 
 /* A node that has only just started has not begun to await its readiness. */
-static bool has_returned(struct node *node, enum spec_after condition)
+static bool has_returned(struct node *node, enum spec_after condition, const void *context)
 {
-    return lifecycle_has_completed(node) || !node_is_member(node) ||
-           (node->state == NODE_UP &&
-            world_now(node->world) - node->supervisor.started_ns >= POLL_NS &&
-            (condition != SPEC_AFTER_READY || !operator_awaits_ready(node)));
+    (void)context;
+    return lifecycle_has_completed(node) || lifecycle_is_given_up(&node->env) ||
+           (condition == SPEC_AFTER_COMPLETED
+                ? lifecycle_has_succeeded(node)
+                : node->state == NODE_UP &&
+                      world_now(node->world) - node->supervisor.started_ns >= POLL_NS &&
+                      (condition != SPEC_AFTER_READY || !operator_awaits_ready(node)));
 }
 
 static bool have_dependencies_returned(const struct node *node)
 {
-    struct world *world = node->world;
-    bool have_returned = true;
-    for (uint32_t i = 0; i < spec_dependency_count(node->group); i++) {
-        const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
-        ASSERT(dependency.target != NULL);
-        for (uint32_t k = 0; k < dependency.target->count; k++) {
-            have_returned &=
-                has_returned(&world->nodes[dependency.target->first + k], dependency.condition);
-        }
-    }
-    return have_returned;
+    return lifecycle_dependencies_meet(node, has_returned, NULL);
 }
 
 static void poll_node(void *context, struct sched_event *event);

@@ -278,6 +278,17 @@ const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct 
     return with(arena, tree, "time", with(arena, time, "limit", yaml_parse_own(limit, arena)));
 }
 
+/* A job with `oneShot: true` that nothing awaits is a workload. */
+static bool is_set_up_job(const struct yaml_node *groups, const struct yaml_node *group)
+{
+    bool is_found = strcasecmp(option_of(group, "oneShot"), "setup") == 0;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct yaml_node *after = yaml_find(yaml_find(groups->items[i], "options"), "after");
+        is_found |= strcasecmp(text_at(after, text_at(group, "name")), "completed") == 0;
+    }
+    return is_found && strcmp(text_at(group, "nodes"), "0") != 0;
+}
+
 /* The groups that the fault of a case selects. */
 static const struct yaml_node *victims_of(const struct yaml_node *tree,
                                           const struct spec_outage *outage, struct arena *arena)
@@ -289,7 +300,8 @@ static const struct yaml_node *victims_of(const struct yaml_node *tree,
     uint32_t count = 0;
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *group = groups->items[i];
-        if (outage->service != NULL ? is_named(group, outage->service) : is_service(group)) {
+        if (outage->service != NULL ? is_named(group, outage->service)
+                                    : is_service(group) || is_set_up_job(groups, group)) {
             names[count++] = yaml_scalar_new(arena, place, text_at(group, "name"));
         }
     }

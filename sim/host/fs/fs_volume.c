@@ -294,7 +294,7 @@ void fs_volume_leave(struct fs *fs)
     }
     fs_volume_on_unlock(fs);
     /* A completed program never runs again, so it could not restore what a power loss took. */
-    if (!volume->has_ended && lifecycle_has_completed(fs->node)) {
+    if (!volume->has_ended && lifecycle_is_beyond_faults(fs->node)) {
         fs_volume_settle(volume, fs->node);
     }
     while (*link != fs) {

@@ -186,7 +186,7 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
 {
     for (struct fs_volume *volume = node->world->volumes; volume != NULL; volume = volume->next) {
         struct fs_volume_user *user = &volume->users[node->index];
-        if (user->path == NULL || volume->is_temporary || lifecycle_has_completed(node)) {
+        if (user->path == NULL || volume->is_temporary || lifecycle_is_beyond_faults(node)) {
             continue;
         }
         if (!outage->is_wipe) {
@@ -194,6 +194,9 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
         }
         if (user->has_written) {
             lose_power(volume, node, outage);
+        }
+        if (user->has_written && lifecycle_has_completed(node)) {
+            lifecycle_on_lost_output(node);
         }
         if (outage->is_wipe) {
             wipe(volume, node, outage->nodes);

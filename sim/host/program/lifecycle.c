@@ -34,6 +34,7 @@ struct lifecycle {
     bool has_succeeded; /* it has completed at least once */
     bool is_retrying;   /* its latest exit was a failure, which its restart policy retries */
     bool has_failed;    /* a workload has failed process.runs */
+    bool is_repeated;   /* a job that had completed before a power loss */
     bool has_lost_young_files;
     bool owes_hooks;
     bool was_healthy;
@@ -111,8 +112,7 @@ bool lifecycle_is_awaited(const struct node *node)
     return node_is_member(node) && spec_is_awaited_at_start(node->group, service_of(node).order);
 }
 
-static bool meets(const struct node *node, enum spec_after condition,
-                  const struct node_set *unready)
+static bool meets(struct node *node, enum spec_after condition, const void *unready)
 {
     switch (condition) {
     case SPEC_AFTER_STARTED:
@@ -127,7 +127,8 @@ static bool meets(const struct node *node, enum spec_after condition,
     UNREACHABLE();
 }
 
-bool lifecycle_may_start(const struct node *node, const struct node_set *unready)
+bool lifecycle_dependencies_meet(const struct node *node, lifecycle_condition *test,
+                                 const void *context)
 {
     const struct world *world = node->world;
     const uint32_t count = world->lifecycle != NULL ? spec_dependency_count(node->group) : 0;
@@ -135,13 +136,18 @@ bool lifecycle_may_start(const struct node *node, const struct node_set *unready
         const struct spec_dependency dependency = spec_dependency_at(world->spec, node->group, i);
         ASSERT(dependency.target != NULL);
         for (uint32_t k = 0; k < dependency.target->count; k++) {
-            const struct node *other = &world->nodes[dependency.target->first + k];
-            if (node_is_member(other) && !meets(other, dependency.condition, unready)) {
+            struct node *other = &world->nodes[dependency.target->first + k];
+            if (node_is_member(other) && !test(other, dependency.condition, context)) {
                 return false;
             }
         }
     }
     return true;
+}
+
+bool lifecycle_may_start(const struct node *node, const struct node_set *unready)
+{
+    return lifecycle_dependencies_meet(node, meets, unready);
 }
 
 const char *lifecycle_waiter(struct sq_env *env, enum spec_after condition)
@@ -356,8 +362,7 @@ const char *lifecycle_hint(struct sq_env *env)
     if (lifecycle_ends_wait(env) && !lifecycle_is_given_up(env)) {
         return " (after 3 quick exits, `docker compose up` regards it as unhealthy and gives up)";
     }
-    const struct spec_outage *outage = node->world->spec->outage;
-    if (service.has_lost_young_files && outage != NULL && outage->kind == OUTAGE_FRESH) {
+    if (service.has_lost_young_files && lifecycle_is_fresh(node->world)) {
         return " (it lost unsynced files of its first boot)";
     }
     if (service.has_lost_young_files) {
@@ -384,6 +389,33 @@ bool lifecycle_has_completed(const struct node *node)
     return node->world->lifecycle != NULL &&
            (state_of(node)->has_failed ||
             (state_of(node)->has_succeeded && !node->group->host.restart.is_always));
+}
+
+bool lifecycle_is_fresh(const struct world *world)
+{
+    return world->spec->outage != NULL && world->spec->outage->kind == OUTAGE_FRESH;
+}
+
+bool lifecycle_is_beyond_faults(const struct node *node)
+{
+    return lifecycle_has_completed(node) && (is_workload(node) || !lifecycle_is_fresh(node->world));
+}
+
+/* Docker restarts no completed job, but `docker compose up` does. A user needs that command if some
+ * service has no restart policy. */
+void lifecycle_on_lost_output(const struct node *job)
+{
+    const struct world *world = job->world;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct node *node = &world->nodes[i];
+        if (lifecycle_is_service(node) && node_is_member(node) && !is_workload(node) &&
+            !node->group->host.restart.is_on && !lifecycle_has_completed(node) &&
+            !state_of(node)->is_repeated) {
+            state_of(job)->has_succeeded = false;
+            state_of(job)->is_repeated = true;
+            return;
+        }
+    }
 }
 
 bool lifecycle_has_succeeded(const struct node *node)

@@ -79,8 +79,19 @@ bool lifecycle_starts_late(const struct node *node);
 bool lifecycle_is_awaited(const struct node *node);
 /* True if the node is permanently down, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
+/* True in the case of an outage test in which the power fails just after the installation. No file
+ * of the startup phase has been written back by then, however long that phase was. */
+bool lifecycle_is_fresh(const struct world *world);
+/* True for a completed node whose files count as synced, and that no fault selects. */
+bool lifecycle_is_beyond_faults(const struct node *node);
+/* A power loss hits a completed job that has written to a shared volume. It may then run again. */
+void lifecycle_on_lost_output(const struct node *job);
 /* True if the node has completed at least once, and has not failed since. */
 bool lifecycle_has_succeeded(const struct node *node);
+/* True if `test` holds for each member that the node's `after` names. */
+typedef bool lifecycle_condition(struct node *node, enum spec_after condition, const void *context);
+bool lifecycle_dependencies_meet(const struct node *node, lifecycle_condition *test,
+                                 const void *context);
 /* True if the conditions of `after` hold. `unready` has the nodes that are not ready. */
 bool lifecycle_may_start(const struct node *node, const struct node_set *unready);
 /* The node's latest exit that was retried; NULL: there was none. */

@@ -218,7 +218,7 @@ void services_on_completion(struct sq_env *env, bool has_peers)
         return; /* the restart at the time limit has run it again */
     }
     service_of(node)->completed_incarnation = node->env.incarnation;
-    service_of(node)->is_set_up =
+    service_of(node)->is_set_up |=
         node->world->startup != NULL && spec_program_of(node->group)->settle_ns > 0;
     service_of(node)->has_quit_late =
         node->env.incarnation > 1 || (has_peers && fault_injections(node->world->faults) > 0);
