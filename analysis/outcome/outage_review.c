@@ -228,13 +228,26 @@ static void review_checks(struct judging *judging, uint32_t cell, struct outage_
     }
 }
 
+/* cell, group, the number of cells in which the group is broken. A service that is broken in every
+ * case says nothing about the outages of others. */
+static void take_broken(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct outage_case *outage = &((struct outage_case *)judging->context)[cell];
+    const char *service = outage->spec->outage->service;
+    outage->has_broken_service |= service == NULL || strcmp(service, row->values[1].text) == 0 ||
+                                  judging->asked->cell_count == 1 ||
+                                  row->values[2].integer < judging->asked->cell_count;
+}
+
 /* The check does not blame the system for a program that squall made fail. */
 static void find_slowest(const struct check_row *check, struct outage_case *outage)
 {
     const bool is_violated = check != NULL && check->violated + check->known > 0;
     for (uint32_t i = 0; i < outage->spec->load_count; i++) {
         struct outage_load *load = &outage->loads[i];
-        if (load->worst.recovery >= RECOVERY_LATE && !is_violated) {
+        if (load->worst.recovery >= RECOVERY_LATE
+                ? !is_violated
+                : load->worst.recovery == RECOVERY_IN_TIME && outage->has_broken_service) {
             load->worst.recovery = RECOVERY_UNDECIDED;
             load->worst.recovery_ns = -1;
         }
@@ -273,6 +286,12 @@ static struct outage_case *load_cases(struct judging *judging)
                 "SELECT r.cell_id, h.caller, h.callee FROM run r CROSS JOIN hop h USING(run_id) "
                 "WHERE h.bytes_sent>0 AND NOT h.is_load",
                 take_call);
+    judging_ask(
+        judging,
+        "SELECT cell_id, subject, count(*) OVER (PARTITION BY subject) FROM (SELECT DISTINCT "
+        "r.cell_id, n.subject FROM run r CROSS JOIN note n USING(run_id) "
+        "WHERE n.kind='untested-service')",
+        take_broken);
     judging->context = NULL;
     for (uint32_t cell = 0; cell < count; cell++) {
         follow_loads(&cases[cell]);
