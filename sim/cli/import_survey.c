@@ -108,6 +108,7 @@ static void add_notes(const struct world *world, const struct run_result *result
             if (strcmp(note->node, world->nodes[k].env.name) == 0) {
                 survey->nodes[k].has_data_outside_volumes |=
                     note->kind == interference_note(INTERFERENCE_DATA_OUTSIDE_VOLUMES);
+                survey->nodes[k].is_loopback_only |= note->kind == NOTE_LOOPBACK_ONLY;
                 survey->nodes[k].has_rejected_login |=
                     note->kind == interference_note(INTERFERENCE_REJECTED_LOGIN);
             }

@@ -339,6 +339,36 @@ int64_t deployment_start_ns(const struct deployment *deployment)
     return longest_ns;
 }
 
+/* The nodes of a Redis Cluster do not name each other, but the command that creates it does. A
+ * single command may leave out nodes that join later, so it separates nothing. */
+static void separate_redis_clusters(struct deployment *deployment)
+{
+    const uint32_t count = deployment->service_count;
+    uint32_t *numbers = arena_alloc_array(deployment->arena, count + 1, sizeof(*numbers));
+    uint32_t number = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        bool creates = false;
+        for (const char **word = store_command(deployment->services[i].group, deployment->arena);
+             word[0] != NULL; word++) {
+            if (matches(word[0], "--cluster")) {
+                creates = matches(word[1], "create");
+                number += creates;
+            }
+            const char *name = service_named(
+                deployment, arena_strndup(deployment->arena, *word, strcspn(*word, ":")));
+            for (uint32_t k = 0; k < count && creates && strchr(*word, ':') != NULL; k++) {
+                numbers[k] = matches(name, deployment->services[k].name) ? number : numbers[k];
+            }
+        }
+    }
+    for (uint32_t i = 0; i < count && number > 1; i++) {
+        struct store *store = &deployment->services[i].store;
+        if (store->kind == STORE_REDIS && store->members != NULL) {
+            store->members = arena_printf(deployment->arena, "%u", numbers[i]);
+        }
+    }
+}
+
 void deployment_init(struct deployment *deployment, const struct yaml_node *groups,
                      struct arena *arena)
 {
@@ -364,6 +394,7 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
         struct store *store = &deployment->services[i].store;
         store->primary = service_named(deployment, store->primary);
     }
+    separate_redis_clusters(deployment);
 }
 
 /* A pooler, such as PgBouncer, takes the login of the server behind it. Only that server's load may
@@ -402,6 +433,7 @@ void deployment_publish(struct deployment *deployment, const char *name, uint16_
         struct service *service = &deployment->services[i];
         if (matches(service->name, name)) {
             service->is_public = true;
+            service->is_published = true;
             add_port(service, port);
             (void)find_store(deployment, service, port);
         }
@@ -422,8 +454,9 @@ static bool is_front(const struct deployment *deployment, const struct service *
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *other = &deployment->services[i];
         const struct yaml_node *after = yaml_find(yaml_find(other->group, "options"), "after");
-        is_found &= (other->is_job || yaml_find(after, service->name) == NULL) &&
-                    !(other->is_public && other->store.protocol == NULL && other->port_count > 0);
+        is_found &=
+            (other->is_job || yaml_find(after, service->name) == NULL) &&
+            !(other->is_published && other->store.protocol == NULL && other->port_count > 0);
     }
     return is_found;
 }
@@ -475,6 +508,7 @@ static struct survey_node node_of(const struct survey *survey, const struct serv
             all.has_completed &= node->has_completed;
             all.has_data_outside_volumes |= node->has_data_outside_volumes;
             all.sent_bad_reply |= node->sent_bad_reply;
+            all.is_loopback_only |= node->is_loopback_only;
             all.has_rejected_login |= node->has_rejected_login;
         }
     }
@@ -535,9 +569,10 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
         service->closed_port = is_closed ? port : service->closed_port;
         return true;
     }
-    if (node->sent_bad_reply) {
+    if (node->sent_bad_reply || (!service->is_published && node->is_loopback_only)) {
         service->no_load =
-            arena_printf(deployment->arena, "port %u does not speak HTTP", service->ports[0]);
+            arena_printf(deployment->arena, "port %u %s", port,
+                         node->sent_bad_reply ? "does not speak HTTP" : "is open only on loopback");
         service->has_lost_load = true;
     }
     return node->sent_bad_reply; /* that failure may have ended the run */

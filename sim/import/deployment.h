@@ -28,6 +28,7 @@ struct service {
     struct store store;
     bool is_job;
     bool is_unreachable; /* it publishes ports, but only on internal networks */
+    bool is_published;   /* it publishes a port that users can reach */
     bool is_public;      /* users of the deployment call it */
     bool has_data_outside_volumes;
 

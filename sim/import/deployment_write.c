@@ -300,6 +300,18 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 
+/* Without a load and a survey, a store that exits at its start would count as a set-up job. */
+static void put_idle_stores(const struct deployment *deployment, struct outline *scenario)
+{
+    for (uint32_t i = 0; i < deployment->service_count && deployment->survey.nodes == NULL; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->store.protocol != NULL && service->no_load != NULL && !service->is_job) {
+            outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
+                        "oneShot", "false", "a server, which must not exit");
+        }
+    }
+}
+
 static void put_lookups(const struct deployment *deployment, struct outline *scenario)
 {
     for (uint32_t i = 0; i < deployment->survey.lookup_count; i++) {
@@ -313,6 +325,7 @@ static void put_lookups(const struct deployment *deployment, struct outline *sce
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario)
 {
     put_system(deployment, scenario);
+    put_idle_stores(deployment, scenario);
     if (put_loads(deployment, scenario)) {
         outline_put(outline_item(outline_list(scenario, "checks")), "always",
                     "{invariant: no-lost-acked-write}", NULL);

@@ -360,6 +360,11 @@ static struct reader reader_of(const struct yaml_node *group, struct arena *aren
     return reader;
 }
 
+const char **store_command(const struct yaml_node *group, struct arena *arena)
+{
+    return reader_of(group, arena).words;
+}
+
 static struct store read_store(const struct reader *reader, const struct server *server)
 {
     struct store store = {.kind = server->kind, .protocol = server->protocol};

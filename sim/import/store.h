@@ -32,6 +32,8 @@ struct store {
 struct store store_of(const struct yaml_node *group, struct arena *arena);
 /* The same for a group that listens on `port`, whatever its image. STORE_NONE: an unknown port. */
 struct store store_on_port(const struct yaml_node *group, uint16_t port, struct arena *arena);
+/* The words of the group's entrypoint and command. NULL ends them. */
+const char **store_command(const struct yaml_node *group, struct arena *arena);
 /* The words of a scalar, or of all items of a sequence, split as a shell would. NULL ends them. */
 const char **store_words(const struct yaml_node *node, struct arena *arena);
 

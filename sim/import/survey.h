@@ -17,6 +17,7 @@ struct survey_node {
     bool is_follower;
     bool has_rejected_login;
     bool has_data_outside_volumes;
+    bool is_loopback_only;            /* it refused a load, because it listens only on loopback */
     bool sent_bad_reply;              /* it does not speak the protocol of its load */
     uint16_t ports[SURVEY_PORTS_MAX]; /* on which other nodes can connect, ascending */
     uint32_t port_count;

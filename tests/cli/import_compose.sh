@@ -66,6 +66,12 @@ guess "{$pair --replicaof r1 6379}}" '.load | map(.target) == ["r1"]'
 guess "{$pair --replicaof r1 6379}, s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
 guess "{r1: {image: redis, container_name: main, command: --appendonly yes}, r2: {image: redis, command: --replicaof main 6379},
     s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
+guess '{r: {image: redis}}' '.system.groups.r.options.oneShot == false'
+node='{image: redis, command: --appendonly yes --cluster-enabled yes}'
+create='redis-cli --cluster create'
+guess "{a: $node, b: $node, c: $node, d: $node, j: {image: redis, command: '$create a:6379 b:6379'}}" '.load | map(.target) == ["a-cluster"]'
+guess "{a: $node, b: $node, c: $node, d: $node, j: {image: redis, command: [sh, -c, '$create a:6379 b:6379 && $create c:6379 d:6379']}}" \
+    '.load | map(.target) == ["a-cluster", "c-cluster"]'
 guess '{r: {image: redis, command: --appendonly yes, scale: 2}}' '.load == null'
 printf 'secret\n' >password
 guess '{db: {image: "postgres:17", secrets: [p], environment: [POSTGRES_USER=u, POSTGRES_DB=d, POSTGRES_PASSWORD_FILE=/run/secrets/p]}}
@@ -143,6 +149,36 @@ expect_outcome 1 '.outages[0].recovery == "never"' -- one recreate-site
 expect 0 -- one recreate-app --set outages.recreate=app
 expect 0 -- one fresh-power-loss
 expect 1 -- one fresh-power-loss --set 'system.groups.app.host.restart={policy: always}' --set system.healedExits=fail
+
+# A job writes the page without a sync, long before the server is healthy. Only `docker compose up` runs the job again.
+cat >compose.yaml <<'END'
+services:
+  init: {image: box, volumes: ["site:/w"], command: [sh, -c, 'echo hello >/w/index.html; $$SYNC'], environment: [SYNC=true]}
+  site:
+    image: box
+    ports: [80]
+    volumes: ["site:/w"]
+    command: [httpd, -f, -h, /w]
+    healthcheck: {test: [CMD, "true"], interval: 40s}
+    depends_on: {init: {condition: service_completed_successfully}}
+volumes: {site: }
+END
+imported --image-path images --allow-processes >/dev/null
+always=(--set 'system.groups.site.host.restart={policy: always}')
+expect 0 -- one fresh-power-loss
+expect_outcome 1 '.outage_loads[0].recovery == "never"' -- one fresh-power-loss "${always[@]}"
+expect 0 -- one fresh-power-loss "${always[@]}" --set system.groups.init.options.environment.SYNC=sync
+
+# A worker that stays broken has not recovered, although no request needs it. Only its health check can reach the port of `local`.
+cat >compose.yaml <<'END'
+services:
+  site: {image: box, command: [sh, -c, 'echo hello >/tmp/index.html; exec httpd -f -h /tmp']}
+  local: {image: box, command: [httpd, -f, -p, "127.0.0.1:81"], healthcheck: {test: [CMD, "true", "http://127.0.0.1:81/"], interval: 2s}}
+  worker: {image: box, restart: always, command: [sh, -c, 'mkdir /lock && sleep 999; true']}
+END
+expect_json 0 '.load | keys == ["site"]' -- imported --image-path images --allow-processes
+expect_outcome 3 '.outages | map(.recovery) == ["in-time", "unknown"]' -- short --set 'outages.kill=[site, worker]' \
+    --set 'outages.partition=[]' --set 'outages.recreate=[]' --set outages.freshPowerLoss=false
 
 # A server that has exited, or that never responds, keeps its load.
 cat >compose.yaml <<'END'
