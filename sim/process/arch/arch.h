@@ -22,6 +22,9 @@ static inline void arch_set_result(mcontext_t *machine, long result);
 /* Makes the program repeat the system call that it has just made. */
 static inline void arch_rewind_call(mcontext_t *machine, long number);
 static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine);
+static inline void arch_set_instruction_pointer(mcontext_t *machine, uintptr_t address);
+/* The address of the ARCH_BREAKPOINT that has raised a signal; 0: it has another cause. */
+static inline uintptr_t arch_breakpoint_address(const mcontext_t *machine, const siginfo_t *info);
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine);
 static inline void arch_set_stack_pointer(mcontext_t *machine, uintptr_t stack);
 /* Continues in a function that never returns, on a stack that ends at `top`. */
@@ -32,7 +35,7 @@ static inline uint64_t arch_hash_registers(const mcontext_t *machine);
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 
 /* Also ARCH_NAME, ARCH_TITLE, ARCH_ELF_MACHINE, ARCH_AUDIT, ARCH_LINKER, ARCH_LIBRARY_PATH,
- * ARCH_ALIGNS_STACK, struct arch_bases and struct arch_context. */
+ * ARCH_ALIGNS_STACK, ARCH_BREAKPOINT, struct arch_bases and struct arch_context. */
 #if defined(__x86_64__)
 #include "sim/process/arch/x86_64/machine.h"
 #else

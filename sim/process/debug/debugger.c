@@ -395,6 +395,10 @@ static void on_own_report(const struct shm_report *report, bool is_trigger)
     case REPORT_FORKED:
         tracee_set_forking(tracee(), report->kind == REPORT_FORK);
         return;
+    case REPORT_EDIT:
+    case REPORT_EDITED:
+        tracee_set_editing(tracee(), report->kind == REPORT_EDIT);
+        return;
     }
 }
 

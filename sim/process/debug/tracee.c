@@ -5,6 +5,7 @@
  * thread reaches it. */
 #include "sim/process/debug/tracee.h"
 
+#include "sim/process/shm/shm_code.h"
 #include "sim/process/shm/shm_layout.h"
 
 #include <errno.h>
@@ -113,6 +114,39 @@ void tracee_set_forking(struct tracee *tracee, bool is_forking)
     show_all(tracee, tracee->forks == 0);
 }
 
+/* The edit may have put one of squall's breakpoints under one of gdb's, or have removed it. */
+void tracee_set_editing(struct tracee *tracee, bool is_editing)
+{
+    for (uint32_t i = 0; !is_editing && tracee->forks != 0 && i < tracee->breakpoints.count; i++) {
+        struct breakpoint *breakpoint = vec_at(&tracee->breakpoints, i);
+        (void)threads_read(&tracee->threads, breakpoint->address, &breakpoint->original, 1);
+    }
+    tracee_set_forking(tracee, is_editing);
+}
+
+/* Replaces squall's own breakpoints in a copy of the memory with the original bytes. */
+static void hide_own(const struct tracee *tracee, uint64_t address, uint8_t *data, size_t size)
+{
+    const struct threads *threads = &tracee->threads;
+    struct shm_codes codes;
+    if (memchr(data, DEBUG_BREAKPOINT, size) == NULL ||
+        threads_read(threads, threads->shm->debug.codes, &codes, sizeof(codes)) != sizeof(codes)) {
+        return;
+    }
+    for (uint32_t i = 0; i < codes.count && i < SHM_CODES; i++) {
+        const struct shm_code *code = &codes.code[i];
+        for (uint64_t at = address > code->start ? address : code->start;
+             code->marks != 0 && at < code->end && at - address < size; at++) {
+            struct shm_mark mark = {0};
+            if (data[at - address] == DEBUG_BREAKPOINT) {
+                (void)threads_read(threads, code->marks + (at - code->start) * sizeof(mark), &mark,
+                                   sizeof(mark));
+            }
+            data[at - address] = mark.users != 0 ? mark.original : data[at - address];
+        }
+    }
+}
+
 /* --------------------------------------------------------------------------------- watchpoints */
 
 /* Takes the largest aligned piece from the start of a range. */
@@ -169,6 +203,7 @@ size_t tracee_read(const struct tracee *tracee, uint64_t address, void *data, si
             ((uint8_t *)data)[breakpoint->address - address] = breakpoint->original;
         }
     }
+    hide_own(tracee, address, data, size);
     return size;
 }
 
@@ -286,8 +321,10 @@ static enum tracee_event on_breakpoint(struct tracee *tracee, struct debug_regis
     const struct breakpoint *breakpoint = find(tracee, address);
     const uint32_t slot =
         is_kernel_stack(debug_stack_pointer(registers)) ? SHM_THREADS : holder_of(tracee);
-    if (breakpoint == NULL) { /* the program's own */
-        tracee->step.until = is_single_stepping(tracee) ? address + 1 : tracee->step.until;
+    if (breakpoint == NULL || breakpoint->original == DEBUG_BREAKPOINT) {
+        /* The program continues after its own breakpoint, and at one of the node's kernel. */
+        const bool is_own = (uint8_t)tracee_read_word(tracee, address) == DEBUG_BREAKPOINT;
+        tracee->step.until = is_single_stepping(tracee) ? address + is_own : tracee->step.until;
         return go(tracee, SIGTRAP);
     }
     debug_set_instruction_pointer(registers, address);

@@ -49,6 +49,8 @@ void tracee_close(struct tracee *tracee);
 void tracee_renew(struct tracee *tracee);
 /* Keeps breakpoints out of a child's memory, between a REPORT_FORK and its REPORT_FORKED. */
 void tracee_set_forking(struct tracee *tracee, bool is_forking);
+/* The same between a REPORT_EDIT and its REPORT_EDITED. */
+void tracee_set_editing(struct tracee *tracee, bool is_editing);
 
 /* Handles a stop, if one has occurred. After an event, the process stays stopped. */
 enum tracee_event tracee_poll(struct tracee *tracee);

@@ -16,6 +16,8 @@ enum shm_report_kind {
     REPORT_END,    /* the process is about to end; `value` is as from wait(2) */
     REPORT_FORK,   /* it is about to copy or share its memory */
     REPORT_FORKED, /* the child no longer shares it */
+    REPORT_EDIT,   /* it is about to read its code, or to change squall's breakpoints */
+    REPORT_EDITED,
 };
 
 struct shm_report {
@@ -28,6 +30,7 @@ struct shm_debug {
     bool wants_reports;
     bool avoids_patches; /* the program's code must stay as it is in its files */
     struct shm_report report;
+    uint64_t codes; /* the address of struct shm_codes, which is the same in each process */
 };
 
 #endif

@@ -21,6 +21,8 @@
 /* For a function whose callers do not align the stack as the C ABI requires. */
 #define ARCH_ALIGNS_STACK __attribute__((force_align_arg_pointer))
 
+#define ARCH_BREAKPOINT 0xcc /* int3 */
+
 #define X86_SYSCALL_BYTES 2
 
 /* True once a call is patched. The CPU then has xsave. */
@@ -66,6 +68,18 @@ static inline void arch_rewind_call(mcontext_t *machine, long number)
 static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine)
 {
     return (uintptr_t)machine->gregs[REG_RIP];
+}
+
+static inline void arch_set_instruction_pointer(mcontext_t *machine, uintptr_t address)
+{
+    machine->gregs[REG_RIP] = (greg_t)address;
+}
+
+static inline uintptr_t arch_breakpoint_address(const mcontext_t *machine, const siginfo_t *info)
+{
+    return info->si_signo == SIGTRAP && info->si_code == SI_KERNEL
+               ? arch_instruction_pointer(machine) - 1
+               : 0;
 }
 
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine)

@@ -22,7 +22,6 @@
 #define TRAMPOLINE_MAX    (3 * MOVED_MAX + 24) /* a moved branch grows from 2 bytes to 6 */
 #define TRAMPOLINES_BYTES (4L * PAGE_BYTES)
 #define REACH_BYTES       (1UL << 30) /* of a jump, less the size of any library */
-#define BREAKPOINT        0xcc
 #define NOP               0x90
 #define SSE_REGISTERS     "0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
 #define HAS_XSAVE         1 /* UC_FP_XSTATE */
@@ -190,7 +189,7 @@ static bool has_padding(const struct segment *segment, long memory, long size)
     uint8_t bytes[TRAMPOLINE_MAX] = {0};
     return (uintptr_t)size <= -segment->free % PAGE_BYTES &&
            REAL(SYS_pread64, memory, ARG(bytes), size, (long)segment->free) == size &&
-           (bytes[0] == 0 || bytes[0] == BREAKPOINT) &&
+           (bytes[0] == 0 || bytes[0] == ARCH_BREAKPOINT) &&
            memcmp(bytes, bytes + 1, (size_t)size - 1) == 0;
 }
 

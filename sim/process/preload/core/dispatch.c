@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Runs the handler of a system call, and adds the call to the digest and the trace. */
+#include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/stores.h"
@@ -108,6 +109,8 @@ static long run_handler(long number, const long *arg)
     }
     if (number == SYS_mmap) {
         entropy_report(arg[4]);
+    } else if (number == SYS_close) {
+        code_on_close();
     }
     fd_call_end(mark);
     if (result != TRAP_FAULT) {
@@ -197,7 +200,7 @@ void syscall_count_trap(long number, const ucontext_t *context)
     linker_is_starting = linker_is_starting && linker_is_caller();
     if (may_bypass_trap(number) && !shm->debug.avoids_patches &&
         ++traps[site % SITE_COUNTERS] % TRAPS_PER_PATCH == 0) {
-        arch_patch(context);
+        breakpoint_patch_call(context);
     }
 }
 

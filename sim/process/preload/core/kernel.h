@@ -140,6 +140,8 @@ void compute_pay(void);
 
 /* As mmap(2), with a real descriptor. */
 long memory_map(enum space_part part, const long *arg);
+/* Returns zeroed memory that the program does not notice, or 0. */
+uint64_t memory_map_own(uint64_t size);
 /* Handles a call that only changes anonymous memory, protects or unmaps. False: it is another call,
  * or a memory fault is active. */
 bool memory_handle(long number, const long *arg, long *result);

@@ -3,6 +3,7 @@
  * The system calls that change the address space. loader/space.h chooses the addresses. These calls
  * take no virtual time, and do not count toward the end of a thread's turn. Under a memory fault
  * (shm_memory.h) they are dispatched like other calls, because they can fail or end the caller. */
+#include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
 #include "sim/process/preload/core/stores.h"
@@ -151,11 +152,22 @@ long memory_map(enum space_part part, const long *arg)
     if ((arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0 && is_own(arg[0], arg[1])) {
         return (arg[3] & MAP_FIXED_NOREPLACE) != 0 ? -EEXIST : -ENOMEM;
     }
+    code_forget(arg[0], (arg[3] & MAP_FIXED) != 0 ? arg[1] : 0);
     const long address = end_call(stores_map(begin_call(), part, arg));
     if (address >= 0) {
-        entropy_replace((const long[]){address, arg[1], arg[2], arg[3], arg[4], arg[5]});
+        const long mapped[] = {address, arg[1], arg[2], arg[3], arg[4], arg[5]};
+        entropy_replace(mapped);
+        code_on_map(mapped);
     }
     return address;
+}
+
+uint64_t memory_map_own(uint64_t size)
+{
+    const long address = space_map(
+        &RESIDENT->space, SPACE_OWN,
+        (const long[]){0, (long)size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0});
+    return address > 0 ? (uint64_t)address : 0;
 }
 
 bool memory_overwrite(void *address, const void *data, size_t size, long protection)
@@ -174,11 +186,13 @@ bool memory_overwrite(void *address, const void *data, size_t size, long protect
 
 long sys_munmap(const long *arg)
 {
+    code_forget(arg[0], arg[1]);
     return end_call(stores_unmap(begin_call(), arg));
 }
 
 long sys_mprotect(const long *arg)
 {
+    code_forget(arg[0], arg[1]);
     return end_call(stores_protect(begin_call(), arg));
 }
 
@@ -317,6 +331,8 @@ long sys_mremap(const long *arg)
     if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
+    code_forget(arg[0], arg[1]);
+    code_forget(arg[4], (arg[3] & MREMAP_FIXED) != 0 ? arg[2] : 0);
     long address = remap(arg);
     if (address == -EFAULT) {
         const uint64_t asked_bytes = RESIDENT->space.asked_bytes; /* by the whole call */

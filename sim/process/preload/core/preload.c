@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The start of the kernel in a new program (loader/loader.h). */
+#include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
@@ -84,6 +85,7 @@ static void prepare_program(void)
     const struct elf_image *program = &resident->program;
     prepare_code(program, resident->handoff.program);
     prepare_code(&resident->linker, resident->handoff.linker);
+    code_begin();
     if (program->segments != 0) {
         arch_patch_add_object(program->base, POINTER(const Elf64_Phdr, program->segments),
                               program->segment_count);

@@ -8,6 +8,7 @@
  * handler of the program starts when the trap returns (signal_stack.c). The real signal mask stays
  * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
  * because the current thread is always the holder of the turn. */
+#include "sim/process/preload/core/breakpoint.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -258,6 +259,13 @@ static bool is_bad_pointer(const siginfo_t *info)
            (info->si_signo == SIGSEGV || info->si_signo == SIGBUS) && !is_in_stacks(address);
 }
 
+/* False: the signal comes from none of squall's breakpoints. */
+static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
+{
+    const uint32_t users = breakpoint_take_hit(info, context);
+    return users != 0;
+}
+
 static void on_fault(int signal, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
@@ -271,6 +279,9 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     if (is_bad_pointer(info)) {
         /* The faulting stack may be full, and this one is free after the return. */
         arch_redirect(&context->uc_mcontext, recover, (uintptr_t)__builtin_frame_address(0));
+        return;
+    }
+    if (take_breakpoint(info, context)) {
         return;
     }
     const bool is_counter = arch_reads_counter(&context->uc_mcontext, info);

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The dynamic linkers of glibc and musl first map the whole range of a library from the start of
+ * its file. They then replace parts of that range with the other segments. */
+#include "sim/process/preload/core/code.h"
+
+#include "sim/process/preload/core/kernel.h"
+
+#include <sys/mman.h>
+
+static struct shm_codes codes;
+static struct space_range library; /* the latest mapping that may be such a range */
+static uint8_t up_to_date;         /* the users that have visited all complete code */
+
+static void add(struct shm_code code)
+{
+    if (codes.count < SHM_CODES) {
+        codes.code[codes.count++] = code;
+    }
+}
+
+void code_begin(void)
+{
+    const struct elf_image *program = &RESIDENT->program;
+    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, program->segments);
+    uint64_t header = 0;
+    shm->debug.codes = (uintptr_t)&codes;
+    for (size_t i = 0; segments != NULL && i < program->segment_count; i++) {
+        const Elf64_Phdr *segment = &segments[i];
+        const uint64_t start = program->base + segment->p_vaddr;
+        if (segment->p_type == PT_LOAD && segment->p_offset < PAGE_BYTES && header == 0) {
+            header = start - segment->p_offset;
+        }
+        if (segment->p_type == PT_LOAD && segment->p_flags == (PF_R | PF_X) && header != 0) {
+            add((struct shm_code){start, page_end(start + segment->p_filesz), header,
+                                  .is_program = true, .is_complete = true});
+        }
+    }
+}
+
+void code_on_map(const long *arg)
+{
+    const struct space_range range = {(uint64_t)arg[0], page_end((uint64_t)(arg[0] + arg[1]))};
+    if ((arg[3] & (MAP_TYPE | MAP_ANONYMOUS)) != MAP_PRIVATE) {
+        return;
+    }
+    if ((arg[3] & MAP_FIXED) == 0 || range.start < library.start || range.end > library.end) {
+        library = range;
+    }
+    if (arg[2] == (PROT_READ | PROT_EXEC)) {
+        add((struct shm_code){.start = range.start, .end = range.end, .header = library.start});
+    }
+}
+
+void code_on_close(void)
+{
+    for (uint32_t i = codes.count; i > 0 && !codes.code[i - 1].is_complete; i--) {
+        codes.code[i - 1].is_complete = true;
+        up_to_date = 0;
+    }
+}
+
+void code_forget(long address, long size)
+{
+    const uint64_t start = (uint64_t)address;
+    for (uint32_t i = codes.count; size > 0 && i-- > 0;) {
+        struct shm_code *code = &codes.code[i];
+        if (start >= code->end || start + (uint64_t)size <= code->start) {
+            continue;
+        }
+        breakpoint_truncate(code, start > code->start ? start : code->start);
+        if (code->end == code->start) {
+            memmove(code, code + 1, (--codes.count - i) * sizeof(*code));
+        }
+    }
+}
+
+struct shm_code *code_find(uint64_t address)
+{
+    for (struct shm_code *code = codes.code; code < codes.code + codes.count; code++) {
+        if (address >= code->start && address < code->end) {
+            return code;
+        }
+    }
+    return NULL;
+}
+
+/* The arguments are the code and the address of the visitor. */
+static long visit(const long *arg)
+{
+    struct shm_code *code = POINTER(struct shm_code, arg[0]);
+    struct shm_functions functions;
+    if (shm_functions_of_image(&functions, POINTER(const void, code->header))) {
+        (*POINTER(code_visitor *, arg[1]))(code, &functions);
+    }
+    return 0;
+}
+
+void code_visit_new(enum breakpoint_user user, code_visitor *visitor)
+{
+    if ((up_to_date & user) != 0) {
+        return;
+    }
+    up_to_date |= user;
+    breakpoint_begin_edit();
+    for (struct shm_code *code = codes.code; code < codes.code + codes.count; code++) {
+        if (code->is_complete && (code->visitors & user) == 0) {
+            code->visitors |= user;
+            (void)trap_guarded(visit, (const long[]){ARG(code), ARG(&visitor)});
+        }
+    }
+    breakpoint_end_edit();
+}
+
+void code_restart(enum breakpoint_user user)
+{
+    up_to_date &= ~user;
+    breakpoint_begin_edit();
+    for (struct shm_code *code = codes.code; code < codes.code + codes.count; code++) {
+        if ((code->visitors & user) != 0) {
+            breakpoint_remove_all(code, user);
+        }
+        code->visitors &= ~user;
+    }
+    breakpoint_end_edit();
+}

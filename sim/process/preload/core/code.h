@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Follows which code the process has mapped from ELF files: the program, and the libraries that a
+ * dynamic linker loads. The dynamic linker itself is left out, and so is musl, which is one. Code
+ * that the program unmaps, moves or protects again is forgotten, and loses its breakpoints first.
+ *
+ * The table is ordinary memory, so fork(2) copies it and execve(2) clears it. */
+#ifndef SQUALL_PRELOAD_CODE_H
+#define SQUALL_PRELOAD_CODE_H
+
+#include "sim/process/preload/core/breakpoint.h"
+#include "sim/process/shm/shm_functions.h"
+
+/* `functions` is at the start of the file's list, which may also have functions outside `code`. */
+typedef void code_visitor(struct shm_code *code, struct shm_functions *functions);
+/* Visits each complete mapping that this user has not visited yet. It is cheap if there is none.
+ * The visitor may edit breakpoints. An invalid address in a damaged file ends its visit. */
+void code_visit_new(enum breakpoint_user user, code_visitor *visitor);
+/* Removes the user's breakpoints, and makes all code new to it. */
+void code_restart(enum breakpoint_user user);
+/* NULL: the address is in no such code. */
+struct shm_code *code_find(uint64_t address);
+
+/* Adds the program that the loader has mapped. */
+void code_begin(void);
+/* Call it before a call unmaps, replaces, moves or protects a range. */
+void code_forget(long address, long size);
+/* Takes the arguments of an mmap(2) that has succeeded, with the resulting address. */
+void code_on_map(const long *arg);
+/* A dynamic linker closes a library after it has mapped all segments, and before it runs any. */
+void code_on_close(void);
+
+#endif
