@@ -100,7 +100,8 @@ static const char *const actions[] = {
 
 static double share_of_factor(const struct spec_fault *fault)
 {
-    return fmin(fabs((double)fault->factor / FACTOR_ONE - 1), 1);
+    const bool confines_keys = fault->action == SPEC_ACTION_SCALE && fault->limit > 0;
+    return confines_keys ? 1 : fmin(fabs((double)fault->factor / FACTOR_ONE - 1), 1);
 }
 
 /* The long-run fraction of the messages. */

@@ -58,7 +58,7 @@ struct zipf zipf_cache_find(struct zipf_cache *cache, uint32_t count, uint32_t t
 
 void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cache *cache)
 {
-    *keys = (struct keys){.count = spec->record_count};
+    *keys = (struct keys){.count = spec->record_count, .limit = spec->record_count};
     if (spec->zipf_theta_milli > 0 && spec->is_scrambled) {
         scrambled_zipf_init(&keys->scrambled, spec->record_count, spec->zipf_theta_milli);
     } else if (spec->zipf_theta_milli > 0) {
@@ -66,10 +66,16 @@ void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cach
     }
 }
 
-uint64_t keys_draw(const struct keys *keys, struct rng *rng)
+static uint64_t draw_any(const struct keys *keys, struct rng *rng)
 {
     if (keys->scrambled.count > 0) {
         return scrambled_zipf_sample(&keys->scrambled, rng);
     }
     return keys->ranked.count > 0 ? zipf_sample(&keys->ranked, rng) : rng_below(rng, keys->count);
+}
+
+uint64_t keys_draw(const struct keys *keys, struct rng *rng)
+{
+    const uint64_t key = draw_any(keys, rng);
+    return keys->limit < keys->count ? key % keys->limit : key;
 }

@@ -355,6 +355,13 @@ static bool is_unsent(struct load *load, const struct stub *stub)
     return true;
 }
 
+/* An operation that a scale has added is counted already. */
+static void count_confined(struct load *load, uint32_t source)
+{
+    const bool is_added = is_closed(load) ? source >= load->user_count : source == SOURCE_EXTRA;
+    load->scaled.changed += !is_added && load->workload.law.limit < load->workload.law.count;
+}
+
 /* A watcher or contender waits for the operation that it draws, so arrivals that are left out must
  * not draw one. */
 static void start_call(struct load *load, uint32_t source)
@@ -376,6 +383,7 @@ static void start_call(struct load *load, uint32_t source)
         }
         return;
     }
+    count_confined(load, source);
     struct sq_operation operation = workload_end_call(&load->workload, &call);
     operation.user = user;
     const uint32_t index = take_identity(load);
@@ -401,6 +409,7 @@ static void start_operation(struct load *load, uint32_t source)
     if (!is_closed(load) && (!is_let_in(load, source) || is_unsent(load, stub))) {
         return;
     }
+    count_confined(load, source);
     const uint32_t index = take_identity(load);
     struct identity *identity = vec_at(&load->identities, index);
     identity->source = source;
@@ -783,6 +792,13 @@ void load_set_scale(struct load *load, uint32_t factor)
     } else {
         scale_arrivals(load);
     }
+}
+
+void load_confine_keys(struct load *load, uint32_t count)
+{
+    struct keys *keys = &load->workload.law;
+    ASSERT(count > 0);
+    keys->limit = count < keys->count ? count : keys->count;
 }
 
 struct load_scaling load_scaling(const struct load *load)

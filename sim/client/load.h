@@ -32,7 +32,9 @@ void load_start(struct load *load);
  * load leaves arrivals out, or has more; a closed one has fewer or more users (at most a million).
  * What arrives anyhow arrives at the same time, with the same key and kind, whatever the factor. */
 void load_set_scale(struct load *load, uint32_t factor);
-/* Operations that were due so far, and those of them that a scale left out or added. Of a closed
+/* From now on the load draws only its first `count` keys. */
+void load_confine_keys(struct load *load, uint32_t count);
+/* Operations that were due so far, and those that a scale left out, added or confined. Of a closed
  * load a user who rests for the scale counts as one that it left out. */
 struct load_scaling {
     uint64_t due;

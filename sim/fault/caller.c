@@ -6,18 +6,21 @@
 
 #include "sim/host/node.h"
 
-/* The product of all scales that are active on the load. */
+/* The product of all scales that are active on the load, and the fewest keys that one allows. */
 static void set_scale(const struct fault_set *set, uint32_t load)
 {
     uint64_t factor = LOAD_SCALE_ONE;
+    uint32_t keys = UINT32_MAX;
     for (uint32_t i = 0; i < set->count; i++) {
         const struct fault_process *process = &set->processes[i];
         const struct spec_fault *fault = process->fault;
         if (process->is_active && fault->action == SPEC_ACTION_SCALE && fault->loads[load]) {
             factor = factor * fault->factor / LOAD_SCALE_ONE;
             factor = factor < LOAD_SCALE_MAX ? factor : LOAD_SCALE_MAX;
+            keys = fault->limit > 0 && fault->limit < keys ? fault->limit : keys;
         }
     }
+    load_confine_keys(set->world->loads[load], keys);
     load_set_scale(set->world->loads[load], (uint32_t)factor);
 }
 

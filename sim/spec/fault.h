@@ -230,7 +230,7 @@ struct spec_fault {
     int64_t strobe_ns;           /* STROBE: interval at which the offset is switched */
     enum spec_catch_up catch_up; /* STOP, SUSPEND */
     uint32_t slowdown_milli;     /* CPU: 3000 = three times slower */
-    uint32_t limit;              /* CONNECTIONS */
+    uint32_t limit;              /* CONNECTIONS. SCALE: of the loads' keys; 0: none */
     bool has_size;               /* MEMORY: memory_size applies instead of headroom_bytes */
     bool is_size_ratio;          /* MEMORY: memory_size is in millionths of the host's memory */
     uint32_t factor; /* millionths. CAPACITY: at most 1000000, SCALE: at most 100000000 */

@@ -346,7 +346,7 @@ contexts:
     switch:
       "faults[]": {name: f, kind: StressChaos, action: connections, limit: 9, at: 0s, duration: 300ms}
       client.connection.enabled: true
-  - keys: "faults[].{factor,loads}"
+  - keys: "faults[].{factor,loads,recordCount}"
     switch: {"faults[].kind": LoadChaos, "faults[].action": scale, "faults[].factor": 200%}
   - {keys: "faults[].loads", with: {load.other: {rate: 20/s}}, values: [[other]]}
   - keys: "faults[].{client,groups}"

@@ -86,6 +86,7 @@ void build_scale(struct build *build, struct view view, struct spec_fault *fault
     const struct run_spec *spec = build->spec;
     check_no_selection(build, view, fault);
     fault->loads = choose_loads(build, view, !view_has(view, "loads"));
+    fault->limit = (uint32_t)view_number(view, "recordCount", 0);
     for (uint32_t i = 0; i < spec->load_count; i++) {
         const struct spec_load *load = &spec->loads[i];
         int64_t most = load->vus;

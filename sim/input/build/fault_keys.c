@@ -341,6 +341,14 @@ static const struct schema_key fault_keys[] = {
                     "progress. For the action 'scale', the factor is the offered load relative to "
                     "normal",
      .example = "20%"},
+    {.name = "recordCount",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 16777216,
+     .description = "Number of data keys to which the fault confines the loads (action scale), so "
+                    "that their operations conflict. It does not apply to inserts, or to the keys "
+                    "of an access log. Default: all keys",
+     .example = "2"},
     {.name = "loads",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
