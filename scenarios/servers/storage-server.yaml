@@ -26,7 +26,7 @@ system:
         expectedExit: {after: disk-error}  # a server may stop after a failed disk call
       faultModel:
         # Remove what your server does not claim to survive. `corruption` needs several nodes.
-        tolerates: [kill, power-loss, disk-error, full-disk, short-write, corruption]
+        tolerates: [kill, power-loss, disk-error, full-disk, short-write, corruption, races]
         timeout: 200ms  # crashes last about this long
 
     - name: app

@@ -128,8 +128,8 @@ const struct spec_group *fault_draw_group(struct world *world, uint32_t index)
                                : NULL;
     for (uint32_t i = 0; i < mix->varied_count; i++) {
         const struct spec_varied *varied = &mix->varied[i];
-        if (index - varied->first_group < varied->group_count) {
-            const struct sq_value *value = spec_mix_value(world->spec, varied, world->seed);
+        const struct sq_value *value = spec_mix_value(world->spec, varied, world->seed);
+        if (value != NULL && index - varied->first_group < varied->group_count) {
             if (program != NULL) {
                 struct spec_entry entry = {varied->entry, value->text, varied->kind, value->number};
                 spec_program_add(program, varied->option, (struct spec_entries){1, &entry},

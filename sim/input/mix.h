@@ -36,8 +36,10 @@ struct view mix_fault_model(struct build *build, uint32_t entry);
 bool mix_skips(const struct build *build, const char *word);
 /* The index of the option that "NAME" or "NAME.ENTRY" refers to; option_count: there is none. */
 uint32_t mix_find_option(const struct sq_model *model, const char *name);
-/* Sets spec->mix. `models` has the fault model of each entry. */
-void build_mix_options(struct build *build, const struct view *models);
+/* Returns the mix with its options. `models` has the fault model of each entry. */
+struct spec_mix *build_mix_options(struct build *build, const struct view *models);
+/* Lets the race seeds show more CPUs to the entry's program, unless the scenario decides that. */
+void mix_vary_cpus(struct build *build, struct spec_mix *mix, struct view model, uint32_t entry);
 /* Appends the faults of the mix to spec->faults, if the scenario has a mix. */
 void build_mix(struct build *build);
 /* Reads one item of `faults` (build_fault.c). */

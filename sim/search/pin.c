@@ -185,7 +185,11 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
     tree = tree_edit_put_node(arena, tree, "faults", tree_edit_list(arena, items, count));
     for (uint32_t i = 0; i < spec->mix->varied_count; i++) {
         const struct spec_varied *varied = &spec->mix->varied[i];
-        const char *value = arena_strdup(arena, spec_mix_value(spec, varied, seed)->text);
+        const struct sq_value *drawn = spec_mix_value(spec, varied, seed);
+        if (drawn == NULL) {
+            continue;
+        }
+        const char *value = arena_strdup(arena, drawn->text);
         tree = tree_edit_put_node(arena, tree, arena_strdup(arena, varied->path),
                                   yaml_scalar_new(arena, (struct spec_place){0}, value));
     }

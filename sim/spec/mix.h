@@ -2,7 +2,11 @@
  *
  * The fault mix, part of run_spec: the alternatives that a seed chooses from. A choice depends only
  * on the seed and on the name of the fault or option. The engine, the reports and the shrinker
- * therefore agree on it, and skipping one fault leaves the other choices unchanged. */
+ * therefore agree on it, and skipping one fault leaves the other choices unchanged.
+ *
+ * A race needs several conditions at once, which independent choices rarely give. So every fifth
+ * seed of a system with real programs is a race seed. It has all faults of the kind `races`, more
+ * CPUs, and fewer and rarer other faults. The other seeds do not depend on that kind. */
 #ifndef SQUALL_SPEC_MIX_H
 #define SQUALL_SPEC_MIX_H
 
@@ -28,6 +32,7 @@ struct spec_varied {
     uint32_t kind; /* of the entry, for a program (struct spec_entry) */
     const struct sq_value *values;
     uint32_t value_count;
+    bool is_for_races; /* the other seeds keep the scenario's value */
 };
 
 struct spec_mixed {
@@ -36,23 +41,35 @@ struct spec_mixed {
     const char *texts[SPEC_MIX_VARIANTS]; /* each variant as an item of `faults` */
     const struct spec_varied *unless;     /* not NULL: the fault is off if this option ... */
     const char *unless_value;             /* ... has this value */
+    bool is_for_races;
 };
 
 struct spec_mix {
     struct spec_varied *varied;
     uint32_t varied_count;
+    uint32_t race_period; /* its multiples are the race seeds; 0: there are none */
+    bool omits_races;     /* they would apply, but the fault models do not list them */
 };
 
-/* A restart or a reset at the start of the quiet period. No other fault of the mix has `at`. */
-static inline bool spec_mix_is_repair(const struct spec_fault *fault)
+static inline bool spec_mix_is_race_seed(const struct run_spec *spec, uint64_t seed)
 {
-    return fault->mixed != NULL && fault->has_at;
+    return spec->mix->race_period > 0 && seed % spec->mix->race_period == 0;
 }
 
-/* Options belong to the boot, so seeds that share one have the same values. */
+/* A restart or a reset at the start of the quiet period. */
+static inline bool spec_mix_is_repair(const struct spec_fault *fault)
+{
+    return fault->mixed != NULL && fault->has_at && !fault->mixed->is_for_races;
+}
+
+/* Options belong to the boot, so seeds that share one have the same values. NULL: the seed
+ * does not draw the option. */
 static inline const struct sq_value *spec_mix_value(const struct run_spec *spec,
                                                     const struct spec_varied *varied, uint64_t seed)
 {
+    if (varied->is_for_races && !spec_mix_is_race_seed(spec, spec_boot_number(spec, seed))) {
+        return NULL;
+    }
     struct rng rng = rng_stream(spec_boot_seed(spec, seed), varied->label, 0, "mix option");
     return &varied->values[rng_below(&rng, varied->value_count)];
 }
@@ -66,14 +83,18 @@ static inline int spec_mix_variant(const struct run_spec *spec, const struct spe
     const struct spec_mixed *mixed = fault->mixed;
     struct rng density = rng_stream(seed, "mix", 0, "density");
     struct rng coin = rng_stream(seed, mixed->set, 0, "mix set");
-    const uint64_t sixths = 1 + rng_below(&density, 3);
+    const bool is_race = spec_mix_is_race_seed(spec, seed);
+    const uint64_t others = is_race ? 1 : 1 + rng_below(&density, 3);
+    const uint64_t sixths = !mixed->is_for_races ? others : is_race ? 6 : 0;
     if ((mixed->set[0] != '\0' && rng_below(&coin, 6) >= sixths) ||
         (mixed->unless != NULL &&
          strcmp(spec_mix_value(spec, mixed->unless, seed)->text, mixed->unless_value) == 0)) {
         return -1;
     }
     struct rng variant = rng_stream(seed, fault->name, 0, "mix variant");
-    return (int)rng_below(&variant, (uint64_t)SPEC_MIX_VARIANTS);
+    const int drawn = (int)rng_below(&variant, (uint64_t)SPEC_MIX_VARIANTS);
+    const int rarest = SPEC_MIX_VARIANTS - SPEC_MIX_LEVELS + drawn % SPEC_MIX_LEVELS;
+    return is_race && !mixed->is_for_races ? rarest : drawn;
 }
 
 /* The largest value that a numeric option of a group has in any run. */
@@ -92,14 +113,18 @@ static inline int64_t spec_mix_largest(const struct run_spec *spec, uint32_t gro
     return largest;
 }
 
-/* "preVote=true, snapshotThreshold=8" */
+/* ". It set these options: preVote=true, snapshotThreshold=8" */
 static inline void spec_mix_describe_options(const struct run_spec *spec, uint64_t seed,
                                              struct text *out)
 {
-    const struct spec_mix *mix = spec->mix;
-    for (uint32_t i = 0; i < mix->varied_count; i++) {
-        text_printf(out, "%s%s=%s", i > 0 ? ", " : "", mix->varied[i].label,
-                    spec_mix_value(spec, &mix->varied[i], seed)->text);
+    const char *before = ". It set these options: ";
+    for (uint32_t i = 0; i < spec->mix->varied_count; i++) {
+        const struct spec_varied *varied = &spec->mix->varied[i];
+        const struct sq_value *value = spec_mix_value(spec, varied, seed);
+        if (value != NULL) {
+            text_printf(out, "%s%s=%s", before, varied->label, value->text);
+            before = ", ";
+        }
     }
 }
 
@@ -116,7 +141,6 @@ static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed,
         }
     }
     text_add(out, last[0] == '\0' ? "no faults" : "");
-    text_add(out, spec->mix->varied_count > 0 ? ". It set these options: " : "");
     spec_mix_describe_options(spec, seed, out);
 }
 

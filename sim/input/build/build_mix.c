@@ -22,6 +22,9 @@
 #define FAULT_TIMEOUTS_MIN 10 /* in a shorter period, the faults scale to a shorter time */
 #define ACTION_NODES_MAX   5
 #define PERCENT            100
+#define RACE_FACTOR_MAX    10 /* of the loads */
+#define RACE_PERIOD        5  /* seeds, unless the mix has no other faults */
+#define RACE_USERS         8  /* of closed loads */
 
 enum aim {
     AIM_ANY,
@@ -36,6 +39,7 @@ enum aim {
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
     AIM_LOADS,
+    AIM_PROGRAM_LOADS, /* the loads of a system with real programs */
 };
 
 struct row {
@@ -43,6 +47,7 @@ struct row {
     const char *name;
     const char *set;  /* NULL: the name */
     const char *also; /* a second kind that its nodes must tolerate, or NULL */
+    const char *like; /* not NULL: the row is for race seeds, and is skipped with this fault */
     const char *keys;
     enum aim aim;
     uint32_t every;
@@ -82,12 +87,15 @@ static const struct row rows[] = {
      .keys = "kind: NetworkChaos, action: reset, mode: all",                                       \
      .aim = AIM_TCP,                                                                               \
      .is_repair = true},
+#define MIX_RACE(word, whom, other, text)                                                          \
+    {.name = (word), .aim = AIM_##whom, .like = (other), .keys = (text)},
 #include "sim/input/mix.def"
 };
 
 struct mixer {
     struct build *build;
     struct view view;
+    struct spec_mix *mix;
     struct view *models; /* the fault model of each entry */
     int64_t timeout_ns;
     int64_t from_ns;
@@ -142,6 +150,34 @@ static void choose(const char *keys, uint32_t variant, struct text *out)
     }
 }
 
+/* The factor, in percent, that raises the loads to this many requests per timeout, and closed loads
+ * to RACE_USERS users. It is 100% if they are that high already, or have no constant rate. */
+static int64_t race_factor(const struct mixer *mixer, int64_t requests)
+{
+    const struct run_spec *spec = mixer->build->spec;
+    const int64_t wanted_per_1000s = requests * 1000 * NS_PER_S / mixer->timeout_ns;
+    int64_t factor = (int64_t)RACE_FACTOR_MAX * PERCENT;
+    int64_t rate_per_1000s = 0;
+    int64_t users = 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        if (load->executor == SPEC_CONSTANT_VUS) {
+            users += load->vus;
+        } else if (load->executor == SPEC_CONSTANT_ARRIVAL_RATE && load->utilization == 0) {
+            rate_per_1000s += load->rate_per_1000s;
+        } else {
+            return PERCENT;
+        }
+    }
+    if (rate_per_1000s * factor > wanted_per_1000s * PERCENT) {
+        factor = wanted_per_1000s * PERCENT / rate_per_1000s;
+    }
+    if (users * factor > (int64_t)RACE_USERS * PERCENT) {
+        factor = (int64_t)RACE_USERS * PERCENT / users;
+    }
+    return factor > PERCENT ? factor : PERCENT;
+}
+
 static void add_keys(const struct mixer *mixer, const struct draft *draft, uint32_t variant,
                      struct text *out)
 {
@@ -149,8 +185,11 @@ static void add_keys(const struct mixer *mixer, const struct draft *draft, uint3
     text_init(&chosen);
     choose(draft->row.keys, variant, &chosen);
     for (const char *at = text_of(&chosen); *at != '\0'; at++) {
-        if (*at == '@') {
-            char *end = NULL;
+        char *end = NULL;
+        if (*at == '#') {
+            text_printf(out, "%" PRId64 "%%", race_factor(mixer, strtol(at + 1, &end, 10)));
+            at = end - 1;
+        } else if (*at == '@') {
             add_duration(out, mixer->timeout_ns * strtol(at + 1, &end, 10) / PERCENT);
             at = end - 1;
         } else if (*at != '$') {
@@ -222,6 +261,7 @@ static struct spec_mixed *add_fault(struct mixer *mixer, const struct draft *dra
     diag_init(&diag);
     build.diag = &diag;
     mixed->set = draft->row.set != NULL ? draft->row.set : draft->row.name;
+    mixed->is_for_races = draft->row.like != NULL;
     for (uint32_t i = 0; i < SPEC_MIX_VARIANTS && diag.count + diag.warning_count == 0; i++) {
         mixed->texts[i] = write_variant(mixer, draft, i);
         const struct yaml_node *node =
@@ -309,8 +349,8 @@ static bool is_aimed_at(const struct row *row, const struct spec_group *group)
     if (row->aim == AIM_REPLICA) {
         return group->count > 1;
     }
-    if (row->aim == AIM_PROGRAM || row->aim == AIM_MODEL) {
-        return spec_runs_programs(group) == (row->aim == AIM_PROGRAM);
+    if (row->aim == AIM_PROGRAM || row->aim == AIM_PROGRAM_LOADS || row->aim == AIM_MODEL) {
+        return spec_runs_programs(group) == (row->aim != AIM_MODEL);
     }
     return row->aim != AIM_PLUGIN || strpbrk(group->model_name, "/.") != NULL;
 }
@@ -408,7 +448,8 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
         add_replica_row(mixer, kind, row);
         return;
     }
-    is_everyone |= build->entry_count == 1 || row->aim == AIM_LOADS;
+    is_everyone |=
+        build->entry_count == 1 || row->aim == AIM_LOADS || row->aim == AIM_PROGRAM_LOADS;
     const bool is_triggered =
         row->aim == AIM_NEW_LEADER || row->aim == AIM_SOURCE || row->aim == AIM_INSTALLER;
     const bool is_on_leader = row->aim == AIM_LEADER || (row->aim == AIM_LEADER_OR_ANY && is_led);
@@ -444,8 +485,58 @@ static void add_rows(struct mixer *mixer)
             continue;
         }
         const bool is_kind_skipped = is_skipped(mixer, kind->kind);
-        if (!is_skipped(mixer, row->name) && !is_kind_skipped && is_needed(mixer, row)) {
+        if (!is_skipped(mixer, row->name) && !is_kind_skipped && row->like == NULL &&
+            is_needed(mixer, row)) {
             add_row(mixer, kind, row);
+        }
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- races */
+
+static const struct row *kind_of(const char *fault)
+{
+    const struct row *kind = &rows[0];
+    for (const struct row *row = rows; row->kind != NULL || strcmp(row->name, fault) != 0; row++) {
+        ASSERT(row + 1 < rows + ARRAY_COUNT(rows));
+        kind = row->kind != NULL ? row : kind;
+    }
+    return kind;
+}
+
+static bool skips_fault(const struct mixer *mixer, const char *fault)
+{
+    return mix_skips(mixer->build, fault) || mix_skips(mixer->build, kind_of(fault)->kind);
+}
+
+/* These faults come last, because stored results identify the others by their index. An outage test
+ * has few seeds, and needs them all for its outages. */
+static void add_races(struct mixer *mixer)
+{
+    struct build *build = mixer->build;
+    struct spec_mix *mix = mixer->mix;
+    const struct row *kind = kind_of("race-pauses");
+    const uint32_t first = mixer->faults.count;
+    if (build->spec->outage != NULL || mix_skips(build, kind->kind)) {
+        return;
+    }
+    for (const struct row *row = rows; row < rows + ARRAY_COUNT(rows); row++) {
+        if (row->like != NULL && !skips_fault(mixer, row->name) && !skips_fault(mixer, row->like)) {
+            add_row(mixer, kind, row);
+        }
+    }
+    if (mixer->faults.count > first) {
+        mix->race_period = first > build->spec->fault_count ? RACE_PERIOD : 1;
+    }
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        const struct spec_group *group = group_of(mixer, i);
+        if (!spec_runs_programs(group)) {
+            continue;
+        }
+        if (tolerates(mixer, i, kind)) {
+            mix_vary_cpus(build, mix, mixer->models[i], i);
+        } else if (view_count(mixer->models[i], "tolerates") > 0) {
+            mix->omits_races = mix->race_period == 0 && build->spec->load_count > 0;
         }
     }
 }
@@ -670,7 +761,7 @@ void build_mix(struct build *build)
         }
         mixer.models[i] = mix_fault_model(build, i);
     }
-    build_mix_options(build, mixer.models);
+    spec->mix = mixer.mix = build_mix_options(build, mixer.models);
     if (!read_times(&mixer)) {
         return;
     }
@@ -684,6 +775,7 @@ void build_mix(struct build *build)
     for (uint32_t i = 0; i < build->entry_count; i++) {
         add_actions(&mixer, i);
     }
+    add_races(&mixer);
     spec->fault_count = mixer.faults.count;
     vec_push(&mixer.faults); /* the array is never empty */
     spec->faults =

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #define VALUES_MAX 64 /* of one option */
+#define RACE_CPUS  "4"
 
 /* -------------------------------------------------------------------------------- fault models */
 
@@ -279,12 +280,12 @@ static bool read_varied(struct reader *reader, const char *name, const struct ya
     return varied->value_count > 0;
 }
 
-void build_mix_options(struct build *build, const struct view *models)
+struct spec_mix *build_mix_options(struct build *build, const struct view *models)
 {
     struct spec_mix *mix = arena_alloc(build->arena, sizeof(*mix));
     uint32_t capacity = 1;
     for (uint32_t i = 0; i < build->entry_count; i++) {
-        capacity += view_count(models[i], "options");
+        capacity += view_count(models[i], "options") + 1; /* and `cpus` */
     }
     mix->varied = arena_alloc_array(build->arena, capacity, sizeof(*mix->varied));
     for (uint32_t i = 0; i < build->entry_count; i++) {
@@ -299,5 +300,24 @@ void build_mix_options(struct build *build, const struct view *models)
             mix->varied_count += read_varied(&reader, options->keys[k]->text, options->items[k]);
         }
     }
-    build->spec->mix = mix;
+    return mix;
+}
+
+/* With CPU costs, the number of CPUs is the program's capacity. The groups of a cluster have no
+ * common options. */
+void mix_vary_cpus(struct build *build, struct spec_mix *mix, struct view model, uint32_t entry)
+{
+    struct reader reader = {.build = build,
+                            .model = model,
+                            .entry = entry,
+                            .group = &build->spec->groups[build->entries[entry].first],
+                            .varied = &mix->varied[mix->varied_count]};
+    if (build->entries[entry].is_cluster || spec_has_cpu_costs(spec_program_of(reader.group)) ||
+        yaml_find(view_node(model, "options"), "cpus") != NULL) {
+        return;
+    }
+    if (read_varied(&reader, "cpus", yaml_parse_own(RACE_CPUS, build->arena))) {
+        reader.varied->is_for_races = true;
+        mix->varied_count++;
+    }
 }

@@ -12,7 +12,8 @@ static const char kinds[] =
 
 static const char tolerates_description[] =
     "Kinds of faults under which the system claims to stay correct. The default is kill, "
-    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load and buggify"
+    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load, buggify and "
+    "races"
 #define MIX_KIND(word, is_default, description) ".\n      With '" word "', " description
 #include "sim/input/mix.def"
     ;
