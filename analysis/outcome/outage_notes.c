@@ -141,6 +141,29 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                 : ""));
 }
 
+/* A note that quotes the server may add advice for a wrong login. */
+static void take_error(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *text = row->values[0].text;
+    const char *open = strchr(text, '`');
+    const char *close = strrchr(text, '`');
+    struct arena *arena = &judging->outcome->arena;
+    add_note(judging, "server-error",
+             arena_printf(arena, "Most frequent error of a server in %s: %s.",
+                          judging->asked->cells[cell].spec->outage->name,
+                          open != close ? arena_strndup(arena, open + 1, (size_t)(close - open) - 1)
+                                        : text));
+}
+
+static void add_server_error(struct judging *judging, uint32_t cell)
+{
+    judging_ask_cell(judging,
+                     "SELECT n.text FROM run r CROSS JOIN note n USING(run_id) WHERE "
+                     "r.cell_id=?1 AND r.verdict='fail' AND n.kind='server-error' "
+                     "ORDER BY n.n DESC, r.seed, n.ord LIMIT 1",
+                     cell, take_error);
+}
+
 static void load(struct judging *judging, uint32_t cell)
 {
     const struct outage_review review =
@@ -149,6 +172,10 @@ static void load(struct judging *judging, uint32_t cell)
     for (uint32_t i = 0; i < review.case_count; i++) {
         if (review.cases[i].kind >= OUTAGE_FRESH) {
             add_case(judging, &review.cases[i]);
+        }
+        const struct outage_load *slowest = review.cases[i].slowest;
+        if (slowest != NULL && slowest->worst.recovery == RECOVERY_NEVER) {
+            add_server_error(judging, i);
         }
     }
 }

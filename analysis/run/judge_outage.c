@@ -104,7 +104,9 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct resul
         if (recovery == RECOVERY_IN_TIME) {
             row->comparisons++;
         } else if (end->has_lost_program) {
-            text_add(&why, why.length == 0 ? "a refusal by squall made a program fail" : "");
+            text_add(&why, why.length == 0
+                               ? "squall refused a call of a program, or its login was rejected"
+                               : "");
         } else if (recovery >= RECOVERY_LATE) {
             row->comparisons++;
             is_violated = true;

@@ -7,9 +7,10 @@
 #include "sim/process/deploy/roles.h"
 #include "sim/process/host/net/tcp.h"
 
-#define DEFAULT_PORT 5432
-#define DEFAULT_USER "postgres"
-#define ADDRESSES    (1U << 20)
+#define LOGIN_PAUSE_NS 1000000000
+#define DEFAULT_PORT   5432
+#define DEFAULT_USER   "postgres"
+#define ADDRESSES      (1U << 20)
 
 /* ---------------------------------------------------------------------------------- connections */
 
@@ -86,6 +87,16 @@ static struct postgres_link *take_link(struct process *process)
 
 /* --------------------------------------------------------------------------------------- logins */
 
+void postgres_on_rejection(const struct postgres_link *link, const char *cause)
+{
+    struct postgres *postgres = link->process->protocol_state;
+    struct sq_env *env = link->process->env;
+    connection_note_rejection(link->process, cause);
+    if (link->phase == POSTGRES_LOGIN) {
+        postgres->barred_until = env->clock->monotonic(env) + LOGIN_PAUSE_NS;
+    }
+}
+
 /* Returns NULL, or how the server has violated the protocol. */
 static const char *follow(struct postgres_link *link, const struct postgres_login_reply *reply)
 {
@@ -93,7 +104,7 @@ static const char *follow(struct postgres_link *link, const struct postgres_logi
         return reply->problem;
     }
     if (reply->problem != NULL) {
-        connection_note_rejection(link->process, reply->problem);
+        postgres_on_rejection(link, reply->problem);
         disconnect(link, SQ_E_UNAVAILABLE);
     } else if (reply->size > 0) {
         postgres_send(link, reply->data, reply->size);
@@ -107,6 +118,10 @@ static void log_in(struct postgres_link *link)
     struct postgres *postgres = process->protocol_state;
     struct sq_env *env = process->env;
     const uint32_t port = program_options(env)->port;
+    if (env->clock->monotonic(env) < postgres->barred_until) {
+        disconnect(link, SQ_E_UNAVAILABLE);
+        return;
+    }
     link->connection.size = 0;
     link->connection.socket =
         tcp_open_client(process, port != 0 ? port : DEFAULT_PORT,

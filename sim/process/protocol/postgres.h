@@ -57,8 +57,9 @@ struct postgres_link {
 /* process->protocol_state */
 struct postgres {
     struct postgres_link *links;
-    uint32_t opened; /* connections so far; each has its own source address */
-    uint64_t pauses; /* so far; each has its own timer tag */
+    uint32_t opened;      /* connections so far; each has its own source address */
+    uint64_t pauses;      /* so far; each has its own timer tag */
+    sq_time barred_until; /* after a rejected login, no new one starts before this time */
     struct http_buffer query;
 };
 
@@ -66,6 +67,8 @@ struct postgres {
 
 /* Sends nothing if the server has closed the connection. The link learns of that later. */
 void postgres_send(struct postgres_link *link, const char *data, size_t size);
+/* Reports that the client has no access. Each login forks a backend, so the next one must wait. */
+void postgres_on_rejection(const struct postgres_link *link, const char *cause);
 
 /* ----------------------------------------------------------------------- postgres_transaction.c */
 

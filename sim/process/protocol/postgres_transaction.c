@@ -213,7 +213,7 @@ static void note_rejection(const struct postgres_link *link, const struct postgr
                            : "";
     char text[256];
     (void)snprintf(text, sizeof(text), "the server replied `%.160s`%s", error->text, hint);
-    connection_note_rejection(link->process, text);
+    postgres_on_rejection(link, text);
 }
 
 /* squall's own reads look for acknowledged writes. They must see a loss, and not repair it. */
