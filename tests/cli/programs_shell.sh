@@ -43,7 +43,7 @@ expect 0 -- cmp bytes copied
 expect 0 '^2[0-9]$' -- "${early[@]}" --exec 'sleep 5; cat count'
 expect 137 -- "${early[@]}" --exec 'kill -9 $$'
 expect 124 @stopped-early -- "${early[@]}" --exec 'sleep infinity' --exec-timeout 1s
-expect 124 @stopped-early -- "${early[@]}" --set time.cpuLimit=1s --exec 'while :; do :; done'
+expect 124 @stopped-early -- "${early[@]}" --set time.cpuLimit=1s --exec 'while :; do i=$((i + 1)); done'
 expect 0 '^3$' '^7$' -- sh -c 'echo "cat count; sleep 1; cat count" | "$@"' sh "${early[@]}" --shell
 expect 2 @no-match -- "${replay[@]}" --until 1200ms --node n2 --exec true
 expect 2 @no-match -- "${replay[@]}" --until 2200ms --node n2 --exec true
@@ -67,7 +67,7 @@ expect 5 '^count=3$' '^status=130$' '^got:typed$' '^stopped=1$' -- "${terminal[@
     "$prompt" '>sh -c "echo reading=$?; exec sed s/^/got:/"\n' '<reading=0' '>typed\n\x04' \
     "$prompt" '>sh -c "echo waiting=$?; exec cat"\n' '<waiting=0' '>\x1a' "$prompt" '>echo stopped=$(jobs -s | wc -l); kill -9 %1; wait\n' \
     "$prompt" '>stty -echo; (exit 5)\n' "$prompt" '>\x04' -- "${early[@]}" --shell
-expect 130 -- "${terminal[@]}" '<busy=0' '>\x03' -- "${early[@]}" --exec 'echo busy=$?; sleep 0.1; while :; do :; done'
+expect 130 -- "${terminal[@]}" '<busy=0' '>\x03' -- "${early[@]}" --exec 'echo busy=$?; sleep 0.1; while :; do i=$((i + 1)); done'
 
 # ------------------------------------------------------------------------------------------------------------ --copy-files
 expect 0 -- "${early[@]}" --copy-files seen

@@ -46,7 +46,7 @@ static void write_nowhere(void)
 
 static void loop_forever(void)
 {
-    for (volatile unsigned long i = 0;; i++) {
+    for (volatile unsigned long i = 0;; i = 3 * i + 1) {
     }
 }
 

@@ -148,10 +148,8 @@ static void misbehave(const char *mode)
     } else if (strcmp(mode, "crash") == 0 && draw(2) == 0) {
         (void)raise(SIGSEGV);
     }
-    for (uint64_t i = 0; strcmp(mode, "spin") == 0; i++) {
-        __asm__ volatile(""
-                         :
-                         : "r"(i)); /* squall would let a loop with repeating registers sleep */
+    for (uint64_t i = 0; strcmp(mode, "spin") == 0; i = 3 * i + 1) {
+        __asm__ volatile("" : : "r"(i)); /* squall would let a loop that only counts sleep */
     }
 }
 

@@ -29,8 +29,6 @@ static inline uintptr_t arch_stack_pointer(const mcontext_t *machine);
 static inline void arch_set_stack_pointer(mcontext_t *machine, uintptr_t stack);
 /* Continues in a function that never returns, on a stack that ends at `top`. */
 static inline void arch_redirect(mcontext_t *machine, void (*function)(void), uintptr_t top);
-/* A hash of the general registers and the instruction pointer. */
-static inline uint64_t arch_hash_registers(const mcontext_t *machine);
 /* Enters a program as the kernel does. */
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 

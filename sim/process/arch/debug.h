@@ -38,6 +38,8 @@ uint64_t debug_instruction_pointer(const struct debug_registers *registers);
 void debug_set_instruction_pointer(struct debug_registers *registers, uint64_t address);
 uint64_t debug_stack_pointer(const struct debug_registers *registers);
 uint64_t debug_thread_pointer(const struct debug_registers *registers);
+/* True if the process single-steps itself, as in the probe of a spin loop. */
+bool debug_steps_itself(const struct debug_registers *registers);
 
 /* Where a thread continues after the node's kernel has done something for it. */
 struct debug_return {

@@ -372,7 +372,8 @@ static enum tracee_event on_trap(struct tracee *tracee, const siginfo_t *info)
     if (hit != DEBUG_WATCHPOINTS) {
         return on_watchpoint(tracee, tracee->watchpoints[hit].address, is_in_kernel);
     }
-    return is_single_stepping(tracee) ? stop_with(tracee, TRACEE_STEPPED) : go(tracee, 0);
+    return is_single_stepping(tracee) ? stop_with(tracee, TRACEE_STEPPED)
+                                      : go(tracee, debug_steps_itself(&registers) ? SIGTRAP : 0);
 }
 
 /* True if an instruction has raised a signal that is not delivered yet. A sample does not count. */

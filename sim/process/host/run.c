@@ -149,7 +149,7 @@ static int64_t meter_cpu(struct process *process)
     return used_ns;
 }
 
-/* Samples the running thread if another thread or a timer can end its loop (scheduler_sample).
+/* Samples the running thread if another thread or a timer can end its loop (core/spin.h).
  * False: it has not sampled one, for example because the program is still loading. */
 static bool sample_thread(struct shm *shm)
 {

@@ -51,8 +51,8 @@
  * Virtual time advances only while the node is idle. A thread that keeps making calls therefore
  * sleeps now and then (scheduler_account), or waits for the simulated CPU (shm_compute.h). A thread
  * that spins on memory makes no system call.
- * squall samples it with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating
- * (scheduler_sample). It also sleeps if it keeps releasing locks (scheduler_count_unlock). Any
+ * squall samples it with SHM_SAMPLE_SIGNAL, and it sleeps if its loop is provably endless
+ * (core/spin.h). It also sleeps if it keeps releasing locks (scheduler_count_unlock). Any
  * other endless loop ends the run at time.cpuLimit.
  *
  * Lookahead saves the two context switches for a timer that has no effect outside the node. When

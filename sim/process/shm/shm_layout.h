@@ -29,6 +29,7 @@
 #define RESIDENT_ADDRESS   0x567100000000L /* loader/resident.h */
 #define STACKS_ADDRESS     0x567120000000L /* on which the kernel runs */
 #define SHM_ADDRESS        0x567200000000L
+#define TRACE_ADDRESS      0x5676f0000000L /* preload/core/spin.c */
 #define STORES_ADDRESS     0x567700000000L /* preload/core/stores.c */
 #define OWN_MAPPINGS_START 0x567800000000L
 #define OWN_END            0x568000000000L

@@ -3,6 +3,7 @@
  * The registers of x86-64 in ptrace(2) and in gdb's remote protocol. */
 #include "sim/process/arch/debug.h"
 
+#include <asm/processor-flags.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -92,6 +93,12 @@ uint64_t debug_instruction_pointer(const struct debug_registers *registers)
 void debug_set_instruction_pointer(struct debug_registers *registers, uint64_t address)
 {
     registers->general.rip = address;
+}
+
+/* Linux hides the trap flag that it sets for ptrace(2). */
+bool debug_steps_itself(const struct debug_registers *registers)
+{
+    return (registers->general.eflags & X86_EFLAGS_TF) != 0;
 }
 
 uint64_t debug_stack_pointer(const struct debug_registers *registers)

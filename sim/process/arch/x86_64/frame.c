@@ -80,6 +80,13 @@ void arch_return_quickly(const ucontext_t *context)
     __builtin_unreachable();
 }
 
+static bool is_fault(const siginfo_t *info)
+{
+    const int signal = info->si_signo;
+    return info->si_code > 0 && (signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE ||
+                                 signal == SIGILL || signal == SIGTRAP);
+}
+
 bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
 {
     greg_t *registers = context->uc_mcontext.gregs;
@@ -96,6 +103,9 @@ bool arch_push_frame(ucontext_t *context, const struct arch_signal *signal)
     }
     memcpy(&saved.context.stack, &signal->stack, sizeof(signal->stack)); /* with its padding */
     saved.context.mask = signal->mask;
+    if (!is_fault(signal->info)) { /* these describe an earlier trap, which may be a single step */
+        saved.context.machine.gregs[REG_TRAPNO] = saved.context.machine.gregs[REG_ERR] = 0;
+    }
     *frame = saved;
     registers[REG_RSP] = ARG(frame);
     registers[REG_RIP] = (greg_t)signal->handler;

@@ -98,15 +98,6 @@ static inline void arch_redirect(mcontext_t *machine, void (*function)(void), ui
     machine->gregs[REG_RIP] = ARG(function);
 }
 
-static inline uint64_t arch_hash_registers(const mcontext_t *machine)
-{
-    uint64_t hash = 0;
-    for (int i = REG_R8; i <= REG_RIP; i++) {
-        hash = (hash ^ (uint64_t)machine->gregs[i]) * 0x9e3779b97f4a7c15;
-    }
-    return hash;
-}
-
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry)
 {
     __asm__ volatile("mov %%rdi, %%rsp; xor %%eax, %%eax; xor %%ecx, %%ecx\n"

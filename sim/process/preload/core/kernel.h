@@ -113,9 +113,6 @@ void scheduler_account(bool may_switch);
 void scheduler_delay(int64_t ns);
 /* Gives a thread that the caller has just woken a chance to run first. */
 void scheduler_preempt(void);
-/* Takes a sample of a long-running thread. `state` is a hash of its registers. True: the thread
- * was spinning, and has slept. */
-bool scheduler_sample(uint64_t state);
 /* Lets squall read the stack of a thread whose process is about to die of the signal. */
 void scheduler_show_crash(int signal, uint32_t slot);
 /* Passes the turn on from a process whose slots are free. */

@@ -14,11 +14,6 @@
 #define CALL_NS        500 /* the CPU time of one call, and the sleep that it adds */
 #define IDLE_MAX       3   /* empty polls allowed before virtual time advances */
 #define IDLE_NS        1000000
-#define SAMPLES        32     /* samples that identify a spin loop */
-#define SAMPLE_NS      200000 /* minimum real CPU time between samples */
-#define STATES_MAX     16     /* distinct register states of a spin loop */
-#define SPINS_SHORT    100    /* sleeps of IDLE_NS in one loop; each later one is twice as long */
-#define SPINS_MAX      116
 
 #define TICK_READS     32   /* consecutive readings of the clock, after which it advances */
 #define TICK_READS_MAX 2048 /* a longer series waits for a deadline, and BUSY_CALLS suffices */
@@ -302,65 +297,4 @@ void scheduler_count_unlock(void)
         syscall_dispatch(SYS_nanosleep, &(struct syscall_args){{ARG(&pause)}});
         own->unlocks = unlocks;
     }
-}
-
-/* A thread that polls memory shows the same few register states in every sample. A thread that
- * computes rarely repeats one. Returns the number of earlier sleeps in this loop, or -1. */
-static int count_spins(uint64_t state)
-{
-    static struct {
-        uint64_t states[STATES_MAX];
-        uint32_t count;
-        uint32_t samples;
-        int spins;
-        uint64_t entries;
-        int64_t used_ns;
-    } seen;
-    struct timespec used = {0, 0};
-    REAL(SYS_clock_gettime, CLOCK_PROCESS_CPUTIME_ID, ARG(&used));
-    const int64_t used_ns = time_add(0, &used);
-    if (used_ns >= seen.used_ns && used_ns - seen.used_ns < SAMPLE_NS) {
-        return -1;
-    }
-    seen.used_ns = used_ns;
-    if (seen.entries != syscall_entries) {
-        seen.count = seen.samples = 0;
-        seen.spins = 0;
-        seen.entries = syscall_entries;
-    }
-    SHM_ASSERT(seen.count <= STATES_MAX && seen.spins <= SPINS_MAX);
-    uint32_t i = 0;
-    while (i < seen.count && seen.states[i] != state) {
-        i++;
-    }
-    if (i == STATES_MAX) {
-        seen.count = seen.samples = 0;
-        return -1;
-    }
-    seen.states[i] = state;
-    seen.count = i < seen.count ? seen.count : i + 1;
-    if (++seen.samples < SAMPLES || seen.spins == SPINS_MAX) {
-        return -1;
-    }
-    seen.count = seen.samples = 0;
-    return seen.spins++;
-}
-
-bool scheduler_sample(uint64_t state)
-{
-    /* The host's speed must not decide whether a sample or an unlock interrupts a loop. */
-    const int spins = count_spins(state ^ private_self()->unlocks);
-    if (spins < 0) {
-        return false;
-    }
-    SHM_ASSERT(has_turn());
-    shm->compute.spins++;
-    const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
-    const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
-    shm->running = 0;
-    /* Other threads run before the signal handler returns. */
-    const uint64_t signals = SIGNAL_BIT(SHM_SAMPLE_SIGNAL);
-    REAL(SYS_rt_sigprocmask, SIG_UNBLOCK, ARG(&signals), 0, sizeof(signals));
-    scheduler_sleep(only_timer_helps ? shm->timer_ns : shm->now_ns + sleep_ns);
-    return true;
 }

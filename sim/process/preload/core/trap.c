@@ -10,6 +10,7 @@
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/breakpoint.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/spin.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <linux/futex.h>
@@ -235,11 +236,7 @@ static void on_sample(int signal, siginfo_t *info, void *argument)
         shm->process[shm->thread[running - 1].process].real_pid != REAL(SYS_getpid)) {
         return;
     }
-    shm->thread[running - 1].entry = entry_at(context, ENTRY_NO_CALL);
-    if (scheduler_sample(arch_hash_registers(&context->uc_mcontext))) {
-        signal_deliver(context, -1);
-        shm->running = running;
-    }
+    spin_on_sample(context);
 }
 
 /* The timestamp counter is the node's monotonic clock. */
@@ -312,6 +309,9 @@ static void on_signal(int signal, siginfo_t *info, void *argument)
         return;
     }
     if (shm != NULL && !is_in_trap(argument)) {
+        if (signal != SHM_SAMPLE_SIGNAL && spin_claim_signal(info, argument)) {
+            handler = spin_on_step;
+        }
         arch_move_handler(handler, info, argument, arch_call_stack);
     }
     handler(signal, info, argument);
