@@ -25,7 +25,7 @@ faults:
   # The race needs no fault, but is rare. Commits queue for the standby's acknowledgment here,
   # and some backends stall when it arrives.
   - {name: slow-acks, kind: NetworkChaos, action: clog, selector: {node: db-2}, target: {node: db-1}, direction: to, every: 200ms, duration: 100ms}
-  - {name: stalls, kind: StressChaos, action: stall, percent: 15%, maxDelay: 150ms, selector: {node: db-1}, every: 200ms, between: [100ms, 3s], duration: 1ms}
+  - {name: stalls, kind: StressChaos, action: stall, percent: 15%, maxDelay: 150ms, pauses: false, selector: {node: db-1}, every: 200ms, between: [100ms, 3s], duration: 1ms}
 checks:
   - always: {consistency: snapshot-isolation}
 sweep:

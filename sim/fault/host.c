@@ -6,6 +6,7 @@
  *
  * Bump and strobe come from Jepsen. A bump sets the clock to another time. A strobe switches it
  * back and forth repeatedly. */
+#include "sim/base/hash.h"
 #include "sim/fault/process.h"
 
 #include "sim/base/time.h"
@@ -215,12 +216,35 @@ void revert_malloc(struct fault_process *process, struct node *node)
 
 /* ------------------------------------------------------------------------------- thread stalls */
 
+static void add_pauses(struct operator_stalls *stalls, const struct spec_fault *fault,
+                       struct arena *arena)
+{
+    const bool is_anywhere = fault->has_pauses && fault->pause_place_count == 0;
+    stalls->is_at_calls = stalls->is_at_calls || fault->pause_place_count == 0;
+    if (is_anywhere && !stalls->is_anywhere) {
+        stalls->is_anywhere = true;
+        stalls->selection++;
+    }
+    if (stalls->places == NULL && fault->pause_place_count > 0) {
+        stalls->places = (const struct spec_code_place **)arena_alloc_array(
+            arena, OPERATOR_PLACES_MAX, sizeof(void *));
+    }
+    for (uint32_t i = 0; i < fault->pause_place_count && stalls->place_count < OPERATOR_PLACES_MAX;
+         i++) {
+        const struct spec_code_place *place = &fault->pause_places[i];
+        stalls->places[stalls->place_count++] = place;
+        stalls->selection += hash_mix(hash_text(place->file), place->offset);
+    }
+}
+
 /* The highest probability and the longest delay of the stall faults that are active on the node. */
 static void set_stalls(const struct fault_set *set, struct node *node)
 {
     struct operator_stalls *stalls = operator_stalls(node);
     stalls->probability = 0;
     stalls->max_ns = 0;
+    stalls->is_at_calls = stalls->is_anywhere = false;
+    stalls->selection = stalls->place_count = 0;
     for (uint32_t i = 0; i < set->count; i++) {
         const struct fault_process *process = &set->processes[i];
         const struct spec_fault *fault = process->fault;
@@ -230,6 +254,7 @@ static void set_stalls(const struct fault_set *set, struct node *node)
                 fault->probability > stalls->probability ? fault->probability : stalls->probability;
             stalls->max_ns =
                 fault->stall_max_ns > stalls->max_ns ? fault->stall_max_ns : stalls->max_ns;
+            add_pauses(stalls, fault, &node->world->arena);
         }
     }
 }

@@ -179,6 +179,15 @@ struct fault_count {
     enum fault_reach reach;
 };
 
+#define SPEC_CODE_FILE_SIZE   48
+#define SPEC_PAUSE_PLACES_MAX 64
+
+/* An instruction of a real program. */
+struct spec_code_place {
+    char file[SPEC_CODE_FILE_SIZE]; /* the name of the executable, or the soname of a library */
+    uint64_t offset;                /* as in the file's symbol table */
+};
+
 struct spec_mixed; /* mix.h */
 
 struct spec_fault {
@@ -256,6 +265,11 @@ struct spec_fault {
 
     const char *const *patterns; /* DNSChaos: normalized globs of names; none: all names */
     uint32_t pattern_count;
+
+    bool has_pauses; /* STALL: threads also wait inside computation */
+    /* STALL: if there are any, threads wait only there */
+    const struct spec_code_place *pause_places;
+    uint32_t pause_place_count;
 
     /* The values of the keys that fault.def declares. */
 #define FAULT_KEY(field, ...) int64_t field;

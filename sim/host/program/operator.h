@@ -82,12 +82,21 @@ struct operator_ops {
     void (*inspect)(struct sq_env *env, enum stack_request request);
 };
 
+#define OPERATOR_PLACES_MAX 256
+
+struct spec_code_place;
+
 struct operator_stalls {
     uint64_t probability; /* per system call, out of 2^32; 0: no fault is active */
     int64_t max_ns;
     uint64_t rng;   /* generator state, seeded by the fault */
-    uint64_t calls; /* calls that could have stalled */
+    uint64_t calls; /* calls and pause points that could have stalled */
     uint64_t stalled;
+    bool is_at_calls;   /* threads stall after system calls */
+    uint64_t selection; /* a hash of the following; 0: threads do not pause inside computation */
+    bool is_anywhere;   /* they pause at places that the seed chooses */
+    const struct spec_code_place **places; /* and at these */
+    uint32_t place_count;
 };
 
 /* ------------------------------------------------------------------------------- for the model */

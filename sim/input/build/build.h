@@ -102,6 +102,7 @@ void build_policy(struct build *build, struct view view, struct spec_fault *faul
 /* Of a TimeChaos: `clockIds`. Of a slowdown: is there something to slow down? */
 void build_host_fault(struct build *build, struct view view, struct spec_fault *fault);
 /* Reads `size` of the action `memory`. */
+void build_stall_fault(struct build *build, struct view view, struct spec_fault *fault);
 void build_memory_fault(struct build *build, struct view view, struct spec_fault *fault);
 /* Warns if a fault with the action `malloc` selects real programs. */
 void build_memory_check_malloc(struct build *build, struct view view,

@@ -614,6 +614,8 @@ static void read_others(struct build *build, struct view view, struct spec_fault
         read_signal(build, view, fault);
     } else if (fault->action == SPEC_ACTION_MEMORY) {
         build_memory_fault(build, view, fault);
+    } else if (fault->action == SPEC_ACTION_STALL) {
+        build_stall_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SCALE) {
         build_scale(build, view, fault);
     } else if (fault->action == SPEC_ACTION_POLICY) {

@@ -270,6 +270,17 @@ static const struct schema_key fault_keys[] = {
          "calls. The action 'reset' closes this percentage of connections with a TCP reset, like "
          "the setting 'toxicity' of Toxiproxy's reset_peer. Default: 100%",
      .example = "0.1%"},
+    {.name = "pauses",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Also let threads wait inside computation: at calls, memory accesses and locks "
+                    "that the seed chooses (action stall). Default: true",
+     .example = "false"},
+    {.name = "pauseAt",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "The only places at which threads wait (action stall), each as the name of an "
+                    "executable or library and an offset. `squall shrink` writes this key",
+     .example = "[server+0x1a2b]"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
      .min = -365 * DAY,

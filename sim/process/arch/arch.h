@@ -25,6 +25,8 @@ static inline uintptr_t arch_instruction_pointer(const mcontext_t *machine);
 static inline void arch_set_instruction_pointer(mcontext_t *machine, uintptr_t address);
 /* The address of the ARCH_BREAKPOINT that has raised a signal; 0: it has another cause. */
 static inline uintptr_t arch_breakpoint_address(const mcontext_t *machine, const siginfo_t *info);
+/* Executes an ARCH_BREAKPOINT. The handler finds the value as the first of arch_call_args. */
+static inline void arch_raise_breakpoint(uintptr_t value);
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine);
 static inline void arch_set_stack_pointer(mcontext_t *machine, uintptr_t stack);
 /* Continues in a function that never returns, on a stack that ends at `top`. */
@@ -141,6 +143,18 @@ struct arch_entropy arch_find_entropy(const uint8_t *code, size_t size, size_t f
 bool arch_reads_entropy(const mcontext_t *machine, const siginfo_t *info);
 /* Completes that instruction with this value. */
 void arch_finish_entropy(mcontext_t *machine, uint64_t value);
+
+/* ------------------------------------------------------------------------------------- sites.c */
+
+#define ARCH_WALK_BYTES 32
+
+/* A walk through the instructions of a function. It begins zeroed. */
+struct arch_walk {
+    uint32_t size;  /* of the instruction; 0: it is invalid, or a system call */
+    bool is_shared; /* it is a call, or it accesses memory that other threads may use */
+    bool has_frame; /* the function has set a frame pointer */
+};
+void arch_walk(struct arch_walk *walk, const uint8_t code[ARCH_WALK_BYTES]);
 
 /* ------------------------------------------------------------------------------------- patch.c */
 

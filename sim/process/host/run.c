@@ -19,6 +19,7 @@
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/stack/threads.h"
+#include "sim/process/host/stalls.h"
 #include "sim/process/host/watcher.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
@@ -312,6 +313,11 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_MEMORY:
         memory_record(process, data);
         return;
+    case RECORD_PAUSE:
+    case RECORD_RESUME:
+    case RECORD_NO_PAUSES:
+        stalls_record(process, record, data);
+        return;
     case RECORD_STEP:
         SHM_ASSERT(process->shm->skips > 0);
         process->shm->skips--;
@@ -384,23 +390,6 @@ static void reap_ended(struct process *process)
     }
 }
 
-/* These copy the settings of thread stalls to the shared memory, and their counts back. */
-static void load_stalls(struct process *process)
-{
-    const struct operator_stalls *stalls = process->stalls;
-    process->shm->stalls = (struct shm_stalls){
-        .probability = stalls->probability, .max_ns = stalls->max_ns, .rng = stalls->rng};
-}
-
-static void save_stalls(struct process *process)
-{
-    struct shm_stalls *shared = &process->shm->stalls;
-    process->stalls->rng = shared->rng;
-    process->stalls->calls += shared->calls;
-    process->stalls->stalled += shared->stalled;
-    shared->calls = shared->stalled = 0;
-}
-
 static void digest_calls(struct process *process, uint64_t calls, uint64_t history)
 {
     SHM_ASSERT(calls >= process->calls_seen);
@@ -447,7 +436,7 @@ static void read_outbox(struct process *process, struct shm_step *step)
     shm->has_effects = false;
     if (process->end[0] != '\0') {
         digest_calls(process, shm->calls, shm->history);
-        save_stalls(process);
+        stalls_save(process);
         process->hooks->on_exit(process);
         SHM_ASSERT(false);
     }
@@ -553,7 +542,7 @@ static void run(struct process *process, enum run_cause cause)
     }
     process->is_running = true;
     const sq_time now = set_clock(process);
-    load_stalls(process);
+    stalls_load(process);
     memory_load(process);
     shm->is_tracing =
         env->trace->detail(env, NULL) || (host_view_needs_calls() && !shm->has_image) ? 1 : 0;
@@ -580,7 +569,7 @@ static void run(struct process *process, enum run_cause cause)
     const bool is_ahead = process->outbox_read != 0;
     step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};
     digest_calls(process, step.calls, step.history);
-    save_stalls(process);
+    stalls_save(process);
     if (is_ahead || !shm->compute.is_full) { /* else a thread must first finish computing */
         set_timer(process, step.timer_ns);
     }

@@ -18,6 +18,7 @@
 #include "sim/process/shm/shm_hosts.h"
 #include "sim/process/shm/shm_inotify.h"
 #include "sim/process/shm/shm_net.h"
+#include "sim/process/shm/shm_pause.h"
 #include "sim/process/shm/shm_record.h"
 #include "sim/process/shm/shm_scan.h"
 #include "sim/process/shm/shm_task.h"
@@ -74,8 +75,9 @@ struct shm_stalls {
     uint64_t probability; /* per system call, out of 2^32 */
     int64_t max_ns;
     uint64_t rng;
-    uint64_t calls; /* that could have stalled */
+    uint64_t calls; /* and pause points that could have stalled */
     uint64_t stalled;
+    bool spares_calls; /* threads only pause (shm_pause.h) */
 };
 
 struct shm {
@@ -139,6 +141,7 @@ struct shm {
     struct shm_frozen frozen;
     struct shm_container container;
     struct shm_scans scans;
+    struct shm_pauses pauses;
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;

@@ -13,19 +13,22 @@
 #define SHM_RECORDS_FILE 0x200
 
 enum shm_record_kind {
-    RECORD_LOG,      /* log; the text */
-    RECORD_REFUSED,  /* refused; the argument */
-    RECORD_INPUT,    /* input; a path outside the node's directory */
-    RECORD_CALL,     /* call; struct shm_call */
-    RECORD_COMMAND,  /* no member; a program that starts and its first operand, with NULs */
-    RECORD_OUTPUT,   /* output; the text */
-    RECORD_COMPUTE,  /* compute */
-    RECORD_STEP,     /* no member; struct shm_step. Later records belong to its timer. */
-    RECORD_DATAGRAM, /* no member; struct shm_datagram and its payload, for other nodes */
-    RECORD_QUERY,    /* the same over IPv4, for the name server */
-    RECORD_MEMORY,   /* no member; struct shm_memory_event */
-    RECORD_ENDED,    /* ended */
-    RECORD_EXIT,     /* ended, for the first process */
+    RECORD_LOG,       /* log; the text */
+    RECORD_REFUSED,   /* refused; the argument */
+    RECORD_INPUT,     /* input; a path outside the node's directory */
+    RECORD_CALL,      /* call; struct shm_call */
+    RECORD_COMMAND,   /* no member; a program that starts and its first operand, with NULs */
+    RECORD_OUTPUT,    /* output; the text */
+    RECORD_COMPUTE,   /* compute */
+    RECORD_STEP,      /* no member; struct shm_step. Later records belong to its timer. */
+    RECORD_DATAGRAM,  /* no member; struct shm_datagram and its payload, for other nodes */
+    RECORD_QUERY,     /* the same over IPv4, for the name server */
+    RECORD_MEMORY,    /* no member; struct shm_memory_event */
+    RECORD_PAUSE,     /* no member; struct shm_pause */
+    RECORD_RESUME,    /* no member; struct shm_resume */
+    RECORD_NO_PAUSES, /* no member; the name of a program that has no pause points */
+    RECORD_ENDED,     /* ended */
+    RECORD_EXIT,      /* ended, for the first process */
 };
 
 /* Records about a TCP socket or the console, which tcp_record handles. */

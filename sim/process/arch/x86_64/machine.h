@@ -82,6 +82,11 @@ static inline uintptr_t arch_breakpoint_address(const mcontext_t *machine, const
                : 0;
 }
 
+static inline void arch_raise_breakpoint(uintptr_t value)
+{
+    __asm__ volatile("int3" : : "D"(value) : "memory");
+}
+
 static inline uintptr_t arch_stack_pointer(const mcontext_t *machine)
 {
     return (uintptr_t)machine->gregs[REG_RSP];

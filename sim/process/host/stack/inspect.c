@@ -303,6 +303,25 @@ void inspect_running(struct process *process)
     }
 }
 
+struct thread_job {
+    struct job job; /* first */
+    struct stack_report *report;
+};
+
+static void name_thread(const struct job *job)
+{
+    add_frames(job->process, ((const struct thread_job *)job)->report, &job->slot);
+}
+
+struct stack_thread inspect_thread(struct process *process, uint32_t slot)
+{
+    struct stack_thread thread = {0};
+    struct stack_report report = {.threads = &thread, .thread_count = 1};
+    struct thread_job own = {{name_thread, process, .slot = slot}, &report};
+    stacks_call_outside(process->env, run_untimed, &own);
+    return thread;
+}
+
 static uint32_t find_busiest(const struct shm *shm)
 {
     uint32_t found = SHM_THREADS;

@@ -18,6 +18,8 @@ bool inspect_blame_crash(struct process *process);
 void inspect_unready(struct process *process);
 /* A program has the turn, and the run is cut. The thread that runs stays halted. */
 void inspect_running(struct process *process);
+/* One thread with its frames, which no report of the run has. */
+struct stack_thread inspect_thread(struct process *process, uint32_t slot);
 /* The member of struct operator_ops. */
 void inspect_node(struct sq_env *env, enum stack_request request);
 void inspect_release(struct process *process);

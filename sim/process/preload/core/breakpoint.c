@@ -134,6 +134,11 @@ void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user)
     remove_users(code, (struct space_range){code->start, code->end}, (uint8_t)user);
 }
 
+struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address)
+{
+    return code->marks != 0 ? mark_at(code, address) : NULL;
+}
+
 uint8_t breakpoint_original(const struct shm_code *code, uint64_t address)
 {
     const uint8_t byte = *POINTER(const uint8_t, address);

@@ -28,6 +28,8 @@ void breakpoint_end_edit(void);
 bool breakpoint_set(struct shm_code *code, uint64_t address, enum breakpoint_user user);
 /* During an edit. */
 void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user);
+/* NULL: the code has never had a breakpoint. */
+struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address);
 /* The byte that the file has at an address of the code. */
 uint8_t breakpoint_original(const struct shm_code *code, uint64_t address);
 

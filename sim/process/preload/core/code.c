@@ -85,12 +85,25 @@ struct shm_code *code_find(uint64_t address)
     return NULL;
 }
 
+static void set_name(struct shm_code *code, const struct shm_functions *functions)
+{
+    static const char plain[] = "+-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    const char *path = code->is_program ? own_process()->program : shm_functions_soname(functions);
+    const char *slash = strrchr(path, '/');
+    const char *name = slash != NULL ? slash + 1 : path[0] != '\0' ? path : "library";
+    for (size_t i = 0; i + 1 < sizeof(code->name) && name[i] != '\0'; i++) {
+        code->name[i] = (char)(strchr(plain, name[i]) != NULL ? name[i] : '_');
+    }
+}
+
 /* The arguments are the code and the address of the visitor. */
 static long visit(const long *arg)
 {
     struct shm_code *code = POINTER(struct shm_code, arg[0]);
     struct shm_functions functions;
     if (shm_functions_of_image(&functions, POINTER(const void, code->header))) {
+        code->bias = functions.bias;
+        set_name(code, &functions);
         (*POINTER(code_visitor *, arg[1]))(code, &functions);
     }
     return 0;

@@ -4,6 +4,7 @@
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 
 #define XXH_INLINE_ALL
@@ -143,6 +144,8 @@ long syscall_run(long number, const struct syscall_args *args)
         shm->call = (uint32_t)number; /* other threads have run if the call blocked */
         /* Another thread must not take the signal that has interrupted this call. */
         scheduler_account(result != -EINTR && result != RESTART_CALL && !is_program_time);
+        shm->call = (uint32_t)number;
+        pause_after_call();
     }
     if (is_metered && !is_program_time) {
         meter_resume();

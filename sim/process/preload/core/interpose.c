@@ -4,39 +4,76 @@
  * changes their entries in the symbol table of the first library that defines them, before the
  * dynamic linker resolves any symbol. The wrappers run on the program's stack. */
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/pause.h"
 
 #include <sys/mman.h>
 
 enum wrapped {
     WRAPPED_MUTEX,
     WRAPPED_RWLOCK,
+    WRAPPED_MUTEX_LOCK,
+    WRAPPED_READ_LOCK,
+    WRAPPED_WRITE_LOCK,
     WRAPPED_MALLCTL,
     WRAPPED_COUNT,
 };
 
-typedef int unlock_function(void *lock);
+typedef int lock_function(void *lock);
 typedef int mallctl_function(const char *name, void *old, size_t *old_size, void *new, size_t size);
 
 static uintptr_t originals[WRAPPED_COUNT];
 
 /* ------------------------------------------------------------------------------------ wrappers */
 
-/* Unlocks reveal polling loops. */
-static int unlock(enum wrapped kind, void *lock)
+#define CALLER ((uintptr_t)__builtin_return_address(0))
+
+__attribute__((noinline)) static int count_and_take(enum wrapped kind, void *lock, uintptr_t caller)
 {
-    const int error = POINTER(unlock_function, originals[kind])(lock);
+    pause_count_lock(caller - 1);
+    return POINTER(lock_function, originals[kind])(lock);
+}
+
+/* Without a planned pause, this is only a jump. */
+static int take(enum wrapped kind, void *lock, uintptr_t caller)
+{
+    return pause_locks_left != 0 ? count_and_take(kind, lock, caller)
+                                 : POINTER(lock_function, originals[kind])(lock);
+}
+
+static int lock_mutex(void *lock)
+{
+    return take(WRAPPED_MUTEX_LOCK, lock, CALLER);
+}
+
+static int lock_for_reading(void *lock)
+{
+    return take(WRAPPED_READ_LOCK, lock, CALLER);
+}
+
+static int lock_for_writing(void *lock)
+{
+    return take(WRAPPED_WRITE_LOCK, lock, CALLER);
+}
+
+/* Unlocks reveal polling loops. */
+static int unlock(enum wrapped kind, void *lock, uintptr_t caller)
+{
+    const int error = POINTER(lock_function, originals[kind])(lock);
+    if (pause_locks_left != 0) {
+        pause_count_lock(caller);
+    }
     scheduler_count_unlock();
     return error;
 }
 
 static int unlock_mutex(void *lock)
 {
-    return unlock(WRAPPED_MUTEX, lock);
+    return unlock(WRAPPED_MUTEX, lock, CALLER);
 }
 
 static int unlock_rwlock(void *lock)
 {
-    return unlock(WRAPPED_RWLOCK, lock);
+    return unlock(WRAPPED_RWLOCK, lock, CALLER);
 }
 
 /* jemalloc's background thread only returns memory to the system earlier. It stays disabled,
@@ -151,6 +188,9 @@ void interpose_library(uintptr_t base)
     }
     wrap(&library, WRAPPED_MUTEX, "pthread_mutex_unlock", (uintptr_t)unlock_mutex);
     wrap(&library, WRAPPED_RWLOCK, "pthread_rwlock_unlock", (uintptr_t)unlock_rwlock);
+    wrap(&library, WRAPPED_MUTEX_LOCK, "pthread_mutex_lock", (uintptr_t)lock_mutex);
+    wrap(&library, WRAPPED_READ_LOCK, "pthread_rwlock_rdlock", (uintptr_t)lock_for_reading);
+    wrap(&library, WRAPPED_WRITE_LOCK, "pthread_rwlock_wrlock", (uintptr_t)lock_for_writing);
     wrap(&library, WRAPPED_MALLCTL, "mallctl", (uintptr_t)control_jemalloc);
     if (find_function(&library, "__errno_location", NULL) != NULL) { /* libc is never unloaded */
         arch_patch_add_object(base, library.segments, library.segment_count);

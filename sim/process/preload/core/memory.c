@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/mappings.h"
+#include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <sys/mman.h>
@@ -158,6 +159,9 @@ long memory_map(enum space_part part, const long *arg)
         const long mapped[] = {address, arg[1], arg[2], arg[3], arg[4], arg[5]};
         entropy_replace(mapped);
         code_on_map(mapped);
+    }
+    if (address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE && (arg[2] & PROT_WRITE) != 0) {
+        pause_allow();
     }
     return address;
 }

@@ -12,8 +12,9 @@ static int64_t first_effect_ns(const struct shm_record *record)
     if (record->kind == RECORD_SEND) {
         return record->send.is_plain ? shm->now_ns + shm->send_quiet_ns : 0;
     }
-    const bool is_note =
-        record->kind == RECORD_CALL || record->kind == RECORD_STEP || record->kind == RECORD_INPUT;
+    const bool is_note = record->kind == RECORD_CALL || record->kind == RECORD_STEP ||
+                         record->kind == RECORD_INPUT || record->kind == RECORD_PAUSE ||
+                         record->kind == RECORD_RESUME;
     return is_note ? SHM_NEVER : 0;
 }
 

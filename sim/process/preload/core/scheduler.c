@@ -228,7 +228,7 @@ long sys_yield(const long *arg)
 static int64_t draw_stall(void)
 {
     struct shm_stalls *stalls = &shm->stalls;
-    if (stalls->probability == 0 || is_clock_call()) {
+    if (stalls->probability == 0 || stalls->spares_calls || is_clock_call()) {
         return 0;
     }
     stalls->calls++;

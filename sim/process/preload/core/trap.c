@@ -10,6 +10,7 @@
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/breakpoint.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/spin.h"
 #include "sim/process/preload/core/stores.h"
 
@@ -125,6 +126,7 @@ long trap_clone(const struct trap_clone *request)
     shm->thread[request->slot].entry = entry_at(&start->context, ENTRY_NO_CALL);
     shm->thread[request->slot].thread_pointer = arch_thread_pointer(start->bases);
     if (request->is_thread) {
+        pause_allow();
         thread_privates[request->slot].suspended = arch_prepare(&start->arch);
         return 0;
     }
@@ -260,7 +262,10 @@ static bool is_bad_pointer(const siginfo_t *info)
 static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
 {
     const uint32_t users = breakpoint_take_hit(info, context);
-    return users != 0;
+    if ((users & BREAKPOINT_PAUSE) != 0) {
+        pause_at_breakpoint(context);
+    }
+    return users != 0 || pause_at_lock(info, context);
 }
 
 static void on_fault(int signal, siginfo_t *info, void *argument)

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The log of the pauses that the fault `stall` has made inside the computation of real programs.
+ * It is plain data in the run's arena. Stories, shrinking and gdb read it, and no verdict does. */
+#ifndef SQUALL_SIM_PAUSES_H
+#define SQUALL_SIM_PAUSES_H
+
+#include "sim/host/program/stacks.h"
+#include "sim/spec/fault.h"
+
+#define PAUSES_LOGGED_MAX (1U << 17)
+#define PAUSES_OTHERS     3
+#define PAUSES_NAMED      6
+
+struct pause_thread {
+    int32_t pid;
+    int32_t tid;
+    const char *name;
+};
+
+struct pause {
+    struct pause *earlier;
+    uint32_t number; /* in the run, from 1 */
+    sq_node node;
+    int64_t time_ns;
+    uint64_t event;
+    int64_t length_ns;
+    struct pause_thread thread;
+    struct spec_code_place place; /* its file is "" in generated code */
+    const struct stack_frame *frames;
+    uint32_t frame_count;
+    /* What the node has done meanwhile. */
+    bool has_ended;
+    uint64_t calls;
+    uint32_t other_count; /* threads that have made these system calls */
+    struct pause_thread others[PAUSES_OTHERS];
+};
+
+struct pause_log {
+    struct pause *latest;
+    uint32_t named[PAUSES_NAMED]; /* the numbers of the pauses that are to get frames */
+};
+
+/* The log of the current run. */
+struct pause_log *pauses_log(struct world *world);
+/* Adds a pause that begins now, and sets its members up to `event`. NULL: the log is full. */
+struct pause *pauses_add(struct sq_env *env);
+bool pauses_is_named(struct sq_env *env, const struct pause *pause);
+/* The pause of a thread that has not ended yet, or NULL. */
+struct pause *pauses_find_open(struct sq_env *env, int32_t tid);
+
+#endif

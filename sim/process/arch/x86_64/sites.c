@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Finds the instructions through which a thread can affect others: calls, and accesses to memory
+ * outside its stack frame and its thread-local storage. */
+#include "sim/process/arch/arch.h"
+#include "sim/process/arch/x86_64/decode.h"
+
+#include <string.h>
+
+#define CALL     0xe8
+#define INDIRECT 0xff /* its ModRM byte selects inc, dec, call, jmp or push */
+#define LEA      0x8d
+#define SYSCALL  (DECODE_ESCAPED + 0x05)
+#define NOP      (DECODE_ESCAPED + 0x1f)
+#define FS       0x64 /* a prefix */
+#define RSP      4
+#define RBP      5
+
+_Static_assert(ARCH_WALK_BYTES >= DECODE_READ_MAX, "the decoder stays within the bytes");
+
+/* The base register of a memory operand, or -1. It is only a guess for VEX and EVEX. */
+static int base_of(const uint8_t *code, struct instruction instruction)
+{
+    const uint8_t *modrm = code + instruction.modrm_at;
+    const uint32_t opcode_bytes = instruction.opcode >= DECODE_ESCAPED ? 2 : 1;
+    const bool is_extended =
+        instruction.modrm_at > opcode_bytes && (*(modrm - opcode_bytes - 1) & 0xf1) == 0x41;
+    const int base = modrm[(modrm[0] & 7) == RSP] & 7;
+    return modrm[0] < 0x40 && base == RBP ? -1 : base + (is_extended ? 8 : 0);
+}
+
+static bool is_shared(const uint8_t *code, struct instruction instruction, bool has_frame)
+{
+    const uint32_t opcode = instruction.opcode;
+    const uint8_t modrm = code[instruction.modrm_at];
+    if (opcode == CALL || (opcode == INDIRECT && (modrm >> 3 & 7) > 1)) {
+        return opcode == CALL || (modrm >> 3 & 7) == 2;
+    }
+    if (instruction.modrm_at == 0 || modrm >= 0xc0 || opcode == LEA || opcode == NOP ||
+        code[0] == FS) {
+        return false;
+    }
+    const int base = base_of(code, instruction);
+    return base != RSP && (base != RBP || !has_frame);
+}
+
+void arch_walk(struct arch_walk *walk, const uint8_t code[ARCH_WALK_BYTES])
+{
+    const struct instruction instruction = decode_instruction(code);
+    walk->size = code[0] == ARCH_BREAKPOINT      ? 1
+                 : instruction.opcode == SYSCALL ? 0
+                                                 : instruction.size;
+    walk->has_frame = walk->has_frame || memcmp(code, "\x48\x89\xe5", 3) == 0; /* mov %rsp, %rbp */
+    walk->is_shared = instruction.size != 0 && is_shared(code, instruction, walk->has_frame);
+}

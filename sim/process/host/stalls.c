@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/host/stalls.h"
+
+#include "sim/base/arena.h"
+#include "sim/host/program/operator.h"
+#include "sim/host/program/pauses.h"
+#include "sim/host/program/program.h"
+#include "sim/host/program/program_load.h"
+#include "sim/process/host/stack/inspect.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+_Static_assert(SHM_CODE_NAME == SPEC_CODE_FILE_SIZE, "a place has the same name on both sides");
+_Static_assert(SHM_PAUSE_OTHERS == PAUSES_OTHERS, "the log keeps all threads of a record");
+_Static_assert(SHM_PLACES >= OPERATOR_PLACES_MAX, "the places of a node fit");
+
+void stalls_load(struct process *process)
+{
+    const struct operator_stalls *stalls = process->stalls;
+    struct shm_pauses *pauses = &process->shm->pauses;
+    process->shm->stalls = (struct shm_stalls){.probability = stalls->probability,
+                                               .max_ns = stalls->max_ns,
+                                               .rng = stalls->rng,
+                                               .spares_calls = !stalls->is_at_calls};
+    if (pauses->selection == stalls->selection) {
+        return;
+    }
+    pauses->selection = stalls->selection;
+    pauses->is_anywhere = stalls->is_anywhere;
+    pauses->place_count = stalls->place_count;
+    for (uint32_t i = 0; i < stalls->place_count; i++) {
+        memcpy(pauses->place[i].file, stalls->places[i]->file, SHM_CODE_NAME);
+        pauses->place[i].offset = stalls->places[i]->offset;
+    }
+}
+
+void stalls_save(struct process *process)
+{
+    struct shm_stalls *shared = &process->shm->stalls;
+    process->stalls->rng = shared->rng;
+    process->stalls->calls += shared->calls;
+    process->stalls->stalled += shared->stalled;
+    shared->calls = shared->stalled = 0;
+}
+
+static struct pause_thread keep_thread(struct sq_env *env, const struct shm_thread_name *thread)
+{
+    char name[PROGRAM_ESCAPED_SIZE(SHM_TASK_NAME)];
+    program_escape(thread->name, strnlen(thread->name, SHM_TASK_NAME), name);
+    return (struct pause_thread){thread->pid, thread->tid, arena_strdup(stacks_arena(env), name)};
+}
+
+static void on_pause(struct process *process, const void *data)
+{
+    struct sq_env *env = process->env;
+    struct shm_pause begun;
+    char text[160];
+    memcpy(&begun, data, sizeof(begun));
+    SHM_ASSERT(begun.slot < SHM_THREADS && begun.place.file[SHM_CODE_NAME - 1] == '\0');
+    if (env->trace->detail(env, NULL)) {
+        (void)snprintf(text, sizeof(text), "thread %d pauses at %s+0x%" PRIx64 " for %" PRId64 "ns",
+                       begun.thread.tid, begun.place.file, begun.place.offset, begun.length_ns);
+        env->trace->detail(env, text);
+    }
+    struct pause *pause = pauses_add(env);
+    if (pause == NULL) {
+        return;
+    }
+    pause->length_ns = begun.length_ns;
+    pause->thread = keep_thread(env, &begun.thread);
+    memcpy(pause->place.file, begun.place.file, SHM_CODE_NAME);
+    pause->place.offset = begun.place.offset;
+    const struct shm_thread *thread = &process->shm->thread[begun.slot];
+    if (pauses_is_named(env, pause) && thread->state == THREAD_DELAYED &&
+        thread->tid == begun.thread.tid) {
+        const struct stack_thread stack = inspect_thread(process, begun.slot);
+        pause->frames = stack.frames;
+        pause->frame_count = stack.frame_count;
+    }
+}
+
+static void on_resume(struct sq_env *env, const void *data)
+{
+    struct shm_resume resume;
+    memcpy(&resume, data, sizeof(resume));
+    struct pause *pause = pauses_find_open(env, resume.tid);
+    if (pause == NULL) {
+        return;
+    }
+    pause->has_ended = true;
+    pause->calls = resume.calls;
+    pause->other_count = resume.other_count;
+    for (uint32_t i = 0; i < resume.other_count && i < PAUSES_OTHERS; i++) {
+        pause->others[i] = keep_thread(env, &resume.others[i]);
+    }
+}
+
+void stalls_record(struct process *process, const struct shm_record *record, const void *data)
+{
+    char text[160];
+    if (record->kind == RECORD_PAUSE) {
+        on_pause(process, data);
+    } else if (record->kind == RECORD_RESUME) {
+        on_resume(process->env, data);
+    } else {
+        (void)snprintf(text, sizeof(text), "squall found no code to pause in '%.*s', in the group",
+                       (int)record->size, (const char *)data);
+        program_interfere(process->env, INTERFERENCE_NO_PAUSE_POINTS, text);
+    }
+}

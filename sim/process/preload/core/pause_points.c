@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Each breakpoint costs a trap, so a process gets them in a bounded amount of code. Neighboring
+ * functions are selected together, because the host copies each page that changes. */
+#include "sim/process/preload/core/pause_points.h"
+
+#include "sim/process/preload/core/code.h"
+#include "sim/process/preload/core/kernel.h"
+
+#define PROGRAM_BYTES     (256U << 10)
+#define LIBRARIES_BYTES   (1U << 20) /* each library may take a quarter of what is left of it */
+#define LIBRARY_BYTES_MIN (16U << 10)
+#define NEIGHBOR_BYTES    8192
+#define ANY_SHARED        UINT64_MAX
+
+static const struct shm_code *bare_program; /* it has got no breakpoint, and is not reported yet */
+
+/* A pause in the caller of these libraries does as much, and has fewer places to choose from. Most
+ * of them also select their code by the host's CPU. */
+static bool is_system_library(const char *name)
+{
+    static const char *const prefixes[] = {
+        "libc.",      "libm.",      "libpthread.", "libdl.",  "librt.",   "libgcc_s.",
+        "libstdc++.", "libc++",     "libcrypto.",  "libssl.", "libz.",    "libzstd.",
+        "liblzma.",   "libgcrypt.", "libnettle",   "libgmp.", "libasan.", "libtsan.",
+        "liblsan.",   "libubsan.",  "libjemalloc."};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        is_found = is_found || strncmp(name, prefixes[i], strlen(prefixes[i])) == 0;
+    }
+    return is_found;
+}
+
+/* Go's package sync stays, because the runtime's locks are no calls of pthreads. */
+static bool is_candidate(const struct shm_function *function)
+{
+    const char *name = function->go_name;
+    return name == NULL || strncmp(name, "sync.", strlen("sync.")) == 0 ||
+           !shm_functions_is_go_library(name);
+}
+
+/* False: the function has data or a system call, which arch_patch may have moved. */
+static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_walk *walk)
+{
+    const uint8_t *bytes = POINTER(const uint8_t, address);
+    uint8_t copy[ARCH_WALK_BYTES] = {0};
+    if (bytes[0] == ARCH_BREAKPOINT || code->end - address < sizeof(copy)) {
+        memcpy(copy, bytes,
+               code->end - address < sizeof(copy) ? code->end - address : sizeof(copy));
+        copy[0] = breakpoint_original(code, address);
+        bytes = copy;
+    }
+    arch_walk(walk, bytes);
+    return walk->size != 0;
+}
+
+/* Sets a breakpoint on the instruction that contains `wanted`, or on those of ANY_SHARED. Returns
+ * their number. */
+static uint32_t set_in_function(struct shm_code *code, const struct shm_function *function,
+                                uint64_t wanted)
+{
+    const uint64_t start = code->bias + function->address;
+    const uint64_t end = start + function->size;
+    struct arch_walk walk = {0};
+    uint64_t at = start;
+    uint32_t count = 0;
+    while (start >= code->start && end <= code->end && at < end && walk_at(code, at, &walk)) {
+        at += walk.size;
+    }
+    if (at != end) {
+        return 0;
+    }
+    walk = (struct arch_walk){0};
+    for (at = start; at < end && walk_at(code, at, &walk); at += walk.size) {
+        if (wanted == ANY_SHARED ? walk.is_shared : wanted - at < walk.size) {
+            count += breakpoint_set(code, at, BREAKPOINT_PAUSE);
+        }
+    }
+    return count;
+}
+
+static void set_listed(struct shm_code *code, struct shm_functions functions)
+{
+    const struct shm_place *places[SHM_PLACES];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < shm->pauses.place_count; i++) {
+        places[count] = &shm->pauses.place[i];
+        count += strcmp(places[count]->file, code->name) == 0;
+    }
+    for (struct shm_function function; count > 0 && shm_functions_next(&functions, &function);) {
+        for (uint32_t i = 0; i < count; i++) {
+            if (places[i]->offset - function.address < function.size) {
+                (void)set_in_function(code, &function, code->bias + places[i]->offset);
+            }
+        }
+    }
+}
+
+static uint64_t candidate_bytes(struct shm_functions functions)
+{
+    uint64_t bytes = 0;
+    for (struct shm_function function; shm_functions_next(&functions, &function);) {
+        bytes += is_candidate(&function) ? function.size : 0;
+    }
+    return bytes;
+}
+
+static uint64_t take_allowance(const struct shm_code *code, uint64_t wanted_bytes)
+{
+    static uint64_t libraries_bytes;
+    if (code->is_program) {
+        libraries_bytes = LIBRARIES_BYTES;
+        return PROGRAM_BYTES;
+    }
+    const uint64_t share_bytes = libraries_bytes / 4;
+    libraries_bytes -= wanted_bytes < share_bytes ? wanted_bytes : share_bytes;
+    return share_bytes > LIBRARY_BYTES_MIN ? share_bytes : LIBRARY_BYTES_MIN;
+}
+
+/* Returns the number of breakpoints. */
+static uint64_t set_selected(struct shm_code *code, struct shm_functions functions)
+{
+    const uint64_t salt = shm_random(&shm->stalls.rng);
+    const uint64_t bytes = candidate_bytes(functions);
+    const uint64_t allowed_bytes = take_allowance(code, bytes);
+    uint64_t count = 0;
+    for (struct shm_function function; bytes > 0 && shm_functions_next(&functions, &function);) {
+        uint64_t state = salt + function.address / NEIGHBOR_BYTES;
+        if (shm_random(&state) % bytes < allowed_bytes && is_candidate(&function)) {
+            count += set_in_function(code, &function, ANY_SHARED);
+        }
+    }
+    return count;
+}
+
+static void set_in_code(struct shm_code *code, struct shm_functions *functions)
+{
+    set_listed(code, *functions);
+    if (!shm->pauses.is_anywhere || (!code->is_program && is_system_library(code->name))) {
+        return;
+    }
+    if (set_selected(code, *functions) == 0 && code->is_program) {
+        bare_program = code;
+    }
+}
+
+/* The record is added after the edit, because a full outbox lets squall run. */
+void pause_points_update(void)
+{
+    code_visit_new(BREAKPOINT_PAUSE, set_in_code);
+    if (bare_program != NULL) {
+        const char *name = bare_program->name;
+        bare_program = NULL;
+        outbox_add(&(struct shm_record){.kind = RECORD_NO_PAUSES, .size = (uint32_t)strlen(name)},
+                   name);
+    }
+}

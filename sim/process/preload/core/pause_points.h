@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Chooses the instructions at which threads can pause: the places that the fault lists, and the
+ * calls and memory accesses of some functions that the seed selects. */
+#ifndef SQUALL_PRELOAD_PAUSE_POINTS_H
+#define SQUALL_PRELOAD_PAUSE_POINTS_H
+
+/* Sets the breakpoints of BREAKPOINT_PAUSE in new code, and reports a program that gets none. */
+void pause_points_update(void);
+
+#endif
