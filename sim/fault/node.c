@@ -315,6 +315,7 @@ void strike_power_loss(struct fault_process *process, struct node *node)
         .nodes = &process->struck, .survival = process->fault->survival, .state = process->state};
     power_off(node, &outage);
     first_boot_on_power_loss(node, process->fault);
+    lifecycle_on_power_loss(node);
     /* An injection counts once, however many disks it affects. */
     const uint64_t injection = process->count->began + 1;
     struct power_count *count = &process->set->powers[process->index];

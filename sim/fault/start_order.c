@@ -11,11 +11,14 @@
 
 #define POLL_NS (100 * NS_PER_MS)
 
-/* A node that has only just started has not begun to await its readiness. */
+/* A node that has only just started has not begun to await its readiness. A job that does not run
+ * again stands for its own dependencies. */
 static bool has_returned(struct node *node, enum spec_after condition, const void *context)
 {
-    (void)context;
-    return lifecycle_has_completed(node) || lifecycle_is_given_up(&node->env) ||
+    if (lifecycle_has_completed(node)) {
+        return lifecycle_dependencies_meet(node, has_returned, context);
+    }
+    return lifecycle_is_given_up(&node->env) ||
            (condition == SPEC_AFTER_COMPLETED
                 ? lifecycle_has_succeeded(node)
                 : node->state == NODE_UP &&

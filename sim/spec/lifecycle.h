@@ -70,18 +70,25 @@ static inline bool spec_has_services(const struct run_spec *spec)
     return at.part != NULL;
 }
 
+/* True if the `after` of some group waits for the node to complete. */
+static inline bool spec_is_completion_awaited(const struct run_spec *spec, sq_node node)
+{
+    bool is_awaited = false;
+    for (struct spec_parts at = {.spec = spec}; !is_awaited && spec_next_part(&at);) {
+        for (uint32_t i = 0; i < spec_dependency_count(at.part); i++) {
+            const struct spec_dependency dependency = spec_dependency_at(spec, at.part, i);
+            is_awaited |=
+                dependency.condition == SPEC_AFTER_COMPLETED && spec_depends_on(dependency, node);
+        }
+    }
+    return is_awaited;
+}
+
 /* True for a group with `oneShot: true` whose completion no other group awaits. */
 static inline bool spec_is_workload(const struct run_spec *spec, const struct spec_group *group)
 {
-    bool is_workload = spec_program_of(group)->one_shot == SPEC_ONE_SHOT_TRUE;
-    for (struct spec_parts at = {.spec = spec}; is_workload && spec_next_part(&at);) {
-        for (uint32_t i = 0; i < spec_dependency_count(at.part); i++) {
-            const struct spec_dependency dependency = spec_dependency_at(spec, at.part, i);
-            is_workload &= dependency.condition != SPEC_AFTER_COMPLETED ||
-                           !spec_depends_on(dependency, group->first);
-        }
-    }
-    return is_workload;
+    return spec_program_of(group)->one_shot == SPEC_ONE_SHOT_TRUE &&
+           !spec_is_completion_awaited(spec, group->first);
 }
 
 /* True for a group of programs that must be running at the end of a run, or complete as a job. */

@@ -195,9 +195,6 @@ void fs_shared_power_off(const struct node *node, struct fs_shared_outage *outag
         if (user->has_written) {
             lose_power(volume, node, outage);
         }
-        if (user->has_written && lifecycle_has_completed(node)) {
-            lifecycle_on_lost_output(node);
-        }
         if (outage->is_wipe) {
             wipe(volume, node, outage->nodes);
         }

@@ -19,6 +19,7 @@
 #include "sim/spec/readiness.h"
 
 #define READY_TIMEOUT_NS_DEFAULT (60 * NS_PER_S)
+#define JOB_TIMEOUT_NS           (600 * NS_PER_S) /* Compose waits for a job without a limit */
 #define SETTLE_NS                NS_PER_S
 #define DOCKER_DELAY_NS          (100 * NS_PER_MS) /* before the first restart */
 #define DOCKER_RESET_NS          (10 * NS_PER_S)
@@ -52,6 +53,12 @@ static struct lifecycle *state_of(const struct node *node)
 static struct lifecycle service_of(const struct node *node)
 {
     return node->world->lifecycle != NULL ? *state_of(node) : (struct lifecycle){0};
+}
+
+/* The case of an outage test in which the power fails just after the installation. */
+static bool is_fresh(const struct world *world)
+{
+    return world->spec->outage != NULL && world->spec->outage->kind == OUTAGE_FRESH;
 }
 
 static bool is_workload(const struct node *node)
@@ -237,10 +244,12 @@ void lifecycle_on_hooks_done(struct sq_env *env)
 int64_t lifecycle_ready_timeout_ns(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    const int64_t timeout_ns = spec_program_of(node->group)->ready_timeout_ns;
-    return node->world->lifecycle != NULL && timeout_ns == READY_TIMEOUT_NS_DEFAULT
-               ? max_i64(timeout_ns, state_of(node)->allowed_ns)
-               : timeout_ns;
+    const struct spec_program *program = spec_program_of(node->group);
+    if (node->world->lifecycle == NULL || program->ready_timeout_ns != READY_TIMEOUT_NS_DEFAULT) {
+        return program->ready_timeout_ns;
+    }
+    const bool is_job = spec_has_image(program) && lifecycle_must_complete(env);
+    return max_i64(is_job ? JOB_TIMEOUT_NS : READY_TIMEOUT_NS_DEFAULT, state_of(node)->allowed_ns);
 }
 
 void lifecycle_allow(struct sq_env *env, int64_t ns)
@@ -325,6 +334,13 @@ static bool owes_readiness(struct sq_env *env)
            (is_server || lifecycle_waiter(env, SPEC_AFTER_READY) != NULL);
 }
 
+bool lifecycle_ignores_status(struct sq_env *env)
+{
+    const struct node *node = node_of(env);
+    return service_of(node).is_repeated &&
+           !spec_is_completion_awaited(node->world->spec, node->index);
+}
+
 bool lifecycle_can_complete(struct sq_env *env)
 {
     const struct lifecycle service = service_of(node_of(env));
@@ -362,7 +378,7 @@ const char *lifecycle_hint(struct sq_env *env)
     if (lifecycle_ends_wait(env) && !lifecycle_is_given_up(env)) {
         return " (after 3 quick exits, `docker compose up` regards it as unhealthy and gives up)";
     }
-    if (service.has_lost_young_files && lifecycle_is_fresh(node->world)) {
+    if (service.has_lost_young_files && is_fresh(node->world)) {
         return " (it lost unsynced files of its first boot)";
     }
     if (service.has_lost_young_files) {
@@ -391,22 +407,18 @@ bool lifecycle_has_completed(const struct node *node)
             (state_of(node)->has_succeeded && !node->group->host.restart.is_always));
 }
 
-bool lifecycle_is_fresh(const struct world *world)
-{
-    return world->spec->outage != NULL && world->spec->outage->kind == OUTAGE_FRESH;
-}
-
 bool lifecycle_is_beyond_faults(const struct node *node)
 {
-    return lifecycle_has_completed(node) && (is_workload(node) || !lifecycle_is_fresh(node->world));
+    return lifecycle_has_completed(node) && (is_workload(node) || !is_fresh(node->world));
 }
 
 /* Docker restarts no completed job, but `docker compose up` does. A user needs that command if some
  * service has no restart policy. */
-void lifecycle_on_lost_output(const struct node *job)
+void lifecycle_on_power_loss(const struct node *job)
 {
     const struct world *world = job->world;
-    for (uint32_t i = 0; i < world->node_count; i++) {
+    const bool is_job = lifecycle_has_completed(job) && !lifecycle_is_beyond_faults(job);
+    for (uint32_t i = 0; i < world->node_count && is_job; i++) {
         const struct node *node = &world->nodes[i];
         if (lifecycle_is_service(node) && node_is_member(node) && !is_workload(node) &&
             !node->group->host.restart.is_on && !lifecycle_has_completed(node) &&

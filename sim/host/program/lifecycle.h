@@ -58,6 +58,8 @@ void lifecycle_on_contact(struct sq_env *env);
 bool lifecycle_has_shared_volume(struct sq_env *env);
 /* True if an exit with status 0 is a completion. */
 bool lifecycle_can_complete(struct sq_env *env);
+/* True for a job that runs again after a power loss, and that no group waits for. */
+bool lifecycle_ignores_status(struct sq_env *env);
 _Noreturn void lifecycle_complete(struct sq_env *env);
 /* Advice for a failure of the node, as text that follows a clause; "": there is none. */
 const char *lifecycle_hint(struct sq_env *env);
@@ -79,13 +81,11 @@ bool lifecycle_starts_late(const struct node *node);
 bool lifecycle_is_awaited(const struct node *node);
 /* True if the node is permanently down, because it has completed, or has failed as a workload. */
 bool lifecycle_has_completed(const struct node *node);
-/* True in the case of an outage test in which the power fails just after the installation. No file
- * of the startup phase has been written back by then, however long that phase was. */
-bool lifecycle_is_fresh(const struct world *world);
-/* True for a completed node whose files count as synced, and that no fault selects. */
+/* True for a completed node whose files count as synced, and that no fault selects. Only the power
+ * loss just after the installation (OUTAGE_FRESH) hits set-up jobs. */
 bool lifecycle_is_beyond_faults(const struct node *node);
-/* A power loss hits a completed job that has written to a shared volume. It may then run again. */
-void lifecycle_on_lost_output(const struct node *job);
+/* Call after a power loss has hit the node. A set-up job may then run again. */
+void lifecycle_on_power_loss(const struct node *job);
 /* True if the node has completed at least once, and has not failed since. */
 bool lifecycle_has_succeeded(const struct node *node);
 /* True if `test` holds for each member that the node's `after` names. */

@@ -360,7 +360,7 @@ static struct sq_observer relay_for(struct startup *startup)
  * `system.settle`, those that are old enough are written back first. */
 static void rewind_disk(const struct world *world, struct disk *disk, int64_t ns)
 {
-    if (world->startup->is_settling && !lifecycle_is_fresh(world)) {
+    if (world->startup->is_settling) {
         disk_write_back(disk, ns);
     }
     rewind_instant(&disk->free_at_ns, ns);

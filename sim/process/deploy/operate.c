@@ -232,7 +232,8 @@ void operate_exit(struct process *process)
     log_flush(process, 0);
     const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
                                             status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
-    const bool is_completed = signal == 0 && process->has_status && status == 0 &&
+    const bool is_completed = signal == 0 && process->has_status &&
+                              (status == 0 || lifecycle_ignores_status(env)) &&
                               lifecycle_can_complete(env) && !operator_is_leaving(env);
     const bool is_correct = is_orderly || is_expected(process, status) ||
                             is_replaced(process, status) ||
