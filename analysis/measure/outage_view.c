@@ -22,6 +22,7 @@ struct outage_view {
     int64_t start_ns;   /* of the first fault; -1: none so far */
     int64_t end_ns;
     uint32_t active_count;
+    struct node_set replaced; /* by the case OUTAGE_RECREATE */
 };
 
 static void init(void *state)
@@ -85,6 +86,19 @@ static void on_fault(struct measure *measure, const struct sq_fault_event *fault
         ASSERT(view->active_count > 0);
         view->end_ns = max_i64(view->end_ns, fault->end);
         view->active_count--;
+    }
+}
+
+/* An old container may use its grace period beyond the end of the fault. */
+static void on_life(struct measure *measure, const struct sq_life_event *life)
+{
+    struct outage_view *view = measure->state;
+    const struct run_spec *spec = measure->run->spec;
+    if (spec->outage->kind == OUTAGE_RECREATE && view->start_ns >= 0 &&
+        life->what == SQ_LIFE_BOOT && node_set_has(&spec->faults[0].selector.nodes, life->node) &&
+        !node_set_has(&view->replaced, life->node)) {
+        node_set_add(&view->replaced, life->node);
+        view->end_ns = max_i64(view->end_ns, life->time);
     }
 }
 
@@ -178,4 +192,5 @@ const struct measure_ops measure_outage_view = {.state_size = sizeof(struct outa
                                                 .on_invoke = on_invoke,
                                                 .on_complete = on_complete,
                                                 .on_fault = on_fault,
+                                                .on_life = on_life,
                                                 .finish = finish};

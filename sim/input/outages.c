@@ -3,6 +3,7 @@
  * Lists the cases of an outage test, and writes the fault of a case into the scenario's tree. */
 #include "sim/input/outages.h"
 
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 
@@ -262,10 +263,32 @@ static const char *duration_text(struct arena *arena, int64_t ns)
     return arena_strdup(arena, units_format_duration(ns, text, sizeof(text)));
 }
 
-int64_t outages_limit_ns(const struct yaml_node *tree)
+/* The longest `stopGracePeriod` of the service. */
+static int64_t grace_ns(const struct yaml_node *tree, const struct spec_outage *outage)
 {
-    return start_ns(tree) + setting_of(tree, "maxDuration") + setting_of(tree, "within") +
-           OUTAGES_CALM_NS;
+    const struct yaml_node *groups = groups_of(tree);
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        int64_t ns = 0;
+        if (!units_duration(option_of(groups->items[i], "stopGracePeriod"), &ns, NULL)) {
+            ns = GRACE_NS;
+        }
+        longest_ns =
+            is_named(groups->items[i], outage->service) && ns > longest_ns ? ns : longest_ns;
+    }
+    return longest_ns;
+}
+
+int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
+{
+    const struct outage_cases cases = outages_cases(tree, arena);
+    int64_t away_ns = setting_of(tree, "maxDuration");
+    for (uint32_t i = 0; i < cases.count; i++) {
+        if (cases.items[i].kind == OUTAGE_RECREATE) {
+            away_ns = max_i64(away_ns, grace_ns(tree, &cases.items[i]));
+        }
+    }
+    return start_ns(tree) + away_ns + setting_of(tree, "within") + OUTAGES_CALM_NS;
 }
 
 const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena)
@@ -274,7 +297,7 @@ const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct 
     if (yaml_find(tree, "outages") == NULL || yaml_find(time, "limit") != NULL) {
         return tree;
     }
-    const char *limit = duration_text(arena, outages_limit_ns(tree));
+    const char *limit = duration_text(arena, outages_limit_ns(tree, arena));
     return with(arena, tree, "time", with(arena, time, "limit", yaml_parse_own(limit, arena)));
 }
 
@@ -335,22 +358,6 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
         duration_text(arena, start_ns(tree) + REPEAT_NS_MIN + setting_of(tree, "maxDuration") / 3);
     return with(arena, with(arena, fault, "when", when), "between",
                 yaml_parse_own(arena_printf(arena, "[%s, %s]", start, end), arena));
-}
-
-/* The longest `stopGracePeriod` of the service. */
-static int64_t grace_ns(const struct yaml_node *tree, const struct spec_outage *outage)
-{
-    const struct yaml_node *groups = groups_of(tree);
-    int64_t longest_ns = 0;
-    for (uint32_t i = 0; i < groups->count; i++) {
-        int64_t ns = 0;
-        if (!units_duration(option_of(groups->items[i], "stopGracePeriod"), &ns, NULL)) {
-            ns = GRACE_NS;
-        }
-        longest_ns =
-            is_named(groups->items[i], outage->service) && ns > longest_ns ? ns : longest_ns;
-    }
-    return longest_ns;
 }
 
 static const struct yaml_node *fault_of(const struct yaml_node *tree,

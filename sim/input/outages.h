@@ -26,7 +26,7 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
 /* The case that `outages.case` names, or the first one without that key. NULL: there is none. */
 const struct spec_outage *outages_case(const struct yaml_node *tree, struct arena *arena);
 /* The shortest `time.limit` that leaves room for every case. */
-int64_t outages_limit_ns(const struct yaml_node *tree);
+int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena);
 /* Returns the tree with that limit, unless it has its own or lacks the key. */
 const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena);
 /* Returns the tree as its case runs it. */

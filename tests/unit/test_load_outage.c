@@ -167,6 +167,10 @@ TEST(load_outage, a_rate_limit_is_not_blamed_on_the_fault)
     fail((struct failures){50, 150, 1});
     CHECK_EQUAL(review().recovery, RECOVERY_NEVER);
     for (uint32_t i = 0; i < COUNT; i++) {
+        requests[i].error = i + 10 < COUNT ? 502 : 429;
+    }
+    CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);
+    for (uint32_t i = 0; i < COUNT; i++) {
         requests[i].error = 429;
     }
     CHECK_EQUAL(review().recovery, RECOVERY_UNDECIDED);

@@ -120,7 +120,7 @@ void build_outages(struct build *build)
                        "'maxDuration' must not be shorter than 'minDuration', whose default is %s",
                        schema_key_of(&outages_object, "minDuration")->initial);
     }
-    const int64_t limit_ns = outages_limit_ns(build->root.node);
+    const int64_t limit_ns = outages_limit_ns(build->root.node, build->arena);
     if (build->spec->limit_ns < limit_ns) {
         char text[UNITS_BYTES];
         build_complain(build, view_at(build->root, "time"), "limit", MISTAKE_RUN_TOO_SHORT,
