@@ -175,6 +175,7 @@ bool import_survey(const char *scenario, struct arena *arena, struct survey *sur
     runner_begin(&runner, &opened.plan.cells[0], SEED);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     add_nodes(runner.world, arena, survey);
+    survey->start_ns = runner.world->startup_ns - spec_settle_ns(runner.world->spec);
     runner_finish(&runner, real_cpu_ns() - started_ns, &result);
     add_notes(runner.world, &result, arena, survey);
     add_callers(runner.world, &result, arena, survey);

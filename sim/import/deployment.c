@@ -13,6 +13,7 @@
 
 #define REDIRECTS_MAX      3
 #define HEALTH_INTERVAL_NS (30 * NS_PER_S) /* Docker's default */
+#define HTTP_NOT_FOUND     404
 #define HTTP_PORT          80
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
@@ -194,7 +195,8 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
 
 static bool looks_like_proxy(const struct service *service)
 {
-    static const char *const words[] = {"nginx", "proxy", "traefik", "caddy", "envoy"};
+    static const char *const words[] = {"nginx", "proxy", "traefik",  "caddy",
+                                        "envoy", "lb",    "balancer", "gateway"};
     const char *image = text_at(yaml_find(service->group, "options"), "image");
     bool is_found = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
@@ -203,23 +205,16 @@ static bool looks_like_proxy(const struct service *service)
     return is_found;
 }
 
-/* True if a survey saw the proxy call a member of the cluster. Without a survey, it must look like
- * a proxy and depend on one. */
+/* A monitor also calls its targets, so the name counts too. Without a survey, a dependency stands
+ * for the calls. */
 static bool is_proxy_of(const struct deployment *deployment, const struct service *proxy,
-                        const char *cluster)
+                        const struct service *member)
 {
-    const struct yaml_node *after = !deployment->will_survey && looks_like_proxy(proxy)
-                                        ? yaml_find(yaml_find(proxy->group, "options"), "after")
-                                        : NULL;
-    bool is_found = false;
-    for (uint32_t i = 0; i < deployment->service_count; i++) {
-        const struct service *member = &deployment->services[i];
-        is_found |=
-            matches(member->found_cluster, cluster) &&
-            (yaml_find(after, member->name) != NULL || matches(member->caller, proxy->name));
-    }
-    return is_found && proxy->no_load == NULL && proxy->store.protocol == NULL &&
-           proxy->found_cluster == NULL;
+    const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
+    return looks_like_proxy(proxy) && proxy->no_load == NULL && proxy->store.protocol == NULL &&
+           proxy->found_cluster == NULL &&
+           (deployment->will_survey ? matches(member->caller, proxy->name)
+                                    : yaml_find(after, member->name) != NULL);
 }
 
 /* Users reach numbered web servers through their proxy, even if each publishes a port. */
@@ -229,7 +224,7 @@ static void leave_to_proxy(const struct deployment *deployment, struct service *
     for (uint32_t i = 0; i < deployment->service_count && may_be_behind && service->no_load == NULL;
          i++) {
         const struct service *proxy = &deployment->services[i];
-        if (is_proxy_of(deployment, proxy, service->found_cluster)) {
+        if (is_proxy_of(deployment, proxy, service)) {
             service->no_load =
                 arena_printf(deployment->arena, "users reach it through %s", proxy->name);
         }
@@ -308,11 +303,21 @@ static const char *service_named(const struct deployment *deployment, const char
     return host;
 }
 
+static int64_t health_ns(const struct service *service, const char *key, int64_t default_ns)
+{
+    const char *text = text_at(yaml_find(yaml_find(service->group, "options"), "healthcheck"), key);
+    int64_t ns = 0;
+    return text != NULL && units_duration(text, &ns, NULL) ? ns : default_ns;
+}
+
 int64_t deployment_start_ns(const struct deployment *deployment)
 {
     const uint32_t count = deployment->service_count;
     int64_t *start_ns = arena_alloc_array(deployment->arena, count + 1, sizeof(*start_ns));
-    int64_t longest_ns = 0;
+    int64_t longest_ns = deployment->survey.start_ns;
+    for (uint32_t i = 0; i < count; i++) {
+        longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "startPeriod", 0));
+    }
     /* Each round follows the chains of dependencies by at least one step. */
     bool has_grown = true;
     for (uint32_t round = 0; round < count && has_grown; round++) {
@@ -322,13 +327,8 @@ int64_t deployment_start_ns(const struct deployment *deployment)
             const struct yaml_node *own =
                 yaml_find(deployment->services[i / count].group, "options");
             const char *condition = text_at(yaml_find(own, "after"), needed->name);
-            const char *text =
-                text_at(yaml_find(yaml_find(needed->group, "options"), "healthcheck"), "interval");
-            int64_t wait_ns = 0;
-            if (matches(condition, "ready") &&
-                (text == NULL || !units_duration(text, &wait_ns, NULL))) {
-                wait_ns = HEALTH_INTERVAL_NS;
-            }
+            const int64_t wait_ns =
+                matches(condition, "ready") ? health_ns(needed, "interval", HEALTH_INTERVAL_NS) : 0;
             if (condition != NULL && start_ns[i % count] + wait_ns > start_ns[i / count]) {
                 start_ns[i / count] = start_ns[i % count] + wait_ns;
                 longest_ns = max_i64(longest_ns, start_ns[i / count]);
@@ -392,7 +392,10 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
     }
     for (uint32_t i = 0; i < count; i++) {
         struct store *store = &deployment->services[i].store;
-        store->primary = service_named(deployment, store->primary);
+        const struct yaml_node *links =
+            yaml_find(yaml_find(deployment->services[i].group, "options"), "links");
+        const char *linked = store->primary != NULL ? text_at(links, store->primary) : NULL;
+        store->primary = service_named(deployment, linked != NULL ? linked : store->primary);
     }
     separate_redis_clusters(deployment);
 }
@@ -558,15 +561,19 @@ static bool learn_http(const struct deployment *deployment, struct service *serv
         has_guesses |= learn_response(service, &service->requests[i], load);
     }
     service->is_confirmed = has_response && !has_guesses;
+    if (service->is_confirmed && !service->is_published && service->request_count == 1 &&
+        service->requests[0].status == HTTP_NOT_FOUND) {
+        service->no_load = "it publishes no port, and squall knows none of its pages";
+        service->has_lost_load = true;
+    }
     if (has_response || (!node->sent_bad_reply && deployment->survey.failure != NULL)) {
         return has_guesses;
     }
     /* A service that lacks its main port is broken, and its load must show that. */
     const uint16_t port = service->ports[0];
-    const bool is_closed = !has_port(node->ports, node->port_count, port);
-    if (!(is_closed && (port == HTTP_PORT || port == service->health_port)) &&
-        try_next_port(service, node)) {
-        service->closed_port = is_closed ? port : service->closed_port;
+    if (!has_port(node->ports, node->port_count, port)) {
+        service->closed_port = service->is_published ? port : 0;
+    } else if (try_next_port(service, node)) {
         return true;
     }
     if (node->sent_bad_reply || (!service->is_published && node->is_loopback_only)) {

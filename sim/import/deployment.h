@@ -68,7 +68,7 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
 
 /* True for the service that stands for its load: the first one of a cluster. */
 bool deployment_leads_load(const struct deployment *deployment, const struct service *service);
-/* The longest time for which `docker compose up` waits for health checks, one after another. */
+/* The time that a start of all services may take, by their health checks and by the survey. */
 int64_t deployment_start_ns(const struct deployment *deployment);
 /* The name of the load that surveys a request, or the service's store. */
 const char *deployment_survey_load(const struct deployment *deployment,

@@ -165,7 +165,8 @@ static void put_request(const struct deployment *deployment, const struct servic
     outline_put(item, "success", "[2xx]", NULL);
     if (request->status / 100 == 2 && title != NULL) {
         put_text(deployment, item, "contains", title);
-    } else if (request->status / 100 == 2 && request->has_body) {
+    } else if (request->status == 0 ? strcmp(request->path, "/") == 0
+                                    : request->status / 100 == 2 && request->has_body) {
         outline_put(item, "minSize", "1B", NULL);
     } else if (request->status / 100 > 2) {
         item->remark = arena_printf(deployment->arena,
@@ -295,15 +296,15 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
         outline_put(outages, "within",
                     arena_printf(deployment->arena, "%llds",
                                  (long long)min_i64(within_ns / NS_PER_S, 86400)),
-                    "services wait for each other's health checks");
+                    "a start takes long even without faults");
     }
     outline_put(scenario, "faultMix", "{timeout: 6s}", "the last case has random faults");
 }
 
-/* Without a load and a survey, a store that exits at its start would count as a set-up job. */
+/* Without a load, a store that exits at its start would count as a set-up job. */
 static void put_idle_stores(const struct deployment *deployment, struct outline *scenario)
 {
-    for (uint32_t i = 0; i < deployment->service_count && deployment->survey.nodes == NULL; i++) {
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         if (service->store.protocol != NULL && service->no_load != NULL && !service->is_job) {
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),

@@ -273,6 +273,10 @@ static void read_redis(const struct reader *reader, struct store *store)
     const char *save = redis_setting(reader, words, "save");
     const char *log = redis_setting(reader, words, "appendonly");
     store->port = port_of(redis_setting(reader, words, "port"));
+    if (is_word(redis_setting(reader, words, "port"), "0")) { /* only TLS or a Unix socket */
+        *store = (struct store){.kind = STORE_OTHER};
+        return;
+    }
     store->password = redis_setting(reader, words, "requirepass");
     store->primary =
         either(redis_setting(reader, words, "replicaof"), redis_setting(reader, words, "slaveof"));
@@ -413,9 +417,11 @@ static bool runs_server(const struct reader *reader, const struct server *server
                               text_glob("*.conf", words[0]) || server->kind == STORE_OTHER);
     for (uint32_t i = 0; words[i] != NULL; i++) {
         /* In "psql -U postgres" and "wait-for etcd", the word is an argument. */
+        const bool is_host =
+            (i > 0 && strcmp(words[i - 1], "-h") == 0) || port_of(words[i + 1]) != 0;
         const bool is_program = i == 0 || strcmp(words[i - 1], "exec") == 0 ||
                                 text_glob("*entrypoint.sh", words[i - 1]) ||
-                                (has_image && strchr(words[i], '-') != NULL) ||
+                                (has_image && strchr(words[i], '-') != NULL && !is_host) ||
                                 (i == 2 && text_glob("-*c", words[1]));
         const char *flag = arena_strndup(reader->arena, words[i], strcspn(words[i], "="));
         runs |= (is_program && is_listed(reader, server->programs, base_name(words[i]))) ||

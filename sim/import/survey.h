@@ -42,6 +42,7 @@ struct survey {
     uint32_t load_count;
     const char **lookups; /* names outside the deployment that programs looked up */
     uint32_t lookup_count;
+    int64_t start_ns; /* until all services were ready and all awaited jobs had completed */
     int64_t cpu_ns;
 };
 

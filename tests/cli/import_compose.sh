@@ -32,8 +32,11 @@ expect 0 '^# +a: .* 9000' -- cat scenario.yaml
 guess '{a: {image: a, healthcheck: {test: [CMD, wget, "127.0.0.1:81/up"]}}}' '.system.groups.a.options.port == 81'
 guess '{a: {image: a, ports: ["53:5353/udp", 3306]}}' '.load == null'
 guess '{web1: {image: a, ports: ["81:80"]}, web2: {image: a, ports: ["82:80"]}}' '.load | map(.target) == ["web1", "web2"]'
+guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: nginx, ports: [80], depends_on: [web1, web2]}}' \
+    '.load | map(.target) == ["lb"]' '.load.lb.requests[0].minSize == "1B"'
 guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, lb: {image: nginx, ports: [80], depends_on: [web2]}}' \
-    '.load | map(.target) == ["lb"]'
+    '.load | map(.target) == ["web1", "lb"]'
+guess '{a: {image: a, healthcheck: {test: [CMD, "true"], start_period: 2m}}}' '.outages.within == "160s"'
 guess '{web1: {image: a, ports: [80]}, web2: {image: a, ports: [80]}, ui: {image: b, ports: [80], depends_on: [web2]}}' '.load | length == 3'
 checked='image: a, healthcheck: {test: [CMD, "true"]}'
 guess "{a: {$checked}, b: {$checked, depends_on: {a: {condition: service_healthy}}}, c: {image: a, depends_on: {b: {condition: service_healthy}}}}" \
@@ -66,6 +69,9 @@ guess "{$pair --replicaof r1 6379}}" '.load | map(.target) == ["r1"]'
 guess "{$pair --replicaof r1 6379}, s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
 guess "{r1: {image: redis, container_name: main, command: --appendonly yes}, r2: {image: redis, command: --replicaof main 6379},
     s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
+guess '{r: {image: redis, command: [redis-cli, -h, redis-server, ping]}}' '.system.groups == null'
+guess '{r: {image: redis, command: --appendonly yes --port 0 --unixsocket /s}}' '.load == null'
+guess "{$pair --replicaof main 6379, links: ['r1:main']}, s: {image: redis, command: redis-sentinel /s.conf}}" '.load | map(.target) == ["r1-cluster"]'
 guess '{r: {image: redis}}' '.system.groups.r.options.oneShot == false'
 node='{image: redis, command: --appendonly yes --cluster-enabled yes}'
 create='redis-cli --cluster create'
@@ -150,24 +156,49 @@ expect 0 -- one recreate-app --set outages.recreate=app
 expect 0 -- one fresh-power-loss
 expect 1 -- one fresh-power-loss --set 'system.groups.app.host.restart={policy: always}' --set system.healedExits=fail
 
-# A job writes the page without a sync, long before the server is healthy. Only `docker compose up` runs the job again.
+# A job writes the page without a sync. Only `docker compose up` runs jobs again, and it ignores the status of `once`.
 cat >compose.yaml <<'END'
 services:
-  init: {image: box, volumes: ["site:/w"], command: [sh, -c, 'echo hello >/w/index.html; $$SYNC'], environment: [SYNC=true]}
+  init: {image: box, volumes: ["site:/w"], command: [sh, -c, 'echo hello >/w/index.html; eval $$THEN'], environment: [THEN=true]}
+  once: {image: box, command: [sh, -c, 'mkdir /done && sync']}
   site:
     image: box
     ports: [80]
     volumes: ["site:/w"]
     command: [httpd, -f, -h, /w]
-    healthcheck: {test: [CMD, "true"], interval: 40s}
     depends_on: {init: {condition: service_completed_successfully}}
 volumes: {site: }
 END
 imported --image-path images --allow-processes >/dev/null
 always=(--set 'system.groups.site.host.restart={policy: always}')
+then=system.groups.init.options.environment.THEN
 expect 0 -- one fresh-power-loss
+expect_outcome 1 'claim("process.runs").status == 1' -- one fresh-power-loss --set "$then=mkdir /done && sync"
 expect_outcome 1 '.outage_loads[0].recovery == "never"' -- one fresh-power-loss "${always[@]}"
-expect 0 -- one fresh-power-loss "${always[@]}" --set system.groups.init.options.environment.SYNC=sync
+expect 0 -- one fresh-power-loss "${always[@]}" --set $then=sync
+# Compose waits for a slow job. A recovery counts from the start of the new container, however long the old one takes to stop.
+expect_outcome 0 '.outages[0].recovery_s < 1' -- one recreate-site --set "$then=sleep 90" --set outages.recreate=site \
+    --set system.groups.site.options.stopGracePeriod=1m
+
+# `site` needs `base` at its start, but depends on it only through a job. `watch` calls both servers without being their proxy.
+cat >compose.yaml <<'END'
+services:
+  base:
+    image: box
+    command: [sh, -c, 'sleep 3; echo hello >/tmp/index.html; exec httpd -f -h /tmp']
+    healthcheck: {test: [CMD, wget, -qO-, localhost], interval: 4s}
+  job: {image: box, command: ["true"], depends_on: {base: {condition: service_healthy}}}
+  site1: &site
+    image: box
+    ports: [80]
+    command: [sh, -c, 'cd /tmp; rm -f index.html; wget -q base && exec httpd -f']
+    depends_on: {job: {condition: service_completed_successfully}}
+  site2: *site
+  watch: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; httpd; while sleep 2; do wget -qO index.html site1; wget -qO- site2; done']}
+END
+expect_json 0 '.load | keys == ["site1", "site2", "watch"]' -- imported --image-path images --allow-processes
+expect 0 -- one faults --set load.watch=null \
+    --set 'faults=[{name: all, kind: NodeChaos, action: kill, selector: {group: [base, site1]}, mode: all, at: 15s, duration: 1s}]'
 
 # A worker that stays broken has not recovered, although no request needs it. Only its health check can reach the port of `local`.
 cat >compose.yaml <<'END'
@@ -184,10 +215,10 @@ expect_outcome 3 '.outages | map(.recovery) == ["in-time", "unknown"]' -- short 
 cat >compose.yaml <<'END'
 services:
   site: {image: box, ports: [80], command: [httpd]}
-  half: {image: box, ports: [80, 9090], command: [httpd, -f, -p, "9090"]}
+  half: {image: box, ports: [8080, 9090], command: [httpd, -f, -p, "9090"]}
   hung: {image: box, ports: [80], command: [nc, -ll, -p, "80", -e, sleep, "99"]}
 END
-expect_json 0 '.load | keys == ["half", "hung", "site"]' '.system.groups.half.options.port == 80' -- imported --image-path images --allow-processes
+expect_json 0 '.load | keys == ["half", "hung", "site"]' '.system.groups.half.options.port == 8080' -- imported --image-path images --allow-processes
 # Without the images, the guesses remain.
 DOCKER_HOST=unix://$PWD/none expect 0 '@not-imported' 'target: site' -- squall import compose.yaml --allow-processes
 
