@@ -2,6 +2,7 @@
 #include "sim/host/program/services.h"
 
 #include "sim/base/order.h"
+#include "sim/base/signature.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/fault/fault.h"
@@ -9,11 +10,13 @@
 #include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/program.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/lifecycle.h"
 
-#define POLL_NS   (100 * NS_PER_MS)
-#define SETTLE_NS NS_PER_S /* a node that has run this long is not in a crash loop */
+#define PHRASE_STAYED_UNHEALTHY "was healthy before the faults, and stayed unhealthy after them"
+#define POLL_NS                 (100 * NS_PER_MS)
+#define SETTLE_NS               NS_PER_S /* a node that has run this long is not in a crash loop */
 
 /* The incarnations are those in which the event last occurred; 0: it never did. */
 struct service {
@@ -24,6 +27,7 @@ struct service {
     bool has_listened;           /* at time 0, or when a fault began */
     bool is_standby; /* it was running without listening when another node of its group did */
     bool was_healthy;
+    bool was_healthy_at_fault;
     bool was_abandoned;      /* it had exited, and only the end of the run restarted it */
     bool has_quit_late;      /* it completed after a fault */
     bool is_set_up;          /* it completed before the end of `system.settle` */
@@ -166,6 +170,9 @@ void services_on_fault(struct world *world)
     note_published_ports(world);
     note_listeners(world, false);
     for (uint32_t i = 0; world->services != NULL && i < world->node_count; i++) {
+        struct service *service = &world->services->nodes[i];
+        service->was_healthy_at_fault |=
+            service->was_healthy && service->unhealthy_incarnation == 0;
         healing_on_fault(&world->nodes[i]);
     }
 }
@@ -476,6 +483,19 @@ bool services_begin_waiting(struct world *world)
     return true;
 }
 
+/* Only an outage test promises that the faults have ended long ago. */
+static void report_lost_health(struct node *node)
+{
+    const struct service *service = service_of(node);
+    if (node->world->spec->outage != NULL && service->was_healthy_at_fault &&
+        service->unhealthy_incarnation == node->env.incarnation && !has_failed(node)) {
+        program_violate(
+            &node->env,
+            arena_printf(&node->world->arena, "%s " PHRASE_STAYED_UNHEALTHY, node->env.name),
+            signature_of_program(&(struct signature_program){.phrase = PHRASE_STAYED_UNHEALTHY}));
+    }
+}
+
 bool services_record(struct world *world)
 {
     if (!has_services(world)) {
@@ -486,6 +506,7 @@ bool services_record(struct world *world)
     for (uint32_t i = 0; i < world->node_count && !world->services->has_violation; i++) {
         if (is_service(&world->nodes[i]) && find_defect(&world->nodes[i]) != NULL) {
             healing_report_loop(&world->nodes[i]);
+            report_lost_health(&world->nodes[i]);
         }
     }
     for (uint32_t i = 0; i < world->node_count; i++) {
