@@ -232,6 +232,14 @@ static void write_test(struct import *import, const struct project *project,
                       "the service '%s' does not listen on its published port %u", service->name,
                       service->closed_port);
         }
+        const struct service_request *request = &service->requests[0];
+        if (service->no_load == NULL && service->request_count == 1 && request->status / 100 > 2) {
+            diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
+                      MISTAKE_MISSING_LOAD,
+                      "the service '%s' answers %s with the status %u even without faults. Give "
+                      "its load a path that works",
+                      service->name, request->path, request->status);
+        }
         if (service->has_lost_load) {
             diag_warn(import->diag, (struct spec_place){import->path, 0, 0}, 1,
                       MISTAKE_MISSING_LOAD, "the service '%s' gets no load, because %s",

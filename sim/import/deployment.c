@@ -531,7 +531,7 @@ static bool learn_response(const struct service *service, struct service_request
         return true;
     }
     request->status = load->status;
-    request->has_body = load->body_bytes > 0;
+    request->body_bytes = load->body_bytes;
     request->title = load->title[0] != '\0' ? load->title : NULL;
     return false;
 }

@@ -16,7 +16,7 @@ struct service_request {
     uint32_t redirects;
     /* What a survey has seen. */
     uint32_t status; /* 0: nothing */
-    bool has_body;
+    uint64_t body_bytes;
     const char *title; /* NULL: none */
 };
 

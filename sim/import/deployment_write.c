@@ -6,13 +6,15 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define SETTLE         "40s"           /* the kernel writes back a file after 30 to 35 s */
 #define WITHIN_NS      (75 * NS_PER_S) /* the default of `outages.within` */
 #define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
 #define MINUTE_NS      (60 * NS_PER_S)
-#define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
+#define PAGE_BYTES_MIN 256 /* the size of a shorter body varies too much */
+#define CPU_PER_SURVEY 30  /* a run of the test has far more requests and restarts than a survey */
 
 static const char *quoted(const struct deployment *deployment, const char *text)
 {
@@ -157,16 +159,20 @@ static const char *stable_title(const struct deployment *deployment, const char 
     return length > 2 ? arena_strndup(deployment->arena, title, length) : NULL;
 }
 
+/* Many applications send an error message with the status 200, but in a much shorter page. */
 static void put_request(const struct deployment *deployment, const struct service_request *request,
-                        bool has_stable_title, struct outline *requests)
+                        bool is_stable, struct outline *requests)
 {
     struct outline *item = add_request(deployment, requests, request->path);
-    const char *title = has_stable_title ? stable_title(deployment, request->title) : NULL;
+    const bool is_page = request->status / 100 == 2;
+    const char *title = is_page && is_stable ? stable_title(deployment, request->title) : NULL;
     outline_put(item, "success", "[2xx]", NULL);
-    if (request->status / 100 == 2 && title != NULL) {
-        put_text(deployment, item, "contains", title);
-    } else if (request->status == 0 ? strcmp(request->path, "/") == 0
-                                    : request->status / 100 == 2 && request->has_body) {
+    put_text(deployment, item, "contains", title);
+    if (is_page && is_stable && request->body_bytes >= PAGE_BYTES_MIN) {
+        outline_put(item, "minSize",
+                    arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes / 2), NULL);
+    } else if (is_page ? title == NULL && request->body_bytes > 0
+                       : request->status == 0 && strcmp(request->path, "/") == 0) {
         outline_put(item, "minSize", "1B", NULL);
     } else if (request->status / 100 > 2) {
         item->remark = arena_printf(deployment->arena,

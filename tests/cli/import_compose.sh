@@ -108,14 +108,14 @@ services:
   site:
     image: box
     ports: [7000, 8080]
-    command: [sh, -c, 'mkdir -p /w/shop; echo "<title>Shop 1</title>" >/w/shop/index.html; sync /w/shop/index.html; exec httpd -f -p 8080 -h /w']
+    command: [sh, -c, 'mkdir -p /w/shop; printf "%-400s" "<title>Shop 1</title>" >/w/shop/index.html; sync /w/shop/index.html; exec httpd -f -p 8080 -h /w']
     healthcheck: {test: [CMD, wget, -qO-, "http://localhost:8080/shop"], interval: 20s, start_period: 9s, start_interval: 1s}
   empty: {image: box, ports: [80], command: [httpd, -f, -h, /tmp]}
   mail: {image: box, ports: [2525], command: [nc, -ll, -p, "2525", -e, echo, 220 ready]}
   job: {image: box, command: [sh, -c, 'sleep 9; nslookup updates.example.com; true']}
 END
 expect_json 0 '.load | keys == ["empty", "site"]' '.system.groups.site.options.port == 8080' \
-    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: "Shop"}]' \
+    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: "Shop", minSize: "200B"}]' \
     '.load.empty.requests | map(.success) == [["2xx"]]' \
     '.system.groups.job.options.oneShot == "setup"' '.outages.recreate == ["stores", "site"]' \
     '.accept == ["refused-lookup: updates.example.com"]' -- imported --image-path images --allow-processes
@@ -210,6 +210,9 @@ END
 expect_json 0 '.load | keys == ["site"]' -- imported --image-path images --allow-processes
 expect_outcome 3 '.outages | map(.recovery) == ["in-time", "unknown"]' -- short --set 'outages.kill=[site, worker]' \
     --set 'outages.partition=[]' --set 'outages.recreate=[]' --set outages.freshPowerLoss=false
+# A client of `site` that never regains its health fails the test.
+expect_outcome 1 'claim("process.runs").status == 1' -- one kill-site --set system.groups.local.options.healthcheck.retries=1 \
+    --set 'system.groups.local.options.healthcheck.test=[CMD-SHELL, "wget -qO- site || touch /bad; ! test -e /bad"]'
 
 # A server that has exited, or that never responds, keeps its load.
 cat >compose.yaml <<'END'
