@@ -18,6 +18,7 @@
 #include "sim/process/host/container.h"
 #include "sim/process/host/net/dns.h"
 #include "sim/process/host/images.h"
+#include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/root.h"
 #include "sim/process/host/sdk_library.h"
@@ -131,6 +132,7 @@ static void end(struct sq_env *env)
     if (run_watcher != NULL) {
         run_watcher->on_kill(process_of(env));
     }
+    deadlock_check(process_of(env));
     operate_end(env);
     if (process_of(env)->shm != NULL) {
         timestamp_restore();

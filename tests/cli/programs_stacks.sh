@@ -51,13 +51,12 @@ expect_replay 1 ".stacks[0].threads[0] | $(at store null)" -- \
     with replay image --set system.options.image=./oci:crashing --set 'system.options.command=[crashing, "null"]'
 
 # ------------------------------------------------------------------------------------------------------------------- hangs
-expect_replay 0 '.stacks[0] | .kind == "hang" and (.threads | map(.deadlocked) == [true, true])' \
+expect_replay 1 '.stacks | length == 1' '.stacks[0] | .kind == "hang" and (.threads | map(.deadlocked) == [true, true])' \
     '.stacks[0].threads | .[0].owner == .[1].tid and .[1].owner == .[0].tid and map(.lock) == ["journal", "accounts"]' \
     ".stacks[0].threads | (.[0] | $(at transfer transfer)) and (.[1] | $(at audit audit))" -- with replay deadlock
 expect_replay 1 '.stacks[0] | .kind == "not-ready" and all(.threads[]; .deadlocked)' -- \
     with replay deadlock --set 'system.options.ready={port: 80}' --set system.options.readyTimeout=2s
-expect_outcome 1 "[.. | .stack? | strings] | any(contains(\"crashing.c:$(line_of transfer)\"))" -- \
-    with run deadlock --set 'checks=[always: {name: late, command: "exit 1"}]'
+expect_outcome 1 "[.. | .stack? | strings] | any(contains(\"crashing.c:$(line_of transfer)\"))" -- with run deadlock
 expect_replay 0 '.stacks[0] | .kind == "requested" and .at_ns <= 50000000' \
     '.stacks[0].threads[0] | .state == "call" and .call == "clock_nanosleep"' -- with replay idle --until 50ms --stacks
 expect 3 'n1 in spin at crashing.c' 'port 8080' -- \

@@ -21,13 +21,18 @@ int64_t stacks_now_ns(struct sq_env *env)
     return clock_monotonic(&node->clock, world_now(node->world));
 }
 
+static int64_t report_time_ns(const struct world *world)
+{
+    return world->startup != NULL ? 0 : world_now(world);
+}
+
 struct stack_report *stacks_new(struct sq_env *env, enum stack_kind kind)
 {
     struct world *world = node_of(env)->world;
     struct stack_report *report = arena_alloc(&world->arena, sizeof(*report));
     *report = (struct stack_report){.kind = kind,
                                     .node = env->self,
-                                    .time_ns = world->startup != NULL ? 0 : world_now(world),
+                                    .time_ns = report_time_ns(world),
                                     .signal = {.name = "", .fault = "", .code = ""},
                                     .problem = ""};
     return report;
@@ -45,8 +50,29 @@ void stacks_add(struct sq_env *env, struct stack_report *report)
 void stacks_blame(struct sq_env *env, struct stack_report *report)
 {
     report->explains_failure = true;
-    report->is_retried = lifecycle_can_retry(env);
+    report->is_retried = report->kind < STACK_HANG && lifecycle_can_retry(env);
     report->failure_event = world_event(node_of(env)->world);
+}
+
+bool stacks_have_blamed_deadlock(struct sq_env *env)
+{
+    const struct stack_report *report = node_of(env)->world->stacks;
+    while (report != NULL &&
+           !(report->node == env->self && report->explains_failure && stacks_is_deadlock(report))) {
+        report = report->next;
+    }
+    return report != NULL;
+}
+
+struct stack_report *stacks_find_current(struct sq_env *env)
+{
+    const struct world *world = node_of(env)->world;
+    struct stack_report *report = world->stacks;
+    while (report != NULL && !(report->node == env->self && report->kind >= STACK_HANG &&
+                               report->time_ns == report_time_ns(world))) {
+        report = report->next;
+    }
+    return report;
 }
 
 void stacks_call_outside(struct sq_env *env, void (*function)(void *context), void *context)
@@ -79,7 +105,7 @@ const struct stack_report *stacks_find(const struct world *world, enum stack_kin
 bool stacks_is_deadlock(const struct stack_report *report)
 {
     bool has_deadlock = false;
-    for (uint32_t i = 0; report->kind == STACK_HANG && i < report->thread_count; i++) {
+    for (uint32_t i = 0; i < report->thread_count; i++) {
         has_deadlock = has_deadlock || report->threads[i].is_deadlocked;
     }
     return has_deadlock;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The stack traces of real programs that a run has collected, as plain data in its arena. They
- * depend on the host's debug files, so they must never reach a digest, a signature or a verdict. */
+ * The stack traces of real programs that a run has collected, as plain data in its arena. Frames
+ * depend on the host's debug files, so they must never reach a digest or a verdict. */
 #ifndef SQUALL_SIM_STACKS_H
 #define SQUALL_SIM_STACKS_H
 
@@ -17,9 +17,10 @@ struct stack_frame {
     const char *module; /* the name of the executable or library, without its directory */
     const char *function;
     const char *file;
-    uint32_t line;   /* 0: unknown */
-    bool is_inlined; /* into the next frame, which has the same address */
-    bool is_library; /* it belongs to libc or to the runtime of C++ */
+    uint32_t line;         /* 0: unknown */
+    bool is_inlined;       /* into the next frame, which has the same address */
+    bool is_library;       /* it belongs to libc or to the runtime of C++ */
+    bool has_symbol_table; /* the module names its functions without a debug file */
 };
 
 enum stack_state {
@@ -34,7 +35,7 @@ enum stack_state {
 
 struct stack_thread {
     int32_t pid;
-    int32_t tid;
+    int32_t tid;         /* 0: it is a goroutine that waits for a lock */
     const char *program; /* the name of its process */
     const char *name;
     enum stack_state state;
@@ -46,8 +47,9 @@ struct stack_thread {
     const char *lock_name; /* the variable that contains it */
     int32_t owner;         /* the thread that holds the lock; 0: unknown */
     bool has_owner_exited;
-    bool is_deadlocked; /* it is part of a cycle of owners */
-    const struct stack_frame *frames;
+    bool needs_sibling; /* only a thread of its process, or a signal, can wake it */
+    bool is_deadlocked; /* see waits_find_deadlocks and goroutines.h */
+    struct stack_frame *frames;
     uint32_t frame_count;
     bool is_truncated; /* the stack has more frames */
 };
@@ -95,8 +97,9 @@ enum stack_request {
     STACKS_OF_ALL,
     STACKS_OF_BUSIEST,
     STACKS_IF_DEADLOCKED,
-    STACKS_IF_LOCKED,   /* if a thread has long been waiting for a lock */
-    STACKS_IF_UNSERVED, /* the same, or if the node has unserved connections */
+    STACKS_IF_GO_LOCKED, /* the same, or if a goroutine waits for a lock */
+    STACKS_IF_LOCKED,    /* the same, or if a thread has long been waiting for a lock */
+    STACKS_IF_UNSERVED,  /* the same, or if the node has unserved connections */
 };
 
 /* ------------------------------------------------------------------------------- for the model */
@@ -111,6 +114,10 @@ struct stack_report *stacks_new(struct sq_env *env, enum stack_kind kind);
 void stacks_add(struct sq_env *env, struct stack_report *report);
 /* The report explains the failure that the node reports in this event. */
 void stacks_blame(struct sq_env *env, struct stack_report *report);
+/* True if a deadlock of the node has explained a failure in this run. */
+bool stacks_have_blamed_deadlock(struct sq_env *env);
+/* The report of all the node's threads that a replay has just collected, or NULL. */
+struct stack_report *stacks_find_current(struct sq_env *env);
 /* Calls the function outside the node, so that libc reaches the host. Its CPU time does not count
  * toward time.cpuLimit. */
 void stacks_call_outside(struct sq_env *env, void (*function)(void *context), void *context);
@@ -122,7 +129,11 @@ void stacks_call_outside(struct sq_env *env, void (*function)(void *context), vo
 void stacks_collect(struct world *world, sq_node node, enum stack_request request);
 /* The latest report of a kind; NULL: there is none. */
 const struct stack_report *stacks_find(const struct world *world, enum stack_kind kind);
-/* True for a STACK_HANG whose threads wait for each other. */
 bool stacks_is_deadlock(const struct stack_report *report);
+
+static inline bool stacks_is_goroutine(const struct stack_thread *thread)
+{
+    return thread->tid == 0;
+}
 
 #endif

@@ -12,6 +12,7 @@
 #include "sim/process/host/blame.h"
 #include "sim/process/host/container.h"
 #include "sim/process/host/net/hosts.h"
+#include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/process/host/spawn.h"
@@ -121,6 +122,7 @@ void operate_stop(struct sq_env *env, void *unused)
 {
     struct process *process = process_of(env);
     (void)unused;
+    deadlock_check(process);
     process->stop_signal = container_stop_signal(program_options(env));
     hooks_before_stop(process, send_stop_signal);
     run_until_idle(process);
@@ -289,6 +291,12 @@ void operate_end(struct sq_env *env)
     shell_end(process_of(env));
 }
 
+static void finish(struct sq_env *env)
+{
+    deadlock_finish(process_of(env));
+    operate_end(env);
+}
+
 static void renew_streams(struct sq_env *env, uint64_t chance)
 {
     if (env->state != NULL && process_of(env)->shm != NULL) {
@@ -310,7 +318,7 @@ void operate_begin(struct process *process)
     SHM_ASSERT(process->stalls == NULL);
     static const struct operator_ops ops = {.stop = operate_stop,
                                             .run = run_job,
-                                            .finish = operate_end,
+                                            .finish = finish,
                                             .refresh = refresh,
                                             .renew_streams = renew_streams,
                                             .readiness = ready_observe,

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define TOP_FRAMES  6 /* of a crash in a summary */
-#define TOP_THREADS 3
+#define TOP_THREADS 5
 
 static void add_frame(const struct stack_frame *frame, bool is_brief, struct text *out)
 {
@@ -41,11 +41,19 @@ static uint32_t find_own_frame(const struct stack_thread *thread, uint32_t first
 
 static void add_thread_name(const struct stack_thread *thread, struct text *out)
 {
-    text_printf(out, "thread %" PRId32 " (%s)", thread->tid, thread->name);
+    if (stacks_is_goroutine(thread)) {
+        text_add(out, "a goroutine");
+    } else {
+        text_printf(out, "thread %" PRId32 " (%s)", thread->tid, thread->name);
+    }
 }
 
 static void add_lock(const struct stack_thread *thread, struct text *out)
 {
+    if (stacks_is_goroutine(thread)) {
+        text_add(out, " waits for a lock");
+        return;
+    }
     text_add(out, thread->state == STACK_LOCK ? " waits for the lock " : " waits on the futex ");
     if (thread->lock_name[0] != '\0') {
         text_add(out, thread->lock_name);
@@ -195,7 +203,7 @@ static void add_heading(const struct stack_report *report, struct text *out)
         text_add(out, "the threads of a node that is not ready");
         return;
     case STACK_HANG:
-        text_add(out, "the node may be hung");
+        text_add(out, stacks_is_deadlock(report) ? "a deadlock" : "the node may be hung");
         if (report->unserved > 0) {
             text_printf(out, ". It has not accepted, read or closed %" PRIu32 " connection%s",
                         report->unserved, report->unserved == 1 ? "" : "s");
@@ -213,7 +221,7 @@ static void add_thread(const struct stack_thread *thread, struct text *out)
     text_add(out, thread->is_deadlocked ? "    DEADLOCK: " : "    ");
     add_thread_name(thread, out);
     add_state(thread, out);
-    if (thread->state >= STACK_IN_CALL) {
+    if (thread->state >= STACK_IN_CALL && !stacks_is_goroutine(thread)) {
         text_printf(out, " (for %s, %s)",
                     units_format_instant(thread->waited_ns, waited, sizeof(waited)),
                     thread->has_timeout ? "with a timeout" : "no timeout");
@@ -310,11 +318,14 @@ static struct result_violation *find_explained(const struct stack_report *report
     return NULL;
 }
 
-/* A deadlock at the end of a run belongs to the first violation that no stack explains. */
+/* Goroutines that wait for locks at the end of a run belong to the first violation that no stack
+ * explains. */
 static struct result_violation *find_unexplained(const struct stack_report *report,
                                                  const struct run_result *result)
 {
-    for (uint32_t i = 0; stacks_is_deadlock(report) && i < result->violations.count; i++) {
+    const bool has_goroutines = report->kind == STACK_HANG &&
+                                stacks_is_goroutine(&report->threads[report->thread_count - 1]);
+    for (uint32_t i = 0; has_goroutines && i < result->violations.count; i++) {
         struct result_violation *violation = vec_at(&result->violations, i);
         if (violation->stack[0] == '\0') {
             return violation;
@@ -331,7 +342,7 @@ static void explain_undecided(const char *node, struct run_result *result)
         const size_t length = strlen(check->why);
         if (length > 0) {
             (void)snprintf(check->why + length, sizeof(check->why) - length,
-                           ". The run ended with a DEADLOCK in %s, which a replay shows", node);
+                           ". The run had a DEADLOCK in %s, which a replay shows", node);
         }
     }
 }
@@ -343,14 +354,13 @@ void stack_text_explain(const struct world *world, struct run_result *result)
                                                  ? find_explained(report, result)
                                                  : find_unexplained(report, result);
         struct text text;
-        if (stacks_is_deadlock(report)) {
+        if (report->kind >= STACK_HANG && stacks_is_deadlock(report)) {
             explain_undecided(world->nodes[report->node].env.name, result);
         }
         if (violation != NULL) {
             text_init(&text);
-            if (report->kind == STACK_HANG) {
-                text_printf(&text,
-                            "When the run ended, threads of %s were waiting for each other:\n",
+            if (!report->explains_failure) {
+                text_printf(&text, "When the run ended, %s may have been deadlocked:\n",
                             world->nodes[report->node].env.name);
             }
             (report->kind == STACK_CRASH ? add_top_of_crash : add_lock_waiters)(report, &text);

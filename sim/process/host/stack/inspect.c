@@ -4,6 +4,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/order.h"
+#include "sim/process/host/stack/goroutines.h"
 #include "sim/process/host/stack/symbols.h"
 #include "sim/process/host/stack/unwind.h"
 #include "sim/process/host/stack/waits.h"
@@ -236,7 +237,9 @@ static void list_threads(const struct job *job, struct stack_report *report,
         }
         threads_close(&threads);
     }
-    waits_find_cycles(report->threads, report->thread_count);
+    if (job->slot == SHM_THREADS) {
+        waits_find_deadlocks(shm, report->threads, report->thread_count);
+    }
 }
 
 static void add_frames(struct process *process, struct stack_report *report, const uint32_t *slots)
@@ -257,10 +260,26 @@ static void add_frames(struct process *process, struct stack_report *report, con
             unwind_thread(unwinder, &threads, slots[i], &unwound);
             unwind_name_frames(unwinder, &unwound, stacks_arena(process->env), thread);
             thread->lock_name = unwind_name_variable(unwinder, thread->lock);
+            waits_mark_lock_frames(thread);
         }
     }
     unwind_close(unwinder);
     threads_close(&threads);
+}
+
+static bool is_wanted(enum stack_request request, const struct stack_report *report,
+                      const struct goroutines *goroutines)
+{
+    bool holds = request == STACKS_OF_ALL || request == STACKS_OF_BUSIEST ||
+                 stacks_is_deadlock(report) ||
+                 (request == STACKS_IF_UNSERVED && report->unserved > 0);
+    for (uint32_t i = 0; i < goroutines->count; i++) {
+        holds = holds || request >= STACKS_IF_GO_LOCKED || goroutines->waiters[i].is_deadlocked;
+    }
+    for (uint32_t i = 0; i < report->thread_count && request >= STACKS_IF_LOCKED; i++) {
+        holds = holds || waits_is_stuck(&report->threads[i]);
+    }
+    return holds;
 }
 
 static void report_threads(const struct job *job)
@@ -268,20 +287,18 @@ static void report_threads(const struct job *job)
     struct process *process = job->process;
     struct stack_report *report = stacks_new(process->env, job->kind);
     uint32_t slots[SHM_THREADS] = {0};
+    struct goroutines goroutines = {.count = 0};
     list_threads(job, report, slots);
     report->unserved = waits_count_unserved(process->shm);
     if (job->kind == STACK_NOT_READY) {
         stacks_blame(process->env, report);
     }
-    bool is_wanted = job->request == STACKS_OF_ALL || job->request == STACKS_OF_BUSIEST ||
-                     (job->request == STACKS_IF_UNSERVED && report->unserved > 0);
-    for (uint32_t i = 0; i < report->thread_count; i++) {
-        is_wanted = is_wanted ||
-                    (job->request == STACKS_IF_DEADLOCKED ? report->threads[i].is_deadlocked
-                                                          : waits_is_stuck(&report->threads[i]));
+    if (job->slot == SHM_THREADS) {
+        goroutines_find(&goroutines, process, report);
     }
-    if (is_wanted && report->thread_count > 0) {
+    if (is_wanted(job->request, report, &goroutines) && report->thread_count > 0) {
         add_frames(process, report, slots);
+        goroutines_report(&goroutines, process, report);
         stacks_add(process->env, report);
     }
 }
@@ -293,6 +310,14 @@ void inspect_unready(struct process *process)
                              stacks_are_wanted(process->env) ? STACKS_OF_ALL : STACKS_IF_LOCKED,
                              SHM_THREADS});
     }
+}
+
+struct stack_report *inspect_hang(struct process *process, enum stack_request request)
+{
+    if (stacks_find_current(process->env) == NULL) {
+        run_job((struct job){report_threads, process, STACK_HANG, request, SHM_THREADS});
+    }
+    return stacks_find_current(process->env);
 }
 
 void inspect_running(struct process *process)

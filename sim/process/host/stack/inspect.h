@@ -20,6 +20,8 @@ void inspect_unready(struct process *process);
 void inspect_running(struct process *process);
 /* One thread with its frames, which no report of the run has. */
 struct stack_thread inspect_thread(struct process *process, uint32_t slot);
+/* The report of all threads at this instant; NULL: the request's condition does not hold. */
+struct stack_report *inspect_hang(struct process *process, enum stack_request request);
 /* The member of struct operator_ops. */
 void inspect_node(struct sq_env *env, enum stack_request request);
 void inspect_release(struct process *process);

@@ -225,6 +225,20 @@ static bool is_library(const char *name)
     return false;
 }
 
+static bool has_symbol_table(const struct module *module)
+{
+    Elf64_Ehdr header;
+    Elf64_Shdr section = {0};
+    memcpy(&header, module->data, sizeof(header));
+    for (uint64_t i = 0;
+         i < header.e_shnum && section.sh_type != SHT_SYMTAB && header.e_shoff < module->size &&
+         header.e_shoff + ((i + 1) * sizeof(section)) <= module->size;
+         i++) {
+        memcpy(&section, module->data + header.e_shoff + (i * sizeof(section)), sizeof(section));
+    }
+    return section.sh_type == SHT_SYMTAB;
+}
+
 static void add_places(struct unwinder *unwinder, uint64_t address, bool is_return,
                        struct vec *frames)
 {
@@ -238,6 +252,7 @@ static void add_places(struct unwinder *unwinder, uint64_t address, bool is_retu
         frame.offset = address - module->bias;
         frame.module = symbols_keep(slash != NULL ? slash + 1 : module->path);
         frame.is_library = is_library(frame.module);
+        frame.has_symbol_table = has_symbol_table(module);
         count = symbols_find(module, handle_of(unwinder, module), inside, places);
     }
     for (uint32_t i = 0; i < count; i++) {

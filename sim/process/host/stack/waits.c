@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The kernel sees only the address of a futex. The memory around it tells the kind of lock, because
- * glibc stores the owner there. A wrong guess only changes a description. */
+ * glibc stores the owner there. A wrong guess could fail a run, so several fields must agree. */
 #include "sim/process/host/stack/waits.h"
 
 #include "sim/process/shm/shm_socket.h"
@@ -17,6 +17,10 @@
 #define RWLOCK_WRITERS 12
 #define RWLOCK_WRITER  24
 #define RWLOCK_WAITERS 3 /* the value of its futexes while a writer holds it */
+#define RWLOCK_READING 2 /* the low bits of its first word while a writer waits for readers */
+
+#define MUTEX_KINDS    1024        /* glibc's types and flags lie below this */
+#define MUSL_CONTENDED 0x80000010U /* EBUSY and the bit for waiters */
 
 /* The start of glibc's pthread_mutex_t, and its recursive lock for streams. */
 union lock {
@@ -25,6 +29,7 @@ union lock {
         uint32_t count;
         int32_t owner;
         uint32_t users;
+        uint32_t kind;
     } mutex;
     struct {
         uint32_t word;
@@ -64,6 +69,22 @@ static void find_rwlock(const struct threads *threads, struct stack_thread *thre
     }
 }
 
+/* True for the mutexes of Rust and musl, and for a read-write lock of glibc that readers hold. */
+static bool is_anonymous_lock(const struct threads *threads, const struct registers *registers)
+{
+    const uint64_t operation = registers_argument(registers, 1) & UINT32_MAX & ~FUTEX_PRIVATE_FLAG;
+    const uint32_t expected = (uint32_t)registers_argument(registers, 2);
+    uint32_t words[RWLOCK_WRITERS / sizeof(uint32_t) + 1] = {0};
+    if (operation == (FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME) && expected == CONTENDED) {
+        (void)threads_read(threads, registers_argument(registers, 0) - RWLOCK_PHASE, words,
+                           sizeof(words));
+        const uint32_t writers = words[RWLOCK_WRITERS / sizeof(uint32_t)];
+        return (words[0] & 3) == RWLOCK_READING && words[0] >> 3 > 0 && (writers | 2) == 3;
+    }
+    return operation == FUTEX_WAIT ? expected == MUSL_CONTENDED
+                                   : operation == FUTEX_WAIT_BITSET && expected == CONTENDED;
+}
+
 static void describe_futex(const struct threads *threads, const struct registers *registers,
                            struct stack_thread *thread)
 {
@@ -75,7 +96,8 @@ static void describe_futex(const struct threads *threads, const struct registers
     thread->lock = registers_argument(registers, 0);
     (void)threads_read(threads, thread->lock, &lock, sizeof(lock));
     const int32_t robust_owner = (int32_t)(expected & FUTEX_TID_MASK);
-    if (expected == CONTENDED && is_tid(shm, lock.mutex.owner) && lock.mutex.users > 0) {
+    if (expected == CONTENDED && (is_plain || thread->has_timeout) &&
+        is_tid(shm, lock.mutex.owner) && lock.mutex.users > 0 && lock.mutex.kind < MUTEX_KINDS) {
         thread->state = STACK_LOCK;
         thread->owner = lock.mutex.owner;
     } else if ((expected & FUTEX_WAITERS) != 0 && is_tid(shm, robust_owner) &&
@@ -98,6 +120,12 @@ static void describe_futex(const struct threads *threads, const struct registers
         }
     }
     thread->has_owner_exited = thread->owner != 0 && find_thread(shm, thread->owner) == NULL;
+    thread->needs_sibling =
+        !thread->has_timeout && (thread->state == STACK_JOIN ||
+                                 (registers_argument(registers, 1) & FUTEX_PRIVATE_FLAG) != 0);
+    if (thread->state == STACK_FUTEX && is_anonymous_lock(threads, registers)) {
+        thread->state = STACK_LOCK;
+    }
 }
 
 static bool takes_descriptor(int32_t call)
@@ -152,20 +180,57 @@ static const struct stack_thread *blocker_of(const struct stack_thread *thread,
     return NULL;
 }
 
-void waits_find_cycles(struct stack_thread *threads, uint32_t count)
+static bool is_in_cycle(const struct stack_thread *thread, const struct stack_thread *threads,
+                        uint32_t count)
 {
+    const struct stack_thread *at = blocker_of(thread, threads, count);
+    for (uint32_t steps = 0; at != NULL && at != thread && steps < count; steps++) {
+        at = blocker_of(at, threads, count);
+    }
+    return at == thread;
+}
+
+static bool is_process_stuck(int32_t pid, const struct stack_thread *threads, uint32_t count)
+{
+    bool is_stuck = true;
     for (uint32_t i = 0; i < count; i++) {
-        const struct stack_thread *at = blocker_of(&threads[i], threads, count);
-        for (uint32_t steps = 0; at != NULL && at != &threads[i] && steps < count; steps++) {
-            at = blocker_of(at, threads, count);
+        is_stuck = is_stuck && (threads[i].pid != pid || threads[i].needs_sibling);
+    }
+    return is_stuck;
+}
+
+void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, uint32_t count)
+{
+    bool has_found = false;
+    for (struct stack_thread *thread = threads; thread < threads + count; thread++) {
+        thread->is_deadlocked =
+            is_in_cycle(thread, threads, count) ||
+            (thread->has_owner_exited && !thread->has_timeout && waits_is_stuck(thread));
+        has_found = has_found || thread->is_deadlocked;
+    }
+    for (uint32_t i = 0; i < count && !has_found && shm->timer_ns == SHM_NEVER; i++) {
+        threads[i].is_deadlocked =
+            threads[i].state == STACK_LOCK && is_process_stuck(threads[i].pid, threads, count);
+    }
+}
+
+void waits_mark_lock_frames(struct stack_thread *thread)
+{
+    static const char *const prefixes[] = {"__", "pthread_", "std::", "void std::", "syscall"};
+    const bool is_waiting = thread->state == STACK_LOCK || thread->state == STACK_JOIN;
+    for (uint32_t i = 0; is_waiting && i < thread->frame_count; i++) {
+        /* Rust's inlined functions have no path in their names. */
+        thread->frames[i].is_library |= strstr(thread->frames[i].file, "/library/std/src/") != NULL;
+        for (size_t k = 0; k < sizeof(prefixes) / sizeof(prefixes[0]); k++) {
+            thread->frames[i].is_library |=
+                strncmp(thread->frames[i].function, prefixes[k], strlen(prefixes[k])) == 0;
         }
-        threads[i].is_deadlocked = at != NULL && at == &threads[i];
     }
 }
 
 bool waits_is_stuck(const struct stack_thread *thread)
 {
-    return thread->is_deadlocked || (thread->state == STACK_LOCK && thread->waited_ns >= STUCK_NS);
+    return thread->state == STACK_LOCK && thread->waited_ns >= STUCK_NS;
 }
 
 uint32_t waits_count_unserved(const struct shm *shm)
@@ -180,8 +245,9 @@ uint32_t waits_count_unserved(const struct shm *shm)
         const struct shm_socket *socket = &shm->net.socket[i];
         if (shm_is_tcp(socket) && socket->state == SOCKET_LISTENING) {
             count += socket->backlog_count;
-        } else if (shm_is_tcp(socket) && socket->state == SOCKET_OPEN && socket->description != 0 &&
-                   socket->tcp.is_accepted) {
+        } else if (shm_is_tcp(socket) &&
+                   (socket->state == SOCKET_OPEN || socket->state == SOCKET_IDLE) &&
+                   socket->description != 0 && socket->tcp.is_accepted) {
             count += socket->queue.size > 0 || socket->tcp.has_fin || socket->error != 0;
         }
     }

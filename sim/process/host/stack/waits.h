@@ -7,11 +7,15 @@
 #include "sim/host/program/stacks.h"
 #include "sim/process/host/stack/threads.h"
 
-/* Sets the members of `thread` from `state` to `has_owner_exited`, except the names. */
+/* Sets the members of `thread` from `state` to `needs_sibling`, except the names. */
 void waits_describe(const struct threads *threads, uint32_t slot, struct stack_thread *thread);
-/* Sets `is_deadlocked`. */
-void waits_find_cycles(struct stack_thread *threads, uint32_t count);
-/* True if the thread is deadlocked, or has waited for a lock for longer than any healthy one. */
+/* Sets `is_deadlocked` for the threads in a cycle of owners, and for those whose lock's owner has
+ * exited. Without these, it is set for the waiters for locks in a process whose threads all wait
+ * for each other. */
+void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, uint32_t count);
+/* Counts the frames of locking functions as a library's, also if the program contains them. */
+void waits_mark_lock_frames(struct stack_thread *thread);
+/* True if the thread has waited for a lock for longer than any healthy one. */
 bool waits_is_stuck(const struct stack_thread *thread);
 /* The TCP connections of a node that are not accepted, have unread data, or that only the peer has
  * closed. An idle server has none. */

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/host/stack/deadlock.h"
+
+#include "sim/base/order.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/host/program/lifecycle.h"
+#include "sim/host/program/program.h"
+#include "sim/process/host/stack/inspect.h"
+
+#include <inttypes.h>
+
+#define DEADLOCKED "deadlocked" /* part of released signatures: never reword it */
+#define NAMED_MAX  8            /* threads in a message */
+
+/* The function that has called for the lock, or "". Inlining and the host's debug files must not
+ * change it. A thread whose lock has no known owner may be a bystander. */
+static const char *find_function(const struct stack_thread *thread)
+{
+    for (uint32_t i = 0; thread->is_deadlocked && thread->owner != 0 && i < thread->frame_count;
+         i++) {
+        const struct stack_frame *frame = &thread->frames[i];
+        if (!frame->is_library && !frame->is_inlined) {
+            return frame->has_symbol_table ? frame->function : "";
+        }
+    }
+    return "";
+}
+
+/* Lists the distinct functions in alphabetical order. */
+static struct signature sign(const struct stack_report *report)
+{
+    struct text phrase;
+    text_init(&phrase);
+    text_add(&phrase, DEADLOCKED);
+    for (const char *last = "", *next = NULL; last != NULL; last = next, next = NULL) {
+        for (uint32_t i = 0; i < report->thread_count; i++) {
+            const char *name = find_function(&report->threads[i]);
+            next = strcmp(name, last) > 0 && (next == NULL || strcmp(name, next) < 0) ? name : next;
+        }
+        if (next != NULL) { /* a suffix marks a compiler's clone, or has the parameters */
+            text_printf(&phrase, "%s%.*s", last[0] == '\0' ? " in " : " and ",
+                        (int)strcspn(next + 1, ".(") + 1, next);
+        }
+    }
+    const struct signature signature =
+        signature_of_program(&(struct signature_program){.phrase = text_of(&phrase)});
+    text_release(&phrase);
+    return signature;
+}
+
+static void add_wait(const struct stack_thread *thread, struct text *out)
+{
+    text_printf(out, "thread %" PRId32 " waits for ", thread->tid);
+    if (thread->owner == 0) {
+        text_add(out, "a lock that no thread can release");
+    } else if (thread->state == STACK_JOIN) {
+        text_printf(out, "the exit of thread %" PRId32, thread->owner);
+    } else if (thread->owner == thread->tid) {
+        text_add(out, "its own lock");
+    } else {
+        text_printf(out, "a lock of %sthread %" PRId32,
+                    thread->has_owner_exited ? "the exited " : "", thread->owner);
+    }
+}
+
+static void describe(const struct stack_report *report, const char *node, struct text *out)
+{
+    int64_t waited_ns = INT64_MAX;
+    uint32_t count = 0;
+    char duration[32];
+    text_printf(out, "%s " DEADLOCKED ": ", node);
+    for (uint32_t i = 0; i < report->thread_count && count < NAMED_MAX; i++) {
+        const struct stack_thread *thread = &report->threads[i];
+        if (thread->is_deadlocked && !stacks_is_goroutine(thread)) {
+            text_add(out, count++ > 0 ? ", " : "");
+            add_wait(thread, out);
+            waited_ns = min_i64(waited_ns, thread->waited_ns);
+        }
+    }
+    if (count == 0) {
+        text_add(out, "goroutines wait for locks, and no other goroutine can continue");
+    } else {
+        text_printf(out, " (for %s)", units_format_instant(waited_ns, duration, sizeof(duration)));
+    }
+}
+
+static void check(struct process *process, enum stack_request request)
+{
+    struct sq_env *env = process->env;
+    if (!program_is_observed(env) || process->shm == NULL || process->is_killed ||
+        process->shm->holder != SHM_THREADS || process->end[0] != '\0' ||
+        stacks_have_blamed_deadlock(env)) {
+        return;
+    }
+    struct stack_report *report = inspect_hang(process, request);
+    if (report == NULL || !stacks_is_deadlock(report)) {
+        return;
+    }
+    struct text text;
+    text_init(&text);
+    describe(report, env->name, &text);
+    stacks_blame(env, report);
+    lifecycle_on_failure(env);
+    program_violate(env, text_of(&text), sign(report));
+    text_release(&text);
+}
+
+void deadlock_check(struct process *process)
+{
+    check(process, STACKS_IF_DEADLOCKED);
+}
+
+void deadlock_finish(struct process *process)
+{
+    check(process, STACKS_IF_GO_LOCKED);
+}

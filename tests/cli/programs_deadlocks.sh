@@ -1,0 +1,59 @@
+#!/bin/bash
+# A deadlock fails the run with a stable signature. Other endless waits are no deadlock.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+if [ -n "${EMULATED:-}" ] || ! has_programs; then
+    skip "$topic" 'the build omits the model process'
+    finish
+    exit
+fi
+
+scenario waiting.yaml <<'END'
+time: {warmup: 0s, limit: 3s}
+system:
+  model: process
+  nodes: 1
+  options: {protocol: none, command: [./deadlocks, held]}
+checks:
+  - always: {invariant: process.runs}
+seeds: 1
+END
+with() { squall run waiting.yaml --allow-processes --restart --jobs 1 --set "system.options.command=[./deadlocks, $1]" "${@:2}"; }
+signed() { echo "[.. | .signature? | strings] == [\"process.runs deadlocked$1\"]"; }
+job=(--set system.options.oneShot=true)
+build() { "${CC:-cc}" -D_GNU_SOURCE "$@" -pthread -o deadlocks "$root/tests/process/deadlocks.c" || exit 2; }
+
+build -g -O0
+expect_outcome 1 "$(signed ' in backward and forward')" -- with cycle "${job[@]}"
+expect_outcome 1 "$(signed ' in backward and forward')" -- with 'reversed, server'
+expect_outcome 1 "$(signed ' in take_first')" -- with 'again, server'
+expect_outcome 1 "$(signed ' in main and take_first')" -- with 'join, server'
+expect_outcome 1 "$(signed ' in forward')" -- with 'exited, server'
+expect_outcome 1 "$(signed '')" -- with upgrade "${job[@]}"
+for how in condition timed held; do
+    expect 0 -- with $how
+done
+expect 3 unfinished-workload -- with condition "${job[@]}"
+expect 0 -- with cycle --set 'knownDefects=[{signature: process.runs deadlocked in backward and forward, reason: lock order}]'
+# A fault that ends the process does not hide its deadlock.
+for action in 'kill, duration: forever' restart; do
+    expect_replay 1 '.stacks[0].at_ns == 1000000000' -- squall replay waiting.yaml --allow-processes \
+        --set 'system.options.command=[./deadlocks, cycle]' \
+        --set "faults=[{name: down, kind: NodeChaos, selector: {node: n1}, at: 1s, action: $action}]"
+done
+build -s
+expect_outcome 1 "$(signed '')" -- with cycle
+
+if command -v go >/dev/null; then
+    CGO_ENABLED=0 go build -ldflags=-s -o deadlocks "$root/tests/process/deadlocks.go" || exit 2
+    expect_outcome 1 "$(signed '')" '[.. | .stack? | strings] | any(contains("main.takeBoth"))' -- with cycle "${job[@]}"
+    expect 0 -- with idle
+    expect 0 -- with timer
+    expect_outcome 1 '[.. | .stack? | strings] | any(contains("main.takeBoth"))' -- \
+        with timer --set 'checks=[always: {name: late, command: "exit 1"}]'
+else
+    skip Go 'go is not installed'
+fi
+
+finish

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+//
+// A server whose goroutines wait for locks.
+//
+//	deadlocks cycle|idle|timer
+package main
+
+import (
+	"net"
+	"os"
+	"sync"
+	"time"
+)
+
+var first, second sync.Mutex
+
+//go:noinline
+func takeBoth(one, other *sync.Mutex) {
+	one.Lock()
+	time.Sleep(time.Millisecond)
+	other.Lock()
+}
+
+func main() {
+	listener, err := net.Listen("tcp", "127.0.0.1:8080")
+	if err != nil {
+		panic(err)
+	}
+	if os.Args[1] == "timer" {
+		second.Lock()
+		time.AfterFunc(time.Hour, second.Unlock)
+	}
+	go func() {
+		for i := 0; i < 2; i++ {
+			peer, _ := net.Dial("tcp", "127.0.0.1:8080")
+			peer.Close()
+		}
+	}()
+	for i := 0; ; i++ {
+		peer, _ := listener.Accept()
+		go func(isFirst bool) {
+			defer peer.Close()
+			if os.Args[1] == "idle" {
+				return
+			} else if isFirst {
+				takeBoth(&first, &second)
+			} else {
+				takeBoth(&second, &first)
+			}
+		}(i == 0)
+	}
+}
