@@ -245,7 +245,9 @@ static void end_phase(ucontext_t *context)
 {
     switch (probe.phase) {
     case PHASE_TRACE:
-        if (loop_find(TRACE, probe.count, &probe.loop)) {
+        /* A breakpoint on the way to another loop would have ended an exact probe. */
+        if (loop_find(TRACE, probe.count, &probe.loop) &&
+            (!probe.is_exact || probe.count == LOOP_PERIODS * probe.loop.period)) {
             probe.phase = PHASE_ALIGN;
             probe.count = 0;
             probe.goal = probe.is_exact ? 0 : probe.loop.origin;
