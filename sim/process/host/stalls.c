@@ -104,7 +104,8 @@ void stalls_record(struct process *process, const struct shm_record *record, con
     } else if (record->kind == RECORD_RESUME) {
         on_resume(process->env, data);
     } else {
-        (void)snprintf(text, sizeof(text), "squall found no code to pause in '%.*s', in the group",
+        (void)snprintf(text, sizeof(text),
+                       "squall found few or no functions to pause in '%.*s', in the group",
                        (int)record->size, (const char *)data);
         program_interfere(process->env, INTERFERENCE_NO_PAUSE_POINTS, text);
     }

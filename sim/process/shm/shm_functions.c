@@ -134,16 +134,15 @@ static bool starts_frames(const struct shm_functions *list, struct shm_span at, 
            read32(at, (uint64_t)read32(at, 0) + 8) == read32(at, 0) + 8;
 }
 
-/* GCC links static programs without .eh_frame_hdr. */
+/* GCC links static programs, and musl-gcc all programs, without .eh_frame_hdr. */
 static struct shm_span find_frames(const struct shm_functions *list)
 {
     const struct shm_span header = span_of_type(list, PT_GNU_EH_FRAME);
     if ((read32(header, 0) & 0xffff) == EH_HEADER) {
         return span_at(list, read_relative(header, 4), PF_R);
     }
-    return list->go.size == 0 && span_of_type(list, PT_DYNAMIC).size == 0
-               ? find(list, (struct search){PF_R, 4, starts_frames, .ones = 0})
-               : (struct shm_span){0};
+    return list->go.size == 0 ? find(list, (struct search){PF_R, 4, starts_frames, .ones = 0})
+                              : (struct shm_span){0};
 }
 
 /* Compilers write relative addresses of 32 bits. The caller rejects the results of other formats.

@@ -21,8 +21,6 @@ struct shm_pauses {
     bool is_anywhere;   /* the seed chooses places, in addition to the listed ones */
     uint32_t place_count;
     struct shm_place place[SHM_PLACES];
-    int64_t paused_until_ns; /* the end of the last pause that has begun */
-    int64_t earned_at_ns;    /* when the node will have earned the time of all its pauses */
 };
 
 struct shm_thread_name {

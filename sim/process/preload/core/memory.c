@@ -161,7 +161,7 @@ long memory_map(enum space_part part, const long *arg)
         code_on_map(mapped);
     }
     if (address >= 0 && (arg[3] & MAP_TYPE) != MAP_PRIVATE && (arg[2] & PROT_WRITE) != 0) {
-        pause_allow();
+        pause_on_shared((uint64_t)address, (uint64_t)arg[1]);
     }
     return address;
 }

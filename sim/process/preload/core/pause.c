@@ -1,25 +1,33 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A thread may pause while it holds a lock that every request needs. A token bucket therefore
- * bounds the share of time in which any thread of the node is paused. Rearming stops when half of
- * the bucket is used, which leaves the other half to the rare code that is still armed. */
+ * bounds the share of time in which any thread of the process is paused. Rearming stops when half
+ * of the bucket is used, which leaves the other half to the rare code that is still armed. */
 #include "sim/process/preload/core/pause.h"
 
+#include "sim/process/arch/step.h"
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause_points.h"
 
-#define SHARE_DIVISOR 4   /* at most this part of the time is paused */
-#define BUCKET_DELAYS 16  /* the size of the bucket, in units of `maxDelay` */
-#define FIRST_HITS    128 /* with more spent breakpoints, first hits pause less and less often */
-#define SPENT_MAX     (1U << 18)
-#define LOCK_SCALES   7 /* a pause at a lock comes within 2^n calls, for an n below this */
+#define SHARE_DIVISOR   4   /* at most this part of the time is paused */
+#define BUCKET_DELAYS   16  /* the size of the bucket, in units of `maxDelay` */
+#define FIRST_HITS      128 /* with more spent breakpoints, first hits pause less and less often */
+#define SPENT_MAX       (1U << 18)
+#define LOCK_SCALES     7  /* a pause at a lock comes within 2^n calls, for an n below this */
+#define LOCK_DIVISOR    2  /* pauses at locks are planned this much less often */
+#define SHARED_MAX      32 /* the latest shared mappings that are remembered */
+#define PRIVATE_DIVISOR 64 /* one of this many breakpoints in private computation is kept */
 
 uint32_t pause_locks_left;
 
-static bool is_allowed;
-static uint64_t selection; /* that the breakpoints belong to */
-static uint64_t *spent;    /* the addresses of the breakpoints that have fired */
+static bool has_threads;
+static struct space_range shared[SHARED_MAX];
+static uint64_t shared_count;
+static int64_t paused_until_ns; /* the end of the last pause that has begun */
+static int64_t earned_at_ns;    /* when the process will have earned the time of all its pauses */
+static uint64_t selection;      /* that the breakpoints belong to */
+static uint64_t *spent;         /* the addresses of the breakpoints that have fired */
 static uint32_t spent_count;
 
 static uint64_t draw(uint64_t limit)
@@ -32,10 +40,10 @@ static bool is_drawn(void)
     return draw(UINT64_C(1) << 32) < shm->stalls.probability;
 }
 
-/* True if the node has used less than this many longest pauses in advance. */
+/* True if the process has used less than this many longest pauses in advance. */
 static bool has_credit(int64_t delays)
 {
-    return shm->pauses.earned_at_ns - shm->now_ns < delays * SHARE_DIVISOR * shm->stalls.max_ns;
+    return earned_at_ns - shm->now_ns < delays * SHARE_DIVISOR * shm->stalls.max_ns;
 }
 
 static bool is_active(void)
@@ -60,11 +68,9 @@ static struct shm_thread_name name_of(const struct shm_thread *thread)
 /* A pause that overlaps an earlier one costs only the time by which it lasts longer. */
 static void charge(int64_t length_ns)
 {
-    struct shm_pauses *pauses = &shm->pauses;
-    const int64_t from_ns = latest(shm->now_ns, pauses->paused_until_ns);
-    pauses->paused_until_ns = latest(from_ns, shm->now_ns + length_ns);
-    pauses->earned_at_ns = latest(shm->now_ns, pauses->earned_at_ns) +
-                           (pauses->paused_until_ns - from_ns) * SHARE_DIVISOR;
+    const int64_t from_ns = latest(shm->now_ns, paused_until_ns);
+    paused_until_ns = latest(from_ns, shm->now_ns + length_ns);
+    earned_at_ns = latest(shm->now_ns, earned_at_ns) + (paused_until_ns - from_ns) * SHARE_DIVISOR;
 }
 
 /* `cpu_ns` has each slot's CPU time from before the pause, and is overwritten. */
@@ -122,9 +128,36 @@ static void pause_thread(ucontext_t *context, uint64_t address)
 
 /* --------------------------------------------------------------------------------- breakpoints */
 
-void pause_allow(void)
+void pause_on_thread(void)
 {
-    is_allowed = true;
+    has_threads = true;
+}
+
+void pause_on_shared(uint64_t address, uint64_t size)
+{
+    shared[shared_count++ % SHARED_MAX] = (struct space_range){address, address + size};
+}
+
+static bool is_shared(uint64_t address)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < shared_count && i < SHARED_MAX; i++) {
+        is_found = is_found || (address >= shared[i].start && address < shared[i].end);
+    }
+    return is_found;
+}
+
+/* A process with one thread races only at accesses to shared memory, and at calls that get a
+ * pointer to it. These are a small part of its breakpoints. */
+static bool is_private(const mcontext_t *machine)
+{
+    const struct syscall_args args = arch_call_args(machine);
+    struct step step;
+    if (has_threads || !shm->pauses.is_anywhere || !arch_describe_step(machine, &step)) {
+        return false;
+    }
+    return (step.size == 0 || !is_shared(step.address)) && !is_shared((uint64_t)args.arg[0]) &&
+           !is_shared((uint64_t)args.arg[1]);
 }
 
 /* The address may belong to another library by now. */
@@ -143,7 +176,7 @@ static void rearm(void)
 
 void pause_after_call(void)
 {
-    if (!is_allowed || !is_active() || is_clock_call()) {
+    if ((!has_threads && shared_count == 0) || !is_active() || is_clock_call()) {
         return;
     }
     if (selection != shm->pauses.selection) {
@@ -159,7 +192,8 @@ void pause_after_call(void)
     if (spent_count > 0 && is_drawn()) {
         rearm();
     }
-    if (shm->pauses.is_anywhere && pause_locks_left == 0 && is_drawn()) {
+    if (shm->pauses.is_anywhere && has_threads && pause_locks_left == 0 && is_drawn() &&
+        draw(LOCK_DIVISOR) == 0) {
         const uint64_t scale = draw(LOCK_SCALES);
         pause_locks_left = 1 + (uint32_t)draw(UINT64_C(1) << scale);
     }
@@ -174,6 +208,9 @@ void pause_at_breakpoint(ucontext_t *context)
     const uint64_t own_selection = selection;
     mark->has_fired = true;
     if (is_active() && selection == shm->pauses.selection && shm->running != 0) {
+        if (!is_rearmed && is_private(&context->uc_mcontext) && draw(PRIVATE_DIVISOR) != 0) {
+            return;
+        }
         const bool pauses = has_credit(BUCKET_DELAYS) &&
                             (is_rearmed || (is_drawn() && draw(spent_count + 1) < FIRST_HITS));
         shm->stalls.calls += pauses || !shm->pauses.is_anywhere;

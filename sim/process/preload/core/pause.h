@@ -14,9 +14,10 @@
 #include <stdint.h>
 #include <ucontext.h>
 
-/* The process has created a thread, or has mapped shared memory. Without either, a pause could do
- * no more than a stall after a system call. */
-void pause_allow(void);
+/* The process has created a thread, or has mapped writable shared memory. Without either, a pause
+ * could do no more than a stall after a system call. */
+void pause_on_thread(void);
+void pause_on_shared(uint64_t address, uint64_t size);
 /* Call it at the end of each counted system call. */
 void pause_after_call(void);
 /* A breakpoint of BREAKPOINT_PAUSE has fired. */

@@ -11,9 +11,11 @@
 #define LIBRARIES_BYTES   (1U << 20) /* each library may take a quarter of what is left of it */
 #define LIBRARY_BYTES_MIN (16U << 10)
 #define NEIGHBOR_BYTES    8192
+#define STARTUP_BYTES     512 /* of code that the compiler adds without unwind tables */
 #define ANY_SHARED        UINT64_MAX
 
-static const struct shm_code *bare_program; /* it has got no breakpoint, and is not reported yet */
+static const struct shm_code
+    *bare_program; /* it has few known functions, and is not reported yet */
 
 /* A pause in the caller of these libraries does as much, and has fewer places to choose from. Most
  * of them also select their code by the host's CPU. */
@@ -54,29 +56,26 @@ static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_w
     return walk->size != 0;
 }
 
-/* Sets a breakpoint on the instruction that contains `wanted`, or on those of ANY_SHARED. Returns
- * their number. */
-static uint32_t set_in_function(struct shm_code *code, const struct shm_function *function,
-                                uint64_t wanted)
+/* Sets a breakpoint on the instruction that contains `wanted`, or on those of ANY_SHARED. */
+static void set_in_function(struct shm_code *code, const struct shm_function *function,
+                            uint64_t wanted)
 {
     const uint64_t start = code->bias + function->address;
     const uint64_t end = start + function->size;
     struct arch_walk walk = {0};
     uint64_t at = start;
-    uint32_t count = 0;
     while (start >= code->start && end <= code->end && at < end && walk_at(code, at, &walk)) {
         at += walk.size;
     }
     if (at != end) {
-        return 0;
+        return;
     }
     walk = (struct arch_walk){0};
     for (at = start; at < end && walk_at(code, at, &walk); at += walk.size) {
         if (wanted == ANY_SHARED ? walk.is_shared : wanted - at < walk.size) {
-            count += breakpoint_set(code, at, BREAKPOINT_PAUSE);
+            (void)breakpoint_set(code, at, BREAKPOINT_PAUSE);
         }
     }
-    return count;
 }
 
 static void set_listed(struct shm_code *code, struct shm_functions functions)
@@ -90,19 +89,32 @@ static void set_listed(struct shm_code *code, struct shm_functions functions)
     for (struct shm_function function; count > 0 && shm_functions_next(&functions, &function);) {
         for (uint32_t i = 0; i < count; i++) {
             if (places[i]->offset - function.address < function.size) {
-                (void)set_in_function(code, &function, code->bias + places[i]->offset);
+                set_in_function(code, &function, code->bias + places[i]->offset);
             }
         }
     }
 }
 
-static uint64_t candidate_bytes(struct shm_functions functions)
+struct sizes {
+    uint64_t code_bytes;
+    uint64_t function_bytes;
+    uint64_t candidate_bytes;
+};
+
+static struct sizes measure(struct shm_functions functions)
 {
-    uint64_t bytes = 0;
-    for (struct shm_function function; shm_functions_next(&functions, &function);) {
-        bytes += is_candidate(&function) ? function.size : 0;
+    struct sizes sizes = {0};
+    for (uint32_t i = 0; i < functions.segment_count; i++) {
+        const Elf64_Phdr *segment = &functions.segments[i];
+        const bool is_code = segment->p_type == PT_LOAD && (segment->p_flags & PF_X) != 0;
+        /* Some linkers put the headers, the symbols and the constants into the same segment. */
+        sizes.code_bytes += is_code ? segment->p_filesz / (segment->p_offset == 0 ? 4 : 1) : 0;
     }
-    return bytes;
+    for (struct shm_function function; shm_functions_next(&functions, &function);) {
+        sizes.function_bytes += function.size;
+        sizes.candidate_bytes += is_candidate(&function) ? function.size : 0;
+    }
+    return sizes;
 }
 
 static uint64_t take_allowance(const struct shm_code *code, uint64_t wanted_bytes)
@@ -117,29 +129,28 @@ static uint64_t take_allowance(const struct shm_code *code, uint64_t wanted_byte
     return share_bytes > LIBRARY_BYTES_MIN ? share_bytes : LIBRARY_BYTES_MIN;
 }
 
-/* Returns the number of breakpoints. */
-static uint64_t set_selected(struct shm_code *code, struct shm_functions functions)
+static void set_selected(struct shm_code *code, struct shm_functions functions, uint64_t bytes)
 {
     const uint64_t salt = shm_random(&shm->stalls.rng);
-    const uint64_t bytes = candidate_bytes(functions);
     const uint64_t allowed_bytes = take_allowance(code, bytes);
-    uint64_t count = 0;
     for (struct shm_function function; bytes > 0 && shm_functions_next(&functions, &function);) {
         uint64_t state = salt + function.address / NEIGHBOR_BYTES;
         if (shm_random(&state) % bytes < allowed_bytes && is_candidate(&function)) {
-            count += set_in_function(code, &function, ANY_SHARED);
+            set_in_function(code, &function, ANY_SHARED);
         }
     }
-    return count;
 }
 
+/* Even a program without unwind tables has some for its startup code. */
 static void set_in_code(struct shm_code *code, struct shm_functions *functions)
 {
     set_listed(code, *functions);
     if (!shm->pauses.is_anywhere || (!code->is_program && is_system_library(code->name))) {
         return;
     }
-    if (set_selected(code, *functions) == 0 && code->is_program) {
+    const struct sizes sizes = measure(*functions);
+    set_selected(code, *functions, sizes.candidate_bytes);
+    if (code->is_program && 2 * sizes.function_bytes + STARTUP_BYTES < sizes.code_bytes) {
         bare_program = code;
     }
 }

@@ -5,7 +5,7 @@
 #ifndef SQUALL_PRELOAD_PAUSE_POINTS_H
 #define SQUALL_PRELOAD_PAUSE_POINTS_H
 
-/* Sets the breakpoints of BREAKPOINT_PAUSE in new code, and reports a program that gets none. */
+/* Sets the breakpoints of BREAKPOINT_PAUSE in new code, and reports a program that gets few. */
 void pause_points_update(void);
 
 #endif

@@ -126,7 +126,7 @@ long trap_clone(const struct trap_clone *request)
     shm->thread[request->slot].entry = entry_at(&start->context, ENTRY_NO_CALL);
     shm->thread[request->slot].thread_pointer = arch_thread_pointer(start->bases);
     if (request->is_thread) {
-        pause_allow();
+        pause_on_thread();
         thread_privates[request->slot].suspended = arch_prepare(&start->arch);
         return 0;
     }
