@@ -18,6 +18,7 @@
 #include "sim/search/ddmin.h"
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
+#include "sim/search/shrink_pauses.h"
 #include "sim/search/shrink_threshold.h"
 #include "sim/search/tree_edit.h"
 #include "sim/spec/outage_test.h"
@@ -482,6 +483,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     pin_all(shrink);
     unfold_outage(shrink); /* the times of random faults no longer depend on the key */
     drop_faults(shrink, 1);
+    shrink_pause_places(shrink);
     shrink_end(shrink); /* shorter runs speed up the remaining steps */
     report_progress(shrink, options, &last);
     for (uint32_t round = 0; round < ROUNDS && !shrink->trials.is_over; round++) {
@@ -508,6 +510,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
         NULL) { /* last, because it speeds up trials */
         is_needless(shrink, tree_edit_drop(&shrink->arena, shrink->tree, "seedsPerBoot"));
     }
+    shrink_pause_times(shrink);
 }
 
 /* Adds a comment of any number of lines. */

@@ -8,6 +8,7 @@
 #include "sim/cli/replay/replay_arguments.h"
 #include "sim/cli/replay/replay_failure.h"
 #include "sim/debug/breakpoint.h"
+#include "sim/host/program/pauses.h"
 #include "sim/spec/node_names.h"
 #include "sim/worker/crash/crash.h"
 
@@ -15,7 +16,7 @@
 
 #define NAMES_MAX 12 /* of nodes, in an error message */
 
-enum { KEY_PROCESS = 768, KEY_COMMAND };
+enum { KEY_PROCESS = 768, KEY_COMMAND, KEY_PAUSE };
 
 /* What the runs before gdb have shown. */
 struct findings {
@@ -27,6 +28,19 @@ struct findings {
 };
 
 /* -------------------------------------------------------------------------------------- options */
+
+static void check_pause(const struct replay_arguments *arguments, struct argp_state *state)
+{
+    if (!arguments->is_debugged) {
+        usage_error(state, MISTAKE_MISSING_PREREQUISITE, "--pause needs --gdb");
+    }
+    if (arguments->gdb.process != NULL || arguments->node != NULL || arguments->is_stopping ||
+        arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX) {
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--pause selects the moment and the process: omit --until, "
+                    "--stop-before-failure, --node and --process");
+    }
+}
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
@@ -48,7 +62,13 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         gdb->commands[gdb->command_count++] = argument;
         arguments->is_debugged = true;
         return 0;
+    case KEY_PAUSE:
+        gdb->pause = (uint32_t)parse_count(state, argument, UINT32_MAX);
+        return 0;
     case ARGP_KEY_END:
+        if (gdb->pause != 0) {
+            check_pause(arguments, state);
+        }
         if (gdb->process != NULL && !arguments->is_debugged) {
             usage_error(state, MISTAKE_MISSING_PREREQUISITE, "--process needs --gdb");
         }
@@ -63,6 +83,8 @@ static const struct argp_option options[] = {
      "with --gdb: the process of a real program (default: the one that fails, or the node's "
      "program)",
      0},
+    {"pause", KEY_PAUSE, "NUMBER", 0,
+     "with --gdb: stop in this pause of a thread, which the story of a race numbers", 0},
     {"gdb-command", KEY_COMMAND, "COMMAND", 0,
      "open gdb, and run this command first. It may be repeated. End with 'quit' in scripts", 0},
     {0},
@@ -210,6 +232,27 @@ static void aim_at_place(const struct failure_trace *run, struct replay_argument
     }
 }
 
+/* The thread is paused when the event in which it reached the place has ended. */
+static bool aim_at_pause(const struct failure_trace *run, struct replay_arguments *arguments,
+                         struct findings *found, struct err *err)
+{
+    struct replay_gdb *gdb = &arguments->gdb;
+    found->has_place = true;
+    survey(run, arguments, found);
+    const struct pause *pause = pauses_find(run->runner->world, gdb->pause);
+    if (pause == NULL) {
+        return err_input(err, MISTAKE_NO_MATCH,
+                         "the run has no pause %u; take the number from the story of this seed",
+                         gdb->pause);
+    }
+    (void)snprintf(gdb->pid, sizeof(gdb->pid), "%d", pause->thread.pid);
+    gdb->process = gdb->pid;
+    gdb->order.node = pause->node;
+    gdb->order.thread = pause->thread.tid;
+    gdb->moment = (struct disk_history_place){INT64_MAX, pause->event + 1};
+    return true;
+}
+
 /* False: the run has no failure, and no moment was given. */
 static bool aim(const struct failure_trace *run, struct replay_arguments *arguments,
                 struct findings *found)
@@ -282,8 +325,9 @@ int replay_gdb(const struct failure_trace *run, struct replay_arguments *argumen
     struct findings found = {.has_place = arguments->until_ns != INT64_MAX ||
                                           arguments->until_event != UINT64_MAX};
     struct err err = {0};
-    const bool is_aimed =
-        find_node(run->spec, arguments->node, &found.named, &err) && aim(run, arguments, &found);
+    const bool is_aimed = find_node(run->spec, arguments->node, &found.named, &err) &&
+                          (arguments->gdb.pause != 0 ? aim_at_pause(run, arguments, &found, &err)
+                                                     : aim(run, arguments, &found));
     crash_unwatch();
     runner_release(run->runner); /* it also ends the processes of real programs */
     if (is_aimed && runs_programs(run->spec, arguments->gdb.order.node)) {

@@ -19,11 +19,13 @@ struct replay_gdb {
     const char *process;
     const char *commands[REPLAY_GDB_COMMANDS + 1]; /* they end with NULL */
     uint32_t command_count;
+    uint32_t pause; /* of --pause; 0: none */
     /* The rest describes the replay that serves gdb. */
     bool is_prepared;
     struct debugger_order order;
     struct disk_history_place moment; /* of DEBUGGER_AT_CALL */
     uint64_t digest;                  /* of the run without gdb */
+    char pid[16];                     /* of the process that pauses */
     struct err err;
 };
 

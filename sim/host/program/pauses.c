@@ -39,6 +39,15 @@ bool pauses_is_named(struct sq_env *env, const struct pause *pause)
     return is_named;
 }
 
+const struct pause *pauses_find(struct world *world, uint64_t number)
+{
+    const struct pause *pause = pauses_log(world)->latest;
+    while (pause != NULL && pause->number != number) {
+        pause = pause->earlier;
+    }
+    return pause;
+}
+
 struct pause *pauses_find_open(struct sq_env *env, int32_t tid)
 {
     struct pause *pause = pauses_log(node_of(env)->world)->latest;

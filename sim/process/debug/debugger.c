@@ -228,14 +228,15 @@ static bool serve(struct server_stop stop)
     return action == SERVER_RESUMES;
 }
 
-/* The running thread, or else the main thread, or else any. */
+/* The running thread, or else that of the order or the main thread, or else any. */
 static uint32_t choose_thread(void)
 {
     const struct shm *shm = debugger.process->shm;
+    const int32_t tid = debugger.order.thread != 0 ? debugger.order.thread : debugger.server.pid;
     uint32_t chosen = tracee()->live;
     for (uint32_t slot = 0; slot < shm->threads && tracee()->live == SHM_THREADS; slot++) {
         if (threads_has(&tracee()->threads, slot) &&
-            (chosen == SHM_THREADS || shm->thread[slot].tid == debugger.server.pid)) {
+            (chosen == SHM_THREADS || shm->thread[slot].tid == tid)) {
             chosen = slot;
         }
     }

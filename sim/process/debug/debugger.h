@@ -21,6 +21,7 @@ struct debugger_order {
     enum debugger_trigger trigger;
     sq_node node;
     const char *process;         /* a name or a pid; NULL: the one that the trigger concerns */
+    int32_t thread;              /* the tid that gdb selects; 0: the default */
     const char *const *commands; /* for gdb; they end with NULL */
     /* Prints an error, and returns the exit status. */
     int (*fail)(const struct err *err);

@@ -29,6 +29,11 @@ static void add_frame(const struct stack_frame *frame, bool is_brief, struct tex
     }
 }
 
+void stack_text_add_frame(const struct stack_frame *frame, struct text *out)
+{
+    add_frame(frame, true, out);
+}
+
 /* The innermost frame of the program itself, which is more telling than those of libc. */
 static uint32_t find_own_frame(const struct stack_thread *thread, uint32_t first)
 {

@@ -12,6 +12,7 @@
 #include "sim/spec/judging.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/story/disk_cause_text.h"
+#include "sim/worker/story/pause_story.h"
 #include "sim/worker/story/recorder.h"
 #include "sim/worker/story/request_story.h"
 #include "sim/worker/story/role_lines.h"
@@ -59,22 +60,26 @@ static void trace_violation(const struct failure_trace *telling,
     struct recorder recorder;
     struct disk_survey survey;
     struct role_lines lines;
+    struct pause_story pauses;
     struct story whole;
     const bool is_surveyed = telling->spec->fault_count > 0 && symptom_is_possible(violation);
     char text[RESULT_NAME_SIZE + 16];
     focus_init(&focus, world, violation);
+    pause_story_choose(&pauses, world, &focus);
     story_init(&whole);
     telling->runner->cell = telling->cell; /* identifies a failure during the rerun */
     telling->runner->seed = telling->seed;
     world_reset(world, telling->spec, telling->seed, NULL);
     recorder_begin(&recorder, world, &whole, &focus);
     role_lines_begin(&lines, world, &focus);
+    pause_story_begin(&pauses, world);
     if (is_surveyed) {
         disk_survey_begin(&survey, world, NULL);
     }
     world_run(world, INT64_MAX, UINT64_MAX); /* the recorder ends it */
     recorder_end(&recorder, world);
     role_lines_end(&lines, &whole);
+    pause_story_end(&pauses, world, &whole);
     if (is_surveyed) {
         disk_survey_end(&survey);
         add_causes(telling, violation, &survey, search, &whole);
