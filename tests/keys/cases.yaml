@@ -382,7 +382,10 @@ contexts:
   - {keys: "faults[].newAddress", values: [true]}
   - {keys: "faults[].{command,runOn*}", switch: {"faults[].action": leave, "faults[].duration": null, "faults[].selector": {node: n1}}}
   - {keys: "faults[].runOn*", switch: {"faults[].command": add-member}, values: [{node: n3}]}
-  - keys: "faults[].maxDelay"
+  - keys: "faults[].{pauses,pauseAt}"
+    with: {system: {model: process, nodes: 1, options: {protocol: none, command: [sh, -c, "sleep 0.24; FIXED=1 ./pauses threads; exec sleep 9"]}}}
+  - {keys: "faults[].pauseAt", values: [pauses+0x1200]}
+  - keys: "faults[].{maxDelay,pauses,pauseAt}"
     switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
   - keys: "faults[].{size,headroom,outOfMemory}"
     switch: {"faults[].kind": StressChaos, "faults[].action": memory, "faults[].mode": all}

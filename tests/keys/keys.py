@@ -214,7 +214,8 @@ def prepare(directory: Path, programs: Path) -> None:
     root = HERE.parent.parent
     checker = ['-shared', '-fPIC', f'-I{root}/sim/include', f'{root}/models/example/late.c']
     plugin = [*checker[:-1], f'{root}/tests/plugins/two_bugs.c']
-    sources = {'node': [f'{HERE}/node.c'], 'late.so': checker, 'copy.so': checker, 'two_bugs.so': plugin}
+    sources = {'node': [f'{HERE}/node.c'], 'late.so': checker, 'copy.so': checker, 'two_bugs.so': plugin,
+               'pauses': ['-pthread', f'{root}/tests/process/pauses.c', '-ldl']}
     for name, flags in sources.items():
         subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-o', str(programs / name), *flags], check=True)
         (directory / name).symlink_to(programs / name)

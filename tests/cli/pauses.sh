@@ -1,0 +1,70 @@
+#!/bin/bash
+# Pauses inside computation (the fault `stall`), and how a race explains itself: tests/process/pauses.c.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+exec </dev/null
+
+source=$root/tests/process/pauses.c
+cc=("${CC:-cc}" -O1 -pthread)
+"${cc[@]}" -g -o pauses "$source" -ldl || exit 2
+"${cc[@]}" -s -shared -fPIC -Wl,-soname,libpauses.so -o libpauses.so "$source" -ldl || exit 2
+"${cc[@]}" -s -static -o static "$source" -ldl 2>/dev/null || exit 2
+"${cc[@]}" -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$source" -ldl || exit 2
+cp "$root/tests/process/pauses.yaml" .
+
+# run COMMAND [OPTION...]
+run()
+{
+    squall run pauses.yaml --allow-processes --jobs 1 --restart --recheck 50% --set "system.options.command=[$1]" "${@:2}"
+}
+fixed=(--set system.options.environment.FIXED=1)
+loses='all(.failures[].message; contains("an update is lost"))'
+interference='[claims("interference").topic]'
+
+# ---------------------------------------------------------------------------------------------- finding races
+for command in './pauses, threads' './pauses, processes' "./pauses, library, $PWD/libpauses.so" './static, threads' \
+    'sh, -c, exec ./pauses locks'; do
+    expect_outcome 1 "$loses" "$interference == []" -- run "$command"
+    expect 0 -- run "$command" "${fixed[@]}"
+done
+expect 0 -- run './pauses, threads' --set faults.stalls.pauses=false
+
+# Without a table of functions, only calls of locks pause.
+expect_outcome 1 "$loses" -- run './bare, locks'
+expect_outcome 0 "$interference == [\"no-pause-points\"]" -- run './bare, threads'
+
+expect 0 -- run './pauses, own-code' "${fixed[@]}" --set faults.stalls.at=0s --set faults.stalls.percent=10%
+
+# ---------------------------------------------------------------------------------------------- the keys
+check=(squall check pauses.yaml --allow-processes)
+for place in pauses pauses+12 +0x12 ./pauses+0x12 pauses+0xg; do
+    expect 2 @invalid-value -- "${check[@]}" --set "faults.stalls.pauseAt=$place"
+done
+expect 2 @conflicting-keys -- "${check[@]}" --set faults.stalls.pauseAt=pauses+0x12 --set faults.stalls.pauses=false
+expect_outcome 3 'claim("stalls").gap == "nothing-exposed"' -- run './pauses, threads' --set faults.stalls.pauseAt=other+0x1200
+
+# ---------------------------------------------------------------------------------------------- explanations
+expect 1 -- run './pauses, threads'
+expect 0 -- squall shrink out/pauses --allow-processes --jobs 1 --max-runs 150 --output shrunk.yaml
+place=$(grep -Eo 'pauses\+0x[0-9a-f]+' shrunk.yaml)
+holds 'shrink keeps one place' [ "$(wc -w <<<"$place")" -eq 1 ]
+line=$(grep -n '/\* the race \*/' "$source" | cut -d: -f1)
+replay=(squall replay shrunk.yaml --allow-processes)
+expect 1 "deposit at pauses.c:$line, at pauses\\+${place#*+}" 'work at pauses.c' -- "${replay[@]}"
+number=$(sed -n 's/.*--pause \([0-9]*\).*/\1/p' "$log")
+expect 2 @missing-prerequisite -- "${replay[@]}" --pause 1
+expect 2 @conflicting-options -- "${replay[@]}" --gdb --pause 1 --until 1ms
+expect 2 @no-match -- "${replay[@]}" --gdb --pause 100000
+
+# gdb would spend most of its time on the debug files of libc.
+export XDG_CONFIG_HOME=$work/config
+mkdir -p config/gdb
+echo 'set debug-file-directory' >config/gdb/gdbinit
+expect 1 "^#0 .*deposit .*pauses.c:$line" -- "${replay[@]}" --pause "$number" --gdb-command 'backtrace 1' --gdb-command continue
+
+# gdb's breakpoints and steps share instructions with squall's. The exit status would be 4 if they changed the run.
+expect 0 'already hit 90 times' -- squall replay pauses.yaml --allow-processes --seed 1 "${fixed[@]}" --until 0 \
+    --gdb-command 'tbreak work' --gdb-command 'break deposit' --gdb-command 'ignore 2 1000' --gdb-command continue \
+    --gdb-command 'stepi 40' --gdb-command continue --gdb-command 'info breakpoints'
+
+finish

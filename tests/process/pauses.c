@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Loses updates only if a thread stops between two instructions. Usage: pauses MODE [LIBRARY]. The
+ * variable FIXED repairs the races. The file is also the library that the mode `library` loads
+ * repeatedly.
+ */
+#include <dlfcn.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define WORKERS 3
+#define ROUNDS  30
+#define PAGE    4096
+
+typedef void deposit_function(volatile long *balance, bool is_fixed);
+deposit_function deposit;
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static deposit_function *chosen;
+static volatile long *account;
+static bool wants_fix;
+static volatile sig_atomic_t traps;
+
+static void require(bool condition, const char *what)
+{
+    if (!condition) {
+        puts(what);
+        exit(1);
+    }
+}
+
+void deposit(volatile long *balance, bool is_fixed)
+{
+    if (is_fixed) {
+        __atomic_add_fetch(balance, 1, __ATOMIC_SEQ_CST);
+    } else {
+        *balance = *balance + 1; /* the race */
+    }
+}
+
+static void deposit_with_lock(volatile long *balance, bool is_fixed)
+{
+    pthread_mutex_lock(&lock);
+    const long before = *balance;
+    if (!is_fixed) {
+        pthread_mutex_unlock(&lock);
+        pthread_mutex_lock(&lock);
+    }
+    *balance = before + 1;
+    pthread_mutex_unlock(&lock);
+}
+
+static void deposit_and_trap(volatile long *balance, bool is_fixed)
+{
+    __asm__ volatile("int3");
+    deposit(balance, is_fixed);
+}
+
+static void count_trap(int signal)
+{
+    __atomic_add_fetch(&traps, signal == SIGTRAP, __ATOMIC_SEQ_CST);
+}
+
+static void *work(void *unused)
+{
+    for (int round = 0; round < ROUNDS; round++) {
+        usleep(1000);
+        chosen(account, wants_fix);
+    }
+    return unused;
+}
+
+static void check_balance(void)
+{
+    require(*account == (long)WORKERS * ROUNDS, "an update is lost");
+    *account = 0;
+}
+
+static void run_threads(deposit_function *function)
+{
+    pthread_t threads[WORKERS];
+    chosen = function;
+    for (int i = 0; i < WORKERS; i++) {
+        require(pthread_create(&threads[i], NULL, work, NULL) == 0, "pthread_create");
+    }
+    for (int i = 0; i < WORKERS; i++) {
+        pthread_join(threads[i], NULL);
+    }
+    check_balance();
+}
+
+static void run_processes(void)
+{
+    int status = 0;
+    account = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    chosen = deposit;
+    for (int i = 0; i < WORKERS; i++) {
+        if (fork() == 0) {
+            work(NULL);
+            _exit(0);
+        }
+    }
+    while (wait(&status) > 0) {
+        require(status == 0, "a child has failed");
+    }
+    check_balance();
+}
+
+static void run_library(const char *path)
+{
+    const bool is_fixed = wants_fix;
+    for (int i = 0; i < 3; i++) {
+        deposit_function *function = NULL;
+        void *library = dlopen(path, RTLD_NOW);
+        require(library != NULL, "dlopen");
+        *(void **)&function = dlsym(library, "deposit");
+        wants_fix = is_fixed || i < 2; /* only code that has replaced other code has the race */
+        run_threads(function);
+        dlclose(library);
+    }
+}
+
+/* Breakpoints must leave the code unwritable, and must be gone when the program changes that. */
+static void run_with_own_code(void)
+{
+    static char before[PAGE];
+    char line[512];
+    char *page = (char *)((size_t)deposit / PAGE * PAGE);
+    memcpy(before, page, PAGE);
+    require(signal(SIGTRAP, count_trap) != SIG_ERR, "signal");
+    run_threads(deposit_and_trap);
+    require(traps == WORKERS * ROUNDS, "the program has missed its own traps");
+    require(memcmp(before, page, PAGE) != 0, "the code has no breakpoints");
+    FILE *maps = fopen("/proc/self/maps", "r");
+    while (maps != NULL && fgets(line, sizeof(line), maps) != NULL) {
+        require(strstr(line, " rwx") == NULL, "code is writable");
+    }
+    require(maps != NULL && fclose(maps) == 0, "/proc/self/maps");
+    require(mprotect(page, PAGE, PROT_READ | PROT_WRITE | PROT_EXEC) == 0, "mprotect");
+    require(memcmp(before, page, PAGE) == 0, "writable code has breakpoints");
+}
+
+int main(int argc, char **argv)
+{
+    static long balance;
+    const char *mode = argc > 1 ? argv[1] : "";
+    account = &balance;
+    wants_fix = getenv("FIXED") != NULL;
+    if (strcmp(mode, "threads") == 0) {
+        run_threads(deposit);
+    } else if (strcmp(mode, "locks") == 0) {
+        run_threads(deposit_with_lock);
+    } else if (strcmp(mode, "processes") == 0) {
+        run_processes();
+    } else if (strcmp(mode, "library") == 0 && argc > 2) {
+        run_library(argv[2]);
+    } else {
+        run_with_own_code();
+    }
+    return 0;
+}
