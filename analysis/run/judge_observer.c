@@ -233,6 +233,20 @@ static bool lists_released_form(const struct run_spec *spec, const struct signat
     return false;
 }
 
+/* A sanitizer's report precedes the exit that it causes, and only the exit has a released form. */
+static void withdraw_violation(struct vec *violations, const struct signature *signature)
+{
+    struct result_violation *items = violations->items;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < violations->count; i++) {
+        if (strcmp(items[i].signature.text, signature->text) != 0 ||
+            items[i].signature.released[0] != '\0') {
+            items[count++] = items[i];
+        }
+    }
+    violations->count = count;
+}
+
 /* A failure keeps its released signature in a scenario that lists it. Everything that reads the
  * results then agrees with the scenario. */
 static void choose_signature(struct judge *judge, struct judge_finding *finding, const char *alias)
@@ -244,6 +258,7 @@ static void choose_signature(struct judge *judge, struct judge_finding *finding,
     struct judge_finding released = *finding;
     memcpy(released.signature.text, finding->signature.released, SIGNATURE_SIZE);
     if (judge_is_accepted(judge, &released, alias) || !judge_is_accepted(judge, finding, alias)) {
+        withdraw_violation(&judge->violations, &finding->signature);
         *finding = released;
     }
 }

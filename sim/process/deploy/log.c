@@ -5,11 +5,14 @@
 #include "sim/process/deploy/operate.h"
 #include "sim/process/deploy/ready.h"
 #include "sim/process/deploy/roles.h"
+#include "sim/process/deploy/sanitizer_report.h"
 #include "sim/base/json.h"
+#include "sim/base/units.h"
 #include "sim/host/program/assertions.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/blame.h"
+#include "sim/process/host/memory.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -19,6 +22,7 @@
 #define KEPT_SIZE      256
 #define LOG_ASSERTIONS (UINT64_C(1) << 63) /* in the ID of a source */
 #define INDENT         "\n    "
+#define REPORT_END_NS  (100 * NS_PER_MS) /* a sanitizer ends the program within this time */
 
 /* A stream with an incomplete line. */
 struct source {
@@ -33,6 +37,10 @@ struct log {
     char last[KEPT_LINES][KEPT_SIZE];
     struct fatal_line fatal;
     struct uncaught_line uncaught;
+    struct sanitizer_report report;
+    bool has_report;         /* it has violated process.runs */
+    uint64_t sanitizer_kept; /* `kept` after the latest line of a sanitizer */
+    sq_time sanitizer_time;
 };
 
 /* The text is valid until the next call. */
@@ -175,6 +183,31 @@ static void on_line(struct process *process, void *context, const char *line)
     log_checks_read_line(process, line);
 }
 
+/* A fault may have exhausted the memory, which is no bug. */
+static void fail_for_report(struct process *process)
+{
+    struct log *log = process->log;
+    char text[SANITIZER_QUOTE_SIZE + 96];
+    log->has_report =
+        !sanitizer_report_is_out_of_memory(&log->report) || !memory_was_exhausted(process);
+    if (log->has_report) {
+        (void)snprintf(text, sizeof(text), "%.64s has a report of %s", process->env->name,
+                       log->report.quote);
+        program_violate(process->env, text, log->report.signature);
+    }
+}
+
+static void on_sanitizer_line(struct process *process, void *context, const char *line)
+{
+    struct log *log = process->log;
+    on_line(process, context, line);
+    log->sanitizer_kept = log->kept;
+    log->sanitizer_time = program_now(process->env);
+    if (line[0] != '\0' && sanitizer_report_read(&log->report, line)) {
+        fail_for_report(process);
+    }
+}
+
 static void on_assertion(struct process *process, void *context, const char *line)
 {
     (void)context;
@@ -222,6 +255,9 @@ void log_write(struct process *process, struct shm_writer writer, bool is_assert
         **link = (struct source){.key = source,
                                  .splitter = {.on_line = is_assertions ? on_assertion : on_line,
                                               .is_checked = !is_assertions}};
+        if ((writer.description & SHM_WRITER_SANITIZER) != 0) {
+            (*link)->splitter.on_line = on_sanitizer_line;
+        }
     }
     log_split(process, &(*link)->splitter, data, size);
     if ((*link)->splitter.size == 0) {
@@ -247,6 +283,10 @@ void log_end(struct process *process)
     for (; source != NULL; source = source->next) {
         log_split_abandon(process, &source->splitter);
     }
+    if (process->log != NULL && program_is_observed(process->env) &&
+        sanitizer_report_end(&process->log->report)) {
+        fail_for_report(process);
+    }
 }
 
 const char *log_last_line(const struct process *process)
@@ -262,16 +302,29 @@ const char *log_fatal_line(const struct process *process)
                                 : fatal_line_of(&process->log->fatal, program_now(process->env));
 }
 
+/* Any other signal than SIGABRT interrupts a program after any line. */
+static bool has_given_up(const struct process *process)
+{
+    const int status = process->end_status;
+    return process->log != NULL && process->has_status &&
+           (WIFEXITED(status) ? WEXITSTATUS(status) != 0 : WTERMSIG(status) == SIGABRT);
+}
+
 const char *log_uncaught_line(const struct process *process)
 {
     const struct log *log = process->log;
-    const int status = process->end_status;
-    /* Any other signal interrupts a program after any line. */
-    if (log == NULL || !process->has_status ||
-        (WIFEXITED(status) ? WEXITSTATUS(status) == 0 : WTERMSIG(status) != SIGABRT)) {
-        return NULL;
-    }
-    return uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env));
+    return has_given_up(process)
+               ? uncaught_line_of(&log->uncaught, &log->fatal, program_now(process->env))
+               : NULL;
+}
+
+const struct signature *log_fatal_report(const struct process *process)
+{
+    const struct log *log = process->log;
+    return has_given_up(process) && log->has_report && log->sanitizer_kept == log->kept &&
+                   program_now(process->env) - log->sanitizer_time <= REPORT_END_NS
+               ? &log->report.signature
+               : NULL;
 }
 
 void log_last_lines(const struct process *process, char *text, size_t room)

@@ -44,6 +44,8 @@ const char *log_fatal_line(const struct process *process);
 /* The error that a language runtime has reported before the program's end, or NULL. It takes
  * precedence over log_fatal_line. */
 const char *log_uncaught_line(const struct process *process);
+/* The signature of the sanitizer's report for which the program has ended, or NULL. */
+const struct signature *log_fatal_report(const struct process *process);
 /* Writes as many of the last 10 nonempty lines as fit, each after a line break and an indent. */
 void log_last_lines(const struct process *process, char *text, size_t room);
 

@@ -181,7 +181,14 @@ static struct signature sign_exit(struct process *process)
     program.error = log_fatal_line(process);
     program.uncaught = log_uncaught_line(process);
     program.last_line = log_last_line(process);
-    return signature_of_program(&program);
+    const struct signature own = signature_of_program(&program);
+    const struct signature *report = log_fatal_report(process);
+    if (report == NULL) {
+        return own;
+    }
+    struct signature signature = *report; /* the report and the exit are one failure */
+    memcpy(signature.released, own.text, sizeof(signature.released));
+    return signature;
 }
 
 /* Only a job gets another try after a crash. */

@@ -33,6 +33,10 @@ static const struct {
          false},
     [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
     [REFUSAL_DEVICE] = {"the device", NULL, false},
+    [REFUSAL_LEAK_CHECK] = {NULL,
+                            "memory leaks are not checked, because that needs ptrace. Set "
+                            "ASAN_OPTIONS=detect_leaks=0 to remove this note",
+                            false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
@@ -152,6 +156,11 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         _Static_assert(SHM_THREADS == 256 && SHM_PROCESSES == 128, "messages state the limits");
         env->trace->log(env, PROGRAM_REFUSED "the call %s (too many threads or processes)", call);
         program_reach_thread_limit(env);
+        return;
+    }
+    if (reason == REFUSAL_LEAK_CHECK) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "LeakSanitizer's leak check",
+                         refusals[reason].reason);
         return;
     }
     if (reason == REFUSAL_ENTROPY) {

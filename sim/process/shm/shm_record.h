@@ -62,9 +62,13 @@ enum shm_refusal {
     REFUSAL_ENTROPY,   /* no call has failed: a file has a random number instruction */
     REFUSAL_NO_EFFECT, /* the call has succeeded, but a part of it is not simulated */
     REFUSAL_THREAD_LIMIT,
-    REFUSAL_DEVICE, /* a name in /dev that does not exist */
+    REFUSAL_DEVICE,     /* a name in /dev that does not exist */
+    REFUSAL_LEAK_CHECK, /* no call has failed: LeakSanitizer is turned off */
     REFUSAL_COUNT,
 };
+
+/* A bit of shm_writer.description: the text is from a sanitizer's runtime. */
+#define SHM_WRITER_SANITIZER (UINT32_C(1) << 30)
 
 /* The process and the description that wrote some text. */
 struct shm_writer {

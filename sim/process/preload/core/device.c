@@ -3,7 +3,8 @@
  * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
  * and consoles, which connect standard streams to squall. The `object` of an input is its socket.
  * The `state` of a spawned process's output is its pid and the number of the stream. A log whose
- * state[1] is 1 is the file of assertions. A /dev/zero whose state[0] is 1 is /dev/full. */
+ * state[1] is 1 is the file of assertions, and one whose state[0] is 1 is that of a sanitizer. A
+ * /dev/zero whose state[0] is 1 is /dev/full. */
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/queue.h"
 
@@ -54,8 +55,9 @@ static long write_zero_device(struct shm_description *description, const struct 
 /* The header for text that is written to a log or a console. */
 static struct shm_record record_of(const struct shm_description *description)
 {
-    const struct shm_writer writer = {own_process()->pid, fd_index(description)};
+    struct shm_writer writer = {own_process()->pid, fd_index(description)};
     if (description->kind == FD_LOG) {
+        writer.description |= description->state[0] != 0 ? SHM_WRITER_SANITIZER : 0;
         return (struct shm_record){.kind = RECORD_LOG, .log = {writer, description->state[1] != 0}};
     }
     SHM_ASSERT(description->kind == FD_CONSOLE || description->kind == FD_TERMINAL);

@@ -21,6 +21,7 @@ enum wrapped {
 typedef int lock_function(void *lock);
 typedef int mallctl_function(const char *name, void *old, size_t *old_size, void *new, size_t size);
 
+struct interpose_found interpose_found;
 static uintptr_t originals[WRAPPED_COUNT];
 
 /* ------------------------------------------------------------------------------------ wrappers */
@@ -192,6 +193,10 @@ void interpose_library(uintptr_t base)
     wrap(&library, WRAPPED_READ_LOCK, "pthread_rwlock_rdlock", (uintptr_t)lock_for_reading);
     wrap(&library, WRAPPED_WRITE_LOCK, "pthread_rwlock_wrlock", (uintptr_t)lock_for_writing);
     wrap(&library, WRAPPED_MALLCTL, "mallctl", (uintptr_t)control_jemalloc);
+    interpose_found.has_sanitizer |=
+        find_function(&library, "__sanitizer_set_report_path", NULL) != NULL;
+    interpose_found.has_leak_checker |=
+        find_function(&library, "__lsan_do_leak_check", NULL) != NULL;
     if (find_function(&library, "__errno_location", NULL) != NULL) { /* libc is never unloaded */
         arch_patch_add_object(base, library.segments, library.segment_count);
     }

@@ -162,6 +162,11 @@ void entropy_replace(const long *arg);
 void entropy_report(long descriptor);
 /* Call it for each library before it is relocated. It faults if the library is damaged. */
 void interpose_library(uintptr_t base);
+/* What those libraries contain. */
+extern struct interpose_found {
+    bool has_sanitizer;
+    bool has_leak_checker;
+} interpose_found;
 /* True while glibc's dynamic linker has made all system calls of the program. These calls depend on
  * the installed libraries, so they are not counted or traced. */
 extern bool linker_is_starting;

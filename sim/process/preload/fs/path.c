@@ -4,6 +4,7 @@
  * directory and the umask of each process. */
 #include "sim/process/preload/fs/exec.h"
 #include "sim/process/preload/fs/host_root.h"
+#include "sim/process/preload/fs/sanitizer_options.h"
 
 #include <fcntl.h>
 
@@ -340,6 +341,10 @@ static bool is_device(const char *name)
 
 long path_call(struct path *path, enum mount_op op, const struct fs_call *call)
 {
+    if (op == MOUNT_OPEN && sanitizer_options_is_log(path->given)) {
+        return fd_open(
+            &(struct shm_description){.kind = FD_LOG, .flags = call->flags, .state = {1}});
+    }
     for (uint32_t hop = 0; hop < HOPS_MAX; hop++) {
         if (changes_target(call)) {
             offer_upper(path);

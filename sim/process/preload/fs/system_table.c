@@ -8,6 +8,7 @@
 #include "sim/process/preload/core/stores.h"
 #include "sim/process/preload/core/sysinfo.h"
 #include "sim/process/preload/fs/host_root.h"
+#include "sim/process/preload/fs/sanitizer_options.h"
 #include "sim/process/preload/fs/system_mounts.h"
 #include "sim/process/preload/fs/system_sockets.h"
 
@@ -484,6 +485,9 @@ static void write_environment(struct system_text *text)
     long ends[2] = {0, 0}; /* of the last two variables */
     if (shm->process[text->process].state != PROCESS_LIVE) {
         return;
+    }
+    if (text->process == process_self()) {
+        sanitizer_options_write(text);
     }
     task_publish_title();
     stpcpy(task_real_directory(text->process, data), "environ");
