@@ -17,6 +17,7 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/cli/open_bundle.h"
+#include "sim/cli/run_coverage.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/versions.h"
@@ -59,7 +60,8 @@ enum {
     KEY_SHARD,
     KEY_RECORD_ONLY,
     KEY_UNTIL_PRECISE,
-    KEY_DETAILS
+    KEY_DETAILS,
+    KEY_COVERAGE
 };
 
 static const struct argp_option options[] = {
@@ -76,6 +78,9 @@ static const struct argp_option options[] = {
      "run this percentage of the seeds twice to check determinism (default 5%)", 0},
     {"keep-series", KEY_SERIES, "failing|all|none", 0,
      "runs whose time series are kept (default failing, and the first seeds)", 0},
+    {"coverage", KEY_COVERAGE, NULL, 0,
+     "list the programs' unreached functions, and keep the files of gcov and Go; implies --restart",
+     0},
     {"out", 'o', "DIR", 0, "directory for results.sqlite (default out/NAME)", 0},
     {"quick", KEY_QUICK, NULL, 0, "run only the first ten seeds", 0},
     {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "skip the seeds of " CORPUS_FILE, 0},
@@ -102,6 +107,8 @@ struct arguments {
     uint64_t fail_fast;
     uint64_t runs_min;
     bool is_restart;
+    bool is_resume;
+    bool has_coverage;
     bool is_quick;
     bool has_no_regressions;
     bool is_quiet;
@@ -180,6 +187,10 @@ static void check_arguments(struct argp_state *state, const struct arguments *ar
                     "--until-precise needs --shard: a campaign without shards already stops "
                     "when it is precise enough");
     }
+    if (arguments->has_coverage && (arguments->is_resume || arguments->is_until_precise)) {
+        usage_error(state, MISTAKE_CONFLICTING_OPTIONS,
+                    "--coverage runs all seeds again, so it excludes --resume and --until-precise");
+    }
     if (arguments->is_quiet && arguments->has_details) {
         usage_error(state, MISTAKE_CONFLICTING_OPTIONS, "give only one of --quiet and --details");
     }
@@ -211,6 +222,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     case KEY_RESTART:
     case KEY_RESUME:
         arguments->is_restart = key == KEY_RESTART;
+        arguments->is_resume = key == KEY_RESUME;
+        return 0;
+    case KEY_COVERAGE:
+        arguments->has_coverage = true;
         return 0;
     case KEY_RECHECK:
         arguments->recheck = parse_percent(state, argument);
@@ -443,10 +458,12 @@ static void suggest_shared_boots(const struct ended *ended, FILE *out)
 }
 
 /* Says what there is, and where. */
-static void print_end(const struct ended *ended, const struct outcome *outcome)
+static void print_end(const struct ended *ended, const struct outcome *outcome,
+                      const char *coverage)
 {
     FILE *out = ended->arguments->outputs.text;
     print_missing(ended->campaign, outcome->missing, ended->arguments, ended->plan, out);
+    fputs(coverage, out);
     if (ended->arguments->is_record_only) {
         fprintf(out, "%s%s: %lld %s recorded in %s (exit %d)\n",
                 ended->arguments->is_quiet ? "" : "  ", ended->plan->name, (long long)outcome->runs,
@@ -484,14 +501,17 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         folder->results, plan,      entry->has_baseline ? &entry->baseline : NULL,
         &campaign,       arguments, folder->path,
         entry->out};
+    const char *coverage = "";
     if ((arguments->is_until_precise && !rounds_find(plan, arguments->out, &asked.ends, err)) ||
-        !campaign_run(folder->results, plan, &asked, &campaign, err) ||
+        (arguments->has_coverage
+             ? (coverage = run_coverage(folder, plan, &asked, &campaign, err)) == NULL
+             : !campaign_run(folder->results, plan, &asked, &campaign, err)) ||
         (arguments->shard.of == 0 &&
          !freshness_record_directory(folder->results, folder->name, err)) ||
         !conclude(&ended, &entry->outcome, err)) {
         return false;
     }
-    print_end(&ended, &entry->outcome);
+    print_end(&ended, &entry->outcome, coverage);
     return true;
 }
 
@@ -507,33 +527,6 @@ static const char *place_results(struct entry *entry, const struct arguments *ar
                : arena_printf(&plan->arena, "%s/shard-%u-of-%u", usual, shard->index, shard->of);
 }
 
-/* The versions of the code that a group runs, as "NAME VERSION, NAME VERSION". */
-static void versions_of(const struct spec_group *group, struct text *versions)
-{
-    programs_add_versions(group, versions);
-    text_add(versions, versions->length == 0 ? group->model->version : "");
-}
-
-/* The distinct versions in all configurations. The text belongs to the plan. */
-static const char *tested_versions(struct plan *plan)
-{
-    const char *all = "";
-    for (uint32_t cell = 0; cell < plan->cell_count; cell++) {
-        const struct run_spec *spec = &plan->cells[cell].spec;
-        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
-            struct text versions;
-            text_init(&versions);
-            versions_of(at.part, &versions);
-            if (strstr(all, text_of(&versions)) == NULL) {
-                all = arena_printf(&plan->arena, "%s%s%s", all, all[0] != '\0' ? ", " : "",
-                                   text_of(&versions));
-            }
-            text_release(&versions);
-        }
-    }
-    return all;
-}
-
 /* An expectation may apply only to some versions of the code under test. A scenario is skipped only
  * if another version is known to be in use. */
 static bool is_skipped(struct entry *entry, FILE *out)
@@ -543,7 +536,7 @@ static bool is_skipped(struct entry *entry, FILE *out)
     if (declared == NULL) {
         return false;
     }
-    const char *versions = tested_versions(plan);
+    const char *versions = programs_tested_versions(plan);
     const enum versions_result result = versions_compare(versions, declared);
     if (result == VERSIONS_UNKNOWN) {
         diagnostics_warn(MISTAKE_UNKNOWN_LIBRARY,
@@ -575,7 +568,8 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
     }
     struct folder folder;
     entry->out = place_results(entry, arguments);
-    const struct folder_options place = {entry->out, plan->name, arguments->is_restart};
+    const struct folder_options place = {entry->out, plan->name,
+                                         arguments->is_restart || arguments->has_coverage};
     struct err err = {0};
     struct outcome *outcome = &entry->outcome;
     outcome_release(outcome); /* it says that the scenario was not run */

@@ -4,6 +4,7 @@
  * catalog refuses its name. Stored results of programs are still read with it. */
 #include "models/models.h"
 #include "sim/process/debug/debugger.h"
+#include "sim/process/host/coverage/coverage.h"
 #include "sim/base/mistakes.h"
 #include "sim/host/program/snapshot.h"
 #include "sim/image/run_bundle.h"
@@ -107,6 +108,18 @@ void models_meter_release(struct sq_env *env, void *count)
 const struct meter_totals *models_meter_read(const struct sq_env *env)
 {
     (void)env;
+    abort();
+}
+
+bool coverage_begin(const char *directory, struct err *err)
+{
+    (void)directory, (void)err;
+    abort();
+}
+
+bool coverage_end(struct text *summary, struct err *err)
+{
+    (void)summary, (void)err;
     abort();
 }
 

@@ -89,7 +89,7 @@ PARTS = {
     'deploy/': ['shm/', 'host/'],
     'protocol/': ['shm/', 'host/', 'deploy/'],
     'model.c': ['shm/', 'arch/', 'host/', 'deploy/', 'protocol/'],
-    'omitted.c': ['debug/'],
+    'omitted.c': ['debug/', 'host/'],
     'voidstar/': ['arch/'],
     'loader/': ['shm/', 'arch/'],
     'preload/core/': ['shm/', 'arch/', 'loader/'],

@@ -98,6 +98,8 @@ void fs_on_failed_exit(struct sq_env *env);
  * node crashes. */
 void fs_unmount(struct sq_env *env);
 int64_t fs_call(struct sq_env *env, const struct fs_call *call);
+/* Copies the start of an open file without any effect on the run, and returns the file's size. */
+size_t fs_peek(struct sq_env *env, uint32_t file, void *data, size_t size);
 
 /* A number that lasts as long as the files in memory do. It becomes `fresh` at the first call after
  * a power loss. */

@@ -5,6 +5,7 @@
 #include "sim/host/fs/fs.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/blame.h"
+#include "sim/process/host/coverage/counter_files.h"
 #include "sim/process/host/process.h"
 
 #include <fcntl.h>
@@ -146,6 +147,9 @@ static void serve(struct process *process, uint32_t thread)
     call.data = is_staged ? process->staged[thread] : disk->data;
     process->disk_thread = thread;
     disk->result = fs_call(process->env, &call);
+    if (call.op == FS_OPEN && disk->result > 0) {
+        counter_files_on_open(process, &call, (uint32_t)disk->result);
+    }
     drop_stage(process, thread);
 }
 
@@ -168,6 +172,7 @@ static void answer(struct sq_env *env, void *argument)
     SHM_ASSERT(thread->awaits_disk != 0);
     reference(env, &disk->call, FS_CLOSE);
     if (thread->state == THREAD_FREE && disk->call.op == FS_OPEN && disk->result > 0) {
+        counter_files_on_close(process, (uint32_t)disk->result);
         fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = (uint32_t)disk->result});
     }
     thread->awaits_disk = 0;
@@ -202,6 +207,9 @@ void disk_record(struct process *process, const struct shm_record *record, const
         return;
     case RECORD_DISK_NOTICE:
         SHM_ASSERT(!fs_may_block(record->notice.op));
+        if (record->notice.op == FS_CLOSE) {
+            counter_files_on_close(process, record->notice.file);
+        }
         fs_call(process->env, &(struct fs_call){.op = record->notice.op,
                                                 .file = record->notice.file,
                                                 .process = record->notice.pid,

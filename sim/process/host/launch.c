@@ -8,6 +8,7 @@
 #include "sim/base/host_view.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/container.h"
+#include "sim/process/host/coverage/hits.h"
 #include "sim/process/host/cpu_pin.h"
 #include "sim/process/host/process.h"
 #include "sim/process/host/requires.h"
@@ -425,6 +426,7 @@ void launch_begin(struct process *process)
     _Static_assert(sizeof(shm->host_root) > HOST_VIEW_ROOT_MAX, "the root is never cut");
     (void)snprintf(shm->host_root, sizeof(shm->host_root), "%s", host_view_root());
     fill_shm(process, shm);
+    coverage_hits_begin(process);
 }
 
 /* Creates the real process for a slot. It loads the program and waits for the turn. */

@@ -61,14 +61,15 @@ struct process {
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
-    void *protocol_state;           /* owned by the protocol; NULL at boot */
-    struct connection *connections; /* of the clients; NULL until the first one is needed */
-    struct log *log;                /* NULL until the first output */
-    struct shell *shells;           /* a list of the running shell commands */
-    struct health *health;          /* NULL: the node has no health check */
-    struct ready *ready;            /* NULL: this start need not become ready */
-    struct crash *crash;            /* NULL: no process has crashed (inspect.c) */
-    struct blame *blame;            /* NULL until the first refusal */
+    void *protocol_state;               /* owned by the protocol; NULL at boot */
+    struct connection *connections;     /* of the clients; NULL until the first one is needed */
+    struct log *log;                    /* NULL until the first output */
+    struct shell *shells;               /* a list of the running shell commands */
+    struct health *health;              /* NULL: the node has no health check */
+    struct ready *ready;                /* NULL: this start need not become ready */
+    struct crash *crash;                /* NULL: no process has crashed (inspect.c) */
+    struct blame *blame;                /* NULL until the first refusal */
+    struct counter_file *counter_files; /* a list of the open files of gcov and Go */
     struct operator_stalls *stalls;
     struct program_memory *memory;
     struct shm_record_ended ended; /* the latest RECORD_ENDED */

@@ -9,6 +9,7 @@
 #include "sim/process/host/process.h"
 #include "sim/process/host/children.h"
 #include "sim/process/host/compute.h"
+#include "sim/process/host/coverage/hits.h"
 #include "sim/process/host/net/dns.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
@@ -164,16 +165,20 @@ static bool sample_thread(struct shm *shm)
     return false;
 }
 
-/* False: a program still has the turn. One that crashes wakes squall without returning it. */
+/* False: a program still has the turn. One that crashes or shows its code wakes squall without
+ * returning it. */
 static bool take_turn(struct process *process)
 {
     struct shm *shm = process->shm;
     while (shm_take(&shm->squall)) {
-        if (shm->crash.signal == 0) {
+        if (shm->crash.signal != 0) {
+            inspect_crash(process);
+            shm->crash.signal = 0;
+        } else if (shm->coverage.header != 0) {
+            coverage_hits_answer(process);
+        } else {
             return true;
         }
-        inspect_crash(process);
-        shm->crash.signal = 0;
         threads_resume(shm);
     }
     return false;

@@ -10,6 +10,7 @@
 
 #include "sim/process/shm/shm_compute.h"
 #include "sim/process/shm/shm_container.h"
+#include "sim/process/shm/shm_coverage.h"
 #include "sim/process/shm/shm_debug.h"
 #include "sim/process/shm/shm_dns.h"
 #include "sim/process/shm/shm_file.h"
@@ -129,6 +130,7 @@ struct shm {
     char host_root[256]; /* of a bundle's files; "": the host's own root */
     struct shm_assertion assertion;
     struct shm_crash crash;
+    struct shm_coverage coverage;
     uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */
     bool is_file_limit_own; /* the scenario has not chosen it */
     bool lacks_files;       /* that limit, or a full table, has refused a descriptor or a socket */

@@ -284,3 +284,29 @@ const char *programs_find_other(const char *path, struct arena *arena)
     }
     return "";
 }
+
+/* The versions of the code that a group runs, as "NAME VERSION, NAME VERSION". */
+static void versions_of(const struct spec_group *group, struct text *versions)
+{
+    programs_add_versions(group, versions);
+    text_add(versions, versions->length == 0 ? group->model->version : "");
+}
+
+const char *programs_tested_versions(struct plan *plan)
+{
+    const char *all = "";
+    for (uint32_t cell = 0; cell < plan->cell_count; cell++) {
+        const struct run_spec *spec = &plan->cells[cell].spec;
+        for (struct spec_parts at = {.spec = spec}; spec_next_part(&at);) {
+            struct text versions;
+            text_init(&versions);
+            versions_of(at.part, &versions);
+            if (strstr(all, text_of(&versions)) == NULL) {
+                all = arena_printf(&plan->arena, "%s%s%s", all, all[0] != '\0' ? ", " : "",
+                                   text_of(&versions));
+            }
+            text_release(&versions);
+        }
+    }
+    return all;
+}

@@ -25,6 +25,8 @@ bool programs_check(const struct run_spec *spec, struct diag *diag);
 /* Appends "NAME VERSION" for each requirement whose upstream version is known, after ", " unless
  * the text is empty. NAME is the last component of the key in `requires`. */
 void programs_add_versions(const struct spec_group *group, struct text *text);
+/* The distinct versions in all configurations. The text belongs to the plan. */
+const char *programs_tested_versions(struct plan *plan);
 /* Sets `matches_programs` in the scenario's known bugs. Warns of an entry that names a program
  * whose version is unknown. Such an entry does not apply. */
 void programs_match_known(const struct run_spec *spec, struct diag *diag);

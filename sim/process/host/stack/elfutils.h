@@ -13,7 +13,10 @@
 #define ELFUTILS_FUNCTIONS(X)                                                                      \
     X(dwarf_addrdie)                                                                               \
     X(dwarf_attr_integrate)                                                                        \
+    X(dwarf_begin_elf)                                                                             \
     X(dwarf_child)                                                                                 \
+    X(dwarf_cu_die)                                                                                \
+    X(dwarf_end)                                                                                   \
     X(dwarf_filesrc)                                                                               \
     X(dwarf_formstring)                                                                            \
     X(dwarf_formudata)                                                                             \
@@ -24,6 +27,7 @@
     X(dwarf_linesrc)                                                                               \
     X(dwarf_nextcu)                                                                                \
     X(dwarf_offdie)                                                                                \
+    X(dwarf_ranges)                                                                                \
     X(dwarf_siblingof)                                                                             \
     X(dwarf_tag)                                                                                   \
     X(dwfl_attach_state)                                                                           \
@@ -38,7 +42,9 @@
     X(dwfl_report_end)                                                                             \
     X(dwfl_report_module)                                                                          \
     X(dwfl_thread_state_registers)                                                                 \
-    X(elf_memory)
+    X(elf_end)                                                                                     \
+    X(elf_memory)                                                                                  \
+    X(elf_version)
 
 extern struct elfutils {
 #define ELFUTILS_MEMBER(name) __typeof__(name) *(name);

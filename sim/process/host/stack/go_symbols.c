@@ -6,13 +6,9 @@
 #include <elf.h>
 #include <string.h>
 
-#define MAGIC_1_18 0xfffffff0U
-#define MAGIC_1_20 0xfffffff1U
-
-struct bytes {
-    const char *data;
-    uint64_t size;
-};
+#define MAGIC_1_18    0xfffffff0U
+#define MAGIC_1_20    0xfffffff1U
+#define LIST_INLINING 2 /* PCDATA_InlTreeIndex */
 
 /* The last five members are offsets from its start. */
 struct header {
@@ -41,7 +37,7 @@ struct function {
 };
 
 /* Bytes outside the range read as 0. */
-static void read_at(struct bytes bytes, uint64_t offset, void *out, size_t size)
+static void read_at(struct go_bytes bytes, uint64_t offset, void *out, size_t size)
 {
     memset(out, 0, size);
     if (offset <= bytes.size && size <= bytes.size - offset) {
@@ -49,14 +45,14 @@ static void read_at(struct bytes bytes, uint64_t offset, void *out, size_t size)
     }
 }
 
-static uint32_t word_at(struct bytes bytes, uint64_t offset)
+static uint32_t word_at(struct go_bytes bytes, uint64_t offset)
 {
     uint32_t word = 0;
     read_at(bytes, offset, &word, sizeof(word));
     return word;
 }
 
-static const char *text_at(struct bytes bytes, uint64_t offset)
+static const char *text_at(struct go_bytes bytes, uint64_t offset)
 {
     return offset < bytes.size && memchr(bytes.data + offset, '\0', bytes.size - offset) != NULL
                ? bytes.data + offset
@@ -65,7 +61,7 @@ static const char *text_at(struct bytes bytes, uint64_t offset)
 
 /* A zeroed header if there is none. The name of a section may have a prefix, such as .data.rel.ro.
  */
-static Elf64_Shdr find_section(struct bytes file, const char *suffix)
+static Elf64_Shdr find_section(struct go_bytes file, const char *suffix)
 {
     Elf64_Ehdr header;
     Elf64_Shdr names;
@@ -84,7 +80,7 @@ static Elf64_Shdr find_section(struct bytes file, const char *suffix)
     return (Elf64_Shdr){0};
 }
 
-static uint32_t read_varint(struct bytes bytes, uint64_t *offset)
+static uint32_t read_varint(struct go_bytes bytes, uint64_t *offset)
 {
     uint32_t value = 0;
     uint8_t byte = 0x80;
@@ -95,53 +91,108 @@ static uint32_t read_varint(struct bytes bytes, uint64_t *offset)
     return value;
 }
 
-/* A list has pairs of a change of the value and a length of code. UINT32_MAX: it ends earlier. */
-static uint32_t find_value(struct bytes table, const struct header *header, uint32_t list,
-                           uint64_t code_offset)
+/* A list has pairs of a change of the value and a length of code. */
+static struct go_values values_at(const struct header *header, uint32_t list)
 {
-    uint64_t at = header->values + list;
-    uint32_t value = UINT32_MAX;
-    for (uint64_t end = 0; end <= code_offset;) {
-        const uint32_t change = read_varint(table, &at);
-        const uint64_t length = (uint64_t)read_varint(table, &at) * header->quantum;
-        if (list == 0 || length == 0 || (change == 0 && end > 0)) {
-            return UINT32_MAX;
-        }
-        value += (change & 1) != 0 ? ~(change >> 1) : change >> 1;
-        end += length;
+    return (struct go_values){.at = list != 0 ? header->values + list : 0, .value = UINT32_MAX};
+}
+
+/* Advances to the value at an offset in the function. UINT32_MAX: the list ends earlier. */
+static uint32_t advance(const struct go_table *table, struct go_values *values, uint64_t offset)
+{
+    while (values->at != 0 && values->end <= offset) {
+        const uint32_t change = read_varint(table->bytes, &values->at);
+        const uint64_t length = (uint64_t)read_varint(table->bytes, &values->at) * table->quantum;
+        values->at = length == 0 || (change == 0 && values->end > 0) ? 0 : values->at;
+        values->value += (change & 1) != 0 ? ~(change >> 1) : change >> 1;
+        values->end += length;
     }
-    return value;
+    return values->at != 0 ? values->value : UINT32_MAX;
+}
+
+static struct header header_of(struct go_bytes bytes)
+{
+    struct header header;
+    read_at(bytes, 0, &header, sizeof(header));
+    return header;
+}
+
+struct go_table go_symbols_table(const char *data, size_t size)
+{
+    const struct go_bytes file = {data, size};
+    const Elf64_Shdr section = find_section(file, ".gopclntab");
+    const struct go_bytes bytes = {data + section.sh_offset, section.sh_size};
+    const struct header header = header_of(bytes);
+    const bool is_valid = (header.magic == MAGIC_1_18 || header.magic == MAGIC_1_20) &&
+                          header.function_count <= bytes.size;
+    return (struct go_table){.bytes = bytes,
+                             .text = header.text != 0 ? header.text
+                                                      : find_section(file, ".text").sh_addr,
+                             .count = is_valid ? header.function_count : 0,
+                             .quantum = header.quantum};
+}
+
+/* Each function has a row with an entry and an offset. The end of the last one follows. */
+bool go_symbols_function(const struct go_table *table, uint64_t index, struct go_function *function)
+{
+    const struct header header = header_of(table->bytes);
+    const uint64_t at = header.functions + word_at(table->bytes, header.functions + 8 * index + 4);
+    /* Go 1.20 has added the first line. A word with the kind follows, and then the lists. */
+    const uint64_t kind = at + sizeof(struct function) + (header.magic == MAGIC_1_20 ? 4 : 0);
+    const uint64_t inlining = kind + sizeof(uint32_t) * (1 + LIST_INLINING);
+    struct function own;
+    read_at(table->bytes, at, &own, sizeof(own));
+    *function = (struct go_function){
+        .name = text_at(table->bytes, header.names + own.name),
+        .address = table->text + own.entry,
+        .is_special = (word_at(table->bytes, kind) & 0xff) != 0,
+        .lines = {.table = table,
+                  .unit = own.unit,
+                  .files = values_at(&header, own.files),
+                  .numbers = values_at(&header, own.lines),
+                  .inlining = values_at(&header, own.data_count > LIST_INLINING
+                                                     ? word_at(table->bytes, inlining)
+                                                     : 0)}};
+    return index < table->count;
+}
+
+static bool find_line(struct go_lines *lines, uint64_t offset, struct go_line *line)
+{
+    const struct go_table *table = lines->table;
+    const struct header header = header_of(table->bytes);
+    const uint64_t index = advance(table, &lines->files, offset);
+    const uint32_t number = advance(table, &lines->numbers, offset);
+    const uint32_t name = word_at(table->bytes, header.units + 4 * (lines->unit + index));
+    const bool has_line = index != UINT32_MAX && number != UINT32_MAX;
+    *line = (struct go_line){has_line ? text_at(table->bytes, header.files + name) : "",
+                             has_line ? number : 0,
+                             advance(table, &lines->inlining, offset) != UINT32_MAX};
+    return has_line;
+}
+
+bool go_symbols_next_line(struct go_lines *lines, struct go_line *line)
+{
+    return find_line(lines, lines->numbers.end, line);
 }
 
 bool go_symbols_find(const char *data, size_t size, uint64_t address, struct go_symbol *symbol)
 {
-    const struct bytes file = {data, size};
-    const Elf64_Shdr section = find_section(file, ".gopclntab");
-    const struct bytes table = {data + section.sh_offset, section.sh_size};
-    struct header header;
-    struct function function;
-    read_at(table, 0, &header, sizeof(header));
-    const uint64_t offset =
-        address - (header.text != 0 ? header.text : find_section(file, ".text").sh_addr);
+    const struct go_table table = go_symbols_table(data, size);
+    const uint64_t rows = header_of(table.bytes).functions;
+    const uint64_t offset = address - table.text;
     uint64_t low = 0;
-    uint64_t high = header.function_count; /* each has an entry and an offset, and an end follows */
-    if ((header.magic != MAGIC_1_18 && header.magic != MAGIC_1_20) || high > table.size ||
-        offset < word_at(table, header.functions) ||
-        offset >= word_at(table, header.functions + 8 * high)) {
+    uint64_t high = table.count;
+    if (offset < word_at(table.bytes, rows) || offset >= word_at(table.bytes, rows + 8 * high)) {
         return false;
     }
     while (low + 1 < high) {
         const uint64_t middle = (low + high) / 2;
-        *(word_at(table, header.functions + 8 * middle) <= offset ? &low : &high) = middle;
+        *(word_at(table.bytes, rows + 8 * middle) <= offset ? &low : &high) = middle;
     }
-    read_at(table, header.functions + word_at(table, header.functions + 8 * low + 4), &function,
-            sizeof(function));
-    const uint64_t index = find_value(table, &header, function.files, offset - function.entry);
-    const uint32_t line = find_value(table, &header, function.lines, offset - function.entry);
-    const uint32_t name = word_at(table, header.units + 4 * (function.unit + index));
-    const bool has_line = index != UINT32_MAX && line != UINT32_MAX;
-    *symbol = (struct go_symbol){text_at(table, header.names + function.name),
-                                 has_line ? text_at(table, header.files + name) : "",
-                                 has_line ? line : 0};
+    struct go_function function;
+    struct go_line line;
+    (void)go_symbols_function(&table, low, &function);
+    (void)find_line(&function.lines, address - function.address, &line);
+    *symbol = (struct go_symbol){function.name, line.file, line.number};
     return true;
 }

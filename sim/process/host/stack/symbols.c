@@ -55,7 +55,7 @@ const char *symbols_keep(const char *text)
 }
 
 /* A symbol may end in a version, as in pthread_kill@@GLIBC_2.34. */
-static const char *keep_symbol(const char *symbol)
+const char *symbols_keep_symbol(const char *symbol)
 {
     char *plain = strndup(symbol, strcspn(symbol, "@"));
     SHM_ASSERT(plain != NULL);
@@ -74,7 +74,7 @@ static const char *find_symbol(Dwfl_Module *handle, uint64_t address, GElf_Off *
         elfutils.dwfl_module_addrinfo(handle, address, offset, &symbol, NULL, NULL, NULL);
     return name != NULL && (*offset < symbol.st_size ||
                             (symbol.st_size == 0 && GELF_ST_TYPE(symbol.st_info) == STT_FUNC))
-               ? keep_symbol(name)
+               ? symbols_keep_symbol(name)
                : "";
 }
 
@@ -164,8 +164,25 @@ static const char *name_of(Dwarf_Die *function)
 {
     const char *linked = text_of_attribute(function, DW_AT_linkage_name);
     return linked != NULL && strncmp(linked, "_Z", 2) == 0
-               ? keep_symbol(linked)
+               ? symbols_keep_symbol(linked)
                : symbols_keep(text_of_attribute(function, DW_AT_name));
+}
+
+/* The attribute may be inherited from another unit, which has other numbers for its files. */
+struct symbols_place symbols_declaration(Dwarf_Die *function)
+{
+    Dwarf_Attribute attribute;
+    Dwarf_Die unit;
+    Dwarf_Files *files = NULL;
+    const bool has_file =
+        elfutils.dwarf_attr_integrate(function, DW_AT_decl_file, &attribute) != NULL &&
+        elfutils.dwarf_cu_die(attribute.cu, &unit, NULL, NULL, NULL, NULL, NULL, NULL) != NULL &&
+        elfutils.dwarf_getsrcfiles(&unit, &files, NULL) == 0;
+    const Dwarf_Word index = number_of_attribute(function, DW_AT_decl_file);
+    return (struct symbols_place){
+        name_of(function),
+        symbols_keep(has_file ? elfutils.dwarf_filesrc(files, index, NULL, NULL) : NULL),
+        (uint32_t)number_of_attribute(function, DW_AT_decl_line)};
 }
 
 static struct symbols_place call_site_of(Dwarf_Die *unit, Dwarf_Die *inlined)

@@ -2,6 +2,7 @@
  *
  * Runs the handler of a system call, and adds the call to the digest and the trace. */
 #include "sim/process/preload/core/code.h"
+#include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
@@ -112,6 +113,7 @@ static long run_handler(long number, const long *arg)
         entropy_report(arg[4]);
     } else if (number == SYS_close) {
         code_on_close();
+        coverage_update();
     }
     fd_call_end(mark);
     if (result != TRAP_FAULT) {

@@ -115,6 +115,8 @@ void scheduler_delay(int64_t ns);
 void scheduler_preempt(void);
 /* Lets squall read the stack of a thread whose process is about to die of the signal. */
 void scheduler_show_crash(int signal, uint32_t slot);
+/* Shows squall a mapped ELF file, and returns its answer (shm_coverage.h). */
+uint64_t scheduler_show_code(uint64_t header);
 /* Passes the turn on from a process whose slots are free. */
 void scheduler_leave(bool to_squall);
 /* The same for one thread. `sibling` is another thread of its process. */

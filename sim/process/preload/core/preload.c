@@ -2,6 +2,7 @@
  *
  * The start of the kernel in a new program (loader/loader.h). */
 #include "sim/process/preload/core/code.h"
+#include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 
@@ -143,6 +144,7 @@ void loader_main(long *stack)
     const bool is_static = resident->program.interpreter == NULL;
     const uint64_t entry = is_static ? resident->program.entry : resident->linker.entry;
     own_process()->auxiliary_vector = (uintptr_t)resident->vector;
+    coverage_update();
     report_send((struct shm_report){REPORT_START, (uint32_t)self, entry});
     shm->running = (uint32_t)self + 1;
     arch_enter_program(resident->stack, entry);

@@ -9,6 +9,7 @@
  * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/breakpoint.h"
+#include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/spin.h"
@@ -262,6 +263,9 @@ static bool is_bad_pointer(const siginfo_t *info)
 static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
 {
     const uint32_t users = breakpoint_take_hit(info, context);
+    if ((users & BREAKPOINT_COVERAGE) != 0) {
+        coverage_on_hit(arch_instruction_pointer(&context->uc_mcontext));
+    }
     if ((users & BREAKPOINT_PAUSE) != 0) {
         pause_at_breakpoint(context);
     }

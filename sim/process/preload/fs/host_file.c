@@ -104,9 +104,31 @@ static bool is_directory(const char *name)
     return is_found;
 }
 
+static bool is_gcov_output(const struct path *path, const struct fs_call *call)
+{
+    const char *suffix = strrchr(path->text, '.');
+    return (call->flags & O_ACCMODE) == O_RDWR && suffix != NULL && strcmp(suffix, ".gcda") == 0;
+}
+
+/* A build for gcov writes its counters to the directory of the build. It gets an unnamed file in
+ * memory instead, which squall can keep (host/coverage/counter_files.h). */
+static long open_gcov_output(const struct path *path)
+{
+    const long number = file_call(&(struct fs_call){.op = FS_OPEN,
+                                                    .file = mounts[MOUNT_SHM].root,
+                                                    .path = ".",
+                                                    .other_path = path->text,
+                                                    .flags = O_TMPFILE | O_RDWR,
+                                                    .mode = 0600});
+    return number < 0 ? number : file_adopt((uint32_t)number, O_RDWR);
+}
+
 static long open_host(struct path *path, const struct fs_call *call)
 {
     SHM_ASSERT(path->text != NULL);
+    if (is_gcov_output(path, call)) {
+        return open_gcov_output(path);
+    }
     if ((call->flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
         const bool creates_inside = (call->flags & O_TMPFILE) == O_TMPFILE;
         return !creates_inside && is_directory(path->text) ? -EISDIR
