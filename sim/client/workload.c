@@ -100,9 +100,18 @@ enum asked {
     ASKED_MODIFY,
 };
 
-static enum asked draw_kind(const struct spec_load *spec, struct rng *kinds)
+/* A fault confines a load to few keys to provoke conflicts, and only reads reveal those. */
+static uint64_t update_proportion(const struct workload *workload)
 {
-    const uint64_t chances[] = {spec->update_proportion, spec->insert_proportion,
+    const uint64_t own = workload->spec->update_proportion;
+    const bool is_confined = workload->law.limit < workload->law.count;
+    return is_confined && own > RNG_ALWAYS / 2 && own < RNG_ALWAYS ? RNG_ALWAYS / 2 : own;
+}
+
+static enum asked draw_kind(const struct workload *workload, struct rng *kinds)
+{
+    const struct spec_load *spec = workload->spec;
+    const uint64_t chances[] = {update_proportion(workload), spec->insert_proportion,
                                 spec->scan_proportion, spec->modify_proportion};
     const uint64_t drawn = rng_u64(kinds) >> 32;
     uint64_t below = 0;
@@ -135,7 +144,7 @@ static void draw_request(struct workload *workload, struct workload_source *sour
     const struct spec_load *spec = workload->spec;
     const uint64_t value = value_of(workload, workload->count);
     uint64_t key = keys_draw(&workload->law, &source->keys);
-    enum asked asked = draw_kind(spec, &source->kinds);
+    enum asked asked = draw_kind(workload, &source->kinds);
     key = spec->is_latest ? workload->key_count - 1 - key : key;
     if (spec->is_paired) {
         asked = source->is_reading ? ASKED_READ : ASKED_UPDATE;
@@ -249,7 +258,7 @@ static struct sq_step draw_step(struct workload *workload, struct workload_sourc
     const uint64_t place = keys_draw(&workload->law, &source->keys);
     const struct spec_workload_row *row = spec_workload_row_of(spec->workload, place);
     struct workload_key *key = &workload->keys[place];
-    const bool is_update = rng_chance(&source->kinds, spec->update_proportion);
+    const bool is_update = rng_chance(&source->kinds, update_proportion(workload));
     struct sq_step step = {.kind = is_update ? row->update : row->read,
                            .key = key->key != 0 ? key->key : place};
     if (is_update && row->other != 0 && rng_below(&source->kinds, 2) == 0) {
@@ -280,7 +289,7 @@ static uint32_t draw_bank(struct workload *workload, struct workload_source *sou
     const uint32_t count = workload->spec->record_count;
     struct sq_step *steps = workload->steps;
     const uint64_t from = keys_draw(&workload->law, &source->keys);
-    if (!rng_chance(&source->kinds, workload->spec->update_proportion)) {
+    if (!rng_chance(&source->kinds, update_proportion(workload))) {
         for (uint32_t i = 0; i < count; i++) {
             steps[i] = (struct sq_step){.kind = SQ_STEP_READ, .key = i};
         }

@@ -357,8 +357,9 @@ static const struct schema_key fault_keys[] = {
      .min = 1,
      .max = 16777216,
      .description = "Number of data keys to which the fault confines the loads (action scale), so "
-                    "that their operations conflict. It does not apply to inserts, or to the keys "
-                    "of an access log. Default: all keys",
+                    "that their operations conflict. Reads reveal conflicts, so a confined load "
+                    "lowers an 'updateProportion' between 50% and 100% to 50%. Inserts and access "
+                    "logs keep their keys. Default: all keys",
      .example = "2"},
     {.name = "loads",
      .form = SCHEMA_LIST,
