@@ -393,7 +393,9 @@ static enum tracee_event on_interrupt(struct tracee *tracee, bool is_wanted)
     if (!is_wanted || tracee->has_signal || !debug_get(tracee->pid, &registers)) {
         return go(tracee, 0);
     }
+    /* gdb must not save and restore the trap flag of a probe (preload/core/spin.h). */
     const bool is_in_program = !is_kernel_stack(debug_stack_pointer(&registers)) &&
+                               !debug_steps_itself(&registers) &&
                                debug_instruction_pointer(&registers) < OWN_START;
     tracee->live = is_in_program ? holder_of(tracee) : SHM_THREADS;
     return TRACEE_HALTED;
