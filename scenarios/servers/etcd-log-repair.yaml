@@ -3,10 +3,10 @@ extends: etcd.yaml
 name: etcd-log-repair
 summary: etcd keeps its writes while it rotates its log and repairs torn records
 description: >
-  Does etcd keep acknowledged writes when power losses tear the end of its write-ahead log, also
-  after a rotation? Yes. A segment of the log has a fixed size of 64 MB, and small records are
-  rarely torn. The other etcd scenarios therefore never enter wal.(*WAL).cut and wal.Repair, as
-  `squall run --coverage` shows. Large values reach both.
+  Does etcd keep acknowledged writes when power losses tear the end of its write-ahead log, and
+  when the log is rotated? Yes. `squall run --coverage` shows that etcd-find-bugs enters neither
+  wal.Repair nor wal.(*WAL).cut. Here, the power fails during the fsync of records that span several
+  sectors. Large values then fill a segment of the log, which has a fixed size of 64 MB.
 labels: {class: storage, tier: server}
 time: {limit: 7s}
 system:

@@ -7,7 +7,7 @@
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/folder.h"
 
-/* Calls campaign_run, and writes the directory coverage/ in the folder. Returns lines for the
+/* Calls campaign_run, and writes the directory coverage/ next to the results. Returns lines for the
  * summary, which belong to the plan. NULL: `err` has the cause. */
 const char *run_coverage(struct folder *folder, struct plan *plan,
                          const struct campaign_options *options, struct campaign_outcome *outcome,

@@ -64,7 +64,7 @@ measure
 json $report "$(having unreached '["inner", "never", "late", "stop", "unused"]')" "$(having inlined '["small"]')" \
     "$(having reached '["main", "heads", "tails", "child", "used"]')" '.[] | select(.function == "unused") | .line == 2' \
     '[.[].program] | unique == [$work + "/app", $work + "/libpart.so"]'
-expect 0 'never +app.c:10' '!heads' -- cat out/s/coverage/functions.txt
+expect 0 'never +app.c:10' 'unused +part.c:2' -- cat out/s/coverage/functions.txt
 # A new campaign forgets the old one, although its runs are stored.
 expect 0 -- squall run s.yaml --allow-processes --coverage --seed 1
 json $report '[.[] | select(.state == "reached" and (.function | test("heads|tails")))] | length == 1'

@@ -64,7 +64,7 @@ static int replace(FILE *file, const struct text *content)
 
 /* ----------------------------------------------------------------------------------------- gcov */
 
-/* gcov needs the compiler's .gcno file beside the counters. GCOV_PREFIX may precede its path. */
+/* gcov needs the compiler's .gcno file next to the counters. GCOV_PREFIX may precede its path. */
 static void link_notes(const char *path, const char *name)
 {
     char notes[PATH_SIZE + 1];

@@ -153,9 +153,10 @@ static void read_go(struct reader *reader)
 
 static bool is_library_source(const char *file)
 {
-    static const char *const patterns[] = {"*/usr/include/*", "*/include/c++/*", "/usr/lib/*",
-                                           "/rustc/*",        "/usr/src/rustc*", "library/*",
-                                           "*/libsanitizer/*"};
+    static const char *const patterns[] = {
+        "*/usr/include/*", "*/include/*c++/*",  "/usr/lib/*",
+        "/rustc/*",        "/usr/src/rustc*",   "library/*",
+        "/rust/deps/*",    "/cargo/registry/*", "*/libsanitizer/*"};
     return matches_any(patterns, ARRAY_COUNT(patterns), file);
 }
 
@@ -345,7 +346,7 @@ static uint64_t read_entries(struct reader *reader)
     return go_count;
 }
 
-/* Before Go 1.18, only the names are read. Beside a symbol table, nameless code is a stub. */
+/* Before Go 1.18, only the names are read. With a symbol table, nameless code is a stub. */
 static void read_rest(struct reader *reader, bool wants_nameless)
 {
     struct shm_functions list;

@@ -11,7 +11,7 @@
 #define TAG_ARCS     0x01a10000U
 #define TAG_SUMMARY  0xa1000000U /* it starts with the number of runs */
 #define BYTES_MAX    (UINT32_C(1) << 28)
-#define WORD         4
+#define WORD         sizeof(uint32_t)
 
 static uint32_t word_at(const struct text *file, size_t offset)
 {

@@ -179,10 +179,16 @@ struct symbols_place symbols_declaration(Dwarf_Die *function)
         elfutils.dwarf_cu_die(attribute.cu, &unit, NULL, NULL, NULL, NULL, NULL, NULL) != NULL &&
         elfutils.dwarf_getsrcfiles(&unit, &files, NULL) == 0;
     const Dwarf_Word index = number_of_attribute(function, DW_AT_decl_file);
-    return (struct symbols_place){
-        name_of(function),
-        symbols_keep(has_file ? elfutils.dwarf_filesrc(files, index, NULL, NULL) : NULL),
-        (uint32_t)number_of_attribute(function, DW_AT_decl_line)};
+    const char *file = has_file ? elfutils.dwarf_filesrc(files, index, NULL, NULL) : NULL;
+    const char *directory =
+        file != NULL && file[0] != '/' ? text_of_attribute(&unit, DW_AT_comp_dir) : NULL;
+    char path[TEXT_MAX + 1];
+    if (directory != NULL && directory[0] == '/') {
+        (void)snprintf(path, sizeof(path), "%.150s/%.149s", directory, file);
+        file = path;
+    }
+    return (struct symbols_place){name_of(function), symbols_keep(file),
+                                  (uint32_t)number_of_attribute(function, DW_AT_decl_line)};
 }
 
 static struct symbols_place call_site_of(Dwarf_Die *unit, Dwarf_Die *inlined)
