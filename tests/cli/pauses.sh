@@ -15,10 +15,10 @@ cp "$root/tests/process/pauses.yaml" .
 # run COMMAND [OPTION...]
 run()
 {
-    squall run pauses.yaml --allow-processes --jobs 1 --restart --recheck 50% --set "system.options.command=[$1]" "${@:2}"
+    squall run pauses.yaml --allow-processes --jobs 1 --restart --recheck 25% --set "system.options.command=[$1]" "${@:2}"
 }
 fixed=(--set system.options.environment.FIXED=1)
-loses='all(.failures[].message; contains("an update is lost"))'
+loses='all(.failures[].message; contains("wrong balance"))'
 interference='[claims("interference").topic]'
 
 # ---------------------------------------------------------------------------------------------- finding races
@@ -45,7 +45,7 @@ expect_outcome 3 'claim("stalls").gap == "nothing-exposed"' -- run './pauses, th
 
 # ---------------------------------------------------------------------------------------------- explanations
 expect 1 -- run './pauses, threads'
-expect 0 -- squall shrink out/pauses --allow-processes --jobs 1 --max-runs 150 --output shrunk.yaml
+expect 0 -- squall shrink out/pauses --allow-processes --jobs 1 --max-runs 60 --output shrunk.yaml
 place=$(grep -Eo 'pauses\+0x[0-9a-f]+' shrunk.yaml)
 holds 'shrink keeps one place' [ "$(wc -w <<<"$place")" -eq 1 ]
 line=$(grep -n '/\* the race \*/' "$source" | cut -d: -f1)
@@ -55,6 +55,11 @@ number=$(sed -n 's/.*--pause \([0-9]*\).*/\1/p' "$log")
 expect 2 @missing-prerequisite -- "${replay[@]}" --pause 1
 expect 2 @conflicting-options -- "${replay[@]}" --gdb --pause 1 --until 1ms
 expect 2 @no-match -- "${replay[@]}" --gdb --pause 100000
+expect 1 "deposit at pauses.c:$line" -- squall replay pauses.yaml --allow-processes --seed 1 \
+    --set "system.options.command=[sh, -c, '$PWD/pauses threads || touch lost; exec sleep 9']" --set system.options.oneShot=false \
+    --set "faults.stalls.pauseAt=$place" --set "checks=[{always: {name: balance, command: 'test ! -e lost'}}]"
+expect 0 -- "${replay[@]}" --pack race.tgz
+expect 1 "deposit at pauses.c:$line" -- squall replay race.tgz --allow-processes
 
 # gdb would spend most of its time on the debug files of libc.
 export XDG_CONFIG_HOME=$work/config

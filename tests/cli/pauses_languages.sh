@@ -8,8 +8,8 @@ cp "$root/tests/process/pauses.yaml" .
 # finds COMMAND: the race needs pauses, and the repaired program passes with them.
 finds()
 {
-    local run=(squall run pauses.yaml --allow-processes --jobs 1 --restart --recheck 50% --set "system.options.command=[$1]")
-    expect_outcome 1 'all(.failures[].message; contains("an update is lost"))' 'none(claims("interference"))' -- "${run[@]}"
+    local run=(squall run pauses.yaml --allow-processes --jobs 1 --restart --recheck 25% --set "system.options.command=[$1]")
+    expect_outcome 1 'all(.failures[].message; contains("wrong balance"))' 'none(claims("interference"))' -- "${run[@]}"
     expect 0 -- "${run[@]}" --set system.options.environment.FIXED=1
     expect 0 -- "${run[@]}" --set faults.stalls.pauses=false
 }

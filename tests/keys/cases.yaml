@@ -383,7 +383,9 @@ contexts:
   - {keys: "faults[].{command,runOn*}", switch: {"faults[].action": leave, "faults[].duration": null, "faults[].selector": {node: n1}}}
   - {keys: "faults[].runOn*", switch: {"faults[].command": add-member}, values: [{node: n3}]}
   - keys: "faults[].{pauses,pauseAt}"
-    with: {system: {model: process, nodes: 1, options: {protocol: none, command: [sh, -c, "sleep 0.24; FIXED=1 ./pauses threads; exec sleep 9"]}}}
+    with:
+      system: {model: process, nodes: 1, options: {protocol: none, command: [sh, -c, "sleep 0.24; ./pauses threads; exec sleep 9"]}}
+  - {keys: "faults[].pauses", values: [false]}
   - {keys: "faults[].pauseAt", values: [pauses+0x1200]}
   - keys: "faults[].{maxDelay,pauses,pauseAt}"
     switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
@@ -945,6 +947,9 @@ exceptions:
   - keys: "faults[].{sites,calls}"
     kinds: programs
     reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.
+  - keys: "faults[].pauses"
+    kinds: programs
+    reason: The test program has one thread and no shared memory, so it never pauses.
   - keys: "model.process.{port,connections,wait,waitTimeout,reads,keyPrefix,tell,services,credentials,credentials.*,isolation}"
     kinds: anywhere
     reason: They need a Redis or PostgreSQL server, or a node that calls Maelstrom's services.

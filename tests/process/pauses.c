@@ -79,7 +79,7 @@ static void *work(void *unused)
 
 static void check_balance(void)
 {
-    require(*account == (long)WORKERS * ROUNDS, "an update is lost");
+    require(*account == (long)WORKERS * ROUNDS, "wrong balance");
     *account = 0;
 }
 

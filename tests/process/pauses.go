@@ -43,6 +43,6 @@ func main() {
 	}
 	group.Wait()
 	if balance != workers*rounds {
-		log.Fatal("an update is lost")
+		log.Fatal("wrong balance")
 	}
 }

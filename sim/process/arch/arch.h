@@ -155,6 +155,8 @@ struct arch_walk {
     bool has_frame; /* the function has set a frame pointer */
 };
 void arch_walk(struct arch_walk *walk, const uint8_t code[ARCH_WALK_BYTES]);
+/* The start of the direct call that returns to an address, or else the last byte of the call. */
+uintptr_t arch_find_call(uintptr_t return_address);
 
 /* ------------------------------------------------------------------------------------- patch.c */
 

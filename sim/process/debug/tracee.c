@@ -128,7 +128,7 @@ void tracee_set_editing(struct tracee *tracee, bool is_editing)
 static void hide_own(const struct tracee *tracee, uint64_t address, uint8_t *data, size_t size)
 {
     const struct threads *threads = &tracee->threads;
-    struct shm_codes codes;
+    static struct shm_codes codes; /* too large for the stack of a fiber */
     if (memchr(data, DEBUG_BREAKPOINT, size) == NULL ||
         threads_read(threads, threads->shm->debug.codes, &codes, sizeof(codes)) != sizeof(codes)) {
         return;

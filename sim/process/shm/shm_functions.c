@@ -274,7 +274,7 @@ bool shm_functions_is_go_library(const char *go_name)
     if (go_name[length] == '\0') { /* assembly code of the runtime has no package */
         return true;
     }
-    /* The path of a module may begin with such a word, as in go.etcd.io/bbolt. */
+    /* The path of a module may begin with such a word, as in go.uber.org/zap. */
     const bool is_domain = go_name[length] == '.' && go_name[strcspn(go_name, "/([")] == '/';
     if (length + 3 > sizeof(root) || (is_domain && strncmp(go_name, "type.", 5) != 0)) {
         return false;

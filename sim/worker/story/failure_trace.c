@@ -16,6 +16,7 @@
 #include "sim/worker/story/recorder.h"
 #include "sim/worker/story/request_story.h"
 #include "sim/worker/story/role_lines.h"
+#include "sim/worker/story/surroundings.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -109,6 +110,27 @@ bool failure_trace_is_command(const struct run_spec *spec, const char *check)
     return i < spec->check_count;
 }
 
+/* The events of a request's story are already in order, so it gets only the explanation. */
+static void explain_pauses(const struct failure_trace *telling, const struct pause_story *pauses,
+                           int64_t until_ns, struct story *story)
+{
+    struct world *world = telling->runner->world;
+    struct story own;
+    if (pauses->total == 0) {
+        return;
+    }
+    story_init(&own);
+    telling->runner->cell = telling->cell;
+    world_reset(world, telling->spec, telling->seed, NULL);
+    surroundings_add_lanes(world, &own);
+    pause_story_begin(pauses, world);
+    world_run(world, until_ns, UINT64_MAX);
+    telling->runner->cell = NULL;
+    pause_story_end(pauses, world, &own);
+    text_add(&story->explanation, text_of(&own.explanation));
+    story_release(&own);
+}
+
 void failure_trace_make(const struct failure_trace *telling,
                         const struct result_violation *violation, struct cause_search search,
                         struct story *story)
@@ -120,8 +142,13 @@ void failure_trace_make(const struct failure_trace *telling,
     const struct request_question question = {.until_ns = violation->time_ns + 1,
                                               .finding = violation->check,
                                               .finding_ns = violation->time_ns};
+    struct focus focus;
+    struct pause_story pauses;
+    focus_init(&focus, telling->runner->world, violation);
+    pause_story_choose(&pauses, telling->runner->world, &focus);
     request_story_make(telling, &question, story);
     text_add(&story->explanation, "squall does not know which events made the command fail.\n");
+    explain_pauses(telling, &pauses, question.until_ns, story);
 }
 
 /* --------------------------------------------------------------------- traces of a campaign */

@@ -4,17 +4,19 @@
  * outside its stack frame and its thread-local storage. */
 #include "sim/process/arch/arch.h"
 #include "sim/process/arch/x86_64/decode.h"
+#include "sim/process/shm/shm_layout.h"
 
 #include <string.h>
 
-#define CALL     0xe8
-#define INDIRECT 0xff /* its ModRM byte selects inc, dec, call, jmp or push */
-#define LEA      0x8d
-#define SYSCALL  (DECODE_ESCAPED + 0x05)
-#define NOP      (DECODE_ESCAPED + 0x1f)
-#define FS       0x64 /* a prefix */
-#define RSP      4
-#define RBP      5
+#define CALL       0xe8
+#define CALL_BYTES 5
+#define INDIRECT   0xff /* its ModRM byte selects inc, dec, call, jmp or push */
+#define LEA        0x8d
+#define SYSCALL    (DECODE_ESCAPED + 0x05)
+#define NOP        (DECODE_ESCAPED + 0x1f)
+#define FS         0x64 /* a prefix */
+#define RSP        4
+#define RBP        5
 
 _Static_assert(ARCH_WALK_BYTES >= DECODE_READ_MAX, "the decoder stays within the bytes");
 
@@ -52,4 +54,11 @@ void arch_walk(struct arch_walk *walk, const uint8_t code[ARCH_WALK_BYTES])
                                                  : instruction.size;
     walk->has_frame = walk->has_frame || memcmp(code, "\x48\x89\xe5", 3) == 0; /* mov %rsp, %rbp */
     walk->is_shared = instruction.size != 0 && is_shared(code, instruction, walk->has_frame);
+}
+
+uintptr_t arch_find_call(uintptr_t return_address)
+{
+    const uintptr_t start = return_address - CALL_BYTES;
+    const bool is_in_page = start / PAGE_BYTES == (return_address - 1) / PAGE_BYTES;
+    return is_in_page && *POINTER(const uint8_t, start) == CALL ? start : return_address - 1;
 }

@@ -30,7 +30,7 @@ static uintptr_t originals[WRAPPED_COUNT];
 
 __attribute__((noinline)) static int count_and_take(enum wrapped kind, void *lock, uintptr_t caller)
 {
-    pause_count_lock(caller - 1);
+    pause_count_lock(arch_find_call(caller));
     return POINTER(lock_function, originals[kind])(lock);
 }
 
