@@ -337,7 +337,7 @@ static bool owes_readiness(struct sq_env *env)
 bool lifecycle_ignores_status(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    return service_of(node).is_repeated &&
+    return service_of(node).is_repeated && !supervisor_will_restart(node) &&
            !spec_is_completion_awaited(node->world->spec, node->index);
 }
 

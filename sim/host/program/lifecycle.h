@@ -58,7 +58,8 @@ void lifecycle_on_contact(struct sq_env *env);
 bool lifecycle_has_shared_volume(struct sq_env *env);
 /* True if an exit with status 0 is a completion. */
 bool lifecycle_can_complete(struct sq_env *env);
-/* True for a job that runs again after a power loss, and that no group waits for. */
+/* True for a job that runs again after a power loss, that no group waits for, and that its
+ * restart policy will not retry. */
 bool lifecycle_ignores_status(struct sq_env *env);
 _Noreturn void lifecycle_complete(struct sq_env *env);
 /* Advice for a failure of the node, as text that follows a clause; "": there is none. */

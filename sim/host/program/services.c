@@ -10,9 +10,11 @@
 #include "sim/host/program/healing.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/operator_ready.h"
 #include "sim/host/program/program.h"
 #include "sim/spec/dns.h"
 #include "sim/spec/lifecycle.h"
+#include "sim/spec/outage.h"
 
 #define PHRASE_STAYED_UNHEALTHY "was healthy before the faults, and stayed unhealthy after them"
 #define POLL_NS                 (100 * NS_PER_MS)
@@ -21,6 +23,7 @@
 /* The incarnations are those in which the event last occurred; 0: it never did. */
 struct service {
     uint32_t unhealthy_incarnation;
+    uint32_t doubted_incarnation; /* its latest probe failed without a fault, in an outage test */
     uint32_t exited_incarnation;
     uint32_t completed_incarnation;
     uint32_t failed_incarnation; /* it violated process.runs, perhaps by a known bug */
@@ -213,6 +216,15 @@ void services_on_health(const struct node *node, bool is_healthy)
     service_of(node)->unhealthy_incarnation = is_healthy ? 0 : node->env.incarnation;
 }
 
+void services_on_probe(struct sq_env *env, bool has_passed)
+{
+    const struct node *node = node_of(env);
+    const bool is_doubted = !has_passed && node->world->spec->outage != NULL &&
+                            service_of(node)->was_healthy_at_fault &&
+                            !disturbance_of(node->world).is_active;
+    service_of(node)->doubted_incarnation = is_doubted ? env->incarnation : 0;
+}
+
 void services_on_exit(const struct node *node)
 {
     service_of(node)->exited_incarnation = node->env.incarnation;
@@ -370,7 +382,8 @@ static const char *find_running_defect(struct node *node)
          world_now(node->world) - node->supervisor.started_ns < SETTLE_NS)) {
         return "was exiting and restarting";
     }
-    if (service->unhealthy_incarnation == node->env.incarnation) {
+    if (service->unhealthy_incarnation == node->env.incarnation ||
+        service->doubted_incarnation == node->env.incarnation) {
         return "was failing its health check";
     }
     if (has_stopped_listening(node)) {
@@ -483,12 +496,25 @@ bool services_begin_waiting(struct world *world)
     return true;
 }
 
+/* True if some fault of the run can have affected the node. */
+static bool is_related_to_fault(struct node *node)
+{
+    struct world *world = node->world;
+    bool is_related = world->spec->outage->service == NULL;
+    for (uint32_t i = 0; i < world->node_count && !is_related; i++) {
+        is_related = node_set_has(&world->spec->faults[0].selector.nodes, i) &&
+                     (depends_on(node, &world->nodes[i]) || depends_on(&world->nodes[i], node));
+    }
+    return is_related;
+}
+
 /* Only an outage test promises that the faults have ended long ago. */
 static void report_lost_health(struct node *node)
 {
     const struct service *service = service_of(node);
     if (node->world->spec->outage != NULL && service->was_healthy_at_fault &&
-        service->unhealthy_incarnation == node->env.incarnation && !has_failed(node)) {
+        service->unhealthy_incarnation == node->env.incarnation && !has_failed(node) &&
+        is_related_to_fault(node)) {
         program_violate(
             &node->env,
             arena_printf(&node->world->arena, "%s " PHRASE_STAYED_UNHEALTHY, node->env.name),

@@ -25,6 +25,8 @@ void services_start(const struct world *world);
 void services_on_fault(struct world *world);
 void services_on_time_limit(const struct world *world);
 void services_on_health(const struct node *node, bool is_healthy);
+/* One run of the health check has ended. A few failures do not change the health yet. */
+void services_on_probe(struct sq_env *env, bool has_passed);
 /* The program has exited by itself, which is no failure. */
 void services_on_exit(const struct node *node);
 /* The same, with status 0, as a job may. `has_peers`: other nodes may have affected it. */

@@ -6,6 +6,7 @@
 
 #include "sim/base/units.h"
 #include "sim/host/program/lifecycle.h"
+#include "sim/host/program/services.h"
 #include "sim/host/program/program.h"
 #include "sim/process/deploy/shell.h"
 #include "sim/process/host/images.h"
@@ -127,6 +128,7 @@ static void set_status(struct process *process, enum health_status status)
 static void on_done(struct process *process, void *context, const struct shell_result *result)
 {
     struct health *health = context;
+    services_on_probe(process->env, result->failure == NULL);
     if (result->failure == NULL) {
         health->failures = 0;
         set_status(process, HEALTH_HEALTHY);
