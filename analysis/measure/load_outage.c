@@ -446,13 +446,13 @@ struct load_outage load_outage_of(const struct outage_request *requests, uint32_
         outage.error = commonest_error(&all, times->start_ns);
     }
     /* The load itself may have used up a quota, so such failures say nothing about the fault. */
-    if ((outage.recovery >= RECOVERY_LATE || outage.recovery_ns > 0) && series.failures > 0 &&
-        series.last->error == OUTAGE_ERROR_RATE_LIMIT) {
+    if ((outage.recovery >= RECOVERY_LATE || outage.recovery_ns > NS_PER_S) &&
+        series.failures > 0 && series.last->error == OUTAGE_ERROR_RATE_LIMIT) {
         outage.recovery = RECOVERY_UNDECIDED;
         outage.recovery_ns = -1;
+        outage.impact = IMPACT_NO_REQUEST;
         outage.error = OUTAGE_ERROR_RATE_LIMIT;
     }
-    outage.impact = outage.error == OUTAGE_ERROR_RATE_LIMIT ? IMPACT_NO_REQUEST : outage.impact;
     return outage;
 }
 

@@ -23,6 +23,11 @@ static bool has_not_recovered(const struct outage_case *outage)
     return outage->slowest != NULL && outage->slowest->worst.recovery >= RECOVERY_LATE;
 }
 
+static bool has_failed_service(const struct outage_case *outage)
+{
+    return outage->other_failure != NULL && strcmp(outage->other_failure, OUTAGE_RUNS_CHECK) == 0;
+}
+
 static bool has_same_service(const struct outage_case *left, const struct outage_case *right)
 {
     const char *a = left->spec->outage->service;
@@ -77,7 +82,7 @@ static const char *with_failed_cells(struct answering *answering, const struct o
 }
 
 /* Cites the failed claims that earlier sentences cover, and states the first of the others. */
-static void cite_failures(struct answering *answering)
+static void cite_failures(struct answering *answering, bool has_said_services)
 {
     bool has_others = false;
     for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
@@ -88,7 +93,8 @@ static void cite_failures(struct answering *answering)
         }
         if (strcmp(claim->name, SPEC_OUTAGE_CHECK) == 0) {
             answer_cite(answering, OUTCOME_ASKS_RECOVERY, claim);
-        } else if ((checks_evidence(claim->name) & EVIDENCE_READ_BACK) != 0) {
+        } else if ((checks_evidence(claim->name) & EVIDENCE_READ_BACK) != 0 ||
+                   (has_said_services && strcmp(claim->name, OUTAGE_RUNS_CHECK) == 0)) {
             answer_cite(answering, OUTCOME_ASKS_CORRECTNESS, claim);
         } else if (!has_others) {
             has_others = true;
@@ -154,16 +160,20 @@ bool answer_outages(struct answering *answering)
     const char *lost = list_cases(answering, &review, has_lost_data);
     const char *damaged = list_cases(answering, &review, has_damaged_data);
     const char *stuck = list_cases(answering, &review, has_not_recovered);
+    const char *failed = list_cases(answering, &review, has_failed_service);
     if (lost != NULL) {
         answer_say(answering, "acknowledged writes were lost in %s", lost);
     }
     if (damaged != NULL) {
         answer_say(answering, "a check of the data failed in %s", damaged);
     }
+    if (failed != NULL) {
+        answer_say(answering, "a service exited or did not come back in %s", failed);
+    }
     if (stuck != NULL) {
         answer_say(answering, "requests did not recover in time after %s", stuck);
     }
-    cite_failures(answering);
+    cite_failures(answering, failed != NULL);
     say_survival(answering, &review);
     say_single_points(answering, &review);
     if (answering->outcome->status == EXIT_HELD) {

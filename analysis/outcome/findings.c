@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/outage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,9 +104,12 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
                                   .at_s = values[AT_TIME].real,
                                   .events = values[AT_EVENTS].integer,
                                   .is_expected = finding->example.is_expected};
-    const bool is_better =
-        finding->runs == 0 ||
-        (is_first != (finding->first_in > 0) ? is_first : is_shorter(&run, &finding->example));
+    const struct spec_outage *outage = judging->asked->cells[cell].spec->outage;
+    const bool has_one_outage = is_first && outage != NULL && outage->service != NULL;
+    const bool is_better = finding->runs == 0 || (is_first != (finding->first_in > 0) ? is_first
+                                                  : has_one_outage != finding->has_one_outage
+                                                      ? has_one_outage
+                                                      : is_shorter(&run, &finding->example));
     finding->runs++;
     finding->first_in += is_first;
     if (is_better) {
@@ -114,6 +118,7 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
         run.message = judging_text(judging, values[AT_MESSAGE].text);
         run.replay = judging_replay(judging, cell, values[AT_SEED].text);
         finding->example = run;
+        finding->has_one_outage = has_one_outage;
         finding->stack = judging_text(judging, values[AT_STACK].text);
     }
 }
@@ -124,6 +129,7 @@ static int compare_findings(const void *left, const void *right)
     const struct outcome_finding *b = right;
     const int64_t keys[][2] = {{a->is_accepted, b->is_accepted},
                                {a->example.is_expected, b->example.is_expected},
+                               {b->has_one_outage, a->has_one_outage},
                                {b->first_in, a->first_in},
                                {b->runs, a->runs}};
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {

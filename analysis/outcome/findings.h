@@ -13,16 +13,18 @@ struct outcome_finding {
     const char *reason; /* reason in the `knownDefects` entry that accepts it, or "" */
     /* Not accepted: the conditions of the `knownDefects` entries that list it, in words, or "". */
     const char *conditions;
-    int64_t runs;       /* runs that show the finding */
-    int64_t first_in;   /* of these, runs with no earlier failure */
-    const char *counts; /* both numbers in words */
+    int64_t runs;        /* runs that show the finding */
+    int64_t first_in;    /* of these, runs with no earlier failure */
+    bool has_one_outage; /* its example took one service away, which is the easiest to understand */
+    const char *counts;  /* both numbers in words */
     /* The shortest run in which it came first, or else the shortest. `reason` is the check. */
     struct outcome_failure example;
     const char *stack; /* lines with the top of the program's stack in that run, or "" */
 };
 
 struct outcome_findings {
-    struct outcome_finding *items; /* new ones first, then by `first_in`, the largest first */
+    struct outcome_finding
+        *items; /* new ones first, then by `has_one_outage` and `first_in`, the largest first */
     uint32_t count;
     const char **unmatched; /* signatures of `knownDefects` that no run showed */
     uint32_t unmatched_count;

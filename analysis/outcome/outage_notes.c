@@ -138,7 +138,8 @@ static void add_case(struct judging *judging, const struct outage_case *outage)
                 : "",
             is_fresh && has_failed
                 ? " To accept a failure in the first 35 s, set outages.freshPowerLoss to false."
-                : ""));
+            : is_fresh ? " Files older than 30 s were on disk by then."
+                       : ""));
 }
 
 /* A note that quotes the server may add advice for a wrong login. */

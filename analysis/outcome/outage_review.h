@@ -11,6 +11,8 @@
 #include "analysis/outcome/judging.h"
 #include "sim/spec/outage.h"
 
+#define OUTAGE_RUNS_CHECK "process.runs"
+
 /* In ascending order of severity. */
 enum outage_data {
     DATA_NOT_TESTED,

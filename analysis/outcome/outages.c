@@ -127,8 +127,12 @@ static const char *recovery_text(struct arena *arena, const struct outage_servic
     const char *text = outage_recovery_phrase(arena, slowest);
     if (slowest == NULL || slowest->worst.recovery < RECOVERY_LATE) {
         for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
-            if (service->cases[kind] != NULL && service->cases[kind]->other_failure != NULL) {
-                return with_cases(arena, "a check failed", 1U << kind);
+            const char *check =
+                service->cases[kind] != NULL ? service->cases[kind]->other_failure : NULL;
+            if (check != NULL) {
+                const bool is_service = strcmp(check, OUTAGE_RUNS_CHECK) == 0;
+                return with_cases(arena, is_service ? "a service failed" : "a check failed",
+                                  1U << kind);
             }
         }
         return text;

@@ -85,6 +85,7 @@ struct judge_end {
     const struct power_count *powers;   /* in the same order; NULL: not counted */
     const int64_t *stalled_until_ns;    /* as in struct check_faults */
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
+    int64_t start_ns; /* that the services took to become ready before time 0 */
     bool has_lost_program; /* squall has caused the failure of one, so recovery is not judged */
 };
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.

@@ -107,6 +107,12 @@ bool judge_outage(struct judge *judge, const struct judge_end *end, struct resul
             text_add(&why, why.length == 0
                                ? "squall refused a call of a program, or its login was rejected"
                                : "");
+        } else if (recovery >= RECOVERY_LATE && spec->outage->kind == OUTAGE_FRESH &&
+                   end->start_ns > spec->outage->within_ns) {
+            text_add(&why,
+                     why.length == 0
+                         ? "even the first start took longer than outages.within. Raise that key"
+                         : "");
         } else if (recovery >= RECOVERY_LATE) {
             row->comparisons++;
             is_violated = true;

@@ -37,12 +37,12 @@ static FILE *add_list(struct screen *screen, const char *heading, enum rank rank
                                                       .entries_max = LIST_MAX});
 }
 
-/* The table of an outage test is the answer, so the screen grows with it. Returns its rows and
- * notes. */
+/* The table of an outage test is the answer, so the screen grows with it. Returns its lines, of
+ * which a note takes about two. */
 static uint32_t add_outages(struct screen *screen, const struct outcome *outcome)
 {
     const uint32_t count = outcome_table_of(outcome, &outages_table)->row_count +
-                           outcome_table_of(outcome, &outage_notes_table)->row_count;
+                           (2 * outcome_table_of(outcome, &outage_notes_table)->row_count);
     /* A table that is too wide has a second block, with its own titles. */
     const uint32_t entries = (2 * count) + ROWS_WANTED;
     struct screen_section section = {
@@ -105,7 +105,7 @@ static bool add_warnings(struct screen *screen, struct results *results, const s
     text_reach_warning(outcome, out);
     text_software(outcome, true, out);
     text_unmatched(outcome, out);
-    if (outcome->gone[0] != '\0') {
+    if (outcome->gone[0] != '\0' && outcome_table_of(outcome, &outages_table)->row_count == 0) {
         fprintf(out, "  %s\n", outcome->gone);
     }
     text_refusals(outcome, out);

@@ -564,6 +564,11 @@ static void tell_ready(struct world *world)
     }
 }
 
+int64_t startup_duration_ns(const struct world *world)
+{
+    return max_i64(world->startup_ns - spec_settle_ns(world->spec), 0);
+}
+
 bool startup_end(struct world *world)
 {
     const struct startup *startup = world->startup;

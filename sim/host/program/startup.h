@@ -75,6 +75,8 @@ int64_t startup_deadline_ns(const struct world *world);
 bool startup_is_ready(const struct world *world);
 /* True if all awaited nodes are ready, or one of them has crashed and will not restart. */
 bool startup_is_over(const struct world *world);
+/* The length of the phase that has ended, without `system.settle`. */
+int64_t startup_duration_ns(const struct world *world);
 /* Sets the time back to 0. Returns true if all nodes are ready. Otherwise it reports a violation,
  * unless the run has already ended. */
 bool startup_end(struct world *world);
