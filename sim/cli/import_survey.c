@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/cli/import_survey.h"
 
+#include "sim/base/order.h"
 #include "sim/cli/cli.h"
 #include "sim/host/node.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/operator.h"
+#include "sim/host/program/startup.h"
 #include "sim/spec/cluster.h"
 #include "sim/spec/interference.h"
 #include "sim/worker/runner.h"
@@ -48,7 +50,8 @@ static void add_nodes(struct world *world, struct arena *arena, struct survey *s
     }
 }
 
-/* The value of " NAME=" in the text of a response's note. Only a title can have spaces. */
+/* The value of " NAME=" in the text of a response's note. Only a title or a body can have spaces.
+ */
 static const char *field_of(const char *text, const char *name, struct arena *arena)
 {
     const char *body = strstr(text, " body=");
@@ -57,7 +60,7 @@ static const char *field_of(const char *text, const char *name, struct arena *ar
         return "";
     }
     at += strlen(name);
-    return arena_strndup(arena, at, strcspn(at, strcmp(name, " title=") == 0 ? "" : " "));
+    return arena_strndup(arena, at, strcspn(at, strstr(" title= body=", name) != NULL ? "" : " "));
 }
 
 static struct survey_load load_of(const struct result_call *call, const struct run_result *result,
@@ -67,18 +70,24 @@ static struct survey_load load_of(const struct result_call *call, const struct r
                                .sent = call->sent,
                                .succeeded = call->ok,
                                .location = "",
-                               .title = ""};
+                               .title = "",
+                               .end = ""};
     const char *subject = arena_printf(arena, "??? %s/*", call->caller);
+    const char *wrong = arena_printf(arena, "wrong-content %s/*", call->caller);
     uint64_t most = 0;
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
+        load.has_wrong_content |=
+            note->kind == NOTE_HTTP_RESPONSE && text_glob(wrong, note->subject);
         if (note->kind == NOTE_HTTP_RESPONSE && text_glob(subject, note->subject) &&
             note->count > most) {
             most = note->count;
             load.status = (uint32_t)strtoul(note->subject, NULL, 10);
             load.body_bytes = strtoull(field_of(note->text, " size=", arena), NULL, 10);
             load.location = field_of(note->text, " location=", arena);
+            load.end = field_of(note->text, " end=", arena);
             load.title = field_of(note->text, " title=", arena);
+            load.title = load.title[0] != '\0' ? load.title : field_of(note->text, " body=", arena);
         }
     }
     return load;
@@ -116,6 +125,20 @@ static void add_notes(const struct world *world, const struct run_result *result
     }
 }
 
+/* A proxy passes on most requests of a load. A monitor sends far fewer, at its own rate. */
+static bool forwards_load(const struct run_result *result, const char *caller)
+{
+    int64_t requests = 0;
+    for (uint32_t i = 0; i < result->hops.count; i++) {
+        const struct result_hop *hop = vec_at(&result->hops, i);
+        if (!hop->is_load && strcmp(hop->caller, caller) == 0 &&
+            strcmp(hop->protocol, "http") == 0) {
+            requests += max_i64(hop->counts.requests, 0);
+        }
+    }
+    return 4 * requests >= 3 * (int64_t)SURVEY_HTTP_RATE * SURVEY_SECONDS;
+}
+
 /* A hop names a cluster or its part. */
 static void add_callers(const struct world *world, const struct run_result *result,
                         struct arena *arena, struct survey *survey)
@@ -126,7 +149,8 @@ static void add_callers(const struct world *world, const struct run_result *resu
             const char *cluster = world->spec->groups[world->nodes[k].group_index].name;
             if (strcmp(hop->caller, hop->callee) != 0 && strcmp(hop->protocol, "http") == 0 &&
                 (strcmp(hop->callee, survey->nodes[k].group) == 0 ||
-                 strcmp(hop->callee, cluster) == 0)) {
+                 strcmp(hop->callee, cluster) == 0) &&
+                forwards_load(result, hop->caller)) {
                 survey->nodes[k].caller = arena_strdup(arena, hop->caller);
             }
         }
@@ -175,7 +199,7 @@ bool import_survey(const char *scenario, struct arena *arena, struct survey *sur
     runner_begin(&runner, &opened.plan.cells[0], SEED);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     add_nodes(runner.world, arena, survey);
-    survey->start_ns = runner.world->startup_ns - spec_settle_ns(runner.world->spec);
+    survey->start_ns = startup_duration_ns(runner.world);
     runner_finish(&runner, real_cpu_ns() - started_ns, &result);
     add_notes(runner.world, &result, arena, survey);
     add_callers(runner.world, &result, arena, survey);

@@ -176,27 +176,38 @@ static void publish_ports(struct deployment *deployment, const struct project *p
     diag_release(&unread);
 }
 
+/* False: it has not run. Its `failure` then has the reason, unless there was nothing to check. */
+static bool run_survey(struct import *import, const struct project *project,
+                       const struct deployment *deployment, bool checks_content,
+                       struct survey *found)
+{
+    struct outline *scenario = scenario_of(import, project, false);
+    *found = (struct survey){0};
+    if (!deployment_write_survey(deployment, checks_content, scenario)) {
+        return false;
+    }
+    struct diag diag;
+    diag_init(&diag);
+    const bool has_run = project->options->run_survey(text_of_scenario(import, scenario),
+                                                      import->arena, found, &diag);
+    found->failure = has_run ? found->failure : arena_strdup(import->arena, diag.entries[0].text);
+    diag_release(&diag);
+    return has_run;
+}
+
 /* A deployment that cannot run still gets its scenario, with the guesses. */
 static void survey(struct import *import, const struct project *project,
                    struct deployment *deployment)
 {
+    struct survey found = {0};
     bool has_guesses = true;
-    const char *failure = NULL;
     for (uint32_t i = 0; i < SURVEYS_MAX && has_guesses; i++) {
-        struct outline *scenario = scenario_of(import, project, false);
-        struct survey found = {0};
-        struct diag diag;
-        diag_init(&diag);
-        deployment_write_survey(deployment, scenario);
-        if (project->options->run_survey(text_of_scenario(import, scenario), import->arena, &found,
-                                         &diag)) {
-            has_guesses = deployment_learn(deployment, &found);
-            failure = found.failure;
-        } else {
-            has_guesses = false;
-            failure = arena_strdup(import->arena, diag.entries[0].text);
-        }
-        diag_release(&diag);
+        has_guesses = run_survey(import, project, deployment, false, &found) &&
+                      deployment_learn(deployment, &found);
+    }
+    const char *failure = found.failure;
+    if (run_survey(import, project, deployment, true, &found)) {
+        deployment_learn_content(deployment, &found);
     }
     if (failure != NULL) {
         import_note(import, "A run without faults failed, so some guesses are untested: %s",

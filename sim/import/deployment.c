@@ -18,9 +18,9 @@
 
 /* The usual ports of TLS, debuggers and other protocols than HTTP. */
 static const uint16_t other_ports[] = {
-    21,   22,   25,   53,   389,  443,  465,  587,  636,   993,   1025,  1433,  1521,  1883,
-    2181, 2222, 2379, 2380, 3306, 4222, 4369, 5005, 5432,  5671,  5672,  5678,  6379,  6432,
-    7687, 8443, 9042, 9092, 9229, 9230, 9300, 9443, 11211, 26379, 27017, 29092, 33060, 50051};
+    21,   22,   25,   53,   389,  443,  465,  587,   636,   993,   1025,  1433,  1521, 1883, 2181,
+    2222, 2345, 2379, 2380, 3306, 4222, 4369, 5005,  5432,  5671,  5672,  5678,  6379, 6432, 7687,
+    8443, 9042, 9092, 9229, 9230, 9300, 9443, 11211, 26379, 27017, 29092, 33060, 50051};
 
 static bool has_port(const uint16_t *ports, uint32_t count, uint16_t port)
 {
@@ -195,26 +195,26 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
 
 static bool looks_like_proxy(const struct service *service)
 {
-    static const char *const words[] = {"nginx", "proxy", "traefik",  "caddy",
-                                        "envoy", "lb",    "balancer", "gateway"};
+    static const char *const words[] = {"nginx", "proxy", "traefik", "caddy", "envoy"};
     const char *image = text_at(yaml_find(service->group, "options"), "image");
     bool is_found = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         is_found |= strstr(service->name, words[i]) != NULL || strstr(image, words[i]) != NULL;
     }
-    return is_found;
+    return is_found && strstr(service->name, "exporter") == NULL &&
+           strstr(image, "exporter") == NULL;
 }
 
-/* A monitor also calls its targets, so the name counts too. Without a survey, a dependency stands
- * for the calls. */
+/* Without a survey, the name and a dependency stand for the calls. */
 static bool is_proxy_of(const struct deployment *deployment, const struct service *proxy,
                         const struct service *member)
 {
     const struct yaml_node *after = yaml_find(yaml_find(proxy->group, "options"), "after");
-    return looks_like_proxy(proxy) && proxy->no_load == NULL && proxy->store.protocol == NULL &&
+    return proxy->no_load == NULL && proxy->store.protocol == NULL &&
            proxy->found_cluster == NULL &&
-           (deployment->will_survey ? matches(member->caller, proxy->name)
-                                    : yaml_find(after, member->name) != NULL);
+           (deployment->will_survey
+                ? matches(member->caller, proxy->name)
+                : looks_like_proxy(proxy) && yaml_find(after, member->name) != NULL);
 }
 
 /* Users reach numbered web servers through their proxy, even if each publishes a port. */
@@ -490,7 +490,7 @@ void deployment_guess(struct deployment *deployment)
 static const struct survey_load *load_of(const struct deployment *deployment,
                                          const struct service *service, uint32_t request)
 {
-    static const struct survey_load none = {.location = "", .title = ""};
+    static const struct survey_load none = {.location = "", .title = "", .end = ""};
     const char *name = deployment_survey_load(deployment, service, request);
     for (uint32_t i = 0; i < deployment->survey.load_count; i++) {
         if (matches(deployment->survey.loads[i].name, name)) {
@@ -532,6 +532,7 @@ static bool learn_response(const struct service *service, struct service_request
     }
     request->status = load->status;
     request->body_bytes = load->body_bytes;
+    request->end = load->end[0] != '\0' ? load->end : NULL;
     request->title = load->title[0] != '\0' ? load->title : NULL;
     return false;
 }
@@ -615,6 +616,18 @@ static bool learn_ports(const struct deployment *deployment, struct service *ser
         add_port(service, node->ports[i]);
     }
     return is_in_front && service->port_count > 0;
+}
+
+void deployment_learn_content(struct deployment *deployment, const struct survey *survey)
+{
+    struct deployment checked = *deployment;
+    checked.survey = *survey;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        struct service *service = &deployment->services[i];
+        for (uint32_t k = 0; k < service->request_count; k++) {
+            service->requests[k].varies = load_of(&checked, service, k)->has_wrong_content;
+        }
+    }
 }
 
 bool deployment_learn(struct deployment *deployment, const struct survey *survey)

@@ -18,6 +18,8 @@ struct service_request {
     uint32_t status; /* 0: nothing */
     uint64_t body_bytes;
     const char *title; /* NULL: none */
+    const char *end;   /* likewise */
+    bool varies;       /* some response lacked that title, end or size */
 };
 
 struct service {
@@ -65,6 +67,8 @@ void deployment_hide(struct deployment *deployment, const char *name);
 void deployment_guess(struct deployment *deployment);
 /* Corrects the plan. True: it has new guesses, which another survey should test. */
 bool deployment_learn(struct deployment *deployment, const struct survey *survey);
+/* Takes a survey that has checked the content of the responses. */
+void deployment_learn_content(struct deployment *deployment, const struct survey *survey);
 
 /* True for the service that stands for its load: the first one of a cluster. */
 bool deployment_leads_load(const struct deployment *deployment, const struct service *service);
@@ -75,7 +79,9 @@ const char *deployment_survey_load(const struct deployment *deployment,
                                    const struct service *service, uint32_t request);
 
 /* deployment_write.c. Both add to a scenario that has `system` already. */
-void deployment_write_survey(const struct deployment *deployment, struct outline *scenario);
+/* The survey checks the content of responses if asked to. False: it has nothing to check. */
+bool deployment_write_survey(const struct deployment *deployment, bool checks_content,
+                             struct outline *scenario);
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario);
 /* Appends comments on the services that get no load or no durability check. */
 void deployment_write_gaps(const struct deployment *deployment, struct text *out);

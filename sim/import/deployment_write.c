@@ -127,9 +127,73 @@ static void put_client(struct outline *scenario)
     }
 }
 
-void deployment_write_survey(const struct deployment *deployment, struct outline *scenario)
+/* The first word of a title or of a short text. White space and words with digits may change. */
+static const char *stable_title(const struct deployment *deployment, const char *title)
 {
-    outline_put(scenario, "time", "{warmup: 0s, limit: 4s, cpuLimit: 30m}", NULL);
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    title = title != NULL ? title + strspn(title, "{[\" ") : "";
+    const size_t length = strspn(title, letters);
+    return length > 2 && (title[length] < '0' || title[length] > '9')
+               ? arena_strndup(deployment->arena, title, length)
+               : NULL;
+}
+
+/* False for a proxy of several servers, whose pages may have different titles. */
+static bool has_one_page(const struct deployment *deployment, const struct service *service)
+{
+    uint32_t callees = 0;
+    for (uint32_t i = 0; i < deployment->survey.node_count; i++) {
+        callees += is_same(deployment->survey.nodes[i].caller, service->name);
+    }
+    return callees < 2;
+}
+
+/* Many applications send an error message with the status 200, but in a page that is much shorter
+ * or incomplete. Returns true if it demands more than a body. */
+static bool put_request(const struct deployment *deployment, const struct service *service,
+                        const struct service_request *request, struct outline *requests)
+{
+    const bool is_stable =
+        request->status / 100 == 2 && !request->varies && has_one_page(deployment, service);
+    struct outline *item = add_request(deployment, requests, request->path);
+    const bool is_page = request->status / 100 == 2;
+    const char *title = is_stable ? stable_title(deployment, request->title) : NULL;
+    outline_put(item, "success", "[2xx]", NULL);
+    const char *end = is_stable ? request->end : NULL;
+    if (title != NULL && end != NULL) {
+        put_text(deployment, outline_list(item, "contains"), NULL, title);
+        put_text(deployment, outline_list(item, "contains"), NULL, end);
+    } else {
+        put_text(deployment, item, "contains", title != NULL ? title : end);
+    }
+    if (is_stable && request->body_bytes >= PAGE_BYTES_MIN) {
+        outline_put(item, "minSize",
+                    arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes / 2), NULL);
+    } else if (is_page ? title == NULL && request->body_bytes > 0
+                       : request->status == 0 && strcmp(request->path, "/") == 0) {
+        outline_put(item, "minSize", "1B", NULL);
+    } else if (request->status / 100 > 2) {
+        item->remark = arena_printf(deployment->arena,
+                                    "the status was %u even without faults: name a path that works",
+                                    request->status);
+    }
+    return title != NULL || end != NULL || (is_stable && request->body_bytes >= PAGE_BYTES_MIN);
+}
+
+/* False for a redirect that squall cannot follow, and for a client error. */
+static bool is_served(const struct service_request *request)
+{
+    return request->status / 100 != 3 && request->status / 100 != 4;
+}
+
+bool deployment_write_survey(const struct deployment *deployment, bool checks_content,
+                             struct outline *scenario)
+{
+    struct arena *arena = deployment->arena;
+    bool has_content = false;
+    outline_put(scenario, "time",
+                arena_printf(arena, "{warmup: 0s, limit: %ds, cpuLimit: 30m}", SURVEY_SECONDS),
+                NULL);
     put_system(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
@@ -143,58 +207,19 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
                             is_durable(service) ? "{updateProportion: 100%}"
                                                 : "{readProportion: 100%}",
                             NULL);
+                continue;
+            }
+            outline_put(load, "rate", arena_printf(arena, "%d/s", SURVEY_HTTP_RATE), NULL);
+            if (checks_content) {
+                has_content |= put_request(deployment, service, &service->requests[k],
+                                           outline_list(load, "requests"));
             } else {
                 add_request(deployment, outline_list(load, "requests"), service->requests[k].path);
             }
         }
     }
     put_client(scenario);
-}
-
-/* The first word of a page's title. The page may have other white space, and digits may change. */
-static const char *stable_title(const struct deployment *deployment, const char *title)
-{
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    const size_t length = title != NULL ? strspn(title, letters) : 0;
-    return length > 2 ? arena_strndup(deployment->arena, title, length) : NULL;
-}
-
-/* Many applications send an error message with the status 200, but in a much shorter page. */
-static void put_request(const struct deployment *deployment, const struct service_request *request,
-                        bool is_stable, struct outline *requests)
-{
-    struct outline *item = add_request(deployment, requests, request->path);
-    const bool is_page = request->status / 100 == 2;
-    const char *title = is_page && is_stable ? stable_title(deployment, request->title) : NULL;
-    outline_put(item, "success", "[2xx]", NULL);
-    put_text(deployment, item, "contains", title);
-    if (is_page && is_stable && request->body_bytes >= PAGE_BYTES_MIN) {
-        outline_put(item, "minSize",
-                    arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes / 2), NULL);
-    } else if (is_page ? title == NULL && request->body_bytes > 0
-                       : request->status == 0 && strcmp(request->path, "/") == 0) {
-        outline_put(item, "minSize", "1B", NULL);
-    } else if (request->status / 100 > 2) {
-        item->remark = arena_printf(deployment->arena,
-                                    "the status was %u even without faults: name a path that works",
-                                    request->status);
-    }
-}
-
-/* False for a redirect that squall cannot follow, and for a client error. */
-static bool is_served(const struct service_request *request)
-{
-    return request->status / 100 != 3 && request->status / 100 != 4;
-}
-
-/* False for a proxy of several servers, whose pages may have different titles. */
-static bool has_one_page(const struct deployment *deployment, const struct service *service)
-{
-    uint32_t callees = 0;
-    for (uint32_t i = 0; i < deployment->survey.node_count; i++) {
-        callees += is_same(deployment->survey.nodes[i].caller, service->name);
-    }
-    return callees < 2;
+    return has_content || !checks_content;
 }
 
 /* Leaves out a request that the service does not serve, if it serves another. Without a survey,
@@ -210,8 +235,7 @@ static void put_requests(const struct deployment *deployment, const struct servi
         const struct service_request *request = &service->requests[i];
         const bool is_last = i + 1 == service->request_count;
         if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
-            put_request(deployment, request, has_one_page(deployment, service),
-                        outline_list(load, "requests"));
+            (void)put_request(deployment, service, request, outline_list(load, "requests"));
         } else if (service->is_confirmed && serves_any) {
             outline_list(load, "requests")->remark =
                 arena_printf(deployment->arena, "%s is not tested, because its status was %u",

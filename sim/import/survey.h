@@ -9,10 +9,12 @@
 #include "sim/input/diag.h"
 
 #define SURVEY_PORTS_MAX 32
+#define SURVEY_SECONDS   4
+#define SURVEY_HTTP_RATE 10 /* requests per second */
 
 struct survey_node {
     const char *group;  /* for a cluster, its part */
-    const char *caller; /* a group that has sent it HTTP requests; NULL: none */
+    const char *caller; /* a group that has passed a load on to it; NULL: none */
     bool has_completed;
     bool is_follower;
     bool has_rejected_login;
@@ -27,11 +29,13 @@ struct survey_load {
     const char *name;
     uint64_t sent;
     uint64_t succeeded;
+    bool has_wrong_content; /* in some response */
     /* The most frequent HTTP response. Absent texts are "". */
     uint32_t status; /* 0: there was none */
     uint64_t body_bytes;
     const char *location;
-    const char *title;
+    const char *title; /* or else the start of the body */
+    const char *end;   /* the closing tag of a complete page */
 };
 
 struct survey {

@@ -108,14 +108,14 @@ services:
   site:
     image: box
     ports: [7000, 8080]
-    command: [sh, -c, 'mkdir -p /w/shop; printf "%-400s" "<title>Shop 1</title>" >/w/shop/index.html; sync /w/shop/index.html; exec httpd -f -p 8080 -h /w']
+    command: [sh, -c, 'mkdir -p /w/shop; printf "%-392s</html> " "<title>Shop 1</title>" >/w/shop/index.html; sync /w/shop/index.html; exec httpd -f -p 8080 -h /w']
     healthcheck: {test: [CMD, wget, -qO-, "http://localhost:8080/shop"], interval: 20s, start_period: 9s, start_interval: 1s}
   empty: {image: box, ports: [80], command: [httpd, -f, -h, /tmp]}
   mail: {image: box, ports: [2525], command: [nc, -ll, -p, "2525", -e, echo, 220 ready]}
   job: {image: box, command: [sh, -c, 'sleep 9; nslookup updates.example.com; true']}
 END
 expect_json 0 '.load | keys == ["empty", "site"]' '.system.groups.site.options.port == 8080' \
-    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: "Shop", minSize: "200B"}]' \
+    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: ["Shop", "</html>"], minSize: "200B"}]' \
     '.load.empty.requests | map(.success) == [["2xx"]]' \
     '.system.groups.job.options.oneShot == "setup"' '.outages.recreate == ["stores", "site"]' \
     '.accept == ["refused-lookup: updates.example.com"]' -- imported --image-path images --allow-processes
@@ -180,7 +180,7 @@ expect 0 -- one fresh-power-loss "${always[@]}" --set $then=sync
 expect_outcome 0 '.outages[0].recovery_s < 1' -- one recreate-site --set "$then=sleep 90" --set outages.recreate=site \
     --set system.groups.site.options.stopGracePeriod=1m
 
-# `site` needs `base` at its start, but depends on it only through a job. `watch` calls both servers without being their proxy.
+# `site` needs `base` at its start, but depends on it only through a job. `nginx-watch` calls both servers without being their proxy.
 cat >compose.yaml <<'END'
 services:
   base:
@@ -194,10 +194,10 @@ services:
     command: [sh, -c, 'cd /tmp; rm -f index.html; wget -q base && exec httpd -f']
     depends_on: {job: {condition: service_completed_successfully}}
   site2: *site
-  watch: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; httpd; while sleep 2; do wget -qO index.html site1; wget -qO- site2; done']}
+  nginx-watch: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; httpd; while sleep 2; do wget -qO index.html site1; wget -qO- site2; done']}
 END
-expect_json 0 '.load | keys == ["site1", "site2", "watch"]' -- imported --image-path images --allow-processes
-expect 0 -- one faults --set load.watch=null \
+expect_json 0 '.load | keys == ["nginx-watch", "site1", "site2"]' '.load.site1.requests[0].contains == "hello"' -- imported --image-path images --allow-processes
+expect 0 -- one faults --set load.nginx-watch=null \
     --set 'faults=[{name: all, kind: NodeChaos, action: kill, selector: {group: [base, site1]}, mode: all, at: 15s, duration: 1s}]'
 
 # A worker that stays broken has not recovered, although no request needs it. Only its health check can reach the port of `local`.
@@ -211,17 +211,19 @@ expect_json 0 '.load | keys == ["site"]' -- imported --image-path images --allow
 expect_outcome 3 '.outages | map(.recovery) == ["in-time", "unknown"]' -- short --set 'outages.kill=[site, worker]' \
     --set 'outages.partition=[]' --set 'outages.recreate=[]' --set outages.freshPowerLoss=false
 # A client of `site` that never regains its health fails the test.
-expect_outcome 1 'claim("process.runs").status == 1' -- one kill-site --set system.groups.local.options.healthcheck.retries=1 \
+expect_outcome 1 'claim("process.runs").status == 1' -- one kill-site --set system.groups.local.options.healthcheck.retries=30 \
     --set 'system.groups.local.options.healthcheck.test=[CMD-SHELL, "wget -qO- site || touch /bad; ! test -e /bad"]'
 
 # A server that has exited, or that never responds, keeps its load.
 cat >compose.yaml <<'END'
 services:
   site: {image: box, ports: [80], command: [httpd]}
+  vary: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; echo first >index.html; httpd; sleep 42; echo second >index.html; sleep 999']}
   half: {image: box, ports: [8080, 9090], command: [httpd, -f, -p, "9090"]}
   hung: {image: box, ports: [80], command: [nc, -ll, -p, "80", -e, sleep, "99"]}
 END
-expect_json 0 '.load | keys == ["half", "hung", "site"]' '.system.groups.half.options.port == 8080' -- imported --image-path images --allow-processes
+expect_json 0 '.load | keys == ["half", "hung", "site", "vary"]' '.load.vary.requests[0] | .contains == null and .minSize == "1B"' \
+    '.system.groups.half.options.port == 8080' -- imported --image-path images --allow-processes
 # Without the images, the guesses remain.
 DOCKER_HOST=unix://$PWD/none expect 0 '@not-imported' 'target: site' -- squall import compose.yaml --allow-processes
 

@@ -7,11 +7,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#define PAGE_END "</html>"
+
 void http_content_begin(struct http_content *content)
 {
     content->texts.size = 0;
     content->window.size = 0;
     content->size = 0;
+    memset(content->end, 0, sizeof(content->end));
 }
 
 void http_content_add(struct sq_env *env, struct http_content *content, const char *data,
@@ -20,6 +23,11 @@ void http_content_add(struct sq_env *env, struct http_content *content, const ch
     struct http_buffer *texts = &content->texts;
     struct http_buffer *window = &content->window;
     content->size += size;
+    const size_t fresh = size < sizeof(content->end) ? size : sizeof(content->end);
+    if (fresh > 0) {
+        memmove(content->end, content->end + fresh, sizeof(content->end) - fresh);
+        memcpy(content->end + sizeof(content->end) - fresh, data + size - fresh, fresh);
+    }
     if (texts->size == 0 || size == 0) {
         return;
     }
@@ -74,6 +82,9 @@ void http_content_describe(const struct http_content *content, const struct http
     add_field(text, "location", call->location, strcspn(call->location, " \t"));
     if (call->is_encoded) {
         return;
+    }
+    if (memmem(content->end, sizeof(content->end), PAGE_END, strlen(PAGE_END)) != NULL) {
+        add_field(text, "end", PAGE_END, strlen(PAGE_END));
     }
     const char *title = strstr(call->content_type, "html") ? strcasestr(start, "<title") : NULL;
     title = title != NULL ? strchr(title, '>') : NULL;

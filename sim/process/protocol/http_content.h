@@ -15,6 +15,7 @@ struct http_content {
     struct http_buffer texts;  /* those that are still missing, each followed by a NUL */
     struct http_buffer window; /* the end of the body so far, where a text may have begun */
     uint64_t size;
+    char end[16]; /* the latest bytes, aligned to the right */
 };
 
 /* Starts a response. The caller then appends the required texts to `texts`. */
@@ -23,8 +24,8 @@ void http_content_add(struct sq_env *env, struct http_content *content, const ch
                       size_t size);
 /* The first required text that the body has not contained so far, or NULL. */
 const char *http_content_missing(const struct http_content *content);
-/* Writes "status=N size=N [type=TYPE] [location=URL] [title=TEXT | body=TEXT]" in printable ASCII.
- * Only the last value can have spaces. `start` is the start of the body. */
+/* Writes "status=N size=N [type=TYPE] [location=URL] [end=</html>] [title=TEXT | body=TEXT]" in
+ * printable ASCII. Only the last value can have spaces. `start` is the start of the body. */
 void http_content_describe(const struct http_content *content, const struct http_call *call,
                            const char *start, char text[HTTP_CONTENT_TEXT_SIZE]);
 
