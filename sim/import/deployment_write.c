@@ -13,8 +13,8 @@
 #define WITHIN_NS      (75 * NS_PER_S) /* the default of `outages.within` */
 #define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
 #define MINUTE_NS      (60 * NS_PER_S)
-#define PAGE_BYTES_MIN 256 /* the size of a shorter body varies too much */
-#define CPU_PER_SURVEY 30  /* a run of the test has far more requests and restarts than a survey */
+#define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
+#define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
 
 static const char *quoted(const struct deployment *deployment, const char *text)
 {
