@@ -24,10 +24,10 @@ TRIALS = int(os.environ.get('TRIALS', '5'))
 LIMIT_S = float(os.environ.get('LIMIT', '30'))
 SEEDS = int(os.environ.get('SEEDS', '200'))
 TRIAL_SEEDS = 1000  # between the first seeds of two trials
-BATCH_SEEDS = 20
+BATCH_SEEDS = 10
 
 # These were written after the fault mix and the template were final.
-HELD_OUT: set[str] = set()
+HELD_OUT = {'lost_wakeup', 'lock_upgrade', 'pooled_buffer', 'write_under_read_lock', 'moved_key'}
 
 
 def cpu_seconds() -> float:
