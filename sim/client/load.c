@@ -53,6 +53,7 @@
 #define IDENTITY_BITS_MANY 20 /* of many loads, each can have fewer clients */
 #define USERS_MAX          1000000
 #define IDLE_NS            1000000 /* a virtual user waits so long if no contender is idle */
+#define CONFINED_IN_FLIGHT 8 /* operations, beyond which a confined load adds none */
 
 enum {
     SOURCE_ALL = 0,   /* of an open load: what it does anyhow */
@@ -98,6 +99,8 @@ struct load {
     struct arrivals extra; /* above one: beside `arrivals` */
     struct rng extra_rng;
     sched_handle extra_event;
+    bool is_confined; /* a fault limits its keys */
+    bool has_failed; /* the operation that ended last */
     struct vec sources;    /* struct source */
     uint32_t user_count;   /* closed loop: who act, before the factor */
     uint32_t active_count; /* and after it */
@@ -279,6 +282,7 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
     const uint32_t identity = (uint32_t)(word >> 32);
     request_complete(&world->history, (uint32_t)word, result);
+    load->has_failed = operation->outcome != SQ_OUTCOME_OK;
     if (operation->outcome == SQ_OUTCOME_OK) {
         on_success(world, operation);
     }
@@ -485,6 +489,14 @@ static void push_extra(struct load *load)
     load->extra_count++;
 }
 
+/* A confined load is to provoke conflicts. An overload would instead leave a backlog, which can
+ * keep a correct server from recovering in time. */
+static bool backs_off(const struct load *load)
+{
+    const uint32_t in_flight = load->identities.count - load->idle.count - load->given_up.count;
+    return load->is_confined && (load->has_failed || in_flight >= CONFINED_IN_FLIGHT);
+}
+
 static void on_extra(void *context, struct sched_event *event)
 {
     struct load *load = context;
@@ -496,8 +508,10 @@ static void on_extra(void *context, struct sched_event *event)
         return;
     }
     push_extra(load);
-    load->scaled.changed++;
-    start_operation(load, SOURCE_EXTRA);
+    if (!backs_off(load)) {
+        load->scaled.changed++;
+        start_operation(load, SOURCE_EXTRA);
+    }
 }
 
 /* The second arrival process, from now on. */
@@ -798,6 +812,7 @@ void load_confine_keys(struct load *load, uint32_t count)
 {
     struct keys *keys = &load->workload.law;
     ASSERT(count > 0);
+    load->is_confined = count != UINT32_MAX;
     keys->limit = count < keys->count ? count : keys->count;
 }
 

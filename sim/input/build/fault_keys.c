@@ -356,10 +356,12 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 16777216,
-     .description = "Number of data keys to which the fault confines the loads (action scale), so "
-                    "that their operations conflict. Reads reveal conflicts, so a confined load "
-                    "lowers an 'updateProportion' between 50% and 100% to 50%. Inserts and access "
-                    "logs keep their keys. Default: all keys",
+     .description =
+         "Number of data keys to which the fault confines the loads (action scale), so "
+         "that their operations conflict. Reads reveal conflicts, so a confined load "
+         "lowers an 'updateProportion' between 50% and 100% to 50%. Inserts and access "
+         "logs keep their keys. To avoid an overload, 'factor' then adds no arrivals while "
+         "8 operations are in flight or the last one has failed. Default: all keys",
      .example = "2"},
     {.name = "loads",
      .form = SCHEMA_LIST,
