@@ -428,7 +428,7 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
                                 ? "Lengthen the runs, or raise faultMix.timeout."
                                 : "Inject denser faults, for example with `faultMix: true`.");
     }
-    if (spec->mix != NULL && spec->mix->omits_races) {
+    if (spec->mix != NULL && spec->mix->omits_races && runs >= SPEC_MIX_RACE_PERIOD) {
         judging->reach->weakness = "no-race-seeds";
         return "no seed made requests overlap while it paused threads, so races were hardly "
                "tested. Add `races` to faultModel.tolerates, or to faultMix.skip.";

@@ -20,6 +20,8 @@
 #define SPEC_MIX_LEVELS   3      /* of a fault's frequency, and of its severity */
 #define SPEC_MIX_VARIANTS (SPEC_MIX_LEVELS * SPEC_MIX_LEVELS)
 
+#define SPEC_MIX_RACE_PERIOD 5 /* seeds, unless the mix has no other faults */
+
 /* An option whose value each seed draws. */
 struct spec_varied {
     const char *name;  /* "preVote", "environment.DEBUG" */

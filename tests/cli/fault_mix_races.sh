@@ -24,6 +24,10 @@ holds 'about half of its operations are reads' [ "$(squall history out/hot --see
 expect_outcome 0 'fault("hot").changed | between(190; 200)' -- squall run hot.yaml --restart \
     --set faults.hot.duration=1s --set faults.hot.factor=200%
 holds 'the other keys return after the fault' [ "$(count_keys)" -gt 80 ]
+# It adds no operations to a system that does not keep up. Without `recordCount`, it does.
+slow=(--restart --set faults.hot.factor=1000% --set network.clients.latency=100ms)
+expect_outcome 0 '.cells[0].offered < 250' -- squall run hot.yaml "${slow[@]}"
+expect_outcome 0 '.cells[0].offered > 1000' -- squall run hot.yaml "${slow[@]}" --set faults.hot.recordCount=null
 expect_outcome 3 'fault("hot").changed == 0' -- squall run hot.yaml --restart --set faults.hot.recordCount=1000
 
 # ----------------------------------------------------------------------------------------- what a seed draws
@@ -65,15 +69,15 @@ holds 'the other seeds do not depend on race seeds' [ "$(digest 4 || echo none)"
 
 # ---------------------------------------------------------------------------------------------- the template
 squall new storage-server >/dev/null
-${CC:-cc} -O2 -pthread -iquote "$root" -o server "$root"/tests/bench/races/{server,torn_read}.c || exit 2
+${CC:-cc} -O2 -pthread -iquote "$root" -o server "$root"/tests/bench/races/{server,late_reference}.c || exit 2
 template()
 {
     squall run storage-server.yaml --allow-processes --recheck 0% --restart -j1 "${@:2}" \
         --set "system.groups.db.options.command=[./$1]"
 }
-expect_outcome 1 'check("linearizable").fail == 1' -- template server --fail-fast --seed "$(seq -s , 5 5 100)"
+expect_outcome 1 '.failing == 1' -- template server --fail-fast --seed "$(seq -s , 5 5 40)"
 expect_outcome 0 '.coverage.weakness == null' -- template 'server, repaired' --seed 5
-old=(--seed 1..2 --set time.limit=4s --set 'system.groups.db.faultModel.tolerates=[short-write]' --set 'faultMix.add=[slow-disk]')
+old=(--seed 1..5 --set time.limit=3s --set load.writes.rate=10/s --set 'system.groups.db.faultModel.tolerates=[short-write]' --set 'faultMix.add=[slow-disk]')
 expect_outcome 0 '.coverage.weakness == "no-race-seeds"' -- template server "${old[@]}"
 expect_outcome 0 '.coverage.weakness == null' -- template server "${old[@]}" --set 'faultMix.skip=[races]'
 

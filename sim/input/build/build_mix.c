@@ -23,7 +23,6 @@
 #define ACTION_NODES_MAX   5
 #define PERCENT            100
 #define RACE_FACTOR_MAX    10 /* of the loads */
-#define RACE_PERIOD        5  /* seeds, unless the mix has no other faults */
 #define RACE_USERS         8  /* of closed loads */
 
 enum aim {
@@ -526,7 +525,7 @@ static void add_races(struct mixer *mixer)
         }
     }
     if (mixer->faults.count > first) {
-        mix->race_period = first > build->spec->fault_count ? RACE_PERIOD : 1;
+        mix->race_period = first > build->spec->fault_count ? SPEC_MIX_RACE_PERIOD : 1;
     }
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct spec_group *group = group_of(mixer, i);
