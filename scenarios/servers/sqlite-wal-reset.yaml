@@ -5,8 +5,8 @@ description: >
   Can a process checkpoint an SQLite database while two others write to it? Not safely before 3.51.3
   (sqlite.org/wal.html#walresetbug). A checkpoint reads the WAL's header. A writer then resets the
   WAL, and the checkpoint marks the new frames as copied. They never reach the database. The window
-  has no system call, so the control, whose threads stall only at system calls, passes.
-  `squall shrink` names the pause that opens the window.
+  has no system call, so it needs a pause inside computation. The story of `squall replay` usually
+  shows that pause below sqlite3WalCheckpoint, and a write at offset 0 of the WAL during it.
 labels: {class: defect, tier: server}
 time: {warmup: 0s, limit: 60s}
 system:
@@ -19,7 +19,7 @@ system:
     setup: [cc, -O2, -g, -o, processes, ./sqlite_processes.c, "-l:libsqlite3.a", -lm]
     command: [sh, -c, exec ./processes]
     oneShot: true
-faults:
+faults:  # each injection selects other code for its pauses
   - {name: preempt, kind: StressChaos, action: stall, percent: 10%, maxDelay: 10ms, every: 2s, duration: 1999ms}
 expect:
   violated: [process.runs]

@@ -168,7 +168,7 @@ static int64_t race_factor(const struct mixer *mixer, int64_t requests)
             return PERCENT;
         }
     }
-    if (rate_per_1000s * factor > wanted_per_1000s * PERCENT) {
+    if (rate_per_1000s > 0 && rate_per_1000s * factor > wanted_per_1000s * PERCENT) {
         factor = wanted_per_1000s * PERCENT / rate_per_1000s;
     }
     if (users * factor > (int64_t)RACE_USERS * PERCENT) {
