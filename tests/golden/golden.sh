@@ -14,15 +14,13 @@ action=$1
 shift
 
 # The scenarios with programs run next to a build of program.c. Their digests must not depend on the compiler's choices.
-programs=tests/golden/programs.yaml
-containers=tests/golden/containers.yaml
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 models=$("$1" list models) || exit 2
 has_programs=$(echo "$models" | grep -c '^process ')
 for level in O2 O0; do
     [ "$has_programs" -ne 0 ] || break
-    mkdir "$work/$level" && cp "$programs" "$containers" "$work/$level/" &&
+    mkdir "$work/$level" && cp tests/golden/*.yaml "$work/$level/" &&
         ${CC:-cc} "-$level" -D_GNU_SOURCE -ffreestanding -fno-stack-protector -nostdlib -static \
             -o "$work/$level/program" tests/golden/program.c &&
         scenarios/compose/make-image.sh "$work/$level/images" golden "$work/$level/program" || exit 2
@@ -32,7 +30,7 @@ done
 digest()
 {
     path=$2
-    case $path in "$programs" | "$containers") path=$work/${5:-O2}/${path##*/} ;; esac
+    case $path in tests/golden/*) path=$work/${5:-O2}/${path##*/} ;; esac
     "$1" replay "$path" --allow-processes --out /nonexistent --seed "$3" --until "$4" 2>/dev/null |
         sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p'
 }
@@ -61,7 +59,7 @@ cases()
 can_run()
 {
     case $2 in *-none*) return 1 ;; esac
-    case $1 in "$programs" | "$containers") [ "$has_programs" -ne 0 ] ;; esac
+    case $1 in tests/golden/*) [ "$has_programs" -ne 0 ] ;; esac
 }
 
 hash_of()
