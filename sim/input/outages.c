@@ -13,6 +13,8 @@
 #define BRIEF         "5s"
 #define GRACE_NS      (10 * NS_PER_S) /* Docker's default */
 #define REPEAT_NS_MIN (4 * NS_PER_S)
+/* At a whole second, a fault would always meet a request in flight, and never an idle connection. */
+#define OFF_BEAT_NS (263 * NS_PER_MS)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)
 
@@ -344,10 +346,11 @@ static const struct yaml_node *with_start(const struct yaml_node *fault,
         const struct yaml_node *group = groups->items[i];
         store = is_named(group, outage->service) && is_store(tree, group) ? group : store;
     }
-    const char *start = duration_text(arena, start_ns(tree));
     if (store == NULL) {
-        return with(arena, fault, "at", yaml_parse_own(start, arena));
+        const char *at = duration_text(arena, start_ns(tree) - OFF_BEAT_NS);
+        return with(arena, fault, "at", yaml_parse_own(at, arena));
     }
+    const char *start = duration_text(arena, start_ns(tree));
     const struct yaml_node *when =
         yaml_parse_own("{event: acknowledged, again: true, ignoreFor: {min: 1s, max: 3s}}", arena);
     const char *protocol = option_of(store, "protocol");

@@ -53,7 +53,7 @@ print(json.dumps(sqlite3.connect("out/tiers/results.sqlite").execute("""SELECT c
     (f.end_ns - f.start_ns) / 1e9 FROM cell c JOIN run r USING(cell_id) JOIN fault f USING(run_id)""").fetchall()))'; }
 squall run tiers.yaml -s 1..3 --set 'faults=[{name: own, kind: NodeChaos, action: pause, at: 20s, duration: 1s}]' >/dev/null 2>&1
 expect_json 0 'map(select(.[1] != "power-loss-store")) | length == 18' 'all(.[0] == "outage=" + .[1] or .[0:2] == ["outage=faults", "own"])' \
-    'map(select(.[2] == "kill" or .[2] == "partition")) | length == 12 and all(.[3] == 15 and .[4] >= 30 and .[4] <= 60)' \
+    'map(select(.[2] == "kill" or .[2] == "partition")) | length == 12 and all(.[3] == 14.737 and .[4] >= 30 and .[4] <= 60)' \
     'map(select(.[1] == "kill-store") | .[4]) | unique | length == 3' \
     'map(select(.[1] == "power-loss-store")) | length >= 9 and all(.[3] > 15 and .[4] == 5)' -- faults
 
