@@ -31,6 +31,7 @@
 #define PHRASE_NO_PROGRAM     "did not start, because its program cannot run"
 #define PHRASE_HEALTH_TIMEOUT "exceeded its timeout"
 #define PHRASE_HEALTH_CHECK   "its health check %s"
+#define PHRASE_STAYED_UNHEALTHY "was healthy before the faults, and stayed unhealthy after them"
 #define PHRASE_UNHEALTHY      "became unhealthy: its health check %s"
 #define PHRASE_INCOMPLETE     "its one-shot program has not completed"
 #define PHRASE_SETUP_LATE     "did not exit within %d minutes of virtual time"

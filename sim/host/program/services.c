@@ -16,7 +16,6 @@
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/outage.h"
 
-#define PHRASE_STAYED_UNHEALTHY "was healthy before the faults, and stayed unhealthy after them"
 #define POLL_NS                 (100 * NS_PER_MS)
 #define SETTLE_NS               NS_PER_S /* a node that has run this long is not in a crash loop */
 
