@@ -4,7 +4,7 @@
  * on the seed and on the name of the fault or option. The engine, the reports and the shrinker
  * therefore agree on it, and skipping one fault leaves the other choices unchanged.
  *
- * A race needs several conditions at once, which independent choices rarely give. So every fifth
+ * A race needs several conditions together, which independent choices rarely give. So every fifth
  * seed of a system with real programs is a race seed. It has all faults of the kind `races`, more
  * CPUs, and fewer and rarer other faults. The other seeds do not depend on that kind. */
 #ifndef SQUALL_SPEC_MIX_H

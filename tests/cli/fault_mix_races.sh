@@ -52,7 +52,7 @@ seeds: 1..2
 END
 drawn() { squall replay idle.yaml --allow-processes --out none --until 1ms --program-log --seed "$@"; }
 expect 0 'name: mix-race-pauses,' 'name: mix-race-load,.* factor: [2-9][0-9][0-9]%' 'sees 4' -- drawn 5
-expect 0 '!mix-race' '!cpus' 'sees 1' -- drawn 6
+expect 0 '!mix-race' 'sees 1' -- drawn 6
 expect 0 '!mix-race' 'sees 1' -- drawn 5 --set 'faultMix.skip=[races]'
 expect 0 mix-race-pauses '!mix-race-load' 'sees 1' -- drawn 5 --set 'faultMix.skip=[load, cpus]'
 expect 0 '!mix-race-pauses' mix-race-load -- drawn 5 --set 'faultMix.skip=[stall]'

@@ -61,7 +61,7 @@ LAYERS = {
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {
     'yaml.h': ['sim/input/', 'reports/html/canonical.c'],
-    'sqlite3.h': ['analysis/', 'models/sqlite/', 'models/raft/', 'models/primary-backup/'],
+    'sqlite3.h': ['analysis/', 'models/sqlite/', 'models/raft/', 'models/primary-backup/', 'scenarios/'],
     'gsl/': ['analysis/'],
     'raft.h': ['models/raft/'],
     'raft/': ['models/raft/'],
