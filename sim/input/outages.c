@@ -13,7 +13,8 @@
 #define BRIEF         "5s"
 #define GRACE_NS      (10 * NS_PER_S) /* Docker's default */
 #define REPEAT_NS_MIN (4 * NS_PER_S)
-/* At a whole second, a fault would always meet a request in flight, and never an idle connection. */
+/* At a whole second, a fault would always meet a request in flight, and never an idle connection.
+ */
 #define OFF_BEAT_NS (263 * NS_PER_MS)
 /* The fault of OUTAGE_FRESH must come before the kernel's writeback, which starts after 30 s. */
 #define FRESH_SETTLE_NS (5 * NS_PER_S)

@@ -16,8 +16,8 @@
 #include "sim/spec/lifecycle.h"
 #include "sim/spec/outage.h"
 
-#define POLL_NS                 (100 * NS_PER_MS)
-#define SETTLE_NS               NS_PER_S /* a node that has run this long is not in a crash loop */
+#define POLL_NS   (100 * NS_PER_MS)
+#define SETTLE_NS NS_PER_S /* a node that has run this long is not in a crash loop */
 
 /* The incarnations are those in which the event last occurred; 0: it never did. */
 struct service {
