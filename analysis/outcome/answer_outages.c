@@ -168,7 +168,7 @@ bool answer_outages(struct answering *answering)
         answer_say(answering, "a check of the data failed in %s", damaged);
     }
     if (failed != NULL) {
-        answer_say(answering, "a service exited or did not come back in %s", failed);
+        answer_say(answering, "a service exited or did not recover in %s", failed);
     }
     if (stuck != NULL) {
         answer_say(answering, "requests did not recover in time after %s", stuck);

@@ -14,7 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEED        1
 #define LOOKUPS_MAX 8
 
 static void add_port(void *context, uint16_t port)
@@ -71,23 +70,26 @@ static struct survey_load load_of(const struct result_call *call, const struct r
                                .succeeded = call->ok,
                                .location = "",
                                .title = "",
+                               .body = "",
                                .end = ""};
     const char *subject = arena_printf(arena, "??? %s/*", call->caller);
     const char *wrong = arena_printf(arena, "wrong-content %s/*", call->caller);
     uint64_t most = 0;
     for (uint32_t i = 0; i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
+        /* The survey is faster than the test, and may exceed a rate limit. */
+        const uint64_t weight = text_glob("429 *", note->subject) ? 1 : note->count + 1;
         load.has_wrong_content |=
             note->kind == NOTE_HTTP_RESPONSE && text_glob(wrong, note->subject);
         if (note->kind == NOTE_HTTP_RESPONSE && text_glob(subject, note->subject) &&
-            note->count > most) {
-            most = note->count;
+            weight > most) {
+            most = weight;
             load.status = (uint32_t)strtoul(note->subject, NULL, 10);
             load.body_bytes = strtoull(field_of(note->text, " size=", arena), NULL, 10);
             load.location = field_of(note->text, " location=", arena);
             load.end = field_of(note->text, " end=", arena);
             load.title = field_of(note->text, " title=", arena);
-            load.title = load.title[0] != '\0' ? load.title : field_of(note->text, " body=", arena);
+            load.body = field_of(note->text, " body=", arena);
         }
     }
     return load;
@@ -125,33 +127,23 @@ static void add_notes(const struct world *world, const struct run_result *result
     }
 }
 
-/* A proxy passes on most requests of a load. A monitor sends far fewer, at its own rate. */
-static bool forwards_load(const struct run_result *result, const char *caller)
-{
-    int64_t requests = 0;
-    for (uint32_t i = 0; i < result->hops.count; i++) {
-        const struct result_hop *hop = vec_at(&result->hops, i);
-        if (!hop->is_load && strcmp(hop->caller, caller) == 0 &&
-            strcmp(hop->protocol, "http") == 0) {
-            requests += max_i64(hop->counts.requests, 0);
-        }
-    }
-    return 4 * requests >= 3 * (int64_t)SURVEY_HTTP_RATE * SURVEY_SECONDS;
-}
-
 /* A hop names a cluster or its part. */
 static void add_callers(const struct world *world, const struct run_result *result,
                         struct arena *arena, struct survey *survey)
 {
     for (uint32_t i = 0; i < result->hops.count; i++) {
         const struct result_hop *hop = vec_at(&result->hops, i);
-        for (sq_node k = 0; k < world->node_count && !hop->is_load; k++) {
+        for (sq_node k = 0; k < world->node_count && strcmp(hop->protocol, "http") == 0; k++) {
+            struct survey_node *node = &survey->nodes[k];
             const char *cluster = world->spec->groups[world->nodes[k].group_index].name;
-            if (strcmp(hop->caller, hop->callee) != 0 && strcmp(hop->protocol, "http") == 0 &&
-                (strcmp(hop->callee, survey->nodes[k].group) == 0 ||
-                 strcmp(hop->callee, cluster) == 0) &&
-                forwards_load(result, hop->caller)) {
-                survey->nodes[k].caller = arena_strdup(arena, hop->caller);
+            if (strcmp(hop->callee, node->group) != 0 && strcmp(hop->callee, cluster) != 0) {
+                continue;
+            }
+            node->requests += max_i64(hop->counts.requests, 0);
+            if (!hop->is_load && strcmp(hop->caller, hop->callee) != 0 &&
+                hop->counts.requests > node->calls) {
+                node->caller = arena_strdup(arena, hop->caller);
+                node->calls = hop->counts.requests;
             }
         }
     }
@@ -184,7 +176,7 @@ static void add_result(const struct run_result *result, struct arena *arena, str
     }
 }
 
-bool import_survey(const char *scenario, struct arena *arena, struct survey *survey,
+bool import_survey(const char *scenario, uint64_t seed, struct arena *arena, struct survey *survey,
                    struct diag *diag)
 {
     struct opened opened;
@@ -196,7 +188,7 @@ bool import_survey(const char *scenario, struct arena *arena, struct survey *sur
     const int64_t started_ns = real_cpu_ns();
     runner_init(&runner, NULL, 0);
     result_init(&result);
-    runner_begin(&runner, &opened.plan.cells[0], SEED);
+    runner_begin(&runner, &opened.plan.cells[0], seed);
     world_run(runner.world, INT64_MAX, UINT64_MAX);
     add_nodes(runner.world, arena, survey);
     survey->start_ns = startup_duration_ns(runner.world);

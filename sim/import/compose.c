@@ -176,19 +176,14 @@ static void publish_ports(struct deployment *deployment, const struct project *p
     diag_release(&unread);
 }
 
-/* False: it has not run. Its `failure` then has the reason, unless there was nothing to check. */
+/* False: it has not run, and `failure` has the reason. */
 static bool run_survey(struct import *import, const struct project *project,
-                       const struct deployment *deployment, bool checks_content,
-                       struct survey *found)
+                       const struct outline *scenario, uint64_t seed, struct survey *found)
 {
-    struct outline *scenario = scenario_of(import, project, false);
     *found = (struct survey){0};
-    if (!deployment_write_survey(deployment, checks_content, scenario)) {
-        return false;
-    }
     struct diag diag;
     diag_init(&diag);
-    const bool has_run = project->options->run_survey(text_of_scenario(import, scenario),
+    const bool has_run = project->options->run_survey(text_of_scenario(import, scenario), seed,
                                                       import->arena, found, &diag);
     found->failure = has_run ? found->failure : arena_strdup(import->arena, diag.entries[0].text);
     diag_release(&diag);
@@ -202,11 +197,16 @@ static void survey(struct import *import, const struct project *project,
     struct survey found = {0};
     bool has_guesses = true;
     for (uint32_t i = 0; i < SURVEYS_MAX && has_guesses; i++) {
-        has_guesses = run_survey(import, project, deployment, false, &found) &&
+        struct outline *scenario = scenario_of(import, project, false);
+        deployment_write_survey(deployment, scenario);
+        has_guesses = run_survey(import, project, scenario, 1, &found) &&
                       deployment_learn(deployment, &found);
     }
     const char *failure = found.failure;
-    if (run_survey(import, project, deployment, true, &found)) {
+    /* Another seed shows the texts that each start chooses at random. */
+    struct outline *pages = scenario_of(import, project, false);
+    if (deployment_write_page_survey(deployment, pages) &&
+        run_survey(import, project, pages, 2, &found)) {
         deployment_learn_content(deployment, &found);
     }
     if (failure != NULL) {

@@ -205,6 +205,22 @@ static bool looks_like_proxy(const struct service *service)
            strstr(image, "exporter") == NULL;
 }
 
+/* A proxy passes each request on once. A monitor sends fewer, and a status page more. */
+static bool forwards_to(const struct deployment *deployment, const struct service *proxy,
+                        const struct service *member)
+{
+    int64_t calls = 0;
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *other = &deployment->services[i];
+        if (matches(other->found_cluster, member->found_cluster) &&
+            matches(other->caller, proxy->name)) {
+            calls += other->calls;
+        }
+    }
+    return matches(member->caller, proxy->name) && 2 * calls < 3 * proxy->requests_received &&
+           4 * calls >= 3 * (int64_t)SURVEY_HTTP_RATE * SURVEY_SECONDS;
+}
+
 /* Without a survey, the name and a dependency stand for the calls. */
 static bool is_proxy_of(const struct deployment *deployment, const struct service *proxy,
                         const struct service *member)
@@ -213,7 +229,7 @@ static bool is_proxy_of(const struct deployment *deployment, const struct servic
     return proxy->no_load == NULL && proxy->store.protocol == NULL &&
            proxy->found_cluster == NULL &&
            (deployment->will_survey
-                ? matches(member->caller, proxy->name)
+                ? forwards_to(deployment, proxy, member)
                 : looks_like_proxy(proxy) && yaml_find(after, member->name) != NULL);
 }
 
@@ -317,6 +333,7 @@ int64_t deployment_start_ns(const struct deployment *deployment)
     int64_t longest_ns = deployment->survey.start_ns;
     for (uint32_t i = 0; i < count; i++) {
         longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "startPeriod", 0));
+        longest_ns = max_i64(longest_ns, health_ns(&deployment->services[i], "interval", 0));
     }
     /* Each round follows the chains of dependencies by at least one step. */
     bool has_grown = true;
@@ -490,7 +507,7 @@ void deployment_guess(struct deployment *deployment)
 static const struct survey_load *load_of(const struct deployment *deployment,
                                          const struct service *service, uint32_t request)
 {
-    static const struct survey_load none = {.location = "", .title = "", .end = ""};
+    static const struct survey_load none = {.location = "", .title = "", .body = "", .end = ""};
     const char *name = deployment_survey_load(deployment, service, request);
     for (uint32_t i = 0; i < deployment->survey.load_count; i++) {
         if (matches(deployment->survey.loads[i].name, name)) {
@@ -533,6 +550,7 @@ static bool learn_response(const struct service *service, struct service_request
     request->status = load->status;
     request->body_bytes = load->body_bytes;
     request->end = load->end[0] != '\0' ? load->end : NULL;
+    request->body = load->body[0] != '\0' ? load->body : NULL;
     request->title = load->title[0] != '\0' ? load->title : NULL;
     return false;
 }
@@ -624,8 +642,11 @@ void deployment_learn_content(struct deployment *deployment, const struct survey
     checked.survey = *survey;
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         struct service *service = &deployment->services[i];
-        for (uint32_t k = 0; k < service->request_count; k++) {
-            service->requests[k].varies = load_of(&checked, service, k)->has_wrong_content;
+        for (uint32_t k = 0; k < service->request_count * PAGE_CHECKS; k++) {
+            const struct survey_load *load = load_of(&checked, service, k);
+            if (load->succeeded > 0 && !load->has_wrong_content) {
+                service->requests[k / PAGE_CHECKS].stable_checks |= 1U << k % PAGE_CHECKS;
+            }
         }
     }
 }
@@ -641,6 +662,8 @@ bool deployment_learn(struct deployment *deployment, const struct survey *survey
         service->has_data_outside_volumes |= node.has_data_outside_volumes;
         service->listening_port = node.ports[0];
         service->caller = node.caller;
+        service->calls = node.calls;
+        service->requests_received = node.requests;
         /* A server that has exited is no job. Its load stays, and fails. */
         if (node.has_completed && !service->is_public && service->store.protocol == NULL) {
             service->is_job = true;

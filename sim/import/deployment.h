@@ -11,15 +11,18 @@
 
 #define SERVICE_PATHS_MAX 2 /* the root and that of the health check */
 
+enum page_check { PAGE_TEXT, PAGE_END, PAGE_LENGTH, PAGE_CHECKS };
+
 struct service_request {
     const char *path;
     uint32_t redirects;
     /* What a survey has seen. */
     uint32_t status; /* 0: nothing */
     uint64_t body_bytes;
-    const char *title; /* NULL: none */
-    const char *end;   /* likewise */
-    bool varies;       /* some response lacked that title, end or size */
+    const char *title;      /* NULL: none */
+    const char *end;        /* likewise */
+    const char *body;       /* its start, if it has no title; likewise */
+    uint32_t stable_checks; /* bits of enum page_check: no response of a long survey failed them */
 };
 
 struct service {
@@ -38,7 +41,9 @@ struct service {
     uint32_t port_count;
     uint16_t health_port; /* 0: the health check has no HTTP URL of the service itself */
     const char *health_path;
-    const char *caller;      /* a service that a survey saw send it requests; NULL: none */
+    const char *caller; /* these three are as in struct survey_node */
+    int64_t calls;
+    int64_t requests_received;
     uint16_t closed_port;    /* published, but a survey found no listener; 0: none */
     uint16_t listening_port; /* the lowest that a survey has seen; 0: none */
     struct service_request requests[SERVICE_PATHS_MAX]; /* to ports[0] */
@@ -67,7 +72,7 @@ void deployment_hide(struct deployment *deployment, const char *name);
 void deployment_guess(struct deployment *deployment);
 /* Corrects the plan. True: it has new guesses, which another survey should test. */
 bool deployment_learn(struct deployment *deployment, const struct survey *survey);
-/* Takes a survey that has checked the content of the responses. */
+/* Takes the result of deployment_write_page_survey. */
 void deployment_learn_content(struct deployment *deployment, const struct survey *survey);
 
 /* True for the service that stands for its load: the first one of a cluster. */
@@ -78,10 +83,11 @@ int64_t deployment_start_ns(const struct deployment *deployment);
 const char *deployment_survey_load(const struct deployment *deployment,
                                    const struct service *service, uint32_t request);
 
-/* deployment_write.c. Both add to a scenario that has `system` already. */
-/* The survey checks the content of responses if asked to. False: it has nothing to check. */
-bool deployment_write_survey(const struct deployment *deployment, bool checks_content,
-                             struct outline *scenario);
+/* deployment_write.c. These add to a scenario that has `system` already. */
+void deployment_write_survey(const struct deployment *deployment, struct outline *scenario);
+/* A survey that is as long as a case, with one load for each check of a page. False: there is none.
+ */
+bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario);
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario);
 /* Appends comments on the services that get no load or no durability check. */
 void deployment_write_gaps(const struct deployment *deployment, struct text *out);

@@ -14,7 +14,9 @@
 #define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
-#define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
+#define TEXT_BYTES_MAX 64
+#define CASE_SECONDS   160 /* the default length of a run of the test */
+#define CPU_PER_SURVEY 30  /* a run of the test has far more requests and restarts than a survey */
 
 static const char *quoted(const struct deployment *deployment, const char *text)
 {
@@ -127,15 +129,19 @@ static void put_client(struct outline *scenario)
     }
 }
 
-/* The first word of a title or of a short text. White space and words with digits may change. */
-static const char *stable_title(const struct deployment *deployment, const char *title)
+/* The first word of a page's title, or else a short body. Text with digits is likely to change. */
+static const char *text_of_page(struct arena *arena, const struct service_request *request)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    title = title != NULL ? title + strspn(title, "{[\" ") : "";
-    const size_t length = strspn(title, letters);
-    return length > 2 && (title[length] < '0' || title[length] > '9')
-               ? arena_strndup(deployment->arena, title, length)
-               : NULL;
+    if (request->title != NULL) {
+        const size_t length = strspn(request->title, letters);
+        return length > 2 ? arena_strndup(arena, request->title, length) : NULL;
+    }
+    const char *body = request->body;
+    const bool is_plain = body != NULL && request->body_bytes <= TEXT_BYTES_MAX &&
+                          strpbrk(body, "0123456789") == NULL &&
+                          (strchr(body, '{') == NULL || strrchr(body, '{')[1] == '"');
+    return is_plain ? body : NULL;
 }
 
 /* False for a proxy of several servers, whose pages may have different titles. */
@@ -148,36 +154,43 @@ static bool has_one_page(const struct deployment *deployment, const struct servi
     return callees < 2;
 }
 
-/* Many applications send an error message with the status 200, but in a page that is much shorter
- * or incomplete. Returns true if it demands more than a body. */
-static bool put_request(const struct deployment *deployment, const struct service *service,
-                        const struct service_request *request, struct outline *requests)
+/* Many applications send an error message with the status 200, but in a page that is different,
+ * incomplete or much shorter. Adds those `checks` (bits of enum page_check) that the page allows,
+ * and returns them. */
+static uint32_t put_checks(const struct deployment *deployment,
+                           const struct service_request *request, uint32_t checks,
+                           struct outline *item)
 {
-    const bool is_stable =
-        request->status / 100 == 2 && !request->varies && has_one_page(deployment, service);
-    struct outline *item = add_request(deployment, requests, request->path);
-    const bool is_page = request->status / 100 == 2;
-    const char *title = is_stable ? stable_title(deployment, request->title) : NULL;
-    outline_put(item, "success", "[2xx]", NULL);
-    const char *end = is_stable ? request->end : NULL;
-    if (title != NULL && end != NULL) {
-        put_text(deployment, outline_list(item, "contains"), NULL, title);
-        put_text(deployment, outline_list(item, "contains"), NULL, end);
-    } else {
-        put_text(deployment, item, "contains", title != NULL ? title : end);
+    const char *texts[] = {
+        [PAGE_TEXT] = text_of_page(deployment->arena, request), [PAGE_END] = request->end};
+    checks &= (texts[PAGE_TEXT] != NULL ? 1U << PAGE_TEXT : 0) |
+              (texts[PAGE_END] != NULL ? 1U << PAGE_END : 0) |
+              (request->body_bytes >= PAGE_BYTES_MIN ? 1U << PAGE_LENGTH : 0);
+    for (uint32_t i = 0; i < ARRAY_COUNT(texts); i++) {
+        if ((checks & 1U << i) != 0) {
+            put_text(deployment, outline_list(item, "contains"), NULL, texts[i]);
+        }
     }
-    if (is_stable && request->body_bytes >= PAGE_BYTES_MIN) {
+    if ((checks & 1U << PAGE_LENGTH) != 0) {
         outline_put(item, "minSize",
                     arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes / 2), NULL);
-    } else if (is_page ? title == NULL && request->body_bytes > 0
-                       : request->status == 0 && strcmp(request->path, "/") == 0) {
-        outline_put(item, "minSize", "1B", NULL);
-    } else if (request->status / 100 > 2) {
+    }
+    return checks;
+}
+
+static void put_request(const struct deployment *deployment, const struct service_request *request,
+                        struct outline *requests)
+{
+    struct outline *item = add_request(deployment, requests, request->path);
+    outline_put(item, "success", "[2xx]", NULL);
+    if (request->status / 100 > 2) {
         item->remark = arena_printf(deployment->arena,
                                     "the status was %u even without faults: name a path that works",
                                     request->status);
+    } else if (put_checks(deployment, request, request->stable_checks, item) == 0 &&
+               (request->status != 0 ? request->body_bytes > 0 : strcmp(request->path, "/") == 0)) {
+        outline_put(item, "minSize", "1B", NULL);
     }
-    return title != NULL || end != NULL || (is_stable && request->body_bytes >= PAGE_BYTES_MIN);
 }
 
 /* False for a redirect that squall cannot follow, and for a client error. */
@@ -186,14 +199,17 @@ static bool is_served(const struct service_request *request)
     return request->status / 100 != 3 && request->status / 100 != 4;
 }
 
-bool deployment_write_survey(const struct deployment *deployment, bool checks_content,
-                             struct outline *scenario)
+static void put_survey_time(const struct deployment *deployment, int seconds,
+                            struct outline *scenario)
 {
-    struct arena *arena = deployment->arena;
-    bool has_content = false;
     outline_put(scenario, "time",
-                arena_printf(arena, "{warmup: 0s, limit: %ds, cpuLimit: 30m}", SURVEY_SECONDS),
+                arena_printf(deployment->arena, "{warmup: 0s, limit: %ds, cpuLimit: 30m}", seconds),
                 NULL);
+}
+
+void deployment_write_survey(const struct deployment *deployment, struct outline *scenario)
+{
+    put_survey_time(deployment, SURVEY_SECONDS, scenario);
     put_system(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
@@ -207,19 +223,42 @@ bool deployment_write_survey(const struct deployment *deployment, bool checks_co
                             is_durable(service) ? "{updateProportion: 100%}"
                                                 : "{readProportion: 100%}",
                             NULL);
-                continue;
-            }
-            outline_put(load, "rate", arena_printf(arena, "%d/s", SURVEY_HTTP_RATE), NULL);
-            if (checks_content) {
-                has_content |= put_request(deployment, service, &service->requests[k],
-                                           outline_list(load, "requests"));
             } else {
+                outline_put(load, "rate", arena_printf(deployment->arena, "%d/s", SURVEY_HTTP_RATE),
+                            NULL);
                 add_request(deployment, outline_list(load, "requests"), service->requests[k].path);
             }
         }
     }
     put_client(scenario);
-    return has_content || !checks_content;
+}
+
+bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario)
+{
+    put_survey_time(deployment, CASE_SECONDS, scenario);
+    put_system(deployment, scenario);
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        for (uint32_t k = 0; k < service->request_count * PAGE_CHECKS && service->no_load == NULL;
+             k++) {
+            const struct service_request *request = &service->requests[k / PAGE_CHECKS];
+            const uint32_t check = 1U << k % PAGE_CHECKS;
+            if (request->status / 100 != 2 ||
+                (check == 1U << PAGE_TEXT && !has_one_page(deployment, service)) ||
+                put_checks(deployment, request, check, outline_new(deployment->arena)) == 0) {
+                continue;
+            }
+            struct outline *load = add_load(deployment, service, scenario,
+                                            deployment_survey_load(deployment, service, k));
+            outline_put(load, "rate", "0.5/s", NULL);
+            outline_put(load, "client", "{route: round-robin}", NULL);
+            (void)put_checks(
+                deployment, request, check,
+                add_request(deployment, outline_list(load, "requests"), request->path));
+        }
+    }
+    put_client(scenario);
+    return outline_find(scenario, "load") != NULL;
 }
 
 /* Leaves out a request that the service does not serve, if it serves another. Without a survey,
@@ -235,7 +274,7 @@ static void put_requests(const struct deployment *deployment, const struct servi
         const struct service_request *request = &service->requests[i];
         const bool is_last = i + 1 == service->request_count;
         if (service->is_confirmed && serves_any ? is_served(request) : is_last) {
-            (void)put_request(deployment, service, request, outline_list(load, "requests"));
+            put_request(deployment, request, outline_list(load, "requests"));
         } else if (service->is_confirmed && serves_any) {
             outline_list(load, "requests")->remark =
                 arena_printf(deployment->arena, "%s is not tested, because its status was %u",

@@ -14,7 +14,9 @@
 
 struct survey_node {
     const char *group;  /* for a cluster, its part */
-    const char *caller; /* a group that has passed a load on to it; NULL: none */
+    const char *caller; /* the group that has sent it the most HTTP requests; NULL: none */
+    int64_t calls;      /* their number */
+    int64_t requests;   /* those of all groups and loads */
     bool has_completed;
     bool is_follower;
     bool has_rejected_login;
@@ -34,8 +36,9 @@ struct survey_load {
     uint32_t status; /* 0: there was none */
     uint64_t body_bytes;
     const char *location;
-    const char *title; /* or else the start of the body */
-    const char *end;   /* the closing tag of a complete page */
+    const char *title;
+    const char *body; /* its start, if there is no title */
+    const char *end;  /* the closing tag of a complete page */
 };
 
 struct survey {
@@ -52,7 +55,7 @@ struct survey {
 
 /* Runs the scenario, whose paths are relative to the working directory. The survey lives in
  * `arena`. False: it could not run, and `diag` has the reason. */
-typedef bool survey_runner(const char *scenario, struct arena *arena, struct survey *survey,
-                           struct diag *diag);
+typedef bool survey_runner(const char *scenario, uint64_t seed, struct arena *arena,
+                           struct survey *survey, struct diag *diag);
 
 #endif

@@ -194,11 +194,25 @@ services:
     command: [sh, -c, 'cd /tmp; rm -f index.html; wget -q base && exec httpd -f']
     depends_on: {job: {condition: service_completed_successfully}}
   site2: *site
+  vary: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; echo "<title>First</title></html>" >index.html; httpd; sleep 99; echo "</html>" >index.html; sleep 999']}
   nginx-watch: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; httpd; while sleep 2; do wget -qO index.html site1; wget -qO- site2; done']}
 END
-expect_json 0 '.load | keys == ["nginx-watch", "site1", "site2"]' '.load.site1.requests[0].contains == "hello"' -- imported --image-path images --allow-processes
+expect_json 0 '.load | keys == ["nginx-watch", "site1", "site2", "vary"]' '.load.vary.requests[0].contains == ["</html>"]' \
+    '.load.site1.requests[0].contains == ["hello"]' -- imported --image-path images --allow-processes
 expect 0 -- one faults --set load.nginx-watch=null \
     --set 'faults=[{name: all, kind: NodeChaos, action: kill, selector: {group: [base, site1]}, mode: all, at: 15s, duration: 1s}]'
+
+# A proxy is known by its calls, whatever its name. A status page calls both servers for each request, and is none.
+fronted()
+{
+    local server='{image: box, ports: [80], command: [httpd, -f, -h, /etc]}'
+    printf '#!/bin/sh\necho Content-Type: text/plain; echo; %s\n' "$1" >index.cgi && chmod +x index.cgi
+    echo "services: {web1: $server, web2: $server,
+        front: {image: box, ports: [80], volumes: ['./index.cgi:/w/cgi-bin/index.cgi'], command: [httpd, -f, -h, /w]}}" >compose.yaml
+    imported --image-path images --allow-processes
+}
+expect_json 0 '.load | keys == ["front"]' -- fronted 'if mkdir /tmp/turn; then wget -qO- web1; else rmdir /tmp/turn; wget -qO- web2; fi'
+expect_json 0 '.load | length == 3' -- fronted 'wget -qO- web1; wget -qO- web2'
 
 # A worker that stays broken has not recovered, although no request needs it. Only its health check can reach the port of `local`.
 cat >compose.yaml <<'END'
@@ -218,12 +232,10 @@ expect_outcome 1 'claim("process.runs").status == 1' -- one kill-site --set syst
 cat >compose.yaml <<'END'
 services:
   site: {image: box, ports: [80], command: [httpd]}
-  vary: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; echo first >index.html; httpd; sleep 42; echo second >index.html; sleep 999']}
   half: {image: box, ports: [8080, 9090], command: [httpd, -f, -p, "9090"]}
   hung: {image: box, ports: [80], command: [nc, -ll, -p, "80", -e, sleep, "99"]}
 END
-expect_json 0 '.load | keys == ["half", "hung", "site", "vary"]' '.load.vary.requests[0] | .contains == null and .minSize == "1B"' \
-    '.system.groups.half.options.port == 8080' -- imported --image-path images --allow-processes
+expect_json 0 '.load | keys == ["half", "hung", "site"]' '.system.groups.half.options.port == 8080' -- imported --image-path images --allow-processes
 # Without the images, the guesses remain.
 DOCKER_HOST=unix://$PWD/none expect 0 '@not-imported' 'target: site' -- squall import compose.yaml --allow-processes
 

@@ -293,15 +293,15 @@ static bool depends_on(struct node *node, struct node *other)
     return depends;
 }
 
-/* A node cannot be expected to work if it depends on a lost one, even indirectly. */
-static bool lacks_node(struct node *node)
+/* True if the node, or one on which it depends even indirectly, passes the test. */
+static bool any_dependency(struct node *node, bool (*test)(const struct node *node))
 {
     struct world *world = node->world;
     sq_node queue[NODE_SET_MAX] = {node->index};
     struct node_set seen = node_set_range(node->index, 1);
     uint32_t count = 1;
     for (uint32_t at = 0; at < count; at++) {
-        if (is_lost(&world->nodes[queue[at]])) {
+        if (test(&world->nodes[queue[at]])) {
             return true;
         }
         for (sq_node i = 0; i < world->node_count; i++) {
@@ -413,7 +413,7 @@ static const char *find_defect(struct node *node)
     }
     const char *defect =
         was_held_down(node) || operator_is_stopping(node) ? NULL : find_running_defect(node);
-    return defect != NULL && !lacks_node(node) ? defect : NULL;
+    return defect != NULL && !any_dependency(node, is_lost) ? defect : NULL;
 }
 
 /* True for a program without `oneShot` that is no server, and whose exit with 0 was expected. */
@@ -495,16 +495,11 @@ bool services_begin_waiting(struct world *world)
     return true;
 }
 
-/* True if some fault of the run can have affected the node. */
-static bool is_related_to_fault(struct node *node)
+static bool is_outage_victim(const struct node *node)
 {
-    struct world *world = node->world;
-    bool is_related = world->spec->outage->service == NULL;
-    for (uint32_t i = 0; i < world->node_count && !is_related; i++) {
-        is_related = node_set_has(&world->spec->faults[0].selector.nodes, i) &&
-                     (depends_on(node, &world->nodes[i]) || depends_on(&world->nodes[i], node));
-    }
-    return is_related;
+    const struct run_spec *spec = node->world->spec;
+    return spec->outage->service == NULL ||
+           node_set_has(&spec->faults[0].selector.nodes, node->index);
 }
 
 /* Only an outage test promises that the faults have ended long ago. */
@@ -513,7 +508,7 @@ static void report_lost_health(struct node *node)
     const struct service *service = service_of(node);
     if (node->world->spec->outage != NULL && service->was_healthy_at_fault &&
         service->unhealthy_incarnation == node->env.incarnation && !has_failed(node) &&
-        is_related_to_fault(node)) {
+        any_dependency(node, is_outage_victim)) {
         program_violate(
             &node->env,
             arena_printf(&node->world->arena, "%s " PHRASE_STAYED_UNHEALTHY, node->env.name),

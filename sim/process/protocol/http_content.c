@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PAGE_END "</html>"
+static const char *const page_ends[] = {"</html>", "</HTML>"};
 
 void http_content_begin(struct http_content *content)
 {
@@ -83,8 +83,11 @@ void http_content_describe(const struct http_content *content, const struct http
     if (call->is_encoded) {
         return;
     }
-    if (memmem(content->end, sizeof(content->end), PAGE_END, strlen(PAGE_END)) != NULL) {
-        add_field(text, "end", PAGE_END, strlen(PAGE_END));
+    for (size_t i = 0; i < sizeof(page_ends) / sizeof(*page_ends); i++) {
+        if (memmem(content->end, sizeof(content->end), page_ends[i], strlen(page_ends[i])) !=
+            NULL) {
+            add_field(text, "end", page_ends[i], strlen(page_ends[i]));
+        }
     }
     const char *title = strstr(call->content_type, "html") ? strcasestr(start, "<title") : NULL;
     title = title != NULL ? strchr(title, '>') : NULL;
