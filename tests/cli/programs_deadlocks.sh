@@ -31,9 +31,14 @@ expect_outcome 1 "$(signed ' in take_first')" -- with 'again, server'
 expect_outcome 1 "$(signed ' in main and take_first')" -- with 'join, server'
 expect_outcome 1 "$(signed ' in forward')" -- with 'exited, server'
 expect_outcome 1 "$(signed '')" -- with upgrade "${job[@]}"
-for how in condition timed held; do
-    expect 0 -- with $how
+expect_outcome 1 "$(signed ' in consume')" -- with 'worker, server'
+expect_outcome 1 "$(signed ' in take_first')" -- with parked
+for how in condition timed held semaphore handoff forked 'parked, server'; do
+    expect 0 -- with "$how"
 done
+# The exit of a process does not hide a cycle.
+expect_outcome 1 "$(signed ' in backward and forward')" -- with leaves "${job[@]}"
+expect 0 -- with leaves-timed "${job[@]}"
 expect 3 unfinished-workload -- with condition "${job[@]}"
 expect 0 -- with cycle --set 'knownDefects=[{signature: process.runs deadlocked in backward and forward, reason: lock order}]'
 # A fault that ends the process does not hide its deadlock.
@@ -48,12 +53,23 @@ expect_outcome 1 "$(signed '')" -- with cycle
 if command -v go >/dev/null; then
     CGO_ENABLED=0 go build -ldflags=-s -o deadlocks "$root/tests/process/deadlocks.go" || exit 2
     expect_outcome 1 "$(signed '')" '[.. | .stack? | strings] | any(contains("main.takeBoth"))' -- with cycle "${job[@]}"
+    expect_outcome 1 "$(signed '')" -- with stops
+    expect 0 -- with gate
+    expect 0 -- with reloads
     expect 0 -- with idle
     expect 0 -- with timer
     expect_outcome 1 '[.. | .stack? | strings] | any(contains("main.takeBoth"))' -- \
         with timer --set 'checks=[always: {name: late, command: "exit 1"}]'
 else
     skip Go 'go is not installed'
+fi
+
+if command -v rustc >/dev/null; then
+    rustc --edition 2021 -C strip=symbols -o deadlocks "$root/tests/process/deadlocks.rs" || exit 2
+    expect_outcome 1 "$(signed '')" -- with again
+    expect 0 -- with idle
+else
+    skip Rust 'rustc is not installed'
 fi
 
 finish

@@ -2,7 +2,8 @@
  *
  * Threads that wait forever, with and without a deadlock. A third argument adds a thread that keeps
  * running, as in a server.
- *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server] */
+ *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server]
+ *   deadlocks worker|semaphore|handoff|forked|parked|leaves|leaves-timed [server] */
 #include <pthread.h>
 #include <stdbool.h>
 #include <string.h>
@@ -32,7 +33,7 @@ static void *backward(void *unused)
 {
     pthread_mutex_lock(&second);
     usleep(1000);
-    if (is("timed")) {
+    if (is("timed") || is("leaves-timed")) {
         pthread_mutex_timedlock(&first, &(struct timespec){.tv_sec = time(NULL) + 1000});
     } else {
         pthread_mutex_lock(&first);
@@ -60,11 +61,55 @@ static pthread_t start(void *(*function)(void *))
     return thread;
 }
 
+static void *consume(void *unused)
+{
+    while (pthread_mutex_lock(&first) == 0) {
+    }
+    return unused;
+}
+
+/* The main thread unlocks a mutex whose recorded owner is another thread. */
+static void release_for_others(void)
+{
+    if (is("semaphore")) {
+        start(consume);
+        while (usleep(1700000) == 0) {
+            pthread_mutex_unlock(&first);
+        }
+    } else if (is("handoff")) {
+        pthread_join(start(take_first), NULL);
+        while (true) {
+            const pthread_t next = start(take_first);
+            usleep(1700000);
+            pthread_mutex_unlock(&first);
+            pthread_join(next, NULL);
+        }
+    } else if (is("forked") && fork() == 0) {
+        pthread_mutex_lock(&first);
+        if (fork() == 0) {
+            start(take_first);
+            sleep(10);
+            pthread_mutex_unlock(&first);
+        }
+        _exit(0);
+    }
+}
+
 int main(int argc, char **argv)
 {
     how = argv[1];
     if (argc > 2) {
         start(serve);
+    }
+    release_for_others();
+    if (is("leaves") || is("leaves-timed")) {
+        start(forward);
+        start(backward);
+        return usleep(100000);
+    }
+    if (is("worker")) {
+        start(consume);
+        return pause();
     }
     if (is("cycle") || is("timed")) {
         start(backward);
@@ -82,7 +127,10 @@ int main(int argc, char **argv)
         pthread_rwlock_wrlock(&table);
     }
     pthread_mutex_lock(&first);
-    if (is("again")) {
+    if (is("parked")) {
+        take_first(NULL);
+    } else if (is("again")) {
+        start(take_first);
         take_first(NULL);
     } else if (is("join")) {
         pthread_join(start(take_first), NULL);

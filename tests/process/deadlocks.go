@@ -2,13 +2,15 @@
 //
 // A server whose goroutines wait for locks.
 //
-//	deadlocks cycle|idle|timer
+//	deadlocks cycle|idle|timer|gate|reloads|stops
 package main
 
 import (
 	"net"
 	"os"
+	"os/signal"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -22,6 +24,22 @@ func takeBoth(one, other *sync.Mutex) {
 }
 
 func main() {
+	signals := make(chan os.Signal, 1)
+	if os.Args[1] == "stops" || os.Args[1] == "gate" {
+		signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM)
+	} else if os.Args[1] == "reloads" {
+		signal.Notify(signals, syscall.SIGHUP)
+	}
+	if os.Args[1] == "gate" || os.Args[1] == "reloads" {
+		second.Lock()
+		go func() {
+			<-signals
+			second.Unlock()
+		}()
+	}
+	if os.Args[1] == "gate" {
+		takeBoth(&first, &second)
+	}
 	listener, err := net.Listen("tcp", "127.0.0.1:8080")
 	if err != nil {
 		panic(err)

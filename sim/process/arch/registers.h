@@ -34,6 +34,11 @@ uint64_t registers_instruction_pointer(const struct registers *registers);
 uint64_t registers_stack_pointer(const struct registers *registers);
 /* An argument of the current system call, from 0 to 5. */
 uint64_t registers_argument(const struct registers *registers, uint32_t index);
+/* True if `code`, which precedes a call, sets the argument with this index, 1 or 3, to a constant.
+ */
+bool registers_sets_argument(const uint8_t *code, size_t size, uint32_t index, uint32_t constant);
+/* The bytes that the first epilogue in `code` frees below the return address; 0: there is none. */
+size_t registers_frame_size(const uint8_t *code, size_t size);
 /* Leaves a function at its first instruction. The instruction pointer then lies within the call
  * that precedes `caller`, the return address. */
 void registers_return_to_call(struct registers *registers, uint64_t caller);

@@ -11,12 +11,14 @@
 #include "sim/process/host/compute.h"
 #include "sim/process/host/coverage/hits.h"
 #include "sim/process/host/net/dns.h"
+#include "sim/process/host/stack/deadlock.h"
 #include "sim/process/host/stack/inspect.h"
 #include "sim/process/host/memory.h"
 #include "sim/host/program/backlog.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/lookahead.h"
 #include "sim/host/program/operator.h"
+#include "sim/process/shm/shm_exiting.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/stack/threads.h"
@@ -171,7 +173,10 @@ static bool take_turn(struct process *process)
 {
     struct shm *shm = process->shm;
     while (shm_take(&shm->squall)) {
-        if (shm->crash.signal != 0) {
+        if (shm->crash.signal == SHM_EXITING) {
+            deadlock_check(process);
+            shm->crash.signal = 0;
+        } else if (shm->crash.signal != 0) {
             inspect_crash(process);
             shm->crash.signal = 0;
         } else if (shm->coverage.header != 0) {

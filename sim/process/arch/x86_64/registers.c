@@ -9,6 +9,12 @@
 #define USER_CODE  0x33 /* the segments of every 64-bit program */
 #define USER_STACK 0x2b
 
+#define MOVE_TO_ECX   0xb9 /* opcodes */
+#define MOVE_TO_ESI   0xbe
+#define HIGH_REGISTER 0x41
+#define POP           0x58 /* plus the number of a register */
+#define RETURN        0xc3
+
 /* What patch_entry (patch.c) pushes. */
 struct patched {
     uint64_t rdi, rsi, rdx, r10, r8, r9, rax, rbp, rip, r15, r14, r13, r12, rbx, eflags, rsp;
@@ -143,6 +149,29 @@ uint64_t registers_argument(const struct registers *registers, uint32_t index)
     const uint64_t arguments[] = {from->rdi, from->rsi, from->rdx, from->r10, from->r8, from->r9};
     SHM_ASSERT(index < sizeof(arguments) / sizeof(arguments[0]));
     return arguments[index];
+}
+
+bool registers_sets_argument(const uint8_t *code, size_t size, uint32_t index, uint32_t constant)
+{
+    SHM_ASSERT(index == 1 || index == 3);
+    uint8_t move[1 + sizeof(constant)] = {index == 1 ? MOVE_TO_ESI : MOVE_TO_ECX};
+    memcpy(move + 1, &constant, sizeof(constant));
+    return memmem(code, size, move, sizeof(move)) != NULL;
+}
+
+size_t registers_frame_size(const uint8_t *code, size_t size)
+{
+    static const uint8_t add_to_rsp[] = {0x48, 0x83, 0xc4};
+    const uint8_t *add = memmem(code, size - 1, add_to_rsp, sizeof(add_to_rsp));
+    if (add == NULL) {
+        return 0;
+    }
+    const uint8_t *at = add + sizeof(add_to_rsp);
+    size_t frame = *at++;
+    for (; at < code + size && (*at == HIGH_REGISTER || (*at & ~7) == POP); at++) {
+        frame += *at == HIGH_REGISTER ? 0 : sizeof(uint64_t);
+    }
+    return at < code + size && *at == RETURN ? frame : 0;
 }
 
 void registers_return_to_call(struct registers *registers, uint64_t caller)

@@ -7,6 +7,7 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/stack/inspect.h"
+#include "sim/process/shm/shm_exiting.h"
 
 #include <inttypes.h>
 
@@ -89,8 +90,8 @@ static void check(struct process *process, enum stack_request request)
 {
     struct sq_env *env = process->env;
     if (!program_is_observed(env) || process->shm == NULL || process->is_killed ||
-        process->shm->holder != SHM_THREADS || process->end[0] != '\0' ||
-        stacks_have_blamed_deadlock(env)) {
+        (process->shm->holder != SHM_THREADS && process->shm->crash.signal != SHM_EXITING) ||
+        process->end[0] != '\0' || stacks_have_blamed_deadlock(env)) {
         return;
     }
     struct stack_report *report = inspect_hang(process, request);

@@ -33,8 +33,21 @@ struct go_slice {
     uint64_t capacity;
 };
 
+/* The variable runtime.sig. Its masks have the bit 1 << N for the signal N. */
+struct go_signals {
+    uint64_t futex;
+    uint32_t pending[3];
+    uint32_t wanted[3];
+    uint32_t ignored[3];
+    uint32_t received[3];
+    uint32_t state; /* 1: a goroutine waits for signals */
+    uint32_t delivering;
+    uint8_t is_used;
+};
+
 enum goroutine_state {
-    GOROUTINE_PASSIVE, /* it has ended, or only another goroutine, a timer or a signal wakes it */
+    GOROUTINE_PASSIVE, /* it has ended, or only another goroutine or a timer wakes it */
+    GOROUTINE_AWAITING_SIGNALS,
     GOROUTINE_LOCKING,
     GOROUTINE_ACCEPTING,
     GOROUTINE_POLLING, /* it waits for another event of the network */
@@ -136,9 +149,11 @@ static enum goroutine_state classify(const struct reader *reader, const struct g
 {
     const char *top = function_at(reader, g->instruction);
     enum goroutine_state state = GOROUTINE_PASSIVE;
-    if (strncmp(top, "runtime.goexit", strlen("runtime.goexit")) == 0 ||
-        strcmp(top, "runtime.notetsleepg") == 0) { /* the second one waits for signals */
+    if (strncmp(top, "runtime.goexit", strlen("runtime.goexit")) == 0) {
         return GOROUTINE_PASSIVE;
+    }
+    if (strcmp(top, "runtime.notetsleepg") == 0) {
+        return GOROUTINE_AWAITING_SIGNALS;
     }
     if (g->thread != 0 || strcmp(top, "runtime.gopark") != 0) {
         return GOROUTINE_ACTIVE;
@@ -179,8 +194,27 @@ static void add_waiter(struct goroutines *found, const struct goroutine *waiter)
     }
 }
 
-/* A new connection might release a lock. That is excluded only if the server already neglects
- * connections, and waits for none of the others. */
+/* True if the program has asked only for the signals that tell a server to stop. */
+static bool wants_only_stop_signals(const struct reader *reader)
+{
+    const uint32_t stops = 1U << SIGINT | 1U << SIGQUIT | 1U << SIGTERM;
+    const struct threads *threads = &reader->threads;
+    for (uint32_t slot = 0; slot < threads->shm->threads; slot++) {
+        struct registers registers;
+        struct go_signals signals;
+        if (threads_has(threads, slot) && threads->shm->thread[slot].futex != 0 &&
+            threads_registers(threads, slot, &registers) &&
+            threads_read(threads, registers_argument(&registers, 0), &signals, sizeof(signals)) ==
+                sizeof(signals) &&
+            signals.state == 1 && signals.delivering == 0 && signals.is_used == 1) {
+            return ((signals.wanted[0] & ~stops) | signals.wanted[1] | signals.wanted[2]) == 0;
+        }
+    }
+    return false;
+}
+
+/* A new connection or a signal might release a lock. That is excluded only if the server already
+ * neglects connections, waits for none of the others, and a signal would only stop it. */
 static void read_goroutines(struct goroutines *found, const struct reader *reader, bool has_timers,
                             bool is_neglecting)
 {
@@ -199,8 +233,11 @@ static void read_goroutines(struct goroutines *found, const struct reader *reade
         }
     }
     found->count = has_state[GOROUTINE_ACTIVE] ? first : found->count;
+    const bool awaits_signal = has_state[GOROUTINE_AWAITING_SIGNALS] &&
+                               !(is_neglecting && wants_only_stop_signals(reader));
     for (uint32_t i = first; i < found->count; i++) {
-        found->waiters[i].is_deadlocked = !has_timers && !has_state[GOROUTINE_POLLING] &&
+        found->waiters[i].is_deadlocked = !has_timers && !awaits_signal &&
+                                          !has_state[GOROUTINE_POLLING] &&
                                           (!has_state[GOROUTINE_ACCEPTING] || is_neglecting);
     }
 }

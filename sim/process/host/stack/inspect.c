@@ -293,7 +293,7 @@ static void report_threads(const struct job *job)
     if (job->kind == STACK_NOT_READY) {
         stacks_blame(process->env, report);
     }
-    if (job->slot == SHM_THREADS) {
+    if (job->slot == SHM_THREADS && process->shm->holder == SHM_THREADS) {
         goroutines_find(&goroutines, process, report);
     }
     if (is_wanted(job->request, report, &goroutines) && report->thread_count > 0) {

@@ -12,6 +12,10 @@
 #define STUCK_NS  INT64_C(1000000000)
 #define CONTENDED 2 /* a locked mutex with waiters, in glibc and in Rust */
 
+#define ARGUMENTS_CODE 24 /* the bytes before a return address in which a call sets its arguments  \
+                           */
+#define EPILOGUE_CODE 64  /* the bytes after it in which Rust's futex_wait returns */
+
 /* The offsets of the futexes and of the writer in glibc's pthread_rwlock_t. */
 #define RWLOCK_PHASE   8
 #define RWLOCK_WRITERS 12
@@ -69,6 +73,37 @@ static void find_rwlock(const struct threads *threads, struct stack_thread *thre
     }
 }
 
+/* The return address at `stack`, or 0. */
+static uint64_t read_caller(const struct threads *threads, uint64_t stack)
+{
+    uint64_t caller = 0;
+    (void)threads_read(threads, stack, &caller, sizeof(caller));
+    return caller;
+}
+
+static bool passes_contended(const struct threads *threads, uint64_t caller, uint32_t argument)
+{
+    uint8_t code[ARGUMENTS_CODE];
+    return caller > sizeof(code) &&
+           threads_read(threads, caller - sizeof(code), code, sizeof(code)) == sizeof(code) &&
+           registers_sets_argument(code, sizeof(code), argument, CONTENDED);
+}
+
+/* Rust's mutexes and condition variables make the same call of syscall(3). A mutex passes a
+ * constant, and a condition variable its count of notifications. Older versions of Rust pass it
+ * through the function futex_wait, which newer ones inline. */
+static bool expects_constant(const struct threads *threads, const struct registers *registers)
+{
+    const uint64_t stack = registers_stack_pointer(registers);
+    const uint64_t caller = read_caller(threads, stack);
+    uint8_t code[EPILOGUE_CODE] = {0};
+    (void)threads_read(threads, caller, code, sizeof(code));
+    const size_t frame = registers_frame_size(code, sizeof(code));
+    return passes_contended(threads, caller, 3) ||
+           (frame > 0 &&
+            passes_contended(threads, read_caller(threads, stack + sizeof(caller) + frame), 1));
+}
+
 /* True for the mutexes of Rust and musl, and for a read-write lock of glibc that readers hold. */
 static bool is_anonymous_lock(const struct threads *threads, const struct registers *registers)
 {
@@ -82,7 +117,8 @@ static bool is_anonymous_lock(const struct threads *threads, const struct regist
         return (words[0] & 3) == RWLOCK_READING && words[0] >> 3 > 0 && (writers | 2) == 3;
     }
     return operation == FUTEX_WAIT ? expected == MUSL_CONTENDED
-                                   : operation == FUTEX_WAIT_BITSET && expected == CONTENDED;
+                                   : operation == FUTEX_WAIT_BITSET && expected == CONTENDED &&
+                                         expects_constant(threads, registers);
 }
 
 static void describe_futex(const struct threads *threads, const struct registers *registers,
@@ -199,16 +235,54 @@ static bool is_process_stuck(int32_t pid, const struct stack_thread *threads, ui
     return is_stuck;
 }
 
+static bool is_awaited(const struct stack_thread *thread, const struct stack_thread *threads,
+                       uint32_t count)
+{
+    bool has_waiter = false;
+    for (const struct stack_thread *other = threads; other < threads + count; other++) {
+        has_waiter = has_waiter || (other != thread && blocker_of(other, threads, count) == thread);
+    }
+    return has_waiter;
+}
+
+/* For a thread that waits for its own lock, or for that of an exited thread. glibc lets any thread
+ * unlock a mutex, and programs use that as a semaphore, so the owner alone proves nothing. */
+static bool is_abandoned(const struct shm *shm, const struct stack_thread *thread,
+                         const struct stack_thread *threads, uint32_t count)
+{
+    if (shm->timer_ns == SHM_NEVER && is_process_stuck(thread->pid, threads, count)) {
+        return true;
+    }
+    /* After a fork, the child's copy of a lock still names a thread of the parent. */
+    const bool is_inherited = thread->needs_sibling && thread->owner < thread->pid;
+    if (is_inherited || !waits_is_stuck(thread)) {
+        return false;
+    }
+    /* A main thread may lock twice in order to sleep forever. */
+    const bool is_parked = thread->tid == thread->pid && thread->owner == thread->tid &&
+                           !is_awaited(thread, threads, count);
+    /* Otherwise, an equally long wait may have ended before. */
+    const struct shm_thread *own = find_thread(shm, thread->tid);
+    const bool is_longest =
+        thread->waited_ns > own->blocked_ns - shm->process[own->process].start_ns;
+    return (is_longest && !is_parked) || waits_count_unserved(shm) > 0;
+}
+
 void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, uint32_t count)
 {
+    const bool is_exiting = shm->holder != SHM_THREADS;
     bool has_found = false;
     for (struct stack_thread *thread = threads; thread < threads + count; thread++) {
-        thread->is_deadlocked =
-            is_in_cycle(thread, threads, count) ||
-            (thread->has_owner_exited && !thread->has_timeout && waits_is_stuck(thread));
+        if (thread->has_owner_exited || thread->owner == thread->tid) {
+            thread->is_deadlocked =
+                !is_exiting && !thread->has_timeout && is_abandoned(shm, thread, threads, count);
+        } else {
+            thread->is_deadlocked = is_in_cycle(thread, threads, count);
+        }
         has_found = has_found || thread->is_deadlocked;
     }
-    for (uint32_t i = 0; i < count && !has_found && shm->timer_ns == SHM_NEVER; i++) {
+    for (uint32_t i = 0; i < count && !has_found && !is_exiting && shm->timer_ns == SHM_NEVER;
+         i++) {
         threads[i].is_deadlocked =
             threads[i].state == STACK_LOCK && is_process_stuck(threads[i].pid, threads, count);
     }

@@ -9,9 +9,9 @@
 
 /* Sets the members of `thread` from `state` to `needs_sibling`, except the names. */
 void waits_describe(const struct threads *threads, uint32_t slot, struct stack_thread *thread);
-/* Sets `is_deadlocked` for the threads in a cycle of owners, and for those whose lock's owner has
- * exited. Without these, it is set for the waiters for locks in a process whose threads all wait
- * for each other. */
+/* Sets `is_deadlocked` for the threads in a cycle of owners, and for those whose own lock, or that
+ * of an exited thread, is abandoned. Without these, it is set for the waiters for locks in a
+ * process whose threads all wait for each other. While a process exits, only cycles count. */
 void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, uint32_t count);
 /* Counts the frames of locking functions as a library's, also if the program contains them. */
 void waits_mark_lock_frames(struct stack_thread *thread);

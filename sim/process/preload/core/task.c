@@ -6,6 +6,7 @@
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/stores.h"
+#include "sim/process/shm/shm_exiting.h"
 
 #include <linux/sched.h>
 #include <sys/prctl.h>
@@ -349,6 +350,17 @@ static void orphan_children(void)
     }
 }
 
+static bool may_have_lock_cycle(void)
+{
+    uint32_t waiters = 0;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        waiters += thread->state == THREAD_BLOCKED && thread->process == process_self() &&
+                   thread->futex != 0 && thread->until_ns == SHM_NEVER;
+    }
+    return waiters > 1;
+}
+
 static void show_end(int event, int status)
 {
     const int signal = event == CLD_KILLED ? status : 0;
@@ -360,6 +372,8 @@ static void show_end(int event, int status)
     report_send((struct shm_report){REPORT_END, slot, (uint64_t)status << (signal == 0 ? 8 : 0)});
     if (shm_is_crash_signal(signal)) {
         scheduler_show_crash(signal, slot);
+    } else if (may_have_lock_cycle()) {
+        scheduler_show_crash(SHM_EXITING, slot);
     }
 }
 
