@@ -49,8 +49,7 @@ static void add_nodes(struct world *world, struct arena *arena, struct survey *s
     }
 }
 
-/* The value of " NAME=" in the text of a response's note. Only a title or a body can have spaces.
- */
+/* The value of " NAME=" in the text of a response's note. A title or body can have spaces. */
 static const char *field_of(const char *text, const char *name, struct arena *arena)
 {
     const char *body = strstr(text, " body=");

@@ -85,7 +85,7 @@ const char *deployment_survey_load(const struct deployment *deployment,
 
 /* deployment_write.c. These add to a scenario that has `system` already. */
 void deployment_write_survey(const struct deployment *deployment, struct outline *scenario);
-/* A survey that is as long as a case, with one load for each check of a page. False: there is none.
+/* A survey that is as long as a case, with a load for each check of a page. False: there is none.
  */
 bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario);
 void deployment_write_test(const struct deployment *deployment, struct outline *scenario);

@@ -502,13 +502,26 @@ static bool is_outage_victim(const struct node *node)
            node_set_has(&spec->faults[0].selector.nodes, node->index);
 }
 
+/* A load may have used up a quota that also applies to the health check. */
+static bool has_limited_load(const struct node *node)
+{
+    const struct vec *notes = &node->world->notes.items;
+    bool is_found = false;
+    for (uint32_t i = 0; i < notes->count; i++) {
+        const struct notes_item *note = vec_at(notes, i);
+        is_found |= note->kind == NOTE_HTTP_RESPONSE && note->node == node->index &&
+                    strncmp(note->subject, "429 ", strlen("429 ")) == 0;
+    }
+    return is_found;
+}
+
 /* Only an outage test promises that the faults have ended long ago. */
 static void report_lost_health(struct node *node)
 {
     const struct service *service = service_of(node);
     if (node->world->spec->outage != NULL && service->was_healthy_at_fault &&
         service->unhealthy_incarnation == node->env.incarnation && !has_failed(node) &&
-        any_dependency(node, is_outage_victim)) {
+        any_dependency(node, is_outage_victim) && !has_limited_load(node)) {
         program_violate(
             &node->env,
             arena_printf(&node->world->arena, "%s " PHRASE_STAYED_UNHEALTHY, node->env.name),
