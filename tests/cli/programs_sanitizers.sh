@@ -36,8 +36,8 @@ int main(int argc, char **argv)
     return argc > 2 ? pause() : 0;
 }
 END
-for sanitizer in address thread undefined; do
-    compile -O0 -g -pthread -fsanitize=$sanitizer -o $sanitizer bugs.c
+for sanitizer in address thread undefined address,undefined thread,undefined; do
+    compile -O0 -g -pthread -fsanitize="$sanitizer" -o "${sanitizer/,/-}" bugs.c
 done
 scenario s.yaml <<'END'
 time: {warmup: 0s, limit: 2s}
@@ -82,6 +82,11 @@ expect_outcome 1 "$(only "$overflow:26")" -- server './undefined, overflow'
 # Neither a redirection nor an option hides a report.
 expect_outcome 1 "$(only 'AddressSanitizer: heap-use-after-free in reuse')" -- job "sh, -c, '\$0 reuse 2>/dev/null; true', ./address" \
     --set 'system.options.environment={ASAN_OPTIONS: "log_path=asan,print_summary=0,color=always,exitcode=0"}'
+# GCC links two runtimes into these builds.
+for program in ./address-undefined ./thread-undefined; do
+    expect 0 -- job $program
+    expect_outcome 1 "$(only "$overflow:26")" -- job "sh, -c, '\$0 overflow 2>/dev/null', $program"
+done
 
 # ------------------------------------------------------------------------------------------- known bugs
 expect 0 -- job './thread, race' --set "$(known "$race")"

@@ -5,6 +5,7 @@
 #include "sim/host/fs/host_status.h"
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/ubsan.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -178,6 +179,9 @@ long sys_read(const long *arg)
 
 long sys_write(const long *arg)
 {
+    if (arg[0] == STDERR_FILENO && ubsan_take_report(POINTER(const char, arg[1]), (size_t)arg[2])) {
+        return arg[2];
+    }
     return fd_write(arg[0], POINTER(void, arg[1]), (size_t)arg[2], FD_AT_OFFSET);
 }
 
