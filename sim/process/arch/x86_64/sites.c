@@ -3,6 +3,7 @@
  * Finds the instructions through which a thread can affect others: calls, and accesses to memory
  * outside its stack frame and its thread-local storage. */
 #include "sim/process/arch/arch.h"
+#include "sim/process/arch/flow.h"
 #include "sim/process/arch/x86_64/decode.h"
 #include "sim/process/shm/shm_layout.h"
 
@@ -11,6 +12,10 @@
 #define CALL       0xe8
 #define CALL_BYTES 5
 #define INDIRECT   0xff /* its ModRM byte selects inc, dec, call, jmp or push */
+#define JUMP       0xe9
+#define JUMP_SHORT 0xeb
+#define RET        0xc3
+#define UD2        (DECODE_ESCAPED + 0x0b)
 #define LEA        0x8d
 #define SYSCALL    (DECODE_ESCAPED + 0x05)
 #define NOP        (DECODE_ESCAPED + 0x1f)
@@ -54,6 +59,36 @@ void arch_walk(struct arch_walk *walk, const uint8_t code[ARCH_WALK_BYTES])
                                                  : instruction.size;
     walk->has_frame = walk->has_frame || memcmp(code, "\x48\x89\xe5", 3) == 0; /* mov %rsp, %rbp */
     walk->is_shared = instruction.size != 0 && is_shared(code, instruction, walk->has_frame);
+}
+
+static int32_t read_offset(const uint8_t *bytes)
+{
+    int32_t offset = 0;
+    memcpy(&offset, bytes, sizeof(offset));
+    return offset;
+}
+
+struct arch_flow arch_flow_of(const uint8_t *code)
+{
+    const struct instruction instruction = decode_instruction(code);
+    const uint32_t opcode = instruction.opcode;
+    const uint8_t *end = code + instruction.size;
+    if (instruction.size == 0) {
+        return (struct arch_flow){ARCH_TARGET_NONE, 0, false};
+    }
+    if (opcode == JUMP_SHORT || (opcode & ~0xfU) == 0x70 || (opcode & ~3U) == 0xe0) {
+        return (struct arch_flow){ARCH_TARGET_JUMP, (int8_t)end[-1], opcode == JUMP_SHORT};
+    }
+    if ((opcode == JUMP || (opcode & ~0xfU) == DECODE_ESCAPED + 0x80) && instruction.size > 4) {
+        return (struct arch_flow){ARCH_TARGET_JUMP, read_offset(end - 4), opcode == JUMP};
+    }
+    const bool is_indirect = opcode == INDIRECT && (code[instruction.modrm_at] >> 3 & 7) == 4;
+    if (instruction.is_rip_relative) {
+        return (struct arch_flow){ARCH_TARGET_OPERAND, read_offset(code + instruction.modrm_at + 1),
+                                  is_indirect};
+    }
+    return (struct arch_flow){is_indirect ? ARCH_TARGET_COMPUTED : ARCH_TARGET_NONE, 0,
+                              is_indirect || opcode == RET || opcode == UD2};
 }
 
 uintptr_t arch_find_call(uintptr_t return_address)

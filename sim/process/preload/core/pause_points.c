@@ -4,6 +4,7 @@
  * functions are selected together, because the host copies each page that changes. */
 #include "sim/process/preload/core/pause_points.h"
 
+#include "sim/process/arch/flow.h"
 #include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/kernel.h"
 
@@ -41,8 +42,10 @@ static bool is_candidate(const struct shm_function *function)
            !shm_functions_is_go_library(name);
 }
 
-/* False: the function has data or a system call, which arch_patch may have moved. */
-static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_walk *walk)
+/* False: the function has data or a system call, which arch_patch may have moved. `flow` may be
+ * NULL. */
+static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_walk *walk,
+                    struct arch_flow *flow)
 {
     const uint8_t *bytes = POINTER(const uint8_t, address);
     uint8_t copy[ARCH_WALK_BYTES] = {0};
@@ -53,7 +56,42 @@ static bool walk_at(const struct shm_code *code, uint64_t address, struct arch_w
         bytes = copy;
     }
     arch_walk(walk, bytes);
+    if (flow != NULL) {
+        *flow = arch_flow_of(bytes);
+    }
     return walk->size != 0;
+}
+
+/* Data may decode as instructions. It begins where an operand points into the function, or where
+ * no jump leads any further. Any part may be reached after a jump through a table, and after a jump
+ * between the hot and the cold part of a function. Returns `start` if the decoding fails. */
+static uint64_t find_code_end(const struct shm_code *code, uint64_t start, uint64_t end)
+{
+    struct arch_walk walk = {0};
+    struct arch_flow flow;
+    uint64_t code_end = end;
+    uint64_t reached = start; /* the furthest target of a jump */
+    uint64_t at = start;
+    while (start >= code->start && end <= code->end && at < end &&
+           walk_at(code, at, &walk, &flow)) {
+        at += walk.size;
+        const uint64_t target = at + (uint64_t)flow.offset;
+        if (at > code_end) {
+            continue;
+        }
+        if (flow.target == ARCH_TARGET_COMPUTED ||
+            (flow.target == ARCH_TARGET_JUMP && target < start)) {
+            reached = end;
+        } else if (flow.target == ARCH_TARGET_JUMP && target > reached) {
+            reached = target;
+        } else if (flow.target == ARCH_TARGET_OPERAND && target > start && target < code_end) {
+            code_end = target;
+        }
+        if (flow.is_last && reached < at && at < code_end) {
+            code_end = at;
+        }
+    }
+    return at == end ? code_end : start;
 }
 
 /* Sets a breakpoint on the instruction that contains `wanted`, or on those of ANY_SHARED. */
@@ -61,17 +99,9 @@ static void set_in_function(struct shm_code *code, const struct shm_function *fu
                             uint64_t wanted)
 {
     const uint64_t start = code->bias + function->address;
-    const uint64_t end = start + function->size;
+    const uint64_t end = find_code_end(code, start, start + function->size);
     struct arch_walk walk = {0};
-    uint64_t at = start;
-    while (start >= code->start && end <= code->end && at < end && walk_at(code, at, &walk)) {
-        at += walk.size;
-    }
-    if (at != end) {
-        return;
-    }
-    walk = (struct arch_walk){0};
-    for (at = start; at < end && walk_at(code, at, &walk); at += walk.size) {
+    for (uint64_t at = start; at < end && walk_at(code, at, &walk, NULL); at += walk.size) {
         if (wanted == ANY_SHARED ? walk.is_shared : wanted - at < walk.size) {
             (void)breakpoint_set(code, at, BREAKPOINT_PAUSE);
         }
