@@ -5,6 +5,7 @@
 #include "sim/client/load.h"
 #include "sim/client/load_tally.h"
 #include "sim/host/node.h"
+#include "sim/host/program/pauses.h"
 #include "sim/spec/interference.h"
 #include "sim/worker/crash/stack_text.h"
 
@@ -42,6 +43,17 @@ void limit_note_collect_stack(struct world *world)
     }
 }
 
+/* A pause of the node that has not ended, or NULL. A killed thread never ends its pause. */
+static const struct pause *find_active_pause(const struct world *world, sq_node node)
+{
+    const struct pause *pause = world->pauses != NULL ? world->pauses->latest : NULL;
+    while (pause != NULL && (pause->node != node || pause->has_ended ||
+                             pause->time_ns + pause->length_ns < world_now(world))) {
+        pause = pause->earlier;
+    }
+    return pause;
+}
+
 /* Names the busiest node or its thread, and returns that node; NULL: no program ran. */
 static const char *add_cause(const struct world *world, struct text *detail)
 {
@@ -52,7 +64,13 @@ static const char *add_cause(const struct world *world, struct text *detail)
     if (busiest == NULL) {
         return NULL;
     }
-    if (report == NULL || report->node != busiest->self) {
+    const struct pause *pause = running != NULL ? find_active_pause(world, running->node) : NULL;
+    if (pause != NULL) {
+        text_printf(detail,
+                    ", while a stall paused thread %d at %.32s+0x%" PRIx64 " (if others spin on "
+                    "it, set the stall's 'pauses: false' or faultMix's 'skip: [races]')",
+                    pause->thread.tid, pause->place.file, pause->place.offset);
+    } else if (report == NULL || report->node != busiest->self) {
         text_printf(detail, ", and the busiest node was %.63s", busiest->name);
     } else {
         text_add(detail, running != NULL ? ", while it ran " : ", and the busiest was ");

@@ -10,6 +10,7 @@ cc=("${CC:-cc}" -O1 -pthread)
 "${cc[@]}" -s -shared -fPIC -Wl,-soname,libpauses.so -o libpauses.so "$source" -ldl || exit 2
 "${cc[@]}" -s -static -o static "$source" -ldl 2>/dev/null || exit 2
 "${cc[@]}" -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$source" -ldl || exit 2
+"${cc[@]}" -o victims "$root/tests/process/pause_victims.c" || exit 2
 cp "$root/tests/process/pauses.yaml" .
 
 # run COMMAND [OPTION...]
@@ -34,6 +35,20 @@ expect_outcome 1 "$loses" -- run './bare, locks'
 expect_outcome 0 "$interference == [\"no-pause-points\"]" -- run './bare, threads'
 
 expect 0 -- run './pauses, own-code' "${fixed[@]}" --set faults.stalls.at=0s --set faults.stalls.percent=10%
+
+# ---------------------------------------------------------------------------------------------- correct programs
+calm=(--seed 1 --set faults.stalls.pauses=false)
+expect 0 -- run './victims, tables'
+
+# A copy of a breakpoint is no bug of the program, but its own trap is.
+expect 0 -- run './victims, copy' "${calm[@]}"
+expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, copy' --seed 1
+expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, copy' "${calm[@]}" --coverage
+expect 1 SIGTRAP -- run './victims, trap' --seed 1 --coverage
+
+# A thread spins while the holder of its lock is paused.
+expect 0 -- run './victims, spin' "${calm[@]}"
+expect 3 cpu-limit 'victims\+0x' -- run './victims, spin' --seed 1 --set time.cpuLimit=500ms
 
 # ---------------------------------------------------------------------------------------------- the keys
 check=(squall check pauses.yaml --allow-processes)

@@ -137,11 +137,28 @@ static void suspect(struct process *process, const struct shm_record_refused *re
                                                       .calls = refused->calls});
 }
 
+/* The program has run a copy of its code that has a breakpoint of squall. */
+static void suspect_copied_breakpoint(struct process *process,
+                                      const struct shm_record_refused *refused)
+{
+    static const char what[] = "to run a copy of code that has its breakpoints (omit --coverage, "
+                               "and set a stall's 'pauses: false' or faultMix's 'skip: [races]')";
+    blame_on_refusal(process, &(struct blame_refusal){.what = what,
+                                                      .path = "SIGTRAP",
+                                                      .pid = refused->pid,
+                                                      .group = refused->group,
+                                                      .calls = refused->calls});
+}
+
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
     const uint32_t reason = record->refused.reason;
     SHM_ASSERT(reason < REFUSAL_COUNT);
+    if (reason == REFUSAL_UNSUPPORTED && record->refused.number == (uint16_t)ENTRY_NO_CALL) {
+        suspect_copied_breakpoint(process, &record->refused);
+        return;
+    }
     char name[SYSCALL_NAME_SIZE];
     const char *call = syscall_name(record->refused.number, name);
     char argument[SHM_NAME];

@@ -363,7 +363,7 @@ static bool is_status_call(const struct shm *shm, uint32_t at)
 }
 
 /* The last lines of a program that hangs often explain the hang. So may a file that its bundle
- * lacks. */
+ * lacks, or a pause. */
 static void read_last_output(struct process *process)
 {
     const struct shm *shm = process->shm;
@@ -375,11 +375,13 @@ static void read_last_output(struct process *process)
         const uint8_t *data = shm->outbox + at + sizeof(record);
         memcpy(&record, shm->outbox + at, sizeof(record));
         const bool is_input = record.kind == RECORD_INPUT && host_view_is_watched();
+        const bool is_pause = record.kind == RECORD_PAUSE || record.kind == RECORD_RESUME;
         if (is_input && !has_input && host_view_needs_calls() &&
             is_status_call(shm, at + shm_record_bytes(&record))) {
             env_input_status(process->env, (const char *)data);
         } else if (is_input || (record.kind == RECORD_LOG && !record.log.is_assertions) ||
-                   record.kind == RECORD_OUTPUT || record.kind == RECORD_CALL) {
+                   record.kind == RECORD_OUTPUT || record.kind == RECORD_CALL ||
+                   (is_pause && at >= process->outbox_read)) {
             read_record(process, &record, data);
         }
         has_input = is_input || (has_input && record.kind != RECORD_CALL);

@@ -8,6 +8,8 @@
 
 #include <sys/mman.h>
 
+#define COPY_BYTES 4 /* of a breakpoint and the code after it, by which a copy is recognized */
+
 static struct shm_codes codes;
 static struct space_range library; /* the latest mapping that may be such a range */
 static uint8_t up_to_date;         /* the users that have visited all complete code */
@@ -83,6 +85,42 @@ struct shm_code *code_find(uint64_t address)
         }
     }
     return NULL;
+}
+
+/* A mark keeps the original byte after its breakpoint has fired. */
+static bool had_breakpoint(const struct shm_code *code, uint64_t address)
+{
+    return breakpoint_mark(code, address)->original != 0;
+}
+
+static bool is_copy_of(const struct shm_code *code, uint64_t address, const uint8_t *copy)
+{
+    for (uint32_t i = COPY_BYTES - 1; i > 0; i--) {
+        if (copy[i] != breakpoint_original(code, address + i) &&
+            (copy[i] != ARCH_BREAKPOINT || !had_breakpoint(code, address + i))) {
+            return false;
+        }
+    }
+    return had_breakpoint(code, address);
+}
+
+/* Returns 1 if some code is the source of the copy at the address in the argument. */
+static long find_source(const long *arg)
+{
+    for (const struct shm_code *code = codes.code; code < codes.code + codes.count; code++) {
+        for (uint64_t at = code->start; code->marks != 0 && at + COPY_BYTES <= code->end; at++) {
+            if (is_copy_of(code, at, POINTER(const uint8_t, arg[0]))) {
+                return 1;
+            }
+        }
+    }
+    return 0;
+}
+
+bool code_is_copied_breakpoint(uint64_t address)
+{
+    return address != 0 && code_find(address) == NULL &&
+           trap_guarded(find_source, (const long[]){(long)address}) == 1;
 }
 
 static void set_name(struct shm_code *code, const struct shm_functions *functions)

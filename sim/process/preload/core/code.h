@@ -20,6 +20,8 @@ void code_visit_new(enum breakpoint_user user, code_visitor *visitor);
 void code_restart(enum breakpoint_user user);
 /* NULL: the address is in no such code. */
 struct shm_code *code_find(uint64_t address);
+/* True if the breakpoint at an address outside such code seems to be a copy of one of squall's. */
+bool code_is_copied_breakpoint(uint64_t address);
 
 /* Adds the program that the loader has mapped. */
 void code_begin(void);

@@ -9,6 +9,7 @@
  * empty, and the real handlers never change. The node's kernel uses no thread-local storage,
  * because the current thread is always the holder of the turn. */
 #include "sim/process/preload/core/breakpoint.h"
+#include "sim/process/preload/core/code.h"
 #include "sim/process/preload/core/coverage.h"
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
@@ -272,6 +273,20 @@ static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
     return users != 0 || pause_at_lock(info, context);
 }
 
+/* If the program now fails, squall is to blame. */
+static void report_copied_breakpoint(const siginfo_t *info, const ucontext_t *context)
+{
+    if (code_is_copied_breakpoint(arch_breakpoint_address(&context->uc_mcontext, info))) {
+        outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
+                                        .refused = {.reason = REFUSAL_UNSUPPORTED,
+                                                    .number = (uint16_t)ENTRY_NO_CALL,
+                                                    .pid = own_process()->pid,
+                                                    .group = own_process()->group,
+                                                    .calls = (uint32_t)shm->calls}},
+                   NULL);
+    }
+}
+
 static void on_fault(int signal, siginfo_t *info, void *argument)
 {
     ucontext_t *context = argument;
@@ -301,6 +316,7 @@ static void on_fault(int signal, siginfo_t *info, void *argument)
     } else if (arch_reads_entropy(&context->uc_mcontext, info)) {
         arch_finish_entropy(&context->uc_mcontext, shm_random(&shm->entropy));
     } else {
+        report_copied_breakpoint(info, context);
         signal_fault(context, info);
     }
     signal_deliver(context, -1);

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Programs without a race that breakpoints or pauses can disturb. Usage: pause_victims MODE. */
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#define WORKERS 3
+#define ROUNDS  30
+#define PAGE    4096
+
+static const char *mode;
+
+/* These functions contain constants, which decode as instructions that access memory. */
+int look_up(long index);
+int look_up_from(const int *table, long index);
+extern const int distant_table[];
+__asm__(".pushsection .text\n"
+        "look_up: .cfi_startproc\n"
+        "    lea 1f(%rip), %rax\n"
+        "    jmp 2f\n"
+        "1:  .long 1, 2, 3\n"
+        "2:  mov (%rax,%rdi,4), %eax\n"
+        "    ret\n"
+        "    .cfi_endproc\n"
+        "look_up_from: .cfi_startproc\n"
+        "    mov (%rdi,%rsi,4), %eax\n"
+        "    ret\n"
+        "distant_table: .long 1, 2, 3\n"
+        "    .cfi_endproc\n"
+        ".popsection");
+
+static void read_tables(void)
+{
+    for (int i = 0; i < 3; i++) {
+        if (look_up(i) != i + 1 || look_up_from(distant_table, i) != i + 1) {
+            exit(1);
+        }
+    }
+}
+
+/* squall cannot prove that this loop is endless, because it compares a counter. */
+static void take_spin_lock(void)
+{
+    static int is_locked;
+    for (long tries = 0; __atomic_exchange_n(&is_locked, 1, __ATOMIC_SEQ_CST) != 0; tries++) {
+        if (tries == 1000000000000) {
+            exit(1);
+        }
+    }
+    __atomic_store_n(&is_locked, 0, __ATOMIC_SEQ_CST);
+}
+
+static void *work(void *unused)
+{
+    for (int round = 0; round < ROUNDS; round++) {
+        usleep(1000);
+        if (strcmp(mode, "tables") == 0) {
+            read_tables();
+        } else if (strcmp(mode, "spin") == 0) {
+            take_spin_lock();
+        }
+    }
+    return unused;
+}
+
+static int run_copy(const void *code)
+{
+    static const int table[] = {0};
+    int (*copy)(const int *, long) = NULL;
+    void *page =
+        mmap(NULL, PAGE, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    *(void **)&copy = memcpy(page, code, 4);
+    return copy(table, 0);
+}
+
+int main(int argc, char **argv)
+{
+    pthread_t threads[WORKERS];
+    mode = argc > 1 ? argv[1] : "";
+    for (int i = 0; i < WORKERS; i++) {
+        pthread_create(&threads[i], NULL, work, NULL);
+    }
+    for (int i = 0; i < WORKERS; i++) {
+        pthread_join(threads[i], NULL);
+    }
+    if (strcmp(mode, "copy") == 0) { /* the original has never run, so it has its breakpoint */
+        return run_copy((const void *)(size_t)look_up_from);
+    }
+    return strcmp(mode, "trap") == 0 ? run_copy("\xcc\x0f\x0b\xf4") : 0;
+}
