@@ -23,9 +23,10 @@ loses='all(.failures[].message; contains("wrong balance"))'
 interference='[claims("interference").topic]'
 
 # ---------------------------------------------------------------------------------------------- finding races
+# The seeds that find a race depend on the layout of the code, and so on the compiler and libc.
 for command in './pauses, threads' './pauses, processes' "./pauses, library, $PWD/libpauses.so" './static, threads' \
     'sh, -c, exec ./pauses locks'; do
-    expect_outcome 1 "$loses" "$interference == []" -- run "$command"
+    expect_outcome 1 "$loses" "$interference == []" -- run "$command" --seed 1..100 --fail-fast
     expect 0 -- run "$command" "${fixed[@]}"
 done
 expect 0 -- run './pauses, threads' --set faults.stalls.pauses=false
