@@ -83,7 +83,7 @@ void http_content_describe(const struct http_content *content, const struct http
     if (call->is_encoded) {
         return;
     }
-    for (size_t i = 0; i < sizeof(page_ends) / sizeof(*page_ends); i++) {
+    for (size_t i = 0; i < sizeof(page_ends) / sizeof(*page_ends) && call->status / 100 == 2; i++) {
         if (memmem(content->end, sizeof(content->end), page_ends[i], strlen(page_ends[i])) !=
             NULL) {
             add_field(text, "end", page_ends[i], strlen(page_ends[i]));

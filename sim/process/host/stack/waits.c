@@ -12,9 +12,10 @@
 #define STUCK_NS  INT64_C(1000000000)
 #define CONTENDED 2 /* a locked mutex with waiters, in glibc and in Rust */
 
-#define ARGUMENTS_CODE 24 /* the bytes before a return address in which a call sets its arguments  \
-                           */
-#define EPILOGUE_CODE 64  /* the bytes after it in which Rust's futex_wait returns */
+#define ARGUMENTS_CODE                                                                             \
+    24                   /* the bytes before a return address in which a call sets its arguments   \
+                          */
+#define EPILOGUE_CODE 64 /* the bytes after it in which Rust's futex_wait returns */
 
 /* The offsets of the futexes and of the writer in glibc's pthread_rwlock_t. */
 #define RWLOCK_PHASE   8
