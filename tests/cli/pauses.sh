@@ -11,7 +11,7 @@ cc=("${CC:-cc}" -O1 -pthread)
 "${cc[@]}" -s -static -o static "$source" -ldl 2>/dev/null || exit 2
 "${cc[@]}" -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$source" -ldl || exit 2
 "${cc[@]}" -o victims "$root/tests/process/pause_victims.c" || exit 2
-cp "$root/tests/process/pauses.yaml" .
+cp "$root/tests/cli/shared/pauses.yaml" .
 
 # run COMMAND [OPTION...]
 run()

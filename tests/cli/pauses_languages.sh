@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-cp "$root/tests/process/pauses.yaml" .
+cp "$root/tests/cli/shared/pauses.yaml" .
 
 # finds COMMAND: the race needs pauses, and the repaired program passes with them.
 finds()
