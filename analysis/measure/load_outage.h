@@ -27,7 +27,7 @@ enum outage_impact {
 
 enum outage_recovery {
     RECOVERY_IN_TIME,
-    RECOVERY_UNDECIDED, /* too few requests followed the faults */
+    RECOVERY_UNDECIDED, /* too few requests followed the faults, or they prove nothing */
     RECOVERY_UNHEALTHY, /* too few requests succeeded before them */
     RECOVERY_LATE,
     RECOVERY_NEVER,
@@ -56,6 +56,7 @@ struct load_outage {
 #undef MEMBER
     /* The kind of operation that decided `recovery`, or OPERATION_KIND_COUNT. It is not stored. */
     uint32_t kind;
+    bool has_changed_page; /* only guessed checks deny the recovery. It is not stored either. */
 };
 
 #define OUTAGE_ERROR_WAITED     (-1) /* a success, but only after the service was back */

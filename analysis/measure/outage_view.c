@@ -117,6 +117,29 @@ static bool times_of(const struct measure *measure, sq_time now, struct outage_t
     return view->start_ns >= 0 && view->start_ns < limit_ns;
 }
 
+/* A page that stays different may be an error message, or rightly new. If the load recovers apart
+ * from such pages, they are no evidence against the service that was away either. */
+static void doubt_changed_pages(struct vec *requests, const struct outage_times *times,
+                                struct load_outage *outage)
+{
+    bool has_changed = false;
+    for (uint32_t i = 0; i < requests->count; i++) {
+        struct outage_request *request = vec_at(requests, i);
+        if (request->has_failed && request->error == SPEC_HTTP_CHANGED_CONTENT) {
+            request->has_failed = false;
+            has_changed = true;
+        }
+    }
+    const struct load_outage rest = load_outage_of(requests->items, requests->count, times);
+    if (has_changed && rest.recovery < RECOVERY_LATE) {
+        *outage = rest;
+        outage->recovery = RECOVERY_UNDECIDED;
+        outage->recovery_ns = -1;
+        outage->impact = rest.impact >= IMPACT_PARTIAL ? rest.impact : IMPACT_NO_REQUEST;
+        outage->has_changed_page = true;
+    }
+}
+
 /* A request that is in flight at the end has failed if it has waited for a timeout, or beyond the
  * whole time that a recovery may take. The other ones are left out. */
 static bool review_load(const struct measure *measure, uint32_t load,
@@ -147,6 +170,9 @@ static bool review_load(const struct measure *measure, uint32_t load,
         vec_append(&requests, &request);
     }
     *outage = load_outage_of(requests.items, requests.count, times);
+    if (outage->recovery >= RECOVERY_LATE) {
+        doubt_changed_pages(&requests, times, outage);
+    }
     vec_release(&requests);
     return true;
 }

@@ -3,6 +3,7 @@
  * The sentences below the table of an outage test. They name the services of each role, and give
  * the results of the cases that concern the whole system. */
 #include "analysis/outcome/outage_review.h"
+#include "sim/spec/interference.h"
 #include "analysis/outcome/outages.h"
 #include "sim/spec/outage_test.h"
 
@@ -165,6 +166,25 @@ static void add_server_error(struct judging *judging, uint32_t cell)
                      cell, take_error);
 }
 
+/* request, text */
+static void take_page(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    add_note(judging, "changed-page",
+             arena_printf(&judging->outcome->arena, "Changed page in %s, for %s: %s",
+                          judging->asked->cells[cell].spec->outage->name, row->values[0].text,
+                          row->values[1].text));
+}
+
+static void add_changed_page(struct judging *judging, uint32_t cell)
+{
+    judging_ask_cell(
+        judging,
+        "SELECT substr(n.subject, instr(n.subject, ' ')+1), n.text FROM run r CROSS "
+        "JOIN note n USING(run_id) WHERE r.cell_id=?1 AND n.kind='" NOTE_HTTP_RESPONSE_WORD
+        "' AND n.subject LIKE 'changed-content %' ORDER BY n.n DESC, r.seed, n.ord LIMIT 1",
+        cell, take_page);
+}
+
 static void load(struct judging *judging, uint32_t cell)
 {
     const struct outage_review review =
@@ -177,6 +197,9 @@ static void load(struct judging *judging, uint32_t cell)
         const struct outage_load *slowest = review.cases[i].slowest;
         if (slowest != NULL && slowest->worst.recovery == RECOVERY_NEVER) {
             add_server_error(judging, i);
+        }
+        if (slowest != NULL && slowest->worst.recovery != RECOVERY_IN_TIME) {
+            add_changed_page(judging, i);
         }
     }
 }

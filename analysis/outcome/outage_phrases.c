@@ -43,6 +43,7 @@ static const char *error_phrase(struct arena *arena, int64_t error)
         {"connection-refused", "refused"},
         {"temporarily-unavailable", "unavailable"},
         {"wrong-content", "wrong content"},
+        {"changed-content", "changed page"},
         {"waited", "hung"},
         {"crash", "errors"},
     };

@@ -59,7 +59,12 @@ static void violate(struct judge *judge, const struct verdict_on_load *load)
 static void explain_doubt(const struct verdict_on_load *load, struct text *why)
 {
     const struct load_outage *outage = &load->outage;
-    if (outage->recovery == RECOVERY_UNDECIDED && outage->error == OUTAGE_ERROR_RATE_LIMIT) {
+    if (outage->has_changed_page) {
+        text_printf(why,
+                    "the page of the load '%s' stayed different after the faults. If it shows an "
+                    "error, remove 'guessed' from the request. If it is right, correct the checks",
+                    load->name);
+    } else if (outage->recovery == RECOVERY_UNDECIDED && outage->error == OUTAGE_ERROR_RATE_LIMIT) {
         text_printf(
             why, "the load '%s' kept getting HTTP 429, which may be a rate limit. Lower its rate",
             load->name);

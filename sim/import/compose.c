@@ -205,9 +205,11 @@ static void survey(struct import *import, const struct project *project,
     const char *failure = found.failure;
     /* Another seed shows the texts that each start chooses at random. */
     struct outline *pages = scenario_of(import, project, false);
-    if (deployment_write_page_survey(deployment, pages) &&
-        run_survey(import, project, pages, 2, &found)) {
-        deployment_learn_content(deployment, &found);
+    if (deployment_write_page_survey(deployment, pages)) {
+        if (run_survey(import, project, pages, 2, &found)) {
+            deployment_learn_content(deployment, &found);
+        }
+        failure = failure != NULL ? failure : found.failure;
     }
     if (failure != NULL) {
         import_note(import, "A run without faults failed, so some guesses are untested: %s",

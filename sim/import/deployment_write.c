@@ -171,6 +171,10 @@ static uint32_t put_checks(const struct deployment *deployment,
             put_text(deployment, outline_list(item, "contains"), NULL, texts[i]);
         }
     }
+    if ((checks & 1U << PAGE_TEXT) != 0 && request->title == NULL) { /* "unhealthy" has "healthy" */
+        outline_put(item, "maxSize",
+                    arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes), NULL);
+    }
     if ((checks & 1U << PAGE_LENGTH) != 0) {
         outline_put(item, "minSize",
                     arena_printf(deployment->arena, "%" PRIu64 "B", request->body_bytes / 2), NULL);
@@ -187,8 +191,9 @@ static void put_request(const struct deployment *deployment, const struct servic
         item->remark = arena_printf(deployment->arena,
                                     "the status was %u even without faults: name a path that works",
                                     request->status);
-    } else if (put_checks(deployment, request, request->stable_checks, item) == 0 &&
-               (request->status != 0 ? request->body_bytes > 0 : strcmp(request->path, "/") == 0)) {
+    } else if (put_checks(deployment, request, request->stable_checks, item) != 0) {
+        outline_put(item, "guessed", "true", "remove it if any other page is a failure");
+    } else if (request->status != 0 ? request->body_bytes > 0 : strcmp(request->path, "/") == 0) {
         outline_put(item, "minSize", "1B", NULL);
     }
 }
@@ -426,7 +431,9 @@ static void add_lines(const struct deployment *deployment, const struct service 
     struct outline *options = outline_new(arena);
     struct service guess = *service;
     guess.ports[0] = service->health_port != 0 ? service->health_port : service->listening_port;
-    if (service->store.kind == STORE_OTHER && service->no_load != NULL) {
+    const bool is_fastcgi = guess.ports[0] == 9000 && (strstr(service->name, "php") != NULL ||
+                                                       strstr(service->name, "fpm") != NULL);
+    if ((service->store.kind == STORE_OTHER || is_fastcgi) && service->no_load != NULL) {
         add_line(out, "     ",
                  arena_printf(arena,
                               "system.groups: %s-client: {model: process, nodes: 1, options: "

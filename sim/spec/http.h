@@ -16,8 +16,10 @@
 #define SPEC_HTTP_MAGIC       UINT32_C(0x70747468) /* "http" */
 #define SPEC_HTTP_UNUSED_KEYS (UINT64_C(1) << 31)  /* no load writes keys above half of this */
 
-/* Stands for the status of a response that fails `contains` or `minSize`. No response has it. */
-#define SPEC_HTTP_WRONG_CONTENT 1000
+/* These stand for the status of a response that fails a check of its content. No response has them.
+ * The second one is for a guessed check, unless the body is empty. */
+#define SPEC_HTTP_WRONG_CONTENT   1000
+#define SPEC_HTTP_CHANGED_CONTENT 1001
 
 /* A set of status codes. A zeroed set is empty. */
 struct spec_http_statuses {
@@ -65,9 +67,11 @@ struct spec_http_request {
     const char *const *contains; /* texts that the body of the response must have */
     uint32_t contains_count;
     uint64_t size_min;   /* of the body of the response */
+    uint64_t size_max;   /* 0: any */
     uint64_t weight_end; /* the sum of the weights up to and including this request */
     uint32_t bytes;      /* of method, path, headers and body */
     bool is_literal;     /* {key} and {value} are ordinary text */
+    bool is_guessed;     /* a correct response might fail the checks of the content */
     enum spec_http_operation operation;
     struct spec_http_statuses success;
 };
@@ -94,7 +98,7 @@ static inline uint32_t spec_http_failure_code(const void *data, size_t size)
         memcpy(&failure, data, size);
     }
     const bool is_known =
-        failure.code == SPEC_HTTP_WRONG_CONTENT ||
+        failure.code == SPEC_HTTP_WRONG_CONTENT || failure.code == SPEC_HTTP_CHANGED_CONTENT ||
         (failure.code >= SPEC_HTTP_STATUS_MIN && failure.code < SPEC_HTTP_STATUS_END);
     return failure.magic == SPEC_HTTP_MAGIC && is_known ? failure.code : 0;
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The names of operation failures in scenarios and results. Counts by failure have a slot for each
- * enum sq_status, followed by a slot for each HTTP status, and one for wrong content. */
+ * enum sq_status, followed by a slot for each HTTP status, and two for wrong and changed content.
+ */
 #ifndef SQUALL_SPEC_STATUS_H
 #define SQUALL_SPEC_STATUS_H
 
@@ -9,8 +10,9 @@
 #include "sim/spec/http.h"
 #include "squall_check.h"
 
-#define STATUS_WRONG_CONTENT (SQ_STATUS_COUNT + SPEC_HTTP_STATUS_END - SPEC_HTTP_STATUS_MIN)
-#define STATUS_FAILURE_COUNT (STATUS_WRONG_CONTENT + 1)
+#define STATUS_WRONG_CONTENT   (SQ_STATUS_COUNT + SPEC_HTTP_STATUS_END - SPEC_HTTP_STATUS_MIN)
+#define STATUS_CHANGED_CONTENT (STATUS_WRONG_CONTENT + 1)
+#define STATUS_FAILURE_COUNT   (STATUS_CHANGED_CONTENT + 1)
 
 /* clang-format off */
 #define STATUS_HTTP_10(p) p "0", p "1", p "2", p "3", p "4", p "5", p "6", p "7", p "8", p "9"
@@ -33,10 +35,11 @@ static inline const char *status_failure_name(uint32_t index)
         STATUS_HTTP_100("http-1"), STATUS_HTTP_100("http-2"), STATUS_HTTP_100("http-3"),
         STATUS_HTTP_100("http-4"), STATUS_HTTP_100("http-5")};
     ASSERT(index < STATUS_FAILURE_COUNT);
-    return index == SQ_OK                  ? "not-sent"
-           : index == STATUS_WRONG_CONTENT ? "wrong-content"
-           : index < SQ_STATUS_COUNT       ? names[index]
-                                           : http[index - SQ_STATUS_COUNT];
+    return index == SQ_OK                    ? "not-sent"
+           : index == STATUS_WRONG_CONTENT   ? "wrong-content"
+           : index == STATUS_CHANGED_CONTENT ? "changed-content"
+           : index < SQ_STATUS_COUNT         ? names[index]
+                                             : http[index - SQ_STATUS_COUNT];
 }
 
 /* The same for sentences. The error `crash` does not mean that a node has crashed. */
@@ -49,8 +52,8 @@ static inline const char *status_failure_label(uint32_t index)
 static inline uint32_t status_failure_of(const struct sq_operation *operation)
 {
     const uint64_t code = operation->result;
-    if (code == SPEC_HTTP_WRONG_CONTENT) {
-        return STATUS_WRONG_CONTENT;
+    if (code == SPEC_HTTP_WRONG_CONTENT || code == SPEC_HTTP_CHANGED_CONTENT) {
+        return code == SPEC_HTTP_WRONG_CONTENT ? STATUS_WRONG_CONTENT : STATUS_CHANGED_CONTENT;
     }
     return code >= SPEC_HTTP_STATUS_MIN && code < SPEC_HTTP_STATUS_END
                ? SQ_STATUS_COUNT + (uint32_t)code - SPEC_HTTP_STATUS_MIN

@@ -58,9 +58,13 @@ notes()
 }
 wrong='.cells[0] | .ok == 0 and (.unanswered | keys) == ["wrong-content"] and .attempts == .offered'
 # A text may span chunks, and a body may end with its connection.
-expect_outcome 0 "$all" -- send '{path: /chunked, contains: [ab, b], minSize: 2B}, {path: /eof, contains: body}'
+expect_outcome 0 "$all" -- send '{path: /chunked, contains: [ab, b], minSize: 2B, maxSize: 2B}, {path: /eof, contains: body}'
 expect_outcome 3 "$wrong" -- send '{path: /chunked, contains: [ab, Trailer]}, {path: /chunked, minSize: 3B},
-    {path: /eof, contains: BODY}, {path: /status/204, minSize: 1B}, {path: /, contains: x}' --set 'client.retry={maxAttempts: 3}'
+    {path: /eof, contains: BODY}, {path: /status/204, minSize: 1B, guessed: true}, {path: /, contains: x},
+    {path: /chunked, maxSize: 1B}' --set 'client.retry={maxAttempts: 3}'
+expect_outcome 3 "${wrong/wrong/changed}" -- send '{path: /chunked, contains: x, guessed: true}'
+expect 2 -- send '{path: /, guessed: true}'
+expect 2 -- send '{path: /, minSize: 2B, maxSize: 1B}'
 expect_outcome 99 '.cells[0].unanswered | keys == ["http-503", "wrong-content"]' -- \
     send '{path: /status/200, minSize: 1B}, {path: /status/503, minSize: 1B}' \
     --set 'thresholds={"failures{status:wrong-content}": [count < 1]}'

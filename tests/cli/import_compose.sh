@@ -115,7 +115,7 @@ services:
   job: {image: box, command: [sh, -c, 'sleep 9; nslookup updates.example.com; true']}
 END
 expect_json 0 '.load | keys == ["empty", "site"]' '.system.groups.site.options.port == 8080' \
-    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: ["Shop", "</html>"], minSize: "200B"}]' \
+    '.load.site.requests | map(del(.headers, .success)) == [{path: "/shop/", contains: ["Shop", "</html>"], minSize: "200B", guessed: true}]' \
     '.load.empty.requests | map(.success) == [["2xx"]]' \
     '.system.groups.job.options.oneShot == "setup"' '.outages.recreate == ["stores", "site"]' \
     '.accept == ["refused-lookup: updates.example.com"]' -- imported --image-path images --allow-processes
@@ -155,6 +155,22 @@ expect_outcome 1 '.outages[0].recovery == "never"' -- one recreate-site
 expect 0 -- one recreate-app --set outages.recreate=app
 expect 0 -- one fresh-power-loss
 expect 1 -- one fresh-power-loss --set 'system.groups.app.host.restart={policy: always}' --set system.healedExits=fail
+
+# After a restart, each server has another page. Only an empty one is certainly wrong.
+cat >compose.yaml <<'END'
+services:
+  site:
+    image: box
+    ports: [80]
+    environment: [LATER=unhealthy]
+    command: [sh, -c, 'cd /tmp; if mkdir seen; then echo healthy; else printf "$$LATER"; fi >index.html; exec httpd -f']
+END
+imported --image-path images --allow-processes >/dev/null
+later=system.groups.site.options.environment.LATER
+expect_outcome 3 '(.outages[0] | .recovery == "unknown" and .kill == "down") and any(.outage_notes[]; .topic == "changed-page")' -- one kill-site
+expect 1 -- one kill-site --set 'load.site.requests[0].guessed=false'
+expect 1 -- one kill-site --set "$later=''"
+expect 0 -- one kill-site --set "$later=healthy"
 
 # A job writes the page without a sync. Only `docker compose up` runs jobs again, and it ignores the status of `once`.
 cat >compose.yaml <<'END'

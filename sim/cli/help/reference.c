@@ -309,7 +309,8 @@ static bool print_checks(struct err *err)
         printf("%s`%s`", i == 0 ? "" : ", ", status_failure_name(i));
     }
     printf("\n\nSummaries call `crash` an unknown outcome. With [`protocol: http`](http.md), "
-           "`failures` also accepts `wrong-content` and names such as `http-503`.\n");
+           "`failures` also accepts `wrong-content`, `changed-content` and names such as "
+           "`http-503`.\n");
     return true;
 }
 

@@ -74,6 +74,19 @@ static const struct schema_key request_keys[] = {
      .description = "Smallest size of the response body. A response that has a status in 'success' "
                     "and is smaller is counted as the error wrong-content",
      .example = "1B"},
+    {.name = "maxSize",
+     .type = SCHEMA_SIZE,
+     .min = 1,
+     .max = INT64_C(1) << 40,
+     .description = "Largest size of the response body. A response that has a status in 'success' "
+                    "and is larger is counted as the error wrong-content",
+     .example = "3B"},
+    {.name = "guessed",
+     .type = SCHEMA_BOOLEAN,
+     .description = "The checks of the content describe a page that was observed, so a correct "
+                    "response might fail them. Unless its body is empty, such a response is the "
+                    "error changed-content, which gives UNKNOWN if it outlasts an outage",
+     .example = "true"},
     {.name = "operation",
      .type = SCHEMA_CHOICE,
      .choices = "read|write",
@@ -208,6 +221,7 @@ static const char *content_key(struct view view)
 {
     return view_count(view, "contains") > 0      ? "contains"
            : view_number(view, "minSize", 0) > 0 ? "minSize"
+           : view_has(view, "maxSize")           ? "maxSize"
                                                  : NULL;
 }
 
@@ -293,7 +307,15 @@ static void read_content(struct build *build, struct view view, struct spec_http
     request->contains = texts;
     request->contains_count = count;
     request->size_min = (uint64_t)view_number(view, "minSize", 0);
-    if (key != NULL && strcmp(request->method, "HEAD") == 0) {
+    request->size_max = (uint64_t)view_number(view, "maxSize", 0);
+    request->is_guessed = view_number(view, "guessed", 0) != 0;
+    if (key == NULL && request->is_guessed) {
+        build_complain(build, view, "guessed", MISTAKE_MISSING_PREREQUISITE,
+                       "'guessed' requires 'contains', 'minSize' or 'maxSize'");
+    } else if (request->size_max != 0 && request->size_max < request->size_min) {
+        build_complain(build, view, "maxSize", MISTAKE_INCONSISTENT_VALUES,
+                       "'maxSize' is less than 'minSize', so no response can succeed");
+    } else if (key != NULL && strcmp(request->method, "HEAD") == 0) {
         build_complain(build, view, key, MISTAKE_INCONSISTENT_VALUES,
                        "the response to HEAD has no body that '%s' could check: use GET", key);
     } else if (key != NULL && request->operation == SPEC_HTTP_READ) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Examines the body of an HTTP response while it arrives, and keeps only its start. It decides the
- * keys `contains` and `minSize` of a request, and describes the response for people. */
+ * keys `contains`, `minSize` and `maxSize` of a request, and describes the response for people. */
 #ifndef SQUALL_PROCESS_PROTOCOL_HTTP_CONTENT_H
 #define SQUALL_PROCESS_PROTOCOL_HTTP_CONTENT_H
 

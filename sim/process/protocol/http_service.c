@@ -12,6 +12,7 @@
 #include "sim/process/protocol/http_content.h"
 #include "sim/process/protocol/http_errors.h"
 #include "sim/spec/http.h"
+#include "sim/spec/status.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -182,7 +183,7 @@ static void on_body(struct http_call *call, const char *data, size_t size)
 static bool has_wrong_content(const struct slot *slot)
 {
     const struct spec_http_request *request = slot->request;
-    if (request->contains_count == 0 && request->size_min == 0) {
+    if (request->contains_count == 0 && request->size_min == 0 && request->size_max == 0) {
         return false;
     }
     if (slot->call.is_encoded && slot->content.size > 0) {
@@ -191,17 +192,30 @@ static bool has_wrong_content(const struct slot *slot)
                           "group");
         return false;
     }
-    return slot->content.size < request->size_min || http_content_missing(&slot->content) != NULL;
+    return slot->content.size < request->size_min ||
+           (request->size_max != 0 && slot->content.size > request->size_max) ||
+           http_content_missing(&slot->content) != NULL;
 }
 
-static void note_response(const struct slot *slot, bool is_wrong, const char *body)
+/* The response's status, or the code of a failed check of its content. */
+static uint32_t code_of(const struct slot *slot, bool is_wrong)
+{
+    const bool is_doubtful = slot->request->is_guessed && slot->content.size > 0;
+    return !is_wrong     ? slot->call.status
+           : is_doubtful ? SPEC_HTTP_CHANGED_CONTENT
+                         : SPEC_HTTP_WRONG_CONTENT;
+}
+
+static void note_response(const struct slot *slot, uint32_t code, const char *body)
 {
     struct sq_env *env = slot->process->env;
-    char status[16] = "wrong-content";
+    char number[16];
     char text[HTTP_CONTENT_TEXT_SIZE];
-    if (!is_wrong) {
-        (void)snprintf(status, sizeof(status), "%" PRIu32, slot->call.status);
-    }
+    (void)snprintf(number, sizeof(number), "%" PRIu32, code);
+    const char *status =
+        code == slot->call.status
+            ? number
+            : status_failure_name(status_failure_of(&(struct sq_operation){.result = code}));
     if (!program_note_response(env, &slot->wire, status, NULL)) {
         http_content_describe(&slot->content, &slot->call, body, text);
         (void)program_note_response(env, &slot->wire, status, text);
@@ -245,13 +259,12 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     env->trace->always(env, true, "process.replies", NULL);
     const bool is_expected = spec_http_has(&slot->request->success, call->status);
     const bool is_wrong = is_expected && has_wrong_content(slot);
-    note_response(slot, is_wrong, text);
+    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC, code_of(slot, is_wrong)};
+    note_response(slot, failure.code, text);
     if (is_expected && !is_wrong) {
         succeed(slot, text);
         return;
     }
-    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC,
-                                              is_wrong ? SPEC_HTTP_WRONG_CONTENT : call->status};
     const bool is_unknown = is_write && failure.code / 100 != 4;
     const enum sq_status error = is_wrong ? SQ_E_ABORT
                                  : call->is_aws
