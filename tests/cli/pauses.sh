@@ -25,7 +25,7 @@ interference='[claims("interference").topic]'
 # ---------------------------------------------------------------------------------------------- finding races
 # The seeds that find a race depend on the layout of the code, and so on the compiler and libc.
 for command in './pauses, threads' './pauses, processes' "./pauses, library, $PWD/libpauses.so" './static, threads' \
-    'sh, -c, exec ./pauses locks'; do
+    './pauses, loop' 'sh, -c, exec ./pauses locks'; do
     expect_outcome 1 "$loses" "$interference == []" -- run "$command" --seed 1..100 --fail-fast
     expect 0 -- run "$command" "${fixed[@]}"
 done
@@ -34,6 +34,9 @@ expect 0 -- run './pauses, threads' --set faults.stalls.pauses=false
 # Without a table of functions, only calls of locks pause.
 expect_outcome 1 "$loses" -- run './bare, locks'
 expect_outcome 0 "$interference == [\"no-pause-points\"]" -- run './bare, threads'
+
+expect_outcome 1 "$loses" -- run './bare, exit' --seed 1..30 --fail-fast
+expect 0 -- run './bare, exit' --set faults.stalls.pauses=false
 
 expect 0 -- run './pauses, own-code' "${fixed[@]}" --set faults.stalls.at=0s --set faults.stalls.percent=10%
 
@@ -74,6 +77,11 @@ expect 2 @no-match -- "${replay[@]}" --gdb --pause 100000
 expect 1 "deposit at pauses.c:$line" -- squall replay pauses.yaml --allow-processes --seed 1 \
     --set "system.options.command=[sh, -c, '$PWD/pauses threads || touch lost; exec sleep 9']" --set system.options.oneShot=false \
     --set "faults.stalls.pauseAt=$place" --set "checks=[{always: {name: balance, command: 'test ! -e lost'}}]"
+# A pause that stops the process's output ends early. Without output, squall cannot tell.
+blocking=(--seed 1..2 --set "faults.stalls.pauseAt=$place" --set faults.stalls.percent=0.01% --set faults.stalls.maxDelay=100ms)
+expect 0 -- run './pauses, writing' "${blocking[@]}"
+expect 1 'a long pause' -- run './pauses, silent' "${blocking[@]}"
+
 expect 0 -- "${replay[@]}" --pack race.tgz
 expect 1 "deposit at pauses.c:$line" -- squall replay race.tgz --allow-processes
 

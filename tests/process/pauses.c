@@ -8,16 +8,19 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #define WORKERS 3
 #define ROUNDS  30
 #define PAGE    4096
+#define LONG_MS 60
 
 typedef void deposit_function(volatile long *balance, bool is_fixed);
 deposit_function deposit;
@@ -27,6 +30,9 @@ static deposit_function *chosen;
 static volatile long *account;
 static bool wants_fix;
 static volatile sig_atomic_t traps;
+static volatile int half_count = 2; /* the compiler cannot unroll a loop over the halves */
+static bool has_output;
+static volatile bool is_closed;
 
 static void require(bool condition, const char *what)
 {
@@ -57,6 +63,46 @@ static void deposit_with_lock(volatile long *balance, bool is_fixed)
     pthread_mutex_unlock(&lock);
 }
 
+/* The halves differ only if a thread stops in the second iteration of the loop. */
+static void deposit_with_loop(volatile long *balance, bool is_fixed)
+{
+    static volatile union {
+        uint64_t whole;
+        uint32_t halves[2];
+    } copies;
+    const uint64_t seen = copies.whole;
+    require((uint32_t)seen == seen >> 32, "wrong balance");
+    for (int i = 0, count = half_count; i < count && !is_fixed; i++) {
+        copies.halves[i] = (uint32_t)seen + 1;
+    }
+    deposit(balance, true);
+}
+
+static long now_ms(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* A pause in `deposit` holds up all threads. The first turns show squall the rate of the output. */
+static void deposit_in_turn(volatile long *balance, bool is_fixed)
+{
+    static int turns;
+    for (long i = 0, unused = 0; i < ROUNDS; i++) {
+        usleep(1000);
+        pthread_mutex_lock(&lock);
+        const long start_ms = now_ms();
+        if (++turns > ROUNDS) {
+            deposit(&unused, is_fixed);
+        }
+        require(now_ms() - start_ms < LONG_MS, "a long pause");
+        require(!has_output || write(STDOUT_FILENO, "", 0) == 0, "write");
+        pthread_mutex_unlock(&lock);
+    }
+    deposit(balance, true);
+}
+
 static void deposit_and_trap(volatile long *balance, bool is_fixed)
 {
     __asm__ volatile("int3");
@@ -75,6 +121,24 @@ static void *work(void *unused)
         chosen(account, wants_fix);
     }
     return unused;
+}
+
+static void *watch(void *unused)
+{
+    while (!is_closed) {
+        usleep(100);
+    }
+    require(wants_fix, "wrong balance");
+    return unused;
+}
+
+/* Without pause points, the other thread runs only if the exit itself is delayed. */
+static void run_until_exit(void)
+{
+    pthread_t thread;
+    require(pthread_create(&thread, NULL, watch, NULL) == 0, "pthread_create");
+    is_closed = true;
+    _exit(0);
 }
 
 static void check_balance(void)
@@ -157,6 +221,13 @@ int main(int argc, char **argv)
         run_threads(deposit);
     } else if (strcmp(mode, "locks") == 0) {
         run_threads(deposit_with_lock);
+    } else if (strcmp(mode, "loop") == 0) {
+        run_threads(deposit_with_loop);
+    } else if (strcmp(mode, "writing") == 0 || strcmp(mode, "silent") == 0) {
+        has_output = strcmp(mode, "writing") == 0;
+        run_threads(deposit_in_turn);
+    } else if (strcmp(mode, "exit") == 0) {
+        run_until_exit();
     } else if (strcmp(mode, "processes") == 0) {
         run_processes();
     } else if (strcmp(mode, "library") == 0 && argc > 2) {

@@ -29,6 +29,12 @@ struct pause *pauses_add(struct sq_env *env)
     return pause;
 }
 
+void pauses_end(struct sq_env *env, struct pause *pause)
+{
+    pause->has_ended = true;
+    pause->length_ns = world_now(node_of(env)->world) - pause->time_ns;
+}
+
 bool pauses_is_named(struct sq_env *env, const struct pause *pause)
 {
     const struct pause_log *log = pauses_log(node_of(env)->world);

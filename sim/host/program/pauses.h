@@ -45,6 +45,8 @@ struct pause_log {
 struct pause_log *pauses_log(struct world *world);
 /* Adds a pause that begins now, and sets its members up to `event`. NULL: the log is full. */
 struct pause *pauses_add(struct sq_env *env);
+/* A pause may end before its planned length. */
+void pauses_end(struct sq_env *env, struct pause *pause);
 bool pauses_is_named(struct sq_env *env, const struct pause *pause);
 /* NULL: the run has no pause with this number. */
 const struct pause *pauses_find(struct world *world, uint64_t number);

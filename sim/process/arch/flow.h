@@ -18,9 +18,12 @@ struct arch_flow {
     enum arch_target target;
     int64_t offset; /* of the target, from the end of the instruction */
     bool is_last;   /* the thread never continues with the next instruction */
+    bool is_call;
 };
 
 /* `code` has ARCH_WALK_BYTES bytes. */
 struct arch_flow arch_flow_of(const uint8_t *code);
+/* True if the instruction reads and writes memory in one step, as locks do. */
+bool arch_is_atomic(const uint8_t *code);
 
 #endif

@@ -59,7 +59,8 @@ static void on_pause(struct process *process, const void *data)
     memcpy(&begun, data, sizeof(begun));
     SHM_ASSERT(begun.slot < SHM_THREADS && begun.place.file[SHM_CODE_NAME - 1] == '\0');
     if (env->trace->detail(env, NULL)) {
-        (void)snprintf(text, sizeof(text), "thread %d pauses at %s+0x%" PRIx64 " for %" PRId64 "ns",
+        (void)snprintf(text, sizeof(text),
+                       "thread %d pauses at %s+0x%" PRIx64 " for up to %" PRId64 "ns",
                        begun.thread.tid, begun.place.file, begun.place.offset, begun.length_ns);
         env->trace->detail(env, text);
     }
@@ -88,7 +89,7 @@ static void on_resume(struct sq_env *env, const void *data)
     if (pause == NULL) {
         return;
     }
-    pause->has_ended = true;
+    pauses_end(env, pause);
     pause->calls = resume.calls;
     pause->other_count = resume.other_count;
     for (uint32_t i = 0; i < resume.other_count && i < PAUSES_OTHERS; i++) {

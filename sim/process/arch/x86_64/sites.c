@@ -20,6 +20,10 @@
 #define SYSCALL    (DECODE_ESCAPED + 0x05)
 #define NOP        (DECODE_ESCAPED + 0x1f)
 #define FS         0x64 /* a prefix */
+#define LOCK       0xf0 /* a prefix */
+#define OPERAND_16 0x66 /* a prefix */
+#define REX        0x40 /* 16 prefixes */
+#define XCHG       0x86 /* of bytes; the next opcode exchanges words */
 #define RSP        4
 #define RBP        5
 
@@ -68,27 +72,39 @@ static int32_t read_offset(const uint8_t *bytes)
     return offset;
 }
 
+bool arch_is_atomic(const uint8_t *code)
+{
+    code += code[0] == OPERAND_16;
+    code += (code[0] & 0xf0) == REX;
+    return code[0] == LOCK || ((code[0] & ~1U) == XCHG && code[1] < 0xc0);
+}
+
 struct arch_flow arch_flow_of(const uint8_t *code)
 {
     const struct instruction instruction = decode_instruction(code);
     const uint32_t opcode = instruction.opcode;
     const uint8_t *end = code + instruction.size;
     if (instruction.size == 0) {
-        return (struct arch_flow){ARCH_TARGET_NONE, 0, false};
+        return (struct arch_flow){.target = ARCH_TARGET_NONE};
     }
+    const uint32_t operation = opcode == INDIRECT ? code[instruction.modrm_at] >> 3 & 7 : 0;
+    const bool is_indirect = operation == 4;
+    struct arch_flow flow = {.target = is_indirect ? ARCH_TARGET_COMPUTED : ARCH_TARGET_NONE,
+                             .is_last = is_indirect || opcode == JUMP || opcode == JUMP_SHORT ||
+                                        opcode == RET || opcode == UD2,
+                             .is_call = opcode == CALL || operation == 2};
     if (opcode == JUMP_SHORT || (opcode & ~0xfU) == 0x70 || (opcode & ~3U) == 0xe0) {
-        return (struct arch_flow){ARCH_TARGET_JUMP, (int8_t)end[-1], opcode == JUMP_SHORT};
+        flow.target = ARCH_TARGET_JUMP;
+        flow.offset = (int8_t)end[-1];
+    } else if ((opcode == JUMP || (opcode & ~0xfU) == DECODE_ESCAPED + 0x80) &&
+               instruction.size > 4) {
+        flow.target = ARCH_TARGET_JUMP;
+        flow.offset = read_offset(end - 4);
+    } else if (instruction.is_rip_relative) {
+        flow.target = ARCH_TARGET_OPERAND;
+        flow.offset = read_offset(code + instruction.modrm_at + 1);
     }
-    if ((opcode == JUMP || (opcode & ~0xfU) == DECODE_ESCAPED + 0x80) && instruction.size > 4) {
-        return (struct arch_flow){ARCH_TARGET_JUMP, read_offset(end - 4), opcode == JUMP};
-    }
-    const bool is_indirect = opcode == INDIRECT && (code[instruction.modrm_at] >> 3 & 7) == 4;
-    if (instruction.is_rip_relative) {
-        return (struct arch_flow){ARCH_TARGET_OPERAND, read_offset(code + instruction.modrm_at + 1),
-                                  is_indirect};
-    }
-    return (struct arch_flow){is_indirect ? ARCH_TARGET_COMPUTED : ARCH_TARGET_NONE, 0,
-                              is_indirect || opcode == RET || opcode == UD2};
+    return flow;
 }
 
 uintptr_t arch_find_call(uintptr_t return_address)

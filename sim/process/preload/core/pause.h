@@ -4,8 +4,8 @@
  * (pause_points.h) or a lock sleeps there, so that others run between two of its instructions.
  *
  * A breakpoint fires once, and its first hit pauses only sometimes. System calls put spent
- * breakpoints back at random, and these always pause. Hot code therefore costs at most one trap for
- * each system call, and rare code is nearly always armed. */
+ * breakpoints back at random, and these pause at one of their next hits. Hot code therefore costs a
+ * few traps for each pause, and rare code is nearly always armed. */
 #ifndef SQUALL_PRELOAD_PAUSE_H
 #define SQUALL_PRELOAD_PAUSE_H
 
@@ -20,6 +20,8 @@ void pause_on_thread(void);
 void pause_on_shared(uint64_t address, uint64_t size);
 /* Call it at the end of each counted system call. */
 void pause_after_call(void);
+/* The process is about to exit. Its other threads may get time to see what it has torn down. */
+void pause_before_exit(void);
 /* A breakpoint of BREAKPOINT_PAUSE has fired. */
 void pause_at_breakpoint(ucontext_t *context);
 

@@ -11,10 +11,12 @@
 #define PROGRAM_BYTES     (256U << 10)
 #define LIBRARIES_BYTES   (1U << 20) /* each library may take a quarter of what is left of it */
 #define LIBRARY_BYTES_MIN (16U << 10)
+#define PROCESSES_DIVISOR 2 /* each of the processes that share memory pays for its own traps */
 #define NEIGHBOR_BYTES    8192
 #define STARTUP_BYTES     512 /* of code that the compiler adds without unwind tables */
 #define ANY_SHARED        UINT64_MAX
 
+static uint64_t divisor; /* of the selected bytes */
 static const struct shm_code
     *bare_program; /* it has few known functions, and is not reported yet */
 
@@ -108,6 +110,21 @@ static void set_in_function(struct shm_code *code, const struct shm_function *fu
     }
 }
 
+uint64_t pause_points_next(const struct shm_code *code, uint64_t address)
+{
+    struct arch_walk walk = {0};
+    struct arch_flow flow;
+    const bool has_next = walk_at(code, address, &walk, &flow) && !flow.is_last && !flow.is_call &&
+                          flow.target != ARCH_TARGET_JUMP && address + walk.size < code->end;
+    return has_next ? address + walk.size : 0;
+}
+
+bool pause_points_is_atomic(const struct shm_code *code, uint64_t address)
+{
+    return code->end - address >= ARCH_WALK_BYTES &&
+           arch_is_atomic(POINTER(const uint8_t, address));
+}
+
 static void set_listed(struct shm_code *code, struct shm_functions functions)
 {
     const struct shm_place *places[SHM_PLACES];
@@ -162,7 +179,7 @@ static uint64_t take_allowance(const struct shm_code *code, uint64_t wanted_byte
 static void set_selected(struct shm_code *code, struct shm_functions functions, uint64_t bytes)
 {
     const uint64_t salt = shm_random(&shm->stalls.rng);
-    const uint64_t allowed_bytes = take_allowance(code, bytes);
+    const uint64_t allowed_bytes = take_allowance(code, bytes) / divisor;
     for (struct shm_function function; bytes > 0 && shm_functions_next(&functions, &function);) {
         uint64_t state = salt + function.address / NEIGHBOR_BYTES;
         if (shm_random(&state) % bytes < allowed_bytes && is_candidate(&function)) {
@@ -186,8 +203,9 @@ static void set_in_code(struct shm_code *code, struct shm_functions *functions)
 }
 
 /* The record is added after the edit, because a full outbox lets squall run. */
-void pause_points_update(void)
+void pause_points_update(bool has_threads)
 {
+    divisor = has_threads ? 1 : PROCESSES_DIVISOR;
     code_visit_new(BREAKPOINT_PAUSE, set_in_code);
     if (bare_program != NULL) {
         const char *name = bare_program->name;

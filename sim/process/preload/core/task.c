@@ -5,6 +5,7 @@
  * that has the turn, also when a signal kills it. */
 #include "sim/process/preload/core/fd.h"
 #include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
 #include "sim/process/shm/shm_exiting.h"
 
@@ -424,6 +425,7 @@ long sys_exit_group(const long *arg)
     if (shm->compute.has_costs) { /* the call does not return, and a short process may owe a lot */
         scheduler_account(true);
     }
+    pause_before_exit();
     task_end(CLD_EXITED, (int)arg[0] & 0xff);
 }
 
