@@ -94,22 +94,14 @@ static void show_failing(const struct progress *progress)
     }
 }
 
-void progress_tick(struct progress *progress)
+static void show_counts(struct progress *progress, int64_t now)
 {
-    int64_t now = real_wall_ns();
-    const char *wait = startup_wait_find_long(now);
-    if (progress->is_quiet ||
-        now - progress->shown_ns < (progress->is_terminal ? REDRAW_NS : PLAIN_NS)) {
-        return;
-    }
-    progress->shown_ns = now;
     double seconds = (double)(now - progress->started_ns) / 1e9;
     double rate = (double)progress->done / seconds;
     uint64_t finished = progress->skipped + progress->done;
     progress->total = finished > progress->total ? finished : progress->total;
     if (progress->is_terminal) {
         int filled = (int)(progress->total == 0 ? 0 : finished * BAR_WIDTH / progress->total);
-        control_terminal(LINE_BEGIN);
         fprintf(stderr, "[%.*s%s%*s]", filled,
                 "======================", filled < BAR_WIDTH ? ">" : "",
                 filled < BAR_WIDTH ? BAR_WIDTH - filled - 1 : 0, "");
@@ -124,6 +116,25 @@ void progress_tick(struct progress *progress)
         show_eta(left_s);
     }
     show_failing(progress); /* late: a narrow terminal cuts the line */
+}
+
+void progress_tick(struct progress *progress)
+{
+    int64_t now = real_wall_ns();
+    const char *wait = startup_wait_find_long(now);
+    if (progress->is_quiet ||
+        now - progress->shown_ns < (progress->is_terminal ? REDRAW_NS : PLAIN_NS)) {
+        return;
+    }
+    progress->shown_ns = now;
+    if (progress->is_terminal) {
+        control_terminal(LINE_BEGIN);
+    }
+    if (progress->activity != NULL) {
+        fprintf(stderr, "  %s", progress->activity);
+    } else {
+        show_counts(progress, now);
+    }
     if (wait != NULL) {
         fprintf(stderr, "  %.*s", (int)strcspn(wait, "\n"), wait);
     }

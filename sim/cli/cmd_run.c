@@ -14,6 +14,7 @@
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/freshness.h"
+#include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/cli/open_bundle.h"
@@ -396,21 +397,30 @@ static bool judge(const struct ended *ended, struct asked *asked, struct outcome
     return true;
 }
 
+static void show_progress(void *context)
+{
+    progress_tick(context);
+}
+
 /* Keeps what led to the failures that a report shows first. The outcome is in the file by now. */
 static bool tell_failures(const struct ended *ended, struct outcome *outcome, struct err *err)
 {
     const struct arguments *arguments = ended->arguments;
+    struct progress progress;
     const struct pool_options pool = {.plan = ended->plan,
                                       .sets = shared_options.sets,
                                       .set_count = shared_options.set_count,
-                                      .jobs = shared_options.jobs};
+                                      .jobs = shared_options.jobs, .on_idle = show_progress, .context = &progress};
     if (ended->campaign->is_interrupted || ended->campaign->is_late ||
         arguments->windows == JUDGE_WINDOWS_NONE) {
         return true;
     }
-    return results_commit(ended->results, err) &&
-           failure_trace_store(ended->results, &pool, outcome, err) &&
-           outcome_load_stories(outcome, ended->results, err);
+    progress_init(&progress, 0, arguments->is_quiet);
+    progress.activity = "repeating the first failures to explain them";
+    const bool is_stored = results_commit(ended->results, err) &&
+           failure_trace_store(ended->results, &pool, outcome, err);
+    progress_end(&progress);
+    return is_stored && outcome_load_stories(outcome, ended->results, err);
 }
 
 /* Judges, and keeps what was judged. A shard that only records is judged as well: what led to its

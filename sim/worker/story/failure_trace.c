@@ -296,6 +296,12 @@ static void on_delivery(void *context, const struct delivery *delivery)
     }
 }
 
+static void on_idle(void *context)
+{
+    const struct teller *teller = context;
+    teller->pool->on_idle(teller->pool->context);
+}
+
 static bool is_cancelled(void *context)
 {
     const struct teller *teller = context;
@@ -318,7 +324,7 @@ bool failure_trace_store(struct results *results, const struct pool_options *poo
     own.windows = JUDGE_WINDOWS_NONE;
     own.next = next_order;
     own.on_delivery = on_delivery;
-    own.on_idle = NULL;
+    own.on_idle = on_idle;
     own.is_cancelled = is_cancelled;
     own.context = &teller;
     return pool_run(&own, err) && !teller.is_failed;

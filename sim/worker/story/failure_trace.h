@@ -38,8 +38,8 @@ void failure_trace_make(const struct failure_trace *telling,
                         struct story *story);
 
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and that of its
- * first crossed threshold, and stores them with their runs. `pool` has the plan and its settings.
- * Sets `err` on failure. */
+ * first crossed threshold, and stores them with their runs. `pool` has the plan, its settings
+ * and `on_idle`. Sets `err` on failure. */
 bool failure_trace_store(struct results *results, const struct pool_options *pool,
                          const struct outcome *outcome, struct err *err);
 
