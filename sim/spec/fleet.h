@@ -38,6 +38,7 @@ struct spec_episodes {
     int64_t settle_ns;   /* from the preceding failures to the earliest transition */
     int64_t phase_ns;    /* the transition is uniform in this period after that; 0: immediate */
     int64_t window_ns;   /* observation time */
+    int64_t wait_ns;     /* for a slow failover, before an outage counts as lasting */
     uint32_t pilot;      /* episodes of each class that decide how many it gets; 0 or >= 2 */
     uint32_t count;      /* episodes of a seed, over all classes; each class gets at least two */
     int64_t validate_ns; /* length of the run with accelerated faults; 0: none */

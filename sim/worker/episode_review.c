@@ -4,14 +4,13 @@
 #include "sim/worker/episode_review.h"
 
 #include "sim/base/base.h"
+#include "sim/base/order.h"
 #include "sim/base/units.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-/* An outage is lasting only after both of these times. Slow failovers end earlier. */
-#define WAIT_WINDOWS 4
-#define WAIT_NS_MIN  (120 * NS_PER_S)
+#define WAIT_WINDOWS 4   /* the shortest wait for a slow failover */
 #define ERRORS_MIN   3.5 /* standard errors, by which a lasting outage must stand out */
 #define RUNS_MIN     2   /* longer runs, before their result applies to the rest of the class */
 
@@ -116,7 +115,7 @@ static double run_until_repair(struct episode_review *review, const struct episo
 {
     const struct run_spec *spec = review->spec;
     const int64_t windows_ns = WAIT_WINDOWS * spec->fleet.episodes.window_ns;
-    const int64_t wait_ns = windows_ns > WAIT_NS_MIN ? windows_ns : WAIT_NS_MIN;
+    const int64_t wait_ns = max_i64(windows_ns, spec->fleet.episodes.wait_ns);
     struct episode longer = *episode;
     longer.repair_ns = episode->at_ns + wait_ns;
     const struct client_view *view = review->run(review->context, &longer);

@@ -46,7 +46,7 @@ kinds:
       availability.life: {mean: 99h}
       availability.repair: {mean: 1h}
       availability.estimator: decompose
-      availability.episodes: {settle: 100ms, phase: 20ms, window: 150ms, pilot: 2, count: 2}
+      availability.episodes: {settle: 100ms, phase: 20ms, window: 150ms, wait: 3s, pilot: 2, count: 2}
     options: "model.quorum.*"
   exact: &estimate
     estimate: true

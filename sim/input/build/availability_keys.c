@@ -326,6 +326,15 @@ static const struct schema_key episode_keys[] = {
                     "ends the outage. The confidence interval allows for rare "
                     "outages as long as this window, so a shorter window narrows it",
      .example = "20s"},
+    {.name = "wait",
+     .type = SCHEMA_DURATION,
+     .initial = "2m",
+     .min = 1,
+     .max = DAY,
+     .description = "Longest failover to wait for if requests still fail at the end of 'window'. "
+                    "squall waits for at least 4 windows. An outage that outlasts the wait counts "
+                    "until the failed machine is repaired",
+     .example = "5m"},
     {.name = "pilot",
      .type = SCHEMA_COUNT,
      .initial = "4",

@@ -20,6 +20,7 @@
 #define SETTLE_NS      (10 * NS_PER_S)
 #define PHASE_NS       (1 * NS_PER_S)
 #define WATCH_NS       (20 * NS_PER_S)
+#define WAIT_NS (120 * NS_PER_S)
 #define PILOT          4
 #define EPISODES       40
 
@@ -372,6 +373,7 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
         .settle_ns = view_number(episodes, "settle", SETTLE_NS),
         .phase_ns = view_number(episodes, "phase", PHASE_NS),
         .window_ns = view_number(episodes, "window", WATCH_NS),
+        .wait_ns = view_number(episodes, "wait", WAIT_NS),
         .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
         .validate_ns = view_number(validate, "duration", 0),
