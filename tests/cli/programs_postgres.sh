@@ -72,7 +72,6 @@ system:
         CREATE ROLE scram LOGIN SUPERUSER PASSWORD 'it''s $ü'
         SET password_encryption = md5
         CREATE ROLE md5 LOGIN SUPERUSER PASSWORD 'two'
-        REVOKE CREATE ON SCHEMA public FROM PUBLIC
         SQL
     command:  # a second node is a standby that receives nothing
       - sh
@@ -82,7 +81,7 @@ system:
         exec postgres -h 0.0.0.0 -k /tmp --shared_buffers=16MB --deadlock_timeout=5ms
     ready: {log: ready to accept}
     commands:
-      drop-table: psql -c 'DROP TABLE squall_kv'
+      drop-table: psql -c 'DROP TABLE squall.kv'
       drop-database: psql template1 -c 'DROP DATABASE postgres WITH (FORCE)'
       lock-out: psql -c 'ALTER ROLE plain NOLOGIN' -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'plain'"
       cancel: |

@@ -12,12 +12,13 @@
 #define INDEX_MAX (INT32_MAX / 2)
 #define NUMBER    "%" PRId64
 #define UPSERT(column, value)                                                                      \
-    "INSERT INTO squall_kv AS t (key, " column ") VALUES (" NUMBER ", " value ") "                 \
+    "INSERT INTO squall.kv AS t (key, " column ") VALUES (" NUMBER ", " value ") "                 \
     "ON CONFLICT (key) DO UPDATE SET " column " = "
 
-/* `taken` lets UPDATE return the element that it has removed from the list. */
+/* In the application's schema, the table would disturb tools that compare it with their model.
+ * `taken` lets UPDATE return the element that it has removed from the list. */
 const char postgres_sql_create[] =
-    "CREATE TABLE IF NOT EXISTS squall_kv "
+    "CREATE SCHEMA IF NOT EXISTS squall; CREATE TABLE IF NOT EXISTS squall.kv "
     "(key bigint PRIMARY KEY, value bigint, padding text, list bigint[], taken bigint)";
 
 __attribute__((format(printf, 3, 4))) static void add(struct sq_env *env, struct http_buffer *query,
@@ -53,7 +54,7 @@ void postgres_sql_add_begin(struct sq_env *env, struct http_buffer *query)
 static void add_write(struct sq_env *env, struct http_buffer *query, const struct sq_step *step,
                       uint32_t padding)
 {
-    add(env, query, "INSERT INTO squall_kv (key, value, padding) VALUES (" NUMBER ", " NUMBER ", '",
+    add(env, query, "INSERT INTO squall.kv (key, value, padding) VALUES (" NUMBER ", " NUMBER ", '",
         (int64_t)step->key, (int64_t)step->value);
     char *letters = http_buffer_extend(env, query, padding);
     uint64_t state = step->value;
@@ -75,7 +76,7 @@ static void add_compare(struct sq_env *env, struct http_buffer *query, const str
             key, value);
     } else {
         add(env, query,
-            "UPDATE squall_kv SET value = " NUMBER " WHERE key = " NUMBER " AND value = " NUMBER
+            "UPDATE squall.kv SET value = " NUMBER " WHERE key = " NUMBER " AND value = " NUMBER
             " RETURNING 1",
             value, key, (int64_t)step->other);
     }
@@ -89,7 +90,7 @@ static void add_list(struct sq_env *env, struct http_buffer *query, const struct
         step->other != 0 && step->other < INDEX_MAX ? (int64_t)step->other : INDEX_MAX;
     add(env, query,
         "SELECT array_to_string(list[" NUMBER ":" NUMBER
-        "], ',') FROM squall_kv WHERE key = " NUMBER,
+        "], ',') FROM squall.kv WHERE key = " NUMBER,
         skipped + 1, skipped + count, (int64_t)step->key);
 }
 
@@ -101,7 +102,7 @@ void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,
     const int64_t value = step->kind == SQ_STEP_ID ? 1 : (int64_t)step->value;
     switch (step->kind) {
     case SQ_STEP_READ:
-        add(env, query, "SELECT value FROM squall_kv WHERE key = " NUMBER, key);
+        add(env, query, "SELECT value FROM squall.kv WHERE key = " NUMBER, key);
         break;
     case SQ_STEP_WRITE:
         add_write(env, query, step, padding);
@@ -120,7 +121,7 @@ void postgres_sql_add_step(struct sq_env *env, struct http_buffer *query,
         break;
     case SQ_STEP_TAKE:
         add(env, query,
-            "UPDATE squall_kv SET taken = list[1], list = list[2:] WHERE key = " NUMBER
+            "UPDATE squall.kv SET taken = list[1], list = list[2:] WHERE key = " NUMBER
             " AND cardinality(list) > 0 RETURNING taken",
             key);
         break;

@@ -242,7 +242,8 @@ static bool is_handled(struct postgres_link *link, const struct postgres_error *
 {
     struct postgres_transaction *transaction = link->transaction;
     if (link->phase == POSTGRES_CREATE) { /* has a concurrent client created the table? */
-        return has_code(error, "23505") || has_code(error, "42P07") || has_code(error, "42710");
+        return has_code(error, "23505") || has_code(error, "42P06") || has_code(error, "42P07") ||
+               has_code(error, "42710");
     }
     if (has_code(error, "0A000") && !transaction->has_role) { /* a standby is not serializable */
         const bool needs_primary =
@@ -272,7 +273,7 @@ void postgres_transaction_fail(struct postgres_link *link, const struct postgres
         return;
     }
     const enum sq_status status = postgres_status_of(error->code);
-    if (has_code(error, "42501") || has_code(error, "3F000")) { /* no privilege, or no schema */
+    if (has_code(error, "42501")) { /* no privilege */
         note_rejection(link, error);
     } else if (status == SQ_E_ABORT || has_code(error, "08P01")) {
         note_error(link, error);
