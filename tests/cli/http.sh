@@ -85,6 +85,8 @@ expect_outcome 0 "$all" -- answer '200 OK\r\nContent-Encoding: gzip\r\n\r\nx' 'n
 
 expect 0 -- answer '302 X\r\nLocation: /Login\r\nContent-Type: Text/HTML; x=y\r\n\r\n<TITLE>\n Sign\e  in </TITLE>' 'name: home'
 holds 'the note describes the response' [ "$(notes)" = '302 api/home|status=302 size=27 type=text/html location=/Login title=Sign. in' ]
+expect 3 -- answer '200 OK\r\n\r\nunwell' 'contains: well, maxSize: 4B, guessed: true'
+holds 'the note names the check' [ "$(notes)" = 'changed-content api/GET /answer|status=200 size=6 failed=maxSize body=unwell' ]
 expect 3 -- run --set system.options.port=81
 holds 'the note names the open port' [ "$(notes)" = 'refused api/GET /|port=81 listening=80' ]
 

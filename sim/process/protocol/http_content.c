@@ -74,10 +74,13 @@ static void add_field(char text[HTTP_CONTENT_TEXT_SIZE], const char *name, const
 }
 
 void http_content_describe(const struct http_content *content, const struct http_call *call,
-                           const char *start, char text[HTTP_CONTENT_TEXT_SIZE])
+                           const char *start, const char *failed, char text[HTTP_CONTENT_TEXT_SIZE])
 {
     (void)snprintf(text, HTTP_CONTENT_TEXT_SIZE, "status=%" PRIu32 " size=%" PRIu64, call->status,
                    content->size);
+    if (failed != NULL) {
+        add_field(text, "failed", failed, strlen(failed));
+    }
     add_field(text, "type", call->content_type, strcspn(call->content_type, "; \t"));
     add_field(text, "location", call->location, strcspn(call->location, " \t"));
     if (call->is_encoded) {

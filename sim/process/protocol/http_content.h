@@ -24,9 +24,11 @@ void http_content_add(struct sq_env *env, struct http_content *content, const ch
                       size_t size);
 /* The first required text that the body has not contained so far, or NULL. */
 const char *http_content_missing(const struct http_content *content);
-/* Writes "status=N size=N [type=TYPE] [location=URL] [end=</html>] [title=TEXT | body=TEXT]" in
- * printable ASCII. Only the last value can have spaces. `start` is the start of the body. */
+/* Writes "status=N size=N [failed=KEY] [type=TYPE] [location=URL] [end=</html>] [title=TEXT |
+ * body=TEXT]" in printable ASCII. Only the last value can have spaces. `start` is the start of the
+ * body. `failed` is NULL, or the key of the request whose check the body fails. */
 void http_content_describe(const struct http_content *content, const struct http_call *call,
-                           const char *start, char text[HTTP_CONTENT_TEXT_SIZE]);
+                           const char *start, const char *failed,
+                           char text[HTTP_CONTENT_TEXT_SIZE]);
 
 #endif

@@ -179,45 +179,44 @@ static void on_body(struct http_call *call, const char *data, size_t size)
     http_content_add(slot->process->env, &slot->content, data, size);
 }
 
-/* A body that squall cannot read is not the server's mistake. */
-static bool has_wrong_content(const struct slot *slot)
+/* The key whose check the body fails, or NULL. A body that squall cannot read is not the server's
+ * mistake. */
+static const char *failed_key(const struct slot *slot)
 {
     const struct spec_http_request *request = slot->request;
+    const uint64_t size = slot->content.size;
     if (request->contains_count == 0 && request->size_min == 0 && request->size_max == 0) {
-        return false;
+        return NULL;
     }
-    if (slot->call.is_encoded && slot->content.size > 0) {
+    if (slot->call.is_encoded && size > 0) {
         program_interfere(slot->process->env, INTERFERENCE_COMPRESSED_RESPONSE,
                           "squall could not check the content of a compressed response from the "
                           "group");
-        return false;
+        return NULL;
     }
-    return slot->content.size < request->size_min ||
-           (request->size_max != 0 && slot->content.size > request->size_max) ||
-           http_content_missing(&slot->content) != NULL;
+    return size < request->size_min                             ? "minSize"
+           : request->size_max != 0 && size > request->size_max ? "maxSize"
+           : http_content_missing(&slot->content) != NULL       ? "contains"
+                                                                : NULL;
 }
 
-/* The response's status, or the code of a failed check of its content. */
-static uint32_t code_of(const struct slot *slot, bool is_wrong)
+static uint32_t code_of_wrong_content(const struct slot *slot)
 {
-    const bool is_doubtful = slot->request->is_guessed && slot->content.size > 0;
-    return !is_wrong     ? slot->call.status
-           : is_doubtful ? SPEC_HTTP_CHANGED_CONTENT
-                         : SPEC_HTTP_WRONG_CONTENT;
+    return slot->request->is_guessed && slot->content.size > 0 ? SPEC_HTTP_CHANGED_CONTENT
+                                                               : SPEC_HTTP_WRONG_CONTENT;
 }
 
-static void note_response(const struct slot *slot, uint32_t code, const char *body)
+/* `failed` is the result of failed_key. */
+static void note_response(const struct slot *slot, const char *failed, const char *body)
 {
     struct sq_env *env = slot->process->env;
+    const struct sq_operation wrong = {.result = code_of_wrong_content(slot)};
     char number[16];
     char text[HTTP_CONTENT_TEXT_SIZE];
-    (void)snprintf(number, sizeof(number), "%" PRIu32, code);
-    const char *status =
-        code == slot->call.status
-            ? number
-            : status_failure_name(status_failure_of(&(struct sq_operation){.result = code}));
+    (void)snprintf(number, sizeof(number), "%" PRIu32, slot->call.status);
+    const char *status = failed != NULL ? status_failure_name(status_failure_of(&wrong)) : number;
     if (!program_note_response(env, &slot->wire, status, NULL)) {
-        http_content_describe(&slot->content, &slot->call, body, text);
+        http_content_describe(&slot->content, &slot->call, body, failed, text);
         (void)program_note_response(env, &slot->wire, status, text);
     }
 }
@@ -258,13 +257,15 @@ static void on_response(struct http_call *call, enum http_event event, const cha
     }
     env->trace->always(env, true, "process.replies", NULL);
     const bool is_expected = spec_http_has(&slot->request->success, call->status);
-    const bool is_wrong = is_expected && has_wrong_content(slot);
-    const struct spec_http_failure failure = {SPEC_HTTP_MAGIC, code_of(slot, is_wrong)};
-    note_response(slot, failure.code, text);
+    const char *failed = is_expected ? failed_key(slot) : NULL;
+    const bool is_wrong = failed != NULL;
+    note_response(slot, failed, text);
     if (is_expected && !is_wrong) {
         succeed(slot, text);
         return;
     }
+    const struct spec_http_failure failure = {
+        SPEC_HTTP_MAGIC, is_wrong ? code_of_wrong_content(slot) : call->status};
     const bool is_unknown = is_write && failure.code / 100 != 4;
     const enum sq_status error = is_wrong ? SQ_E_ABORT
                                  : call->is_aws
