@@ -367,17 +367,23 @@ static void conclude_service(struct outage_service *service, const struct spec_p
     bool is_called = false;
     bool is_written = false;
     bool is_store = false;
+    bool has_recovered = true;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
         const struct outage_case *outage = service->cases[kind];
         if (outage != NULL) {
             service->was_unhealthy |= has_unhealthy_load(outage, at->group);
             is_called = is_called || outage->is_called[at->group];
             is_written = is_written || outage->is_written[at->group];
+            has_recovered &=
+                outage->slowest == NULL || outage->slowest->worst.recovery < RECOVERY_LATE;
             is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
             service->data = outage->data > service->data ? outage->data : service->data;
         }
     }
     service->role = role_of(service, is_called);
+    if (!is_called && !has_recovered && service->role >= ROLE_DEGRADED) {
+        service->role = ROLE_UNKNOWN; /* the requests may have begun to fail for another reason */
+    }
     if (service->was_unhealthy) {
         service->role = service->role < ROLE_DEGRADED ? ROLE_UNKNOWN : service->role;
         service->data = service->data == DATA_KEPT ? DATA_UNKNOWN : service->data;
