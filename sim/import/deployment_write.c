@@ -350,7 +350,7 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
         if (service->is_job || (service->no_load == NULL && is_durable(service))) {
             continue;
         }
-        if (service->store.kind == STORE_OTHER) {
+        if (service->store.kind == STORE_OTHER || store_has_writable_mount(service->group)) {
             power = arena_printf(deployment->arena, "%s, %s", power, name);
         }
         if (service->has_data_outside_volumes && service->store.primary == NULL) {
@@ -484,8 +484,30 @@ static const char *why_unchecked(const struct deployment *deployment, const stru
     return store->volatile_because;
 }
 
+/* A recreation replaces only the containers of one service, and keeps the volumes of its image. */
+static void add_limits_of_recreation(const struct deployment *deployment, struct text *out)
+{
+    for (uint32_t i = 0; i < deployment->service_count; i++) {
+        const struct service *service = &deployment->services[i];
+        if (service->is_job) {
+            add_line(
+                out, " ",
+                arena_printf(deployment->arena,
+                             "No recreation runs the job %s again, as 'docker compose up' would.",
+                             service->name));
+        } else if (is_durable(service) && service->store.unmounted != NULL) {
+            add_line(out, " ",
+                     arena_printf(deployment->arena,
+                                  "%s keeps its data in %s, where the file mounts no volume. "
+                                  "'docker compose down' would discard it.",
+                                  service->name, service->store.unmounted));
+        }
+    }
+}
+
 void deployment_write_gaps(const struct deployment *deployment, struct text *out)
 {
+    add_limits_of_recreation(deployment, out);
     bool has_heading = false;
     bool has_data = false;
     for (uint32_t i = 0; i < deployment->service_count; i++) {

@@ -36,6 +36,9 @@ static const struct server {
      "", "", ""},
 };
 
+#define SPACES           " \t\r\n"
+#define SHELL_SEPARATORS SPACES ";&|"
+
 struct reader {
     struct arena *arena;
     const struct yaml_node *options;
@@ -44,9 +47,8 @@ struct reader {
 
 /* --------------------------------------------------------------------------------------- words */
 
-static void split(const char *text, struct vec *words, struct arena *arena)
+static void split(const char *text, const char *separators, struct vec *words, struct arena *arena)
 {
-    static const char separators[] = " \t\r\n;&|";
     struct text word;
     text_init(&word);
     while (*(text += strspn(text, separators)) != '\0') {
@@ -69,7 +71,7 @@ static void split(const char *text, struct vec *words, struct arena *arena)
 static void add_words(const struct yaml_node *node, struct vec *words, struct arena *arena)
 {
     if (node != NULL && node->kind == YAML_SCALAR) {
-        split(node->text, words, arena);
+        split(node->text, SHELL_SEPARATORS, words, arena);
     }
     for (uint32_t i = 0; node != NULL && i < node->count; i++) {
         const char *text = node->items[i]->kind == YAML_SCALAR ? node->items[i]->text : "";
@@ -77,7 +79,7 @@ static void add_words(const struct yaml_node *node, struct vec *words, struct ar
         const bool has_flag = last[0] == '-' && last[1] != '-' && strchr(last, 'c') != NULL;
         if (strcmp(last, "CMD-SHELL") == 0 || (strchr(text, ' ') != NULL && has_flag) ||
             text_glob("--* *", text)) {
-            split(text, words, arena);
+            split(text, SHELL_SEPARATORS, words, arena);
         } else {
             vec_append(words, (const void *)&text);
         }
@@ -211,6 +213,11 @@ static const char *either(const char *first, const char *second)
     return first != NULL ? first : second;
 }
 
+static bool is_from_bitnami(const struct reader *reader)
+{
+    return strstr(either(text_at(reader->options, "image"), ""), "bitnami") != NULL;
+}
+
 /* The official image starts in /data. */
 static const char *redis_path(const struct reader *reader, const char *path)
 {
@@ -234,12 +241,12 @@ static const char **redis_arguments(const struct reader *reader)
         while (rest != NULL && text_next_line(&rest, &line)) {
             const char *text = text_of(&line) + strspn(text_of(&line), " \t");
             if (*text != '#' && *text != '\0') {
-                split(arena_printf(reader->arena, "--%s", text), &words, reader->arena);
+                split(arena_printf(reader->arena, "--%s", text), SPACES, &words, reader->arena);
             }
         }
     }
     const char *extra = variable(reader, "REDIS_ARGS REDIS_EXTRA_FLAGS VALKEY_EXTRA_FLAGS");
-    split(extra != NULL ? extra : "", &words, reader->arena);
+    split(extra != NULL ? extra : "", SPACES, &words, reader->arena);
     for (const char **word = reader->words; *word != NULL; word++) {
         vec_append(&words, (const void *)word);
     }
@@ -262,8 +269,7 @@ static const char *redis_setting(const struct reader *reader, const char **words
 static void read_redis(const struct reader *reader, struct store *store)
 {
     const char **words = redis_arguments(reader);
-    const bool is_bitnami =
-        strstr(either(text_at(reader->options, "image"), ""), "bitnami") != NULL;
+    const bool is_bitnami = is_from_bitnami(reader);
     const char *mode = variable(reader, "REDIS_REPLICATION_MODE VALKEY_REPLICATION_MODE");
     bool has_unread_file = false;
     for (const char **word = reader->words; *word != NULL; word++) {
@@ -289,6 +295,9 @@ static void read_redis(const struct reader *reader, struct store *store)
     if (is_word(mode, "slave") || is_word(mode, "replica")) {
         store->primary = either(variable(reader, "REDIS_MASTER_HOST VALKEY_PRIMARY_HOST"), "");
     }
+    const char *directory = redis_path(reader, either(redis_setting(reader, words, "dir"), "./"));
+    store->unmounted =
+        is_bitnami || has_unread_file || source_of(reader, directory) != NULL ? NULL : directory;
     if (text_glob("allkeys-*", either(redis_setting(reader, words, "maxmemory-policy"), ""))) {
         store->volatile_because = "it evicts keys, as a cache does";
     } else if (!is_word(log, "yes") && (save == NULL || *save == '\0')) {
@@ -318,8 +327,9 @@ static const char *setting(const struct reader *reader, const char *name)
 static void read_postgres(const struct reader *reader, struct store *store)
 {
     const char *mode = variable(reader, "POSTGRESQL_REPLICATION_MODE");
-    const char *data =
-        source_of(reader, either(variable(reader, "PGDATA"), "/var/lib/postgresql/data"));
+    const char *directory = either(variable(reader, "PGDATA"), "/var/lib/postgresql/data");
+    const char *data = source_of(reader, directory);
+    store->unmounted = data != NULL || is_from_bitnami(reader) ? NULL : directory;
     store->port = port_of(either(either(setting(reader, "port"), setting(reader, "p")),
                                  variable(reader, "PGPORT POSTGRESQL_PORT_NUMBER")));
     store->user = variable(reader, "POSTGRES_USER POSTGRESQL_USERNAME");
@@ -390,19 +400,33 @@ static struct store read_store(const struct reader *reader, const struct server 
     return store;
 }
 
+/* The host in "-h HOST", "-hHOST", "--host HOST", "--host=HOST" or a URL. NULL: the word has none.
+ */
+static const char *host_in(const struct reader *reader, const char **word)
+{
+    const char *url = strstr(*word, "://");
+    if (url != NULL) {
+        const char *host = strrchr(url, '@') != NULL ? strrchr(url, '@') + 1 : url + strlen("://");
+        return arena_strndup(reader->arena, host, strcspn(host, ":/"));
+    }
+    return is_listed(reader, " -h --host ", *word) ? word[1]
+           : text_glob("--host=*", *word)          ? strchr(*word, '=') + 1
+           : text_glob("-h*", *word)               ? *word + strlen("-h")
+                                                   : NULL;
+}
+
 /* True if the health check runs this client, and names no other host. */
 static bool checks_itself(const struct reader *reader, const char *client)
 {
     const struct yaml_node *test = yaml_find(yaml_find(reader->options, "healthcheck"), "test");
+    const char *host = strcmp(client, "pg_isready") == 0 ? variable(reader, "PGHOST") : NULL;
     bool is_found = false;
     for (const char **word = store_words(test, reader->arena); *word != NULL; word++) {
         is_found |= strcmp(base_name(*word), client) == 0;
-        if (strcmp(*word, "-h") == 0 && !is_word(word[1], "localhost") &&
-            !is_word(word[1], "127.0.0.1")) {
-            return false;
-        }
+        host = either(expanded(reader, host_in(reader, word)), host);
     }
-    return is_found;
+    return is_found &&
+           (host == NULL || host[0] == '/' || is_listed(reader, " localhost 127.0.0.1 ", host));
 }
 
 /* A server's image also runs clients and jobs, which have another command. */
@@ -439,6 +463,27 @@ static bool has_volume(const struct reader *reader)
         const char *source = mounts->items[i]->text;
         is_found |= strcmp(source, "volume") == 0 &&
                     strcmp(base_name(mounts->keys[i]->text), "node_modules") != 0;
+    }
+    return is_found;
+}
+
+bool store_has_writable_mount(const struct yaml_node *group)
+{
+    const struct yaml_node *options = yaml_find(group, "options");
+    const struct yaml_node *mounts = yaml_find(options, "mounts");
+    const struct yaml_node *read_only = yaml_find(options, "readOnly");
+    bool is_found = false;
+    for (uint32_t i = 0; mounts != NULL && i < mounts->count; i++) {
+        const char *source = mounts->items[i]->text;
+        struct stat status;
+        /* A single file is usually a configuration. */
+        bool is_writable = text_glob("shared:*", source) ||
+                           (strchr("./", source[0]) != NULL &&
+                            (stat(source, &status) != 0 || S_ISDIR(status.st_mode)));
+        for (uint32_t k = 0; read_only != NULL && k < read_only->count; k++) {
+            is_writable &= strcmp(read_only->items[k]->text, mounts->keys[i]->text) != 0;
+        }
+        is_found |= is_writable;
     }
     return is_found;
 }

@@ -23,6 +23,7 @@ struct store {
     const char *password;
     const char *database;
     const char *volatile_because; /* why it is not configured to keep its data */
+    const char *unmounted;        /* its data directory, if the deployment mounts nothing there */
     const char *primary;          /* the host that it replicates; "": an unknown one */
     const char *pools;            /* the server to which it forwards requests */
     const char *members;          /* equal for the members of one cluster */
@@ -32,6 +33,8 @@ struct store {
 struct store store_of(const struct yaml_node *group, struct arena *arena);
 /* The same for a group that listens on `port`, whatever its image. STORE_NONE: an unknown port. */
 struct store store_on_port(const struct yaml_node *group, uint16_t port, struct arena *arena);
+/* True for a shared volume or a directory of the host, which may hold data or only code. */
+bool store_has_writable_mount(const struct yaml_node *group);
 /* The words of the group's entrypoint and command. NULL ends them. */
 const char **store_command(const struct yaml_node *group, struct arena *arena);
 /* The words of a scalar, or of all items of a sequence, split as a shell would. NULL ends them. */

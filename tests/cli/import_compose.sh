@@ -55,8 +55,18 @@ guess '{r: {image: redis, command: redis-server --appendonly yes --requirepass "
 # shellcheck disable=SC2016 # the variable is the container's
 guess '{r: {image: "redis:7", environment: {P: x}, command: [sh, -c, "redis-server --save 20 1 --requirepass $$P"]}}' "$durable" \
     '.system.groups.r.options.credentials.password == "x"'
-printf '# appendonly no\nAppendOnly yes\n' >redis.conf
-guess '{r: {image: redis, command: [/etc/redis.conf], volumes: ["./redis.conf:/etc/redis.conf"]}}' "$durable"
+expect 0 '^# r .* /data' -- cat scenario.yaml # its data is in no volume
+for host in '-h db' -hdb '--host db' --host=db '-d postgres://u@db:5432/x'; do
+    guess "{b: {image: postgres, command: backup, healthcheck: {test: 'pg_isready $host'}}}" '.load == null'
+done
+guess '{b: {image: postgres, command: start, healthcheck: {test: pg_isready --host=localhost}}}' "$durable"
+mkdir state && touch a.conf
+guess '{a: {image: a, volumes: ["./state:/d"]}, b: {image: a, volumes: ["data:/d"]}, c: {image: a, volumes: ["data:/d:ro", "./a.conf:/a"]}}
+volumes: {data: }' '.outages.powerLoss == ["stores", "a", "b"]'
+printf '# appendonly no\nAppendOnly yes\nrequirepass a&b\n' >redis.conf
+guess '{r: {image: redis, command: [/etc/redis.conf], volumes: ["./redis.conf:/etc/redis.conf", /data]}}' "$durable" \
+    '.system.groups.r.options.credentials.password == "a&b"'
+expect 0 '!^# r .* /data' -- cat scenario.yaml
 guess '{r: {image: redis, command: redis-server etc/redis.conf, volumes: [".:/data/etc"]}}' "$durable"
 guess '{r: {image: bitnami/redis}}' "$durable"
 for command in '[]' '[--save, ""]' '[--appendonly, "yes", --maxmemory-policy, allkeys-lru]'; do
@@ -171,6 +181,15 @@ expect_outcome 3 '(.outages[0] | .recovery == "unknown" and .kill == "down") and
 expect 1 -- one kill-site --set 'load.site.requests[0].guessed=false'
 expect 1 -- one kill-site --set "$later=''"
 expect 0 -- one kill-site --set "$later=healthy"
+
+# `site` breaks by itself while the idle service `tool` is away.
+cat >compose.yaml <<'END'
+services:
+  site: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; echo hello >index.html; httpd; sleep 25; rm index.html; sleep 999']}
+  tool: {image: box, command: [sleep, "999"]}
+END
+imported --image-path images >/dev/null
+expect_outcome 1 '.outages[0] | .kill == "down" and .role == "unknown"' -- one kill-tool
 
 # A job writes the page without a sync. Only `docker compose up` runs jobs again, and it ignores the status of `once`.
 cat >compose.yaml <<'END'
