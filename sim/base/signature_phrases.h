@@ -11,6 +11,7 @@
 
 #define PHRASE_EXITED      "exited with status %d"
 #define PHRASE_KILLED      "was killed by signal %d (SIG%s)"
+#define PHRASE_DEADLOCKED  "deadlocked"
 #define PHRASE_STOPPING    " during an orderly stop"
 #define PHRASE_NO_OUTPUT   "none"
 #define PHRASE_OUTPUT      "; its last output:"

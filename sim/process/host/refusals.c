@@ -155,7 +155,7 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     struct sq_env *env = process->env;
     const uint32_t reason = record->refused.reason;
     SHM_ASSERT(reason < REFUSAL_COUNT);
-    if (reason == REFUSAL_UNSUPPORTED && record->refused.number == (uint16_t)ENTRY_NO_CALL) {
+    if (reason == REFUSAL_COPIED_BREAKPOINT) {
         suspect_copied_breakpoint(process, &record->refused);
         return;
     }

@@ -18,7 +18,6 @@
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/lookahead.h"
 #include "sim/host/program/operator.h"
-#include "sim/process/shm/shm_exiting.h"
 #include "sim/process/shm/shm_signal.h"
 #include "sim/process/host/spawn.h"
 #include "sim/process/host/stack/threads.h"
@@ -167,23 +166,25 @@ static bool sample_thread(struct shm *shm)
     return false;
 }
 
-/* False: a program still has the turn. One that crashes or shows its code wakes squall without
- * returning it. */
+/* False: a program still has the turn. */
 static bool take_turn(struct process *process)
 {
     struct shm *shm = process->shm;
     while (shm_take(&shm->squall)) {
-        if (shm->crash.signal == SHM_EXITING) {
-            deadlock_check(process);
-            shm->crash.signal = 0;
-        } else if (shm->crash.signal != 0) {
-            inspect_crash(process);
-            shm->crash.signal = 0;
-        } else if (shm->coverage.header != 0) {
-            coverage_hits_answer(process);
-        } else {
+        switch ((enum shm_request)shm->request) {
+        case REQUEST_NONE:
             return true;
+        case REQUEST_CRASH:
+            inspect_crash(process);
+            break;
+        case REQUEST_EXIT:
+            deadlock_check(process);
+            break;
+        case REQUEST_CODE:
+            coverage_hits_answer(process);
+            break;
         }
+        shm->request = REQUEST_NONE;
         threads_resume(shm);
     }
     return false;

@@ -129,6 +129,7 @@ struct shm {
     char loader[PROGRAM_PATH];
     char host_root[256]; /* of a bundle's files; "": the host's own root */
     struct shm_assertion assertion;
+    uint32_t request; /* enum shm_request */
     struct shm_crash crash;
     struct shm_coverage coverage;
     uint32_t file_limit;    /* the highest effective RLIMIT_NOFILE */

@@ -11,7 +11,7 @@
 #define SHM_COVERAGE_PATH 1024
 
 struct shm_coverage {
-    uint64_t header; /* of the file that is shown; 0: squall has answered */
+    uint64_t header; /* of the file that is shown */
     uint64_t number; /* the answer: the name of the file of hits; 0: the code is not measured */
     char directory[SHM_COVERAGE_PATH]; /* of those files, with a final slash; "": it is off */
 };

@@ -35,10 +35,16 @@ struct shm_fault {
     bool is_handled;
 };
 
-/* A process that dies of a signal such as SIGSEGV first wakes squall, and waits for it. It
- * keeps the turn. */
+/* Why a process wakes squall and waits for it, without passing the turn. */
+enum shm_request {
+    REQUEST_NONE,
+    REQUEST_CRASH, /* it dies of a signal such as SIGSEGV (struct shm_crash) */
+    REQUEST_EXIT,  /* it ends while some of its threads may be deadlocked */
+    REQUEST_CODE,  /* it has mapped code (shm_coverage.h) */
+};
+
 struct shm_crash {
-    int32_t signal; /* 0: none waits */
+    int32_t signal;
     uint32_t slot;  /* of the thread that has caused or received the signal */
 };
 
@@ -47,7 +53,7 @@ enum shm_halt {
     HALT_NONE,
     HALT_ASKED,   /* the next SHM_SAMPLE_SIGNAL halts the holder of the turn */
     HALT_DONE,    /* it waits until the word changes */
-    HALT_CRASHED, /* the same for struct shm_crash */
+    HALT_CRASHED, /* the same for enum shm_request */
 };
 
 #endif

@@ -64,6 +64,7 @@ enum shm_refusal {
     REFUSAL_THREAD_LIMIT,
     REFUSAL_DEVICE,     /* a name in /dev that does not exist */
     REFUSAL_LEAK_CHECK, /* no call has failed: LeakSanitizer is turned off */
+    REFUSAL_COPIED_BREAKPOINT, /* no call has failed: the program has run a copy of one */
     REFUSAL_COUNT,
 };
 

@@ -98,7 +98,6 @@ void coverage_hits_answer(struct process *process)
     struct question question = {.process = process};
     process->shm->coverage.number = 0;
     stacks_call_outside(process->env, answer, &question);
-    process->shm->coverage.header = 0;
     if (question.error != 0) {
         note_host_error(process, "cannot measure the coverage", strerror(question.error));
     }

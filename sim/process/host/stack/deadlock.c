@@ -2,17 +2,16 @@
 #include "sim/process/host/stack/deadlock.h"
 
 #include "sim/base/order.h"
+#include "sim/base/signature_phrases.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/program/program.h"
 #include "sim/process/host/stack/inspect.h"
-#include "sim/process/shm/shm_exiting.h"
 
 #include <inttypes.h>
 
-#define DEADLOCKED "deadlocked" /* part of released signatures: never reword it */
-#define NAMED_MAX  8            /* threads in a message */
+#define NAMED_MAX 8 /* threads in a message */
 
 /* The function that has called for the lock, or "". Inlining and the host's debug files must not
  * change it. A thread whose lock has no known owner may be a bystander. */
@@ -33,7 +32,7 @@ static struct signature sign(const struct stack_report *report)
 {
     struct text phrase;
     text_init(&phrase);
-    text_add(&phrase, DEADLOCKED);
+    text_add(&phrase, PHRASE_DEADLOCKED);
     for (const char *last = "", *next = NULL; last != NULL; last = next, next = NULL) {
         for (uint32_t i = 0; i < report->thread_count; i++) {
             const char *name = find_function(&report->threads[i]);
@@ -70,7 +69,7 @@ static void describe(const struct stack_report *report, const char *node, struct
     int64_t waited_ns = INT64_MAX;
     uint32_t count = 0;
     char duration[32];
-    text_printf(out, "%s " DEADLOCKED ": ", node);
+    text_printf(out, "%s " PHRASE_DEADLOCKED ": ", node);
     for (uint32_t i = 0; i < report->thread_count && count < NAMED_MAX; i++) {
         const struct stack_thread *thread = &report->threads[i];
         if (thread->is_deadlocked && !stacks_is_goroutine(thread)) {
@@ -90,7 +89,7 @@ static void check(struct process *process, enum stack_request request)
 {
     struct sq_env *env = process->env;
     if (!program_is_observed(env) || process->shm == NULL || process->is_killed ||
-        (process->shm->holder != SHM_THREADS && process->shm->crash.signal != SHM_EXITING) ||
+        (process->shm->holder != SHM_THREADS && process->shm->request != REQUEST_EXIT) ||
         process->end[0] != '\0' || stacks_have_blamed_deadlock(env)) {
         return;
     }

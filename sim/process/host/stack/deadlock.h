@@ -7,7 +7,7 @@
 
 #include "sim/process/host/process.h"
 
-/* Before the node stops or goes down, and while a process shows SHM_EXITING. */
+/* Before the node stops or goes down, and for REQUEST_EXIT. */
 void deadlock_check(struct process *process);
 /* At the end of the run. It also keeps the goroutines that wait for locks, to explain a failure. */
 void deadlock_finish(struct process *process);

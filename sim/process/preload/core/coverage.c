@@ -41,7 +41,9 @@ static void arm(struct shm_code *code, struct shm_functions *functions)
     if (own == measured + SHM_CODES) {
         return;
     }
-    *own = (struct measured){code->header, scheduler_show_code(code->header)};
+    shm->coverage.header = code->header;
+    scheduler_request(REQUEST_CODE);
+    *own = (struct measured){code->header, shm->coverage.number};
     measured_count += own == measured + measured_count ? 1 : 0;
     const long file = own->number != 0 ? open_hits(own->number) : -1;
     uint8_t hits[PAGE_BYTES];

@@ -113,10 +113,8 @@ void scheduler_account(bool may_switch);
 void scheduler_delay(int64_t ns);
 /* Gives a thread that the caller has just woken a chance to run first. */
 void scheduler_preempt(void);
-/* Lets squall read the stack of a thread whose process is about to die of the signal. */
-void scheduler_show_crash(int signal, uint32_t slot);
-/* Shows squall a mapped ELF file, and returns its answer (shm_coverage.h). */
-uint64_t scheduler_show_code(uint64_t header);
+/* Wakes squall without returning the turn, and waits until it has looked at the process. */
+void scheduler_request(enum shm_request request);
 /* Passes the turn on from a process whose slots are free. */
 void scheduler_leave(bool to_squall);
 /* The same for one thread. `sibling` is another thread of its process. */

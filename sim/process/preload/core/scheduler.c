@@ -120,9 +120,9 @@ void scheduler_flush_outbox(void)
     switch_to(SHM_THREADS);
 }
 
-/* Wakes squall without returning the turn, and waits until it has looked at the process. */
-static void await_inspection(void)
+void scheduler_request(enum shm_request request)
 {
+    shm->request = request;
     __atomic_store_n(&shm->halt, HALT_CRASHED, __ATOMIC_SEQ_CST);
     if (shm_give(&shm->squall)) {
         REAL(SYS_futex, ARG(&shm->squall), FUTEX_WAKE, 1);
@@ -130,19 +130,6 @@ static void await_inspection(void)
     while (__atomic_load_n(&shm->halt, __ATOMIC_SEQ_CST) == HALT_CRASHED) {
         REAL(SYS_futex, ARG(&shm->halt), FUTEX_WAIT, HALT_CRASHED);
     }
-}
-
-void scheduler_show_crash(int signal, uint32_t slot)
-{
-    shm->crash = (struct shm_crash){signal, slot};
-    await_inspection();
-}
-
-uint64_t scheduler_show_code(uint64_t header)
-{
-    shm->coverage.header = header;
-    await_inspection();
-    return shm->coverage.number;
 }
 
 void scheduler_leave(bool to_squall)

@@ -7,7 +7,6 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/stores.h"
-#include "sim/process/shm/shm_exiting.h"
 
 #include <linux/sched.h>
 #include <sys/prctl.h>
@@ -372,9 +371,10 @@ static void show_end(int event, int status)
     const uint32_t slot = has_cause && signal != 0 ? process->fatal_slot : (uint32_t)self;
     report_send((struct shm_report){REPORT_END, slot, (uint64_t)status << (signal == 0 ? 8 : 0)});
     if (shm_is_crash_signal(signal)) {
-        scheduler_show_crash(signal, slot);
+        shm->crash = (struct shm_crash){signal, slot};
+        scheduler_request(REQUEST_CRASH);
     } else if (may_have_lock_cycle()) {
-        scheduler_show_crash(SHM_EXITING, slot);
+        scheduler_request(REQUEST_EXIT);
     }
 }
 

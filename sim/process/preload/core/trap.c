@@ -277,13 +277,7 @@ static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
 static void report_copied_breakpoint(const siginfo_t *info, const ucontext_t *context)
 {
     if (code_is_copied_breakpoint(arch_breakpoint_address(&context->uc_mcontext, info))) {
-        outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
-                                        .refused = {.reason = REFUSAL_UNSUPPORTED,
-                                                    .number = (uint16_t)ENTRY_NO_CALL,
-                                                    .pid = own_process()->pid,
-                                                    .group = own_process()->group,
-                                                    .calls = (uint32_t)shm->calls}},
-                   NULL);
+        outbox_refuse(REFUSAL_COPIED_BREAKPOINT, "", 0);
     }
 }
 
