@@ -6,6 +6,7 @@
 cp "$root"/tests/cli/interference/* .
 ${CC:-cc} -o helper helper.c || exit 2
 ${CC:-cc} -pthread -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare "$root/tests/process/pauses.c" -ldl || exit 2
+${CC:-cc} -pthread -o deadlocks "$root/tests/process/deadlocks.c" || exit 2
 ${CC:-cc} -o http-server "$root/tests/cli/http/server.c" || exit 2
 sh "$root/scenarios/compose/make-image.sh" oci box busybox >/dev/null || exit 2
 
@@ -29,6 +30,8 @@ kinds=$(${CC:-cc} -E -P -xc '-DINTERFERENCE(kind, word, key, rule, ...)=word key
 holds 'the table has no kinds' [ -n "$kinds" ]
 while read -r word key rule <&3; do
     [ "$word" != incomplete-bundle ] || continue # programs_bundle_runs.sh tests it
+    [ "$word" != visible-breakpoints ] || continue # pauses.sh tests it
+    [ "$word" != unchecked-leaks ] || continue # programs_sanitizers.sh tests it
     [ ! -e "$root/tests/cli/tested/$word.yaml" ] || continue # tested.sh tests it
     if [ "$rule" = RULE_NEVER ]; then
         expect_outcome 0 "$(warns "$word")" "$(found "$word") | .message | contains(\"$key\")" -- run "$word"

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Threads that wait forever, with and without a deadlock. A third argument adds a thread that keeps
- * running, as in a server.
- *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server]
- *   deadlocks worker|semaphore|handoff|forked|parked|leaves|leaves-timed [server] */
+ * running, as in a server. With `client`, a connection also waits to be accepted.
+ *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server|client]
+ *   deadlocks worker|semaphore|burst|handoff|forked|parked|leaves|leaves-timed [server|client] */
+#include <netinet/in.h>
 #include <pthread.h>
 #include <stdbool.h>
 #include <string.h>
@@ -76,6 +77,11 @@ static void release_for_others(void)
         while (usleep(1700000) == 0) {
             pthread_mutex_unlock(&first);
         }
+    } else if (is("burst")) {
+        start(consume);
+        usleep(1000);
+        pthread_mutex_unlock(&first);
+        pause();
     } else if (is("handoff")) {
         pthread_join(start(take_first), NULL);
         while (true) {
@@ -95,11 +101,26 @@ static void release_for_others(void)
     }
 }
 
+static void neglect_connection(void)
+{
+    const struct sockaddr_in address = {AF_INET, htons(8080), {htonl(INADDR_LOOPBACK)}, {0}};
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    if (bind(listener, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
+        listen(listener, 1) != 0 ||
+        connect(socket(AF_INET, SOCK_STREAM, 0), (const struct sockaddr *)&address,
+                sizeof(address)) != 0) {
+        _exit(2);
+    }
+}
+
 int main(int argc, char **argv)
 {
     how = argv[1];
     if (argc > 2) {
         start(serve);
+    }
+    if (argc > 2 && strcmp(argv[2], "client") == 0) {
+        neglect_connection();
     }
     release_for_others();
     if (is("leaves") || is("leaves-timed")) {

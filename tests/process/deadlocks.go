@@ -2,7 +2,7 @@
 //
 // A server whose goroutines wait for locks.
 //
-//	deadlocks cycle|idle|timer|gate|reloads|stops
+//	deadlocks cycle|idle|timer|gate|reloads|stops|ticker|reads|busy|readers
 package main
 
 import (
@@ -23,7 +23,44 @@ func takeBoth(one, other *sync.Mutex) {
 	other.Lock()
 }
 
+// withTicker has no connections. The timer of its main goroutine might release any lock.
+func withTicker(how string) {
+	var table sync.RWMutex
+	if how == "readers" {
+		go func() {
+			table.RLock()
+			go table.Lock()
+			time.Sleep(time.Millisecond)
+			table.RLock()
+		}()
+	} else if how == "busy" {
+		for i := 0; i < 2; i++ {
+			go func() {
+				for {
+					first.Lock()
+					time.Sleep(70 * time.Millisecond)
+					first.Unlock()
+				}
+			}()
+		}
+	} else {
+		go takeBoth(&first, &second)
+		go takeBoth(&second, &first)
+	}
+	if how == "reads" {
+		pipe := make([]int, 2)
+		syscall.Pipe(pipe)
+		go syscall.Read(pipe[0], make([]byte, 1))
+	}
+	for range time.Tick(100 * time.Millisecond) {
+	}
+}
+
 func main() {
+	switch os.Args[1] {
+	case "ticker", "reads", "busy", "readers":
+		withTicker(os.Args[1])
+	}
 	signals := make(chan os.Signal, 1)
 	if os.Args[1] == "stops" || os.Args[1] == "gate" {
 		signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM)

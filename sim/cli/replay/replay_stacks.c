@@ -3,6 +3,7 @@
 
 #include "sim/base/json_writer.h"
 #include "sim/host/node.h"
+#include "sim/spec/interference.h"
 #include "sim/worker/crash/stack_text.h"
 
 #include <inttypes.h>
@@ -16,10 +17,21 @@ void replay_stacks_collect(struct world *world, bool wants_all)
     }
 }
 
+static bool has_lock_note(const struct run_result *result)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        is_found |= note->kind == interference_note(INTERFERENCE_POSSIBLE_DEADLOCK) ||
+                    note->kind == interference_note(INTERFERENCE_LONG_LOCK_WAIT);
+    }
+    return is_found;
+}
+
 /* A healthy server can have unread input or a contended lock at any instant. */
 static bool is_shown(const struct stack_report *report, const struct run_result *result)
 {
-    return report->kind != STACK_HANG || stacks_is_deadlock(report) ||
+    return report->kind != STACK_HANG || stacks_is_deadlock(report) || has_lock_note(result) ||
            result->ok < result->offered / 2 ||
            (result->verdict != VERDICT_PASS && result->ok < result->offered);
 }

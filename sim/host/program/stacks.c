@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/program/stacks.h"
 
+#include "sim/base/order.h"
 #include "sim/host/program/lifecycle.h"
 #include "sim/host/node.h"
 #include "sim/host/program/operator.h"
@@ -18,7 +19,10 @@ bool stacks_are_wanted(struct sq_env *env)
 int64_t stacks_now_ns(struct sq_env *env)
 {
     const struct node *node = node_of(env);
-    return clock_monotonic(&node->clock, world_now(node->world));
+    const struct world *world = node->world;
+    /* Virtual time stops at the last event, and idle programs cause none. */
+    const bool is_over = world->end == WORLD_TIME_LIMIT && world->is_auditing;
+    return clock_monotonic(&node->clock, max_i64(world_now(world), is_over ? world->limit_ns : 0));
 }
 
 static int64_t report_time_ns(const struct world *world)

@@ -96,10 +96,10 @@ struct stack_report {
 enum stack_request {
     STACKS_OF_ALL,
     STACKS_OF_BUSIEST,
-    STACKS_IF_DEADLOCKED,
-    STACKS_IF_GO_LOCKED, /* the same, or if a goroutine waits for a lock */
-    STACKS_IF_LOCKED,    /* the same, or if a thread has long been waiting for a lock */
-    STACKS_IF_UNSERVED,  /* the same, or if the node has unserved connections */
+    STACKS_IF_DEADLOCKED, /* or if a thread has long been waiting for a lock, without a timeout */
+    STACKS_IF_GO_LOCKED,  /* the same, or if a goroutine waits for a lock */
+    STACKS_IF_LOCKED,     /* the same, or if such a wait has a timeout */
+    STACKS_IF_UNSERVED,   /* the same, or if the node has unserved connections */
 };
 
 /* ------------------------------------------------------------------------------- for the model */

@@ -33,10 +33,6 @@ static const struct {
          false},
     [REFUSAL_NO_EFFECT] = {"the call", "the call succeeded, but this setting has no effect", false},
     [REFUSAL_DEVICE] = {"the device", NULL, false},
-    [REFUSAL_LEAK_CHECK] = {NULL,
-                            "memory leaks are not checked, because that needs ptrace. Set "
-                            "ASAN_OPTIONS=detect_leaks=0 to remove this note",
-                            false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
@@ -176,8 +172,9 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         return;
     }
     if (reason == REFUSAL_LEAK_CHECK) {
-        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "LeakSanitizer's leak check",
-                         refusals[reason].reason);
+        program_interfere(env, INTERFERENCE_UNCHECKED_LEAKS,
+                          "squall cannot run LeakSanitizer, so it has not checked for memory leaks "
+                          "in the group");
         return;
     }
     if (reason == REFUSAL_ENTROPY) {

@@ -32,6 +32,7 @@
 #define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE, without the option `openFiles` */
 #define SHM_STACK_LIMIT   (8 << 20)     /* RLIMIT_STACK */
 #define SHM_OUTBOX        (1U << 20)
+#define SHM_HANDOVERS     251
 #define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
 
 /* The scheduler. Only one thread of a node, or squall, runs at a time: the holder of the turn. Each
@@ -79,6 +80,7 @@ struct shm_stalls {
     uint64_t calls; /* and pause points that could have stalled */
     uint64_t stalled;
     bool spares_calls; /* threads only pause (shm_pause.h) */
+    bool is_inert;     /* the breakpoints are set, but no thread sleeps at them */
 };
 
 struct shm {
@@ -145,6 +147,9 @@ struct shm {
     struct shm_container container;
     struct shm_scans scans;
     struct shm_pauses pauses;
+    /* The keys of the futexes of mutexes that another thread than the owner has unlocked, each at
+     * its remainder. Nothing in a run depends on them. */
+    uint64_t handover[SHM_HANDOVERS];
     struct shm_dns dns;
     struct shm_hosts hosts;
     struct shm_files files;

@@ -43,9 +43,11 @@ enum shm_request {
     REQUEST_CODE,  /* it has mapped code (shm_coverage.h) */
 };
 
+#define SHM_STUCK_NS INT64_C(1000000000) /* a healthy wait for a lock is shorter */
+
 struct shm_crash {
     int32_t signal;
-    uint32_t slot;  /* of the thread that has caused or received the signal */
+    uint32_t slot; /* of the thread that has caused or received the signal */
 };
 
 /* A futex word with which squall halts a running thread. */

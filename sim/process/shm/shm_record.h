@@ -62,8 +62,8 @@ enum shm_refusal {
     REFUSAL_ENTROPY,   /* no call has failed: a file has a random number instruction */
     REFUSAL_NO_EFFECT, /* the call has succeeded, but a part of it is not simulated */
     REFUSAL_THREAD_LIMIT,
-    REFUSAL_DEVICE,     /* a name in /dev that does not exist */
-    REFUSAL_LEAK_CHECK, /* no call has failed: LeakSanitizer is turned off */
+    REFUSAL_DEVICE,            /* a name in /dev that does not exist */
+    REFUSAL_LEAK_CHECK,        /* no call has failed: LeakSanitizer is turned off */
     REFUSAL_COPIED_BREAKPOINT, /* no call has failed: the program has run a copy of one */
     REFUSAL_COUNT,
 };

@@ -365,7 +365,9 @@ void stack_text_explain(const struct world *world, struct run_result *result)
         if (violation != NULL) {
             text_init(&text);
             if (!report->explains_failure) {
-                text_printf(&text, "When the run ended, %s may have been deadlocked:\n",
+                char when[32];
+                text_printf(&text, "At %s, %s may have been deadlocked:\n",
+                            units_format_instant(report->time_ns, when, sizeof(when)),
                             world->nodes[report->node].env.name);
             }
             (report->kind == STACK_CRASH ? add_top_of_crash : add_lock_waiters)(report, &text);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Fails process.runs if threads of a node are deadlocked. A deadlock lasts, so squall looks for one
- * only before the node's processes end. That adds no event to the run. */
+ * only before the node's processes end. That adds no event to the run. Long waits for locks that
+ * prove no deadlock are recorded as interference. */
 #ifndef SQUALL_PROCESS_DEADLOCK_H
 #define SQUALL_PROCESS_DEADLOCK_H
 

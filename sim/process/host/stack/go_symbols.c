@@ -175,23 +175,31 @@ bool go_symbols_next_line(struct go_lines *lines, struct go_line *line)
     return find_line(lines, lines->numbers.end, line);
 }
 
-bool go_symbols_find(const char *data, size_t size, uint64_t address, struct go_symbol *symbol)
+bool go_symbols_function_at(const struct go_table *table, uint64_t address,
+                            struct go_function *function)
 {
-    const struct go_table table = go_symbols_table(data, size);
-    const uint64_t rows = header_of(table.bytes).functions;
-    const uint64_t offset = address - table.text;
+    const uint64_t rows = header_of(table->bytes).functions;
+    const uint64_t offset = address - table->text;
     uint64_t low = 0;
-    uint64_t high = table.count;
-    if (offset < word_at(table.bytes, rows) || offset >= word_at(table.bytes, rows + 8 * high)) {
+    uint64_t high = table->count;
+    if (offset < word_at(table->bytes, rows) || offset >= word_at(table->bytes, rows + 8 * high)) {
         return false;
     }
     while (low + 1 < high) {
         const uint64_t middle = (low + high) / 2;
-        *(word_at(table.bytes, rows + 8 * middle) <= offset ? &low : &high) = middle;
+        *(word_at(table->bytes, rows + 8 * middle) <= offset ? &low : &high) = middle;
     }
+    return go_symbols_function(table, low, function);
+}
+
+bool go_symbols_find(const char *data, size_t size, uint64_t address, struct go_symbol *symbol)
+{
+    const struct go_table table = go_symbols_table(data, size);
     struct go_function function;
     struct go_line line;
-    (void)go_symbols_function(&table, low, &function);
+    if (!go_symbols_function_at(&table, address, &function)) {
+        return false;
+    }
     (void)find_line(&function.lines, address - function.address, &line);
     *symbol = (struct go_symbol){function.name, line.file, line.number};
     return true;

@@ -68,6 +68,9 @@ struct go_table go_symbols_table(const char *data, size_t size);
 /* False: the table has fewer functions. */
 bool go_symbols_function(const struct go_table *table, uint64_t index,
                          struct go_function *function);
+/* False: no function contains the address. */
+bool go_symbols_function_at(const struct go_table *table, uint64_t address,
+                            struct go_function *function);
 /* Reads the lines in the order of their code. False: the function has ended. */
 bool go_symbols_next_line(struct go_lines *lines, struct go_line *line);
 

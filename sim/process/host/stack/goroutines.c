@@ -9,10 +9,12 @@
 #include "sim/base/order.h"
 #include "sim/process/host/stack/go_symbols.h"
 #include "sim/process/host/stack/modules.h"
+#include "sim/process/shm/shm_boot.h"
 #include "sim/process/shm/shm_functions.h"
 
 #define SEARCH_BYTES (4 << 20) /* of zeroed data, whose small variables come first */
 #define CHUNK_WORDS  1024
+#define FRAME_WORDS  32        /* of sync.(*Mutex).lockSlow */
 #define LENGTH_MAX   (1 << 20) /* of the list of goroutines */
 
 struct go_g {
@@ -58,6 +60,8 @@ enum goroutine_state {
 struct reader {
     struct threads threads;
     const struct module *module;
+    struct go_table table;
+    int64_t now_ns; /* on the node's clock */
 };
 
 static uint64_t read_word(const struct reader *reader, uint64_t address)
@@ -118,10 +122,10 @@ static bool find_list(const struct reader *reader, struct go_slice *list)
 
 static const char *function_at(const struct reader *reader, uint64_t return_address)
 {
-    const struct module *module = reader->module;
-    struct go_symbol symbol;
-    return go_symbols_find(module->data, module->size, return_address - 1 - module->bias, &symbol)
-               ? symbol.function
+    struct go_function function;
+    return go_symbols_function_at(&reader->table, return_address - 1 - reader->module->bias,
+                                  &function)
+               ? function.name
                : "";
 }
 
@@ -176,21 +180,67 @@ static enum goroutine_state classify(const struct reader *reader, const struct g
     return state;
 }
 
+/* The frame of lockSlow holds the time at which the wait began. Other readings of the clock in it
+ * are left over from earlier calls, so they are older. */
+static int64_t find_duration(const struct reader *reader, uint64_t start, uint64_t end)
+{
+    int64_t words[FRAME_WORDS];
+    const size_t size =
+        threads_read(&reader->threads, start, words, min_u64(end - start, sizeof(words)));
+    int64_t began_ns = -1;
+    for (size_t i = 0; i < size / sizeof(*words); i++) {
+        if (words[i] >= BOOT_NS && words[i] - BOOT_NS <= reader->now_ns) {
+            began_ns = max_i64(began_ns, words[i] - BOOT_NS);
+        }
+    }
+    return began_ns >= 0 ? max_i64(reader->now_ns - began_ns, 1) : 0;
+}
+
+/* A function saves its first argument above its return address. */
+static void describe_wait(const struct reader *reader, const struct go_g *g,
+                          struct goroutine *waiter)
+{
+    uint64_t start = g->stack_pointer;
+    uint64_t frame = g->frames[0] | g->frames[1];
+    for (uint32_t i = 0; i < waiter->unwound.count; i++) {
+        const char *function = function_at(reader, waiter->unwound.frames[i].address);
+        if (strcmp(function, "runtime.semacquire1") == 0) {
+            waiter->lock = read_word(reader, frame + (2 * sizeof(uint64_t)));
+        } else if (strstr(function, "sync.(*Mutex).lockSlow") != NULL) {
+            waiter->waited_ns = find_duration(reader, start, frame);
+        }
+        start = frame;
+        frame = read_word(reader, frame);
+    }
+}
+
 static void add_waiter(struct goroutines *found, const struct goroutine *waiter)
 {
     for (uint32_t i = 0; i < found->count; i++) {
-        const struct goroutine *other = &found->waiters[i];
-        bool is_same =
-            other->process == waiter->process && other->unwound.count == waiter->unwound.count;
+        struct goroutine *other = &found->waiters[i];
+        bool is_same = other->process == waiter->process && other->lock == waiter->lock &&
+                       other->unwound.count == waiter->unwound.count;
         for (uint32_t k = 0; is_same && k < waiter->unwound.count; k++) {
             is_same = other->unwound.frames[k].address == waiter->unwound.frames[k].address;
         }
         if (is_same) {
+            other->waited_ns = max_i64(other->waited_ns, waiter->waited_ns);
             return;
         }
     }
     if (found->count < GOROUTINES_MAX) {
         found->waiters[found->count++] = *waiter;
+    }
+}
+
+static void keep_long_waits(struct goroutines *found, uint32_t first)
+{
+    const uint32_t end = found->count;
+    found->count = first;
+    for (uint32_t i = first; i < end; i++) {
+        if (found->waiters[i].waited_ns >= SHM_STUCK_NS) {
+            found->waiters[found->count++] = found->waiters[i];
+        }
     }
 }
 
@@ -222,17 +272,21 @@ static void read_goroutines(struct goroutines *found, const struct reader *reade
     bool has_state[GOROUTINE_STATES] = {false};
     struct go_slice list;
     const bool has_list = find_list(reader, &list);
-    for (uint64_t i = 0; has_list && i < list.length && !has_state[GOROUTINE_ACTIVE]; i++) {
+    for (uint64_t i = 0; has_list && i < list.length; i++) {
         struct goroutine waiter = {.process = reader->threads.process};
         struct go_g g;
         const enum goroutine_state state =
             read_g(reader, list, i, &g) ? classify(reader, &g, &waiter.unwound) : GOROUTINE_ACTIVE;
         has_state[state] = true;
         if (state == GOROUTINE_LOCKING) {
+            describe_wait(reader, &g, &waiter);
             add_waiter(found, &waiter);
         }
     }
-    found->count = has_state[GOROUTINE_ACTIVE] ? first : found->count;
+    if (has_state[GOROUTINE_ACTIVE]) {
+        keep_long_waits(found, first);
+        return;
+    }
     const bool awaits_signal = has_state[GOROUTINE_AWAITING_SIGNALS] &&
                                !(is_neglecting && wants_only_stop_signals(reader));
     for (uint32_t i = first; i < found->count; i++) {
@@ -259,11 +313,14 @@ static void find_in_process(struct goroutines *found, struct process *process, u
     if (!is_idle) {
         return;
     }
-    struct reader reader;
+    struct reader reader = {.now_ns = max_i64(stacks_now_ns(process->env), process->shm->now_ns)};
     struct vec modules;
     (void)threads_open(&reader.threads, process->shm, index);
     (void)modules_list(&modules, process, &reader.threads);
     reader.module = modules_find(&modules, preemption->handler);
+    if (reader.module != NULL) {
+        reader.table = go_symbols_table(reader.module->data, reader.module->size);
+    }
     if (reader.module != NULL && function_at(&reader, preemption->handler + 1)[0] != '\0') {
         read_goroutines(found, &reader, timeouts > 1, report->unserved > 0);
     }
@@ -288,6 +345,8 @@ static struct stack_thread describe(const struct goroutine *waiter, struct proce
                                   .state = STACK_LOCK,
                                   .call = "",
                                   .descriptor = -1,
+                                  .waited_ns = waiter->waited_ns,
+                                  .lock = waiter->lock,
                                   .lock_name = "",
                                   .is_deadlocked = waiter->is_deadlocked};
     struct threads threads;

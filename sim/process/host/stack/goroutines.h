@@ -12,17 +12,20 @@
 
 #define GOROUTINES_MAX 8
 
-/* The waiters of a node, with one goroutine for each distinct stack. */
+/* The waiters of a node, with one goroutine for each distinct stack and lock. */
 struct goroutines {
     struct goroutine {
         uint32_t process; /* index in shm->process */
         bool is_deadlocked;
+        uint64_t lock;     /* the address of its semaphore */
+        int64_t waited_ns; /* 0: unknown, as for a sync.RWMutex */
         struct unwound unwound;
     } waiters[GOROUTINES_MAX];
     uint32_t count;
 };
 
-/* `report` lists all threads of the node. A process in which anything runs has no waiters here. */
+/* `report` lists all threads of the node. A process in which a thread can run has no waiters here.
+ * While a goroutine makes a system call, only the waits of a known, long duration count. */
 void goroutines_find(struct goroutines *found, struct process *process,
                      const struct stack_report *report);
 /* Appends the waiters to the threads of the report. */

@@ -237,8 +237,9 @@ static void list_threads(const struct job *job, struct stack_report *report,
         }
         threads_close(&threads);
     }
+    report->unserved = waits_count_unserved(shm);
     if (job->slot == SHM_THREADS) {
-        waits_find_deadlocks(shm, report->threads, report->thread_count);
+        waits_find_deadlocks(shm, report, shm->now_ns + idle_ns);
     }
 }
 
@@ -274,10 +275,12 @@ static bool is_wanted(enum stack_request request, const struct stack_report *rep
                  stacks_is_deadlock(report) ||
                  (request == STACKS_IF_UNSERVED && report->unserved > 0);
     for (uint32_t i = 0; i < goroutines->count; i++) {
-        holds = holds || request >= STACKS_IF_GO_LOCKED || goroutines->waiters[i].is_deadlocked;
+        holds = holds || request >= STACKS_IF_GO_LOCKED || goroutines->waiters[i].is_deadlocked ||
+                goroutines->waiters[i].waited_ns >= SHM_STUCK_NS;
     }
-    for (uint32_t i = 0; i < report->thread_count && request >= STACKS_IF_LOCKED; i++) {
-        holds = holds || waits_is_stuck(&report->threads[i]);
+    for (uint32_t i = 0; i < report->thread_count; i++) {
+        holds = holds || (request >= STACKS_IF_LOCKED ? waits_is_stuck
+                                                      : waits_is_endless)(&report->threads[i]);
     }
     return holds;
 }
@@ -289,7 +292,6 @@ static void report_threads(const struct job *job)
     uint32_t slots[SHM_THREADS] = {0};
     struct goroutines goroutines = {.count = 0};
     list_threads(job, report, slots);
-    report->unserved = waits_count_unserved(process->shm);
     if (job->kind == STACK_NOT_READY) {
         stacks_blame(process->env, report);
     }

@@ -9,13 +9,11 @@
 #include <linux/futex.h>
 #include <sys/syscall.h>
 
-#define STUCK_NS  INT64_C(1000000000)
 #define CONTENDED 2 /* a locked mutex with waiters, in glibc and in Rust */
 
-#define ARGUMENTS_CODE                                                                             \
-    24                   /* the bytes before a return address in which a call sets its arguments   \
-                          */
-#define EPILOGUE_CODE 64 /* the bytes after it in which Rust's futex_wait returns */
+/* Before a return address, a call sets its arguments. After it, Rust's futex_wait returns. */
+#define ARGUMENTS_CODE 24
+#define EPILOGUE_CODE  64
 
 /* The offsets of the futexes and of the writer in glibc's pthread_rwlock_t. */
 #define RWLOCK_PHASE   8
@@ -200,6 +198,11 @@ void waits_describe(const struct threads *threads, uint32_t slot, struct stack_t
     }
     if (own->futex != 0) {
         describe_futex(threads, &registers, thread);
+        if (shm->handover[own->futex % SHM_HANDOVERS] == own->futex) { /* it is a semaphore */
+            thread->state = STACK_FUTEX;
+            thread->owner = 0;
+            thread->has_owner_exited = false;
+        }
     } else if (takes_descriptor(own->entry.call)) {
         thread->descriptor = (int32_t)registers_argument(&registers, 0);
     }
@@ -246,37 +249,49 @@ static bool is_awaited(const struct stack_thread *thread, const struct stack_thr
     return has_waiter;
 }
 
-/* For a thread that waits for its own lock, or for that of an exited thread. glibc lets any thread
- * unlock a mutex, and programs use that as a semaphore, so the owner alone proves nothing. */
-static bool is_abandoned(const struct shm *shm, const struct stack_thread *thread,
-                         const struct stack_thread *threads, uint32_t count)
+/* True if the thread waits for its own lock, or for that of an exited thread. glibc lets any thread
+ * unlock a mutex, and programs use that as a semaphore, so this alone proves nothing. */
+static bool lacks_releaser(const struct stack_thread *thread)
 {
-    if (shm->timer_ns == SHM_NEVER && is_process_stuck(thread->pid, threads, count)) {
-        return true;
-    }
-    /* After a fork, the child's copy of a lock still names a thread of the parent. */
-    const bool is_inherited = thread->needs_sibling && thread->owner < thread->pid;
-    if (is_inherited || !waits_is_stuck(thread)) {
-        return false;
-    }
-    /* A main thread may lock twice in order to sleep forever. */
-    const bool is_parked = thread->tid == thread->pid && thread->owner == thread->tid &&
-                           !is_awaited(thread, threads, count);
-    /* Otherwise, an equally long wait may have ended before. */
-    const struct shm_thread *own = find_thread(shm, thread->tid);
-    const bool is_longest =
-        thread->waited_ns > own->blocked_ns - shm->process[own->process].start_ns;
-    return (is_longest && !is_parked) || waits_count_unserved(shm) > 0;
+    return thread->has_owner_exited || (thread->owner != 0 && thread->owner == thread->tid);
 }
 
-void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, uint32_t count)
+/* After a fork, the child's copy of a lock still names a thread of the parent. */
+static bool is_inherited(const struct stack_thread *thread)
 {
+    return thread->needs_sibling && thread->owner < thread->pid;
+}
+
+/* True if the wait fills most of the life of the process, so that no equally long one has ended. */
+static bool is_longest(const struct shm *shm, const struct stack_thread *thread, int64_t now_ns)
+{
+    uint32_t index = 0;
+    while (shm->process[index].state != PROCESS_LIVE || shm->process[index].pid != thread->pid) {
+        index++;
+        SHM_ASSERT(index < SHM_PROCESSES);
+    }
+    return waits_is_endless(thread) &&
+           2 * thread->waited_ns > now_ns - shm->process[index].start_ns;
+}
+
+static bool is_abandoned(const struct shm *shm, const struct stack_thread *thread,
+                         const struct stack_report *report, int64_t now_ns)
+{
+    return (shm->timer_ns == SHM_NEVER &&
+            is_process_stuck(thread->pid, report->threads, report->thread_count)) ||
+           (!is_inherited(thread) && is_longest(shm, thread, now_ns) && report->unserved > 0);
+}
+
+void waits_find_deadlocks(const struct shm *shm, struct stack_report *report, int64_t now_ns)
+{
+    struct stack_thread *threads = report->threads;
+    const uint32_t count = report->thread_count;
     const bool is_exiting = shm->holder != SHM_THREADS;
     bool has_found = false;
     for (struct stack_thread *thread = threads; thread < threads + count; thread++) {
-        if (thread->has_owner_exited || thread->owner == thread->tid) {
+        if (lacks_releaser(thread)) {
             thread->is_deadlocked =
-                !is_exiting && !thread->has_timeout && is_abandoned(shm, thread, threads, count);
+                !is_exiting && !thread->has_timeout && is_abandoned(shm, thread, report, now_ns);
         } else {
             thread->is_deadlocked = is_in_cycle(thread, threads, count);
         }
@@ -289,13 +304,35 @@ void waits_find_deadlocks(const struct shm *shm, struct stack_thread *threads, u
     }
 }
 
+bool waits_seems_abandoned(const struct shm *shm, const struct stack_thread *thread,
+                           const struct stack_report *report, int64_t now_ns)
+{
+    /* A main thread may lock twice in order to sleep forever. */
+    const bool is_parked = thread->tid == thread->pid && thread->owner == thread->tid &&
+                           !is_awaited(thread, report->threads, report->thread_count);
+    return lacks_releaser(thread) && !is_inherited(thread) && waits_is_endless(thread) &&
+           (report->unserved > 0 || (is_longest(shm, thread, now_ns) && !is_parked));
+}
+
+bool waits_seems_deadlocked(const struct shm *shm, const struct stack_thread *thread,
+                            const struct stack_report *report, int64_t now_ns)
+{
+    bool has_partner = false;
+    for (uint32_t i = 0; i < report->thread_count && thread->owner == 0; i++) {
+        const struct stack_thread *other = &report->threads[i];
+        has_partner |=
+            other->pid == thread->pid && other->lock != thread->lock && waits_is_endless(other);
+    }
+    return is_longest(shm, thread, now_ns) && (has_partner || report->unserved > 0);
+}
+
 void waits_mark_lock_frames(struct stack_thread *thread)
 {
     static const char *const prefixes[] = {"__", "pthread_", "std::", "void std::", "syscall"};
     const bool is_waiting = thread->state == STACK_LOCK || thread->state == STACK_JOIN;
     for (uint32_t i = 0; is_waiting && i < thread->frame_count; i++) {
         /* Rust's inlined functions have no path in their names. */
-        thread->frames[i].is_library |= strstr(thread->frames[i].file, "/library/std/src/") != NULL;
+        thread->frames[i].is_library |= strstr(thread->frames[i].file, "library/std/src/") != NULL;
         for (size_t k = 0; k < sizeof(prefixes) / sizeof(prefixes[0]); k++) {
             thread->frames[i].is_library |=
                 strncmp(thread->frames[i].function, prefixes[k], strlen(prefixes[k])) == 0;
@@ -305,7 +342,12 @@ void waits_mark_lock_frames(struct stack_thread *thread)
 
 bool waits_is_stuck(const struct stack_thread *thread)
 {
-    return thread->state == STACK_LOCK && thread->waited_ns >= STUCK_NS;
+    return thread->state == STACK_LOCK && thread->waited_ns >= SHM_STUCK_NS;
+}
+
+bool waits_is_endless(const struct stack_thread *thread)
+{
+    return waits_is_stuck(thread) && !thread->has_timeout;
 }
 
 uint32_t waits_count_unserved(const struct shm *shm)

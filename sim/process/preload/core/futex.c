@@ -10,6 +10,9 @@
 
 #define ROBUST_MAX 2048 /* the kernel's limit for a robust list */
 
+#define MUTEX_CONTENDED 2
+#define MUTEX_OWNER     8 /* its offset in pthread_mutex_t */
+
 #define PROCESS_SHIFT 48
 #define SHARED_BIT    (UINT64_C(1) << 62)
 
@@ -84,6 +87,18 @@ static int64_t deadline_of(const struct timespec *timeout, long operation)
     return time_add((operation & FUTEX_CLOCK_REALTIME) != 0 ? -shm->date_ns : -BOOT_NS, timeout);
 }
 
+/* True if the futex may be a contended mutex of glibc whose owner cannot unlock it: the calling
+ * thread, or one that has exited. */
+static bool lacks_owner(long address, uint32_t expected)
+{
+    if (expected != MUTEX_CONTENDED || (uint64_t)address % SHM_PAGE >= SHM_PAGE - MUTEX_OWNER) {
+        return false;
+    }
+    const int32_t owner = *POINTER(const int32_t, address + MUTEX_OWNER);
+    return owner >= shm->main_pid && owner <= shm->last_id &&
+           (owner == thread_self()->tid || task_find_thread(owner) == SHM_THREADS);
+}
+
 static long futex_wait(const long *arg, uint32_t bits)
 {
     const struct timespec *timeout = POINTER(const struct timespec, arg[3]);
@@ -96,7 +111,10 @@ static long futex_wait(const long *arg, uint32_t bits)
     }
     const int64_t until_ns = deadline_of(timeout, arg[1]);
     SHM_ASSERT(thread->futex == 0);
-    thread->futex = key_of(arg[0], arg[1]);
+    const uint64_t key = key_of(arg[0], arg[1]);
+    const bool needs_handover =
+        (arg[1] & FUTEX_CMD_MASK) == FUTEX_WAIT && lacks_owner(arg[0], (uint32_t)arg[2]);
+    thread->futex = key;
     thread->futex_memory = 0;
     thread->futex_bits = bits;
     thread->was_woken = 0;
@@ -105,6 +123,9 @@ static long futex_wait(const long *arg, uint32_t bits)
     const bool was_woken = thread->was_woken != 0;
     thread->futex = 0;
     thread->was_woken = 0;
+    if (was_woken && needs_handover) {
+        shm->handover[key % SHM_HANDOVERS] = key;
+    }
     if (was_woken || result == 0) {
         return was_woken ? 0 : -ETIMEDOUT;
     }

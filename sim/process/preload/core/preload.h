@@ -11,6 +11,7 @@
 #define SQUALL_PRELOAD_PRELOAD_H
 
 #include "sim/process/arch/call.h"
+#include "sim/process/shm/shm_boot.h"
 #include "sim/process/shm/shm_socket.h"
 #include "sim/process/shm/shm_text.h"
 #include "sim/process/shm/syscall_table.h"
@@ -165,10 +166,6 @@ static inline bool time_is_valid(const struct timespec *time)
 {
     return time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < NS_PER_S;
 }
-
-/* No program starts at the instant of a boot, and many treat a time of 0 as unset. The uptime and
- * the monotonic clocks that programs see are therefore this much ahead of shm->now_ns. */
-#define BOOT_NS (10 * NS_PER_S)
 
 /* `from_ns` plus a valid time, or SHM_NEVER if the sum is too large. */
 static inline int64_t time_add(int64_t from_ns, const struct timespec *time)

@@ -350,15 +350,20 @@ static void orphan_children(void)
     }
 }
 
-static bool may_have_lock_cycle(void)
+/* A cycle needs two waiters. A single one matters only after a long wait. */
+static bool may_have_deadlock(void)
 {
     uint32_t waiters = 0;
+    bool has_long_wait = false;
     for (uint32_t slot = 0; slot < shm->threads; slot++) {
         const struct shm_thread *thread = &shm->thread[slot];
-        waiters += thread->state == THREAD_BLOCKED && thread->process == process_self() &&
-                   thread->futex != 0 && thread->until_ns == SHM_NEVER;
+        if (thread->state == THREAD_BLOCKED && thread->process == process_self() &&
+            thread->futex != 0 && thread->until_ns == SHM_NEVER) {
+            waiters++;
+            has_long_wait |= shm->now_ns - thread->blocked_ns >= SHM_STUCK_NS;
+        }
     }
-    return waiters > 1;
+    return waiters > 1 || has_long_wait;
 }
 
 static void show_end(int event, int status)
@@ -373,7 +378,7 @@ static void show_end(int event, int status)
     if (shm_is_crash_signal(signal)) {
         shm->crash = (struct shm_crash){signal, slot};
         scheduler_request(REQUEST_CRASH);
-    } else if (may_have_lock_cycle()) {
+    } else if (may_have_deadlock()) {
         scheduler_request(REQUEST_EXIT);
     }
 }
