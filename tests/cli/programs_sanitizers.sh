@@ -63,7 +63,8 @@ known()
 }
 
 # ------------------------------------------------------------------------------------------- correct programs
-expect 0 'refused-call.*LeakSanitizer' -- job ./address
+leaks='[claims("interference").topic] == ["unchecked-leaks"]'
+expect_outcome 0 "$leaks" -- job ./address
 expect 0 -- job ./address --set 'system.options.environment={ASAN_OPTIONS: "detect_leaks=1:abort_on_error=1"}'
 expect 0 '!LeakSanitizer' -- job ./address --set 'system.options.environment={ASAN_OPTIONS: detect_leaks=0}'
 expect 0 -- job "sh, -c, 'LSAN_OPTIONS=detect_leaks=1 \$0 && echo a.c:1:2: runtime error: of a script', ./address"
@@ -93,6 +94,11 @@ expect 0 -- job './thread, race' --set "$(known "$race")"
 expect 1 'bugs.c:27' -- job './undefined, overflows' --set "$(known "$overflow:26")"
 expect 1 'status 7' -- job './undefined, overflow-exit' --set "$(known "$overflow:26")"
 expect 1 -- server './address, fill' --set "$(known "$clear")"
+# The process survives the known report, so that does not explain why it later fails its health check.
+sick=(--set "$(known "$overflow:26")" --set system.options.readyTimeout=2s --set 'checks=[always: {command: "true"}]'
+    --set 'system.options.healthcheck={test: [CMD, test, "!", -e, sick], interval: 100ms, retries: 1}')
+expect 0 -- server './undefined, overflow' "${sick[@]}"
+expect 3 untested-service -- server "sh, -c, '(sleep 1; touch sick) & \$0 overflow stay', ./undefined" "${sick[@]}"
 # Earlier releases gave these signatures.
 expect 0 -- job './thread, race' --set "$(known 'exited with status 66: ThreadSanitizer: reported N warnings')"
 expect 0 -- job './address, clear' --set "$(known 'exited with status 1: ==N==ABORTING')"
@@ -112,7 +118,7 @@ fi
 
 # ------------------------------------------------------------------------------------------- other runtimes
 if command -v clang >/dev/null && clang -g -pthread -fsanitize=address,undefined -o linked bugs.c; then
-    expect 0 'refused-call.*LeakSanitizer' -- job ./linked
+    expect_outcome 0 "$leaks" -- job ./linked
     expect 1 "$overflow:26" -- job './linked, overflow'
 else
     skip Clang 'clang is not installed'

@@ -253,6 +253,17 @@ void services_on_violation(const struct node *node, const char *name)
     }
 }
 
+void services_report_error(struct sq_env *env, const char *text, const struct signature *signature)
+{
+    const struct node *node = node_of(env);
+    struct service *service = node->world->services != NULL ? service_of(node) : NULL;
+    const uint32_t failed_incarnation = service != NULL ? service->failed_incarnation : 0;
+    program_violate(env, text, *signature);
+    if (service != NULL) {
+        service->failed_incarnation = failed_incarnation;
+    }
+}
+
 void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted)
 {
     struct node *node = node_of(env);

@@ -15,6 +15,7 @@
 struct healing;
 struct node;
 struct services;
+struct signature;
 struct world;
 
 /* NULL: the run has no programs. */
@@ -33,6 +34,9 @@ void services_on_exit(const struct node *node);
 void services_on_completion(struct sq_env *env, bool has_peers);
 /* The node has violated the check `name`. */
 void services_on_violation(const struct node *node, const char *name);
+/* Violates process.runs for an error that the program may survive, such as a sanitizer's report.
+ * Unlike other violations, it does not explain a later outage of the node. */
+void services_report_error(struct sq_env *env, const char *text, const struct signature *signature);
 /* Another node has accepted or refused a connection of this one. */
 void services_on_connect(struct sq_env *env, sq_node peer, bool is_accepted);
 /* A simulated client was refused, because the node listens on that port only on loopback. */

@@ -11,6 +11,7 @@
 #include "sim/host/program/assertions.h"
 #include "sim/host/program/first_boot.h"
 #include "sim/host/program/program.h"
+#include "sim/host/program/services.h"
 #include "sim/process/host/blame.h"
 #include "sim/process/host/memory.h"
 
@@ -193,7 +194,7 @@ static void fail_for_report(struct process *process)
     if (log->has_report) {
         (void)snprintf(text, sizeof(text), "%.64s has a report of %s", process->env->name,
                        log->report.quote);
-        program_violate(process->env, text, log->report.signature);
+        services_report_error(process->env, text, &log->report.signature);
     }
 }
 
