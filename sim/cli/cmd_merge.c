@@ -10,6 +10,7 @@
 #include "sim/campaign/shard_merge.h"
 
 #include <string.h>
+#include <unistd.h>
 
 static const char doc[] =
     "Merges the results of shards (`squall run --shard I/N`) into OUT/results.sqlite.\v"
@@ -152,6 +153,20 @@ struct merging {
     struct results *results; /* the results of `old`, or NULL */
 };
 
+/* The reports of `squall run --coverage` stay with their shards. */
+static void mention_coverage(const struct merging *merging)
+{
+    for (uint32_t i = 0; i < merging->inputs.count; i++) {
+        const char *path = ((const struct stamp *)vec_at(&merging->inputs, i))->path;
+        const char *slash = strrchr(path, '/');
+        const char *report = arena_printf(merging->arena, "%.*scoverage/functions.txt",
+                                          slash != NULL ? (int)(slash + 1 - path) : 0, path);
+        if (access(report, F_OK) == 0) {
+            printf("  coverage is not merged: %s covers only that shard's runs\n", report);
+        }
+    }
+}
+
 static bool is_sibling(const struct merging *merging, const struct stamp *input)
 {
     const char *slash = strrchr(input->path, '/');
@@ -278,6 +293,7 @@ static int write_merged(const struct merging *merging, const struct arguments *a
                               "the shards are from a newer campaign: replaced '%s'", folder.path);
         }
         print(arguments, &joining, merging->inputs.count, &folder);
+        mention_coverage(merging);
     }
     shard_merge_release(&joining);
     return status;

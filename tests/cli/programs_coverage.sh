@@ -84,6 +84,10 @@ if command -v busybox >/dev/null; then
 else
     skip images 'busybox is not installed'
 fi
+for shard in 1 2; do
+    expect 3 -- run --coverage --shard $shard/2 --out sharded
+done
+expect 0 'shard-1-of-2/coverage' 'shard-2-of-2/coverage' -- squall merge sharded
 expect 2 @conflicting-options -- squall run s.yaml --coverage --resume
 mkdir -p own/coverage
 expect 2 @unwritable-file -- run --coverage --out own
