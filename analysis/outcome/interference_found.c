@@ -16,7 +16,8 @@
 #define COSTLY_MESSAGE_NS (100 * NS_PER_US)
 
 #define IS_CUT                                                                                     \
-    "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit', 'incomplete-bundle')"
+    "r.verdict='unknown' AND r.reason IN ('cpu-limit', 'event-limit', 'incomplete-bundle', "       \
+    "'visible-breakpoints')"
 
 /* ---------------------------------------------------------------------------- runs that were cut
  */

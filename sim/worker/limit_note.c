@@ -159,12 +159,16 @@ const char *limit_note_lacking(const struct run_result *result)
 
 void limit_note_discard(struct run_result *result)
 {
-    if (limit_note_lacking(result) == NULL) {
-        return;
+    if (limit_note_lacking(result) != NULL) {
+        limit_note_void(result, INTERFERENCE_INCOMPLETE_BUNDLE);
     }
+}
+
+void limit_note_void(struct run_result *result, enum interference_kind cause)
+{
     struct run_result whole = *result;
     result_init(result);
-    result_set_error(result, whole.seed, interference_row_of(INTERFERENCE_INCOMPLETE_BUNDLE)->word);
+    result_set_error(result, whole.seed, interference_row_of(cause)->word);
     result->verdict = VERDICT_UNKNOWN;
     result->is_cut = true;
     result->digest = whole.digest;

@@ -7,6 +7,7 @@
 
 #include "analysis/run/result.h"
 #include "sim/core/world.h"
+#include "sim/spec/interference.h"
 
 /* Call it before world_finish. If time.cpuLimit has ended the run while no program was running, it
  * adds the stack of the busiest thread. */
@@ -16,8 +17,11 @@ void limit_note_collect_stack(struct world *world);
 void limit_note_add(const struct world *world, struct run_result *result);
 /* The text that names a file that the run's bundle lacks, or NULL. */
 const char *limit_note_lacking(const struct run_result *result);
-/* Such a run says nothing about the program. It keeps only its digest, length, costs and notes. */
+/* Voids the result of such a run. */
 void limit_note_discard(struct run_result *result);
+/* Makes a run UNKNOWN that says nothing about the program. It keeps only its digest, its length,
+ * its costs and the notes on limits. */
+void limit_note_void(struct run_result *result, enum interference_kind cause);
 /* Copies such notes from another run of the same seed. */
 void limit_note_adopt(const struct run_result *from, struct run_result *result);
 /* The result of a run whose worker was killed for its CPU time, although it ran only squall's code.

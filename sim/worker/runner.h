@@ -15,7 +15,7 @@
 
 struct runner {
     struct world *world;
-    struct world *other; /* for the same run in another order of delivery; NULL: not needed yet */
+    struct world *other; /* for a variant of the same run; NULL: not needed yet */
     struct judge *judge;
     const char *const *sets; /* --set of the command line, for the replay line */
     uint32_t set_count;
@@ -44,6 +44,8 @@ void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
 bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_result *result);
 /* Ends a run that runner_begin began. */
 void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *result);
+/* A second world, for a variant of the current run. NULL: there is no room for both. */
+struct world *runner_other_world(struct runner *runner);
 
 /* A line on stdout for each struct result_violation. */
 void print_violations(const struct vec *violations);

@@ -50,8 +50,17 @@ expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, copy'
 expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, copy' "${calm[@]}" --coverage
 expect 1 SIGTRAP -- run './victims, trap' --seed 1 --coverage
 
+# Neither is a breakpoint that the program finds in its code.
+visible="$interference == [\"visible-breakpoints\"]"
+expect 0 -- run './victims, verify' "${calm[@]}"
+expect_outcome 3 "$visible" -- run './victims, verify' --seed 1..2
+expect_outcome 3 "$visible" -- run './victims, verify' "${calm[@]}" --coverage
+expect 3 visible-breakpoints -- squall replay pauses.yaml --allow-processes --seed 1 --set 'system.options.command=[./victims, verify]'
+
 # A thread spins while the holder of its lock is paused.
 expect 0 -- run './victims, spin' "${calm[@]}"
+expect_outcome 0 "$interference == []" -- run './victims, backoff' --seed 1..3 --recheck 100%
+expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, watchdog' --seed 1
 expect 3 cpu-limit 'victims\+0x' -- run './victims, spin' --seed 1 --set time.cpuLimit=500ms
 
 # ---------------------------------------------------------------------------------------------- the keys

@@ -3,6 +3,7 @@
  * Programs without a race that breakpoints or pauses can disturb. Usage: pause_victims MODE. */
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -42,14 +43,27 @@ static void read_tables(void)
     }
 }
 
+static bool is(const char *name)
+{
+    return strcmp(mode, name) == 0;
+}
+
 /* squall cannot prove that this loop is endless, because it compares a counter. */
-static void take_spin_lock(void)
+static void take_spin_lock(long tries_max, bool backs_off)
 {
     static int is_locked;
+    unsigned draw = 1;
     for (long tries = 0; __atomic_exchange_n(&is_locked, 1, __ATOMIC_SEQ_CST) != 0; tries++) {
-        if (tries == 1000000000000) {
-            exit(1);
+        if (tries == tries_max) {
+            abort();
         }
+        draw = (draw * 69069) + 1;
+        for (unsigned left = backs_off ? draw >> 24 : 0; left > 0; left--) {
+            __builtin_ia32_pause();
+        }
+    }
+    if (!is("spin")) { /* the call can stall, and the digest covers the length of the wait */
+        dprintf(STDOUT_FILENO, "%u\n", draw);
     }
     __atomic_store_n(&is_locked, 0, __ATOMIC_SEQ_CST);
 }
@@ -58,13 +72,19 @@ static void *work(void *unused)
 {
     for (int round = 0; round < ROUNDS; round++) {
         usleep(1000);
-        if (strcmp(mode, "tables") == 0) {
+        if (is("tables")) {
             read_tables();
-        } else if (strcmp(mode, "spin") == 0) {
-            take_spin_lock();
+        } else if (is("spin") || is("backoff") || is("watchdog")) {
+            take_spin_lock(is("watchdog") ? 20000000 : 1000000000000, is("backoff"));
         }
     }
     return unused;
+}
+
+/* The function has never run, so it has its breakpoints. */
+static bool has_original_code(void)
+{
+    return memcmp((const void *)(size_t)look_up_from, "\x8b\x04\xb7\xc3", 4) == 0;
 }
 
 static int run_copy(const void *code)
@@ -87,8 +107,11 @@ int main(int argc, char **argv)
     for (int i = 0; i < WORKERS; i++) {
         pthread_join(threads[i], NULL);
     }
-    if (strcmp(mode, "copy") == 0) { /* the original has never run, so it has its breakpoint */
+    if (is("verify")) {
+        return has_original_code() ? 0 : 1;
+    }
+    if (is("copy")) { /* the original has never run, so it has its breakpoint */
         return run_copy((const void *)(size_t)look_up_from);
     }
-    return strcmp(mode, "trap") == 0 ? run_copy("\xcc\x0f\x0b\xf4") : 0;
+    return is("trap") ? run_copy("\xcc\x0f\x0b\xf4") : 0;
 }

@@ -34,6 +34,7 @@
 #include "sim/spec/interference.h"
 #include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
+#include "sim/worker/breakpoint_control.h"
 #include "sim/worker/crash/crash.h"
 #include "sim/worker/episodes.h"
 #include "sim/worker/story/failure_trace.h"
@@ -86,7 +87,7 @@ static const char *find_untested(const struct run_spec *spec, const struct run_r
         INTERFERENCE_FATAL_REFUSAL, INTERFERENCE_REJECTED_LOGIN,
         INTERFERENCE_NOTHING_CHECKED, INTERFERENCE_UNFINISHED_WORKLOAD, INTERFERENCE_SHARED_IPC,
         INTERFERENCE_SHARED_DURABILITY, INTERFERENCE_UNTESTED_SERVICE, INTERFERENCE_UNTESTED_LOAD,
-        INTERFERENCE_UNTESTED_POLICY};
+        INTERFERENCE_UNTESTED_POLICY, INTERFERENCE_POSSIBLE_DEADLOCK};
     for (uint32_t i = 0; result->verdict == VERDICT_PASS && i < result->notes.count; i++) {
         const struct result_note *note = vec_at(&result->notes, i);
         for (uint32_t k = 0; k < ARRAY_COUNT(kinds); k++) {
@@ -562,6 +563,9 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     if (is_whole && arguments->has_episode) {
         tell_episode(&run, &episode, &result, has_stories(arguments), &story);
     } else if (is_whole) {
+        if (!arguments->is_debugged) {
+            breakpoint_control(&runner, &result);
+        }
         explain_run(&run, arguments, is_judged ? &arms : NULL, &result, &story);
     }
     crash_unwatch();

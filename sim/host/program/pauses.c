@@ -11,6 +11,22 @@ struct pause_log *pauses_log(struct world *world)
     return world->pauses;
 }
 
+enum pauses_control pauses_control_of(struct sq_env *env)
+{
+    const struct pause_log *log = node_of(env)->world->pauses;
+    return log != NULL ? log->control : PAUSES_NO_CONTROL;
+}
+
+void pauses_on_pause_points(struct sq_env *env)
+{
+    pauses_log(node_of(env)->world)->has_pause_points = true;
+}
+
+void pauses_on_coverage(struct sq_env *env)
+{
+    pauses_log(node_of(env)->world)->has_coverage = true;
+}
+
 struct pause *pauses_add(struct sq_env *env)
 {
     struct world *world = node_of(env)->world;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The log of the pauses that the fault `stall` has made inside the computation of real programs.
- * It is plain data in the run's arena. Stories, shrinking and gdb read it, and no verdict does. */
+ * It is plain data in the run's arena. Stories, shrinking and gdb read it. */
 #ifndef SQUALL_SIM_PAUSES_H
 #define SQUALL_SIM_PAUSES_H
 
@@ -36,13 +36,27 @@ struct pause {
     struct pause_thread others[PAUSES_OTHERS];
 };
 
+/* A control run (sim/worker/breakpoint_control.h). None of them measures coverage. */
+enum pauses_control {
+    PAUSES_NO_CONTROL,
+    PAUSES_NO_COVERAGE,
+    PAUSES_INERT, /* it has the pause points, but no thread stalls or pauses */
+    PAUSES_NO_BREAKPOINTS,
+};
+
 struct pause_log {
+    enum pauses_control control;
+    bool has_pause_points; /* some node has been told to set such breakpoints */
+    bool has_coverage;
     struct pause *latest;
     uint32_t named[PAUSES_NAMED]; /* the numbers of the pauses that are to get frames */
 };
 
 /* The log of the current run. */
 struct pause_log *pauses_log(struct world *world);
+enum pauses_control pauses_control_of(struct sq_env *env);
+void pauses_on_pause_points(struct sq_env *env);
+void pauses_on_coverage(struct sq_env *env);
 /* Adds a pause that begins now, and sets its members up to `event`. NULL: the log is full. */
 struct pause *pauses_add(struct sq_env *env);
 /* A pause may end before its planned length. */

@@ -35,7 +35,7 @@ static inline void arch_redirect(mcontext_t *machine, void (*function)(void), ui
 _Noreturn static inline void arch_enter_program(void *stack, uint64_t entry);
 
 /* Also ARCH_NAME, ARCH_TITLE, ARCH_ELF_MACHINE, ARCH_AUDIT, ARCH_LINKER, ARCH_LIBRARY_PATH,
- * ARCH_ALIGNS_STACK, ARCH_BREAKPOINT, struct arch_bases and struct arch_context. */
+ * ARCH_ALIGNS_STACK, ARCH_BREAKPOINT, ARCH_SPIN_HINT, struct arch_bases and struct arch_context. */
 #if defined(__x86_64__)
 #include "sim/process/arch/x86_64/machine.h"
 #else

@@ -208,6 +208,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     static struct shm_scans scans; /* of all runs of this worker */
     struct shm *shm = process->shm;
     struct timespec wait = {0, FIRST_WAIT_NS};
+    struct stalls_stretch stretch = {0};
     int64_t idle_ns = 0;
     bool is_long = false;
     SHM_ASSERT(shm->holder == SHM_THREADS);
@@ -229,7 +230,9 @@ static bool give_turn(struct process *process, uint32_t thread)
         if (holder < SHM_THREADS) {
             check_alive(process, &shm->process[shm->thread[holder].process]);
         }
-        idle_ns = meter_cpu(process) > 0 ? 0 : idle_ns + wait.tv_nsec;
+        const int64_t used_ns = meter_cpu(process);
+        stalls_watch(process, &stretch, used_ns);
+        idle_ns = used_ns > 0 ? 0 : idle_ns + wait.tv_nsec;
         if (idle_ns >= STUCK_NS) {
             note_host_error(process, "the program has not run for a minute",
                             "it is stopped, or it waits for a file of the host");

@@ -2,14 +2,18 @@
 #include "sim/process/host/stalls.h"
 
 #include "sim/base/arena.h"
+#include "sim/base/units.h"
 #include "sim/host/program/operator.h"
 #include "sim/host/program/pauses.h"
 #include "sim/host/program/program.h"
 #include "sim/host/program/program_load.h"
+#include "sim/process/host/blame.h"
 #include "sim/process/host/stack/inspect.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+
+#define OVERDUE_NS (20 * NS_PER_MS) /* Linux also preempts a thread for this long */
 
 _Static_assert(SHM_CODE_NAME == SPEC_CODE_FILE_SIZE, "a place has the same name on both sides");
 _Static_assert(SHM_PAUSE_OTHERS == PAUSES_OTHERS, "the log keeps all threads of a record");
@@ -19,13 +23,20 @@ void stalls_load(struct process *process)
 {
     const struct operator_stalls *stalls = process->stalls;
     struct shm_pauses *pauses = &process->shm->pauses;
-    process->shm->stalls = (struct shm_stalls){.probability = stalls->probability,
-                                               .max_ns = stalls->max_ns,
-                                               .rng = stalls->rng,
-                                               .spares_calls = !stalls->is_at_calls};
+    const enum pauses_control control = pauses_control_of(process->env);
+    if (control == PAUSES_NO_BREAKPOINTS) {
+        return;
+    }
+    process->shm->stalls =
+        (struct shm_stalls){.probability = stalls->probability,
+                            .max_ns = stalls->max_ns,
+                            .rng = stalls->rng,
+                            .spares_calls = !stalls->is_at_calls || control == PAUSES_INERT,
+                            .is_inert = control == PAUSES_INERT};
     if (pauses->selection == stalls->selection) {
         return;
     }
+    pauses_on_pause_points(process->env);
     pauses->selection = stalls->selection;
     pauses->is_anywhere = stalls->is_anywhere;
     pauses->place_count = stalls->place_count;
@@ -109,5 +120,38 @@ void stalls_record(struct process *process, const struct shm_record *record, con
                        "squall found few or no functions to pause in '%.*s', in the group",
                        (int)record->size, (const char *)data);
         program_interfere(process->env, INTERFERENCE_NO_PAUSE_POINTS, text);
+    }
+}
+
+static bool has_overdue_thread(const struct shm *shm, int64_t cpu_ns)
+{
+    bool is_found = false;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        is_found |= thread->state == THREAD_DELAYED && thread->until_ns - shm->now_ns < cpu_ns / 2;
+    }
+    return is_found;
+}
+
+void stalls_watch(struct process *process, struct stalls_stretch *stretch, int64_t used_ns)
+{
+    static const char what[] = "to end a stall while a thread was spinning (set the stall's "
+                               "'pauses: false' or faultMix's 'skip: [races]')";
+    const struct shm *shm = process->shm;
+    const uint32_t running = __atomic_load_n(&shm->running, __ATOMIC_SEQ_CST);
+    if (shm->stalls.probability == 0 || running == 0) {
+        return;
+    }
+    const bool continues = stretch->running == running && stretch->calls == shm->calls &&
+                           stretch->spins == shm->compute.spins;
+    *stretch = (struct stalls_stretch){shm->calls, shm->compute.spins, running,
+                                       continues ? stretch->cpu_ns + used_ns : 0};
+    if (stretch->cpu_ns >= OVERDUE_NS && has_overdue_thread(shm, stretch->cpu_ns)) {
+        const struct shm_process *own = &shm->process[shm->thread[running - 1].process];
+        blame_on_refusal(process, &(struct blame_refusal){.what = what,
+                                                          .path = "spin",
+                                                          .pid = own->pid,
+                                                          .group = own->group,
+                                                          .calls = (uint32_t)stretch->calls});
     }
 }

@@ -21,7 +21,8 @@
 /* For a function whose callers do not align the stack as the C ABI requires. */
 #define ARCH_ALIGNS_STACK __attribute__((force_align_arg_pointer))
 
-#define ARCH_BREAKPOINT 0xcc /* int3 */
+#define ARCH_BREAKPOINT 0xcc       /* int3 */
+#define ARCH_SPIN_HINT  "\xf3\x90" /* pause */
 
 #define X86_SYSCALL_BYTES 2
 

@@ -180,7 +180,8 @@ void counter_files_on_open(struct process *process, const struct fs_call *call, 
 {
     struct sq_env *env = process->env;
     const char *path = call->other_path != NULL ? call->other_path : call->path;
-    if (coverage_directory() == NULL || path == NULL || (call->flags & O_ACCMODE) == O_RDONLY ||
+    if (process->shm->coverage.directory[0] == '\0' || path == NULL ||
+        (call->flags & O_ACCMODE) == O_RDONLY ||
         (!text_glob("*.gcda", path) && !text_glob("tmp.cov*", base_name(path)))) {
         return;
     }

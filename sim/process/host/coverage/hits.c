@@ -4,7 +4,7 @@
 #include "sim/process/host/coverage/hits.h"
 
 #include "sim/base/hash.h"
-#include "sim/host/program/stacks.h"
+#include "sim/host/program/pauses.h"
 #include "sim/process/host/coverage/coverage.h"
 #include "sim/process/host/coverage/functions.h"
 #include "sim/process/host/stack/modules.h"
@@ -22,7 +22,8 @@ struct question {
 void coverage_hits_begin(struct process *process)
 {
     struct shm_coverage *coverage = &process->shm->coverage;
-    if (coverage_directory() != NULL) {
+    if (coverage_directory() != NULL && pauses_control_of(process->env) == PAUSES_NO_CONTROL) {
+        pauses_on_coverage(process->env);
         (void)snprintf(coverage->directory, sizeof(coverage->directory), "%s/work/",
                        coverage_directory());
     }

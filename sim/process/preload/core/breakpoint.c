@@ -134,6 +134,13 @@ void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user)
     remove_users(code, (struct space_range){code->start, code->end}, (uint8_t)user);
 }
 
+void breakpoint_remove(const struct shm_code *code, uint64_t address, uint32_t users)
+{
+    breakpoint_begin_edit();
+    remove_users(code, (struct space_range){address, address + 1}, (uint8_t)users);
+    breakpoint_end_edit();
+}
+
 struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address)
 {
     return code->marks != 0 ? mark_at(code, address) : NULL;
@@ -154,13 +161,14 @@ uint32_t breakpoint_take_hit(const siginfo_t *info, ucontext_t *context)
     const uint64_t address = arch_breakpoint_address(&context->uc_mcontext, info);
     const struct shm_code *code = address != 0 ? code_find(address) : NULL;
     const uint32_t users = code != NULL && code->marks != 0 ? mark_at(code, address)->users : 0;
+    const uint32_t spent = users & ~(uint32_t)BREAKPOINT_SPIN;
     if (users != 0) {
         arch_set_instruction_pointer(&context->uc_mcontext, address);
-        breakpoint_begin_edit();
-        remove_users(code, (struct space_range){address, address + 1}, ALL_USERS);
-        breakpoint_end_edit();
     }
-    return users;
+    if (spent != 0) {
+        breakpoint_remove(code, address, spent);
+    }
+    return spent != 0 ? spent : users;
 }
 
 /* The debugger is not told of this edit, because it allows no patches. */

@@ -16,6 +16,7 @@
 enum breakpoint_user {
     BREAKPOINT_PAUSE = 1,
     BREAKPOINT_COVERAGE = 2,
+    BREAKPOINT_SPIN = 4, /* it stays after a hit, because its instruction can be skipped */
 };
 
 /* Changes are collected between these calls, which do not nest. gdb's breakpoints are absent
@@ -28,13 +29,16 @@ void breakpoint_end_edit(void);
 bool breakpoint_set(struct shm_code *code, uint64_t address, enum breakpoint_user user);
 /* During an edit. */
 void breakpoint_remove_all(struct shm_code *code, enum breakpoint_user user);
+/* Outside an edit. */
+void breakpoint_remove(const struct shm_code *code, uint64_t address, uint32_t users);
 /* NULL: the code has never had a breakpoint. */
 struct shm_mark *breakpoint_mark(const struct shm_code *code, uint64_t address);
 /* The byte that the file has at an address of the code. */
 uint8_t breakpoint_original(const struct shm_code *code, uint64_t address);
 
-/* Returns the users of the breakpoint that has raised a signal, or 0 if it has another cause. The
- * breakpoint is then gone, and the context is back at its instruction. */
+/* Returns the users that the breakpoint which has raised a signal has served, or 0 if the signal
+ * has another cause. The context is then back at the instruction. BREAKPOINT_SPIN is served only
+ * when the other users are gone. */
 uint32_t breakpoint_take_hit(const siginfo_t *info, ucontext_t *context);
 /* Calls arch_patch, which must see the original instructions. */
 void breakpoint_patch_call(const ucontext_t *context);

@@ -182,6 +182,9 @@ static void sleep_at(uint64_t address)
 
 static void pause_thread(ucontext_t *context, uint64_t address)
 {
+    if (shm->stalls.is_inert) {
+        return;
+    }
     thread_self()->entry = (struct shm_entry){ENTRY_CONTEXT, ENTRY_NO_CALL, (uintptr_t)context};
     shm->running = 0;
     syscall_entries++;
@@ -193,8 +196,9 @@ static void pause_thread(ucontext_t *context, uint64_t address)
 /* The wait repeats while others are paused, or they would rarely get anywhere. */
 void pause_before_exit(void)
 {
-    for (uint32_t i = 0; i < EXIT_WAITS && has_threads && is_active() && shm->pauses.is_anywhere &&
-                         (i == 0 ? is_drawn() : paused_until_ns > shm->now_ns);
+    for (uint32_t i = 0;
+         i < EXIT_WAITS && has_threads && is_active() && !shm->stalls.is_inert &&
+         shm->pauses.is_anywhere && (i == 0 ? is_drawn() : paused_until_ns > shm->now_ns);
          i++) {
         scheduler_delay(1 + (int64_t)draw((uint64_t)shm->stalls.max_ns));
     }

@@ -125,6 +125,40 @@ bool pause_points_is_atomic(const struct shm_code *code, uint64_t address)
            arch_is_atomic(POINTER(const uint8_t, address));
 }
 
+/* Only a function that contains the bytes of the hint is decoded. */
+static void set_spin_hints_in(struct shm_code *code, uint64_t start, uint64_t end)
+{
+    const uint8_t *hint = (const uint8_t *)ARCH_SPIN_HINT;
+    struct arch_walk walk = {0};
+    uint64_t code_end = 0;
+    uint64_t at = start;
+    for (uint64_t found = start; found + 1 < end; found++) {
+        if (*POINTER(const uint8_t, found + 1) != hint[1] ||
+            breakpoint_original(code, found) != hint[0]) {
+            continue;
+        }
+        code_end = code_end != 0 ? code_end : find_code_end(code, start, end);
+        while (at < found && at < code_end && walk_at(code, at, &walk, NULL)) {
+            at += walk.size;
+        }
+        if (at == found && at < code_end) {
+            (void)breakpoint_set(code, at, BREAKPOINT_SPIN);
+        }
+    }
+}
+
+/* Any function may spin on a paused thread (spin_hint.h). Go spins only briefly, in its runtime. */
+static void set_spin_hints(struct shm_code *code, struct shm_functions functions)
+{
+    for (struct shm_function function;
+         shm_functions_next(&functions, &function) && function.go_name == NULL;) {
+        const uint64_t start = code->bias + function.address;
+        if (start >= code->start && start + function.size <= code->end) {
+            set_spin_hints_in(code, start, start + function.size);
+        }
+    }
+}
+
 static void set_listed(struct shm_code *code, struct shm_functions functions)
 {
     const struct shm_place *places[SHM_PLACES];
@@ -192,7 +226,11 @@ static void set_selected(struct shm_code *code, struct shm_functions functions, 
 static void set_in_code(struct shm_code *code, struct shm_functions *functions)
 {
     set_listed(code, *functions);
-    if (!shm->pauses.is_anywhere || (!code->is_program && is_system_library(code->name))) {
+    if (!code->is_program && is_system_library(code->name)) {
+        return;
+    }
+    set_spin_hints(code, *functions);
+    if (!shm->pauses.is_anywhere) {
         return;
     }
     const struct sizes sizes = measure(*functions);

@@ -14,6 +14,7 @@
 #include "sim/process/preload/core/kernel.h"
 #include "sim/process/preload/core/pause.h"
 #include "sim/process/preload/core/spin.h"
+#include "sim/process/preload/core/spin_hint.h"
 #include "sim/process/preload/core/stores.h"
 
 #include <linux/futex.h>
@@ -269,6 +270,9 @@ static bool take_breakpoint(const siginfo_t *info, ucontext_t *context)
     }
     if ((users & BREAKPOINT_PAUSE) != 0) {
         pause_at_breakpoint(context);
+    }
+    if (users == BREAKPOINT_SPIN) {
+        spin_hint_at_breakpoint(context);
     }
     return users != 0 || pause_at_lock(info, context);
 }

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Two runs that differ only in their breakpoints are equal unless a program reads its code. A run
+ * without pauses differs in more, so it is compared with one whose breakpoints never pause. */
+#include "sim/worker/breakpoint_control.h"
+
+#include "sim/base/units.h"
+#include "sim/host/program/pauses.h"
+#include "sim/worker/limit_note.h"
+
+#include <stdio.h>
+#include <string.h>
+
+struct control {
+    const struct world *world;
+    const struct result_violation *failure;
+    bool has_failed;
+};
+
+static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
+                      const char *text)
+{
+    struct control *control = context;
+    const struct signature *signature = control->world->signature;
+    (void)node, (void)time, (void)event, (void)name, (void)text;
+    control->has_failed |=
+        signature != NULL && strcmp(signature->text, control->failure->signature.text) == 0;
+}
+
+enum answer {
+    ANSWER_FAILS, /* with the same signature */
+    ANSWER_HOLDS,
+    ANSWER_NONE, /* the control run was cut */
+};
+
+/* Without stalls, the failure may come at another time. */
+static enum answer run_control(struct runner *runner, const struct result_violation *failure,
+                               enum pauses_control kind)
+{
+    struct world *world = runner_other_world(runner);
+    if (world == NULL) {
+        return ANSWER_NONE;
+    }
+    struct control control = {world, failure, false};
+    const struct sq_observer observer = {.context = &control, .on_always = on_always};
+    world_reset(world, runner->world->spec, runner->seed, &observer);
+    pauses_log(world)->control = kind;
+    const enum world_end end = world_run(world, (2 * failure->time_ns) + NS_PER_S, UINT64_MAX);
+    world_finish(world);
+    world_stop(world);
+    return control.has_failed                                   ? ANSWER_FAILS
+           : end == WORLD_CPU_LIMIT || end == WORLD_EVENT_LIMIT ? ANSWER_NONE
+                                                                : ANSWER_HOLDS;
+}
+
+void breakpoint_control(struct runner *runner, struct run_result *result)
+{
+    const struct pause_log *log = runner->world->pauses;
+    const struct result_violation *failure = result_first_violation(result);
+    if (log == NULL || failure == NULL || strcmp(failure->check, "process.runs") != 0) {
+        return;
+    }
+    const bool is_of_coverage =
+        log->has_coverage && run_control(runner, failure, PAUSES_NO_COVERAGE) == ANSWER_HOLDS;
+    if (!is_of_coverage &&
+        !(log->has_pause_points && run_control(runner, failure, PAUSES_INERT) == ANSWER_FAILS &&
+          run_control(runner, failure, PAUSES_NO_BREAKPOINTS) == ANSWER_HOLDS)) {
+        return;
+    }
+    struct result_note note = {.kind = interference_note(INTERFERENCE_VISIBLE_BREAKPOINTS),
+                               .count = 1};
+    result_copy_text(note.node, sizeof(note.node), failure->node_name);
+    (void)snprintf(note.text, sizeof(note.text),
+                   "%.64s failed only with the breakpoints of %s, so a program reads its own code",
+                   note.node, is_of_coverage ? "--coverage" : "pauses");
+    limit_note_void(result, INTERFERENCE_VISIBLE_BREAKPOINTS);
+    result_add_note(result, &note);
+    if (is_of_coverage) { /* earlier runs decide which functions still have a breakpoint */
+        result->digest = RUNNER_NO_DIGEST;
+    }
+}
