@@ -5,18 +5,17 @@
 
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/input/outages.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define SETTLE         "40s"           /* the kernel writes back a file after 30 to 35 s */
-#define WITHIN_NS      (75 * NS_PER_S) /* the default of `outages.within` */
 #define BOOT_NS        (40 * NS_PER_S) /* what the last service of a chain may need */
 #define MINUTE_NS      (60 * NS_PER_S)
 #define PAGE_BYTES_MIN 32 /* the size of a shorter body varies too much */
 #define TEXT_BYTES_MAX 64
-#define CASE_SECONDS   160 /* the default length of a run of the test */
-#define CPU_PER_SURVEY 30  /* a run of the test has far more requests and restarts than a survey */
+#define CPU_PER_SURVEY 30 /* a run of the test has far more requests and restarts than a survey */
 
 static const char *quoted(const struct deployment *deployment, const char *text)
 {
@@ -240,7 +239,8 @@ void deployment_write_survey(const struct deployment *deployment, struct outline
 
 bool deployment_write_page_survey(const struct deployment *deployment, struct outline *scenario)
 {
-    put_survey_time(deployment, CASE_SECONDS, scenario);
+    put_survey_time(deployment, (int)(outages_limit_ns(NULL, deployment->arena) / NS_PER_S),
+                    scenario);
     put_system(deployment, scenario);
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
@@ -366,7 +366,7 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
                 "a new container keeps only its volumes");
     outline_put(outages, "freshPowerLoss", "true", "a power loss just after installation");
     const int64_t within_ns = deployment_start_ns(deployment) + BOOT_NS;
-    if (within_ns > WITHIN_NS) {
+    if (within_ns > outages_within_ns(NULL)) {
         outline_put(outages, "within",
                     arena_printf(deployment->arena, "%llds",
                                  (long long)min_i64(within_ns / NS_PER_S, 86400)),

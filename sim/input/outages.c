@@ -69,6 +69,11 @@ static int64_t setting_of(const struct yaml_node *tree, const char *name)
     return number_at(&outages_object, yaml_find(tree, "outages"), name);
 }
 
+int64_t outages_within_ns(const struct yaml_node *tree)
+{
+    return setting_of(tree, "within");
+}
+
 static int64_t start_ns(const struct yaml_node *tree)
 {
     return number_at(schema_key_of(schema_root(), "time")->object, yaml_find(tree, "time"),
@@ -229,7 +234,7 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
         arena_alloc_array(arena, cases.count + 1, sizeof(struct spec_outage)), cases.count};
     for (uint32_t i = 0; i < cases.count; i++) {
         result.items[i] = *(const struct spec_outage *)vec_at(&cases, i);
-        result.items[i].within_ns = setting_of(tree, "within");
+        result.items[i].within_ns = outages_within_ns(tree);
     }
     vec_release(&cases);
     return result;
@@ -291,7 +296,7 @@ int64_t outages_limit_ns(const struct yaml_node *tree, struct arena *arena)
             away_ns = max_i64(away_ns, grace_ns(tree, &cases.items[i]));
         }
     }
-    return start_ns(tree) + away_ns + setting_of(tree, "within") + OUTAGES_CALM_NS;
+    return start_ns(tree) + away_ns + outages_within_ns(tree) + OUTAGES_CALM_NS;
 }
 
 const struct yaml_node *outages_with_limit(const struct yaml_node *tree, struct arena *arena)
