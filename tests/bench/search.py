@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures how fast squall searches real servers, in CPU time of the whole process tree.
 
-    search.py seeds SQUALL [OLD_SQUALL] [--old-scenarios] [--pairs N] [--only NAME]...
+    search.py seeds SQUALL [OLD_SQUALL] [--old-scenarios] [--seeds N] [--pairs N] [--only NAME]...
     search.py bugs SQUALL [--pairs N] [--only NAME]...
 
 `seeds` compares the seeds per CPU minute with 1 and with 20 seeds per boot. With OLD_SQUALL, it compares the two builds
 on the same seeds instead. Each build runs the scenarios of its own source tree, or with --old-scenarios those of the
 old one. The two sides take turns several times per second, because the speed of a virtual machine drifts.
+Every fifth seed of a fault mix is a race seed, so `--seeds 4` measures the cost without pauses.
 `bugs` compares the CPU time until a known bug first occurs, with and without shared boots.
 
 Each pair of `bugs` has other seeds. Short runs first fill the cache of `setup`, which has an entry
@@ -141,7 +142,7 @@ def show(name, unit, pairs, gains):
 def compare_seeds(arguments, name):
     per_boot, number = SEEDS[name]
     old, new = arguments.old_squall, arguments.squall
-    scenario, seeds, shared = scenario_of(new, name), seeds_of(0, number), [f'seedsPerBoot={per_boot}']
+    scenario, seeds, shared = scenario_of(new, name), seeds_of(0, arguments.seeds or number), [f'seedsPerBoot={per_boot}']
     if old:
         sides = [(old, scenario_of(old, name), seeds, shared),
                  (new, scenario_of(old, name) if arguments.old_scenarios else scenario, seeds, shared)]
@@ -177,6 +178,7 @@ def main():
     parser.add_argument('squall')
     parser.add_argument('old_squall', nargs='?')
     parser.add_argument('--old-scenarios', action='store_true')
+    parser.add_argument('--seeds', type=int)
     parser.add_argument('--pairs', type=int, default=5)
     parser.add_argument('--only', action='append', choices=[*SEEDS, *BUGS])
     arguments = parser.parse_args()
