@@ -142,7 +142,8 @@ def show(name, unit, pairs, gains):
 def compare_seeds(arguments, name):
     per_boot, number = SEEDS[name]
     old, new = arguments.old_squall, arguments.squall
-    scenario, seeds, shared = scenario_of(new, name), seeds_of(0, arguments.seeds or number), [f'seedsPerBoot={per_boot}']
+    seeds = seeds_of(0, arguments.seeds or number)
+    scenario, shared = scenario_of(new, name), [f'seedsPerBoot={per_boot}']
     if old:
         sides = [(old, scenario_of(old, name), seeds, shared),
                  (new, scenario_of(old, name) if arguments.old_scenarios else scenario, seeds, shared)]
