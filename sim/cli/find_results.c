@@ -84,6 +84,13 @@ bool find_results(const char *name, struct text *path, struct err *err)
     if (is_file(text_of(path))) {
         return true;
     }
+    if (is_scenario) {
+        return err_input(
+            err, MISTAKE_MISSING_RESULTS,
+            "no results for '%.200s': '%.200s' does not exist. Name the directory that "
+            "`squall run` has printed, which is out/NAME with the scenario's name",
+            name, text_of(path));
+    }
     return err_input(
         err, MISTAKE_MISSING_RESULTS,
         "no results for '%.200s': it is not a file or a directory with a results.sqlite, and "

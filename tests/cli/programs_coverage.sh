@@ -61,6 +61,7 @@ server=(--set system.options.oneShot=false --set 'checks=[always: {command: "tru
 
 # ------------------------------------------------------------------------------------------- functions
 measure
+expect 0 '^ +small .*inlined' -- cat "${report%json}txt"
 json $report "$(having unreached '["inner", "never", "late", "stop", "unused"]')" "$(having inlined '["small"]')" \
     "$(having reached '["main", "heads", "tails", "child", "used"]')" '.[] | select(.function == "unused") | .line == 2' \
     '[.[].program] | unique == [$work + "/app", $work + "/libpart.so"]'

@@ -27,6 +27,7 @@ struct report {
     struct text json;
     struct text *summary;
     uint32_t program_count;
+    bool has_inlined;
     bool has_gcov;
     bool has_go_cover;
 };
@@ -99,11 +100,12 @@ static void add_group(struct text *text, const struct coverage_function *functio
                functions, count);
     for (const struct coverage_function *at = functions; at < functions + count; at++) {
         const char *slash = strrchr(at->file, '/');
-        if (at->state == COVERAGE_UNREACHED && at->file[0] != '\0') {
-            text_printf(text, "    %s  %s:%u\n", at->name, slash != NULL ? slash + 1 : at->file,
-                        at->line);
-        } else if (at->state == COVERAGE_UNREACHED) {
-            text_printf(text, "    %s\n", at->name);
+        const char *doubt = at->state == COVERAGE_INLINED ? "  (inlined, so it may have run)" : "";
+        if (at->state != COVERAGE_REACHED && at->file[0] != '\0') {
+            text_printf(text, "    %s  %s:%u%s\n", at->name, slash != NULL ? slash + 1 : at->file,
+                        at->line, doubt);
+        } else if (at->state != COVERAGE_REACHED) {
+            text_printf(text, "    %s%s\n", at->name, doubt);
         }
     }
 }
@@ -147,6 +149,7 @@ static void add_functions(struct report *report, const char *path,
     }
     for (uint32_t first = 0, end = 0; first < count; first = end) {
         while (end < count && strcmp(items[end].group, items[first].group) == 0) {
+            report->has_inlined |= items[end].state == COVERAGE_INLINED;
             add_json(&report->json, path, &items[end++]);
         }
         add_group(&report->text, items + first, end - first);
@@ -207,6 +210,10 @@ bool coverage_report_write(const char *directory, struct text *summary, struct e
                           "programs without symbols\n");
     } else if (programs.count > SUMMARY_PROGRAMS) {
         text_printf(summary, "    and %u more files\n", programs.count - SUMMARY_PROGRAMS);
+    }
+    if (report.has_inlined) {
+        text_add(summary, "    to measure inlined functions, build with -fno-inline, or with "
+                          "-gcflags=all=-l in Go\n");
     }
     mention(&report, "gcov", "gcov",
             report.has_gcov ? "a program writes them when it exits, or calls __gcov_dump" : NULL);
