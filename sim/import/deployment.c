@@ -7,6 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/base/order.h"
 #include "sim/base/units.h"
+#include "sim/input/yaml_text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,12 +37,6 @@ static bool has_port(const uint16_t *ports, uint32_t count, uint16_t port)
 static bool matches(const char *left, const char *right)
 {
     return left != NULL && right != NULL && strcmp(left, right) == 0;
-}
-
-static const char *text_at(const struct yaml_node *mapping, const char *key)
-{
-    const struct yaml_node *node = yaml_find(mapping, key);
-    return node != NULL ? node->text : NULL;
 }
 
 /* --------------------------------------------------------------------------------- HTTP guesses */
@@ -146,7 +141,7 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
         return "it is a replica";
     }
-    if (store->members == NULL && !matches(text_at(service->group, "nodes"), "1")) {
+    if (store->members == NULL && !matches(yaml_find_text(service->group, "nodes"), "1")) {
         return "its replicas do not share their data";
     }
     const struct service *primary = service; /* whose load a replica shares */
@@ -196,7 +191,7 @@ static const char *cluster_of(const struct deployment *deployment, const struct 
 static bool looks_like_proxy(const struct service *service)
 {
     static const char *const words[] = {"nginx", "proxy", "traefik", "caddy", "envoy"};
-    const char *image = text_at(yaml_find(service->group, "options"), "image");
+    const char *image = yaml_find_text(yaml_find(service->group, "options"), "image");
     bool is_found = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         is_found |= strstr(service->name, words[i]) != NULL || strstr(image, words[i]) != NULL;
@@ -321,7 +316,8 @@ static const char *service_named(const struct deployment *deployment, const char
 
 static int64_t health_ns(const struct service *service, const char *key, int64_t default_ns)
 {
-    const char *text = text_at(yaml_find(yaml_find(service->group, "options"), "healthcheck"), key);
+    const char *text =
+        yaml_find_text(yaml_find(yaml_find(service->group, "options"), "healthcheck"), key);
     int64_t ns = 0;
     return text != NULL && units_duration(text, &ns, NULL) ? ns : default_ns;
 }
@@ -343,7 +339,7 @@ int64_t deployment_start_ns(const struct deployment *deployment)
             const struct service *needed = &deployment->services[i % count];
             const struct yaml_node *own =
                 yaml_find(deployment->services[i / count].group, "options");
-            const char *condition = text_at(yaml_find(own, "after"), needed->name);
+            const char *condition = yaml_find_text(yaml_find(own, "after"), needed->name);
             const int64_t wait_ns =
                 matches(condition, "ready") ? health_ns(needed, "interval", HEALTH_INTERVAL_NS) : 0;
             if (condition != NULL && start_ns[i % count] + wait_ns > start_ns[i / count]) {
@@ -399,11 +395,11 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
         const struct yaml_node *group = groups->items[i];
         struct service *service = &deployment->services[i];
         *service = (struct service){
-            .name = text_at(group, "name"),
+            .name = yaml_find_text(group, "name"),
             .group = group,
-            .found_cluster = text_at(group, "cluster"),
+            .found_cluster = yaml_find_text(group, "cluster"),
             .store = store_of(group, arena),
-            .is_job = matches(text_at(yaml_find(group, "options"), "oneShot"), "true"),
+            .is_job = matches(yaml_find_text(yaml_find(group, "options"), "oneShot"), "true"),
         };
         read_health_check(service, arena);
     }
@@ -411,7 +407,7 @@ void deployment_init(struct deployment *deployment, const struct yaml_node *grou
         struct store *store = &deployment->services[i].store;
         const struct yaml_node *links =
             yaml_find(yaml_find(deployment->services[i].group, "options"), "links");
-        const char *linked = store->primary != NULL ? text_at(links, store->primary) : NULL;
+        const char *linked = store->primary != NULL ? yaml_find_text(links, store->primary) : NULL;
         store->primary = service_named(deployment, linked != NULL ? linked : store->primary);
     }
     separate_redis_clusters(deployment);

@@ -9,6 +9,7 @@
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
 #include "sim/input/source.h"
+#include "sim/input/yaml_text.h"
 
 #include <string.h>
 #include <strings.h>
@@ -115,12 +116,6 @@ static bool is_listed(const struct reader *reader, const char *list, const char 
 
 /* --------------------------------------------------------------------------- the configuration */
 
-static const char *text_at(const struct yaml_node *mapping, const char *key)
-{
-    const struct yaml_node *node = yaml_find(mapping, key);
-    return node != NULL && node->kind == YAML_SCALAR && node->text[0] != '\0' ? node->text : NULL;
-}
-
 static bool is_within(const char *path, const char *directory)
 {
     const size_t length = strlen(directory);
@@ -147,7 +142,7 @@ static const char *source_of(const struct reader *reader, const char *path)
 /* The content of a file that the deployment gives to the container. NULL: it is unknown. */
 static const char *file_text(const struct reader *reader, const char *path)
 {
-    const char *text = text_at(yaml_find(reader->options, "files"), path);
+    const char *text = yaml_find_text(yaml_find(reader->options, "files"), path);
     const char *source = source_of(reader, path);
     struct stat status;
     if (text != NULL || source == NULL || strchr("./", source[0]) == NULL ||
@@ -172,10 +167,11 @@ static const char *variable(const struct reader *reader, const char *names)
     const struct yaml_node *environment = yaml_find(reader->options, "environment");
     for (; *names != '\0'; names += strcspn(names, " "), names += strspn(names, " ")) {
         const char *name = arena_strndup(reader->arena, names, strcspn(names, " "));
-        const char *path = text_at(environment, arena_printf(reader->arena, "%s_FILE", name));
+        const char *path =
+            yaml_find_text(environment, arena_printf(reader->arena, "%s_FILE", name));
         const char *text = path != NULL ? file_text(reader, path) : NULL;
-        if (text_at(environment, name) != NULL) {
-            return text_at(environment, name);
+        if (yaml_find_text(environment, name) != NULL) {
+            return yaml_find_text(environment, name);
         }
         if (text != NULL) {
             return arena_strndup(reader->arena, text, strcspn(text, "\n"));
@@ -215,13 +211,13 @@ static const char *either(const char *first, const char *second)
 
 static bool is_from_bitnami(const struct reader *reader)
 {
-    return strstr(either(text_at(reader->options, "image"), ""), "bitnami") != NULL;
+    return strstr(either(yaml_find_text(reader->options, "image"), ""), "bitnami") != NULL;
 }
 
 /* The official image starts in /data. */
 static const char *redis_path(const struct reader *reader, const char *path)
 {
-    const char *directory = either(text_at(reader->options, "workingDirectory"), "/data");
+    const char *directory = either(yaml_find_text(reader->options, "workingDirectory"), "/data");
     path += text_glob("./*", path) ? strlen("./") : 0;
     return path[0] == '/' ? path
                           : arena_printf(reader->arena, "%s/%s",
@@ -432,7 +428,7 @@ static bool checks_itself(const struct reader *reader, const char *client)
 /* A server's image also runs clients and jobs, which have another command. */
 static bool runs_server(const struct reader *reader, const struct server *server)
 {
-    const char *image = either(text_at(reader->options, "image"), "");
+    const char *image = either(yaml_find_text(reader->options, "image"), "");
     image = base_name(arena_strndup(reader->arena, image, strcspn(image, "@")));
     image = arena_strndup(reader->arena, image, strcspn(image, ":"));
     const bool has_image = is_listed(reader, server->images, image);
@@ -491,7 +487,8 @@ bool store_has_writable_mount(const struct yaml_node *group)
 struct store store_of(const struct yaml_node *group, struct arena *arena)
 {
     const struct reader reader = reader_of(group, arena);
-    bool is_sentinel = text_glob("*-sentinel*", either(text_at(reader.options, "image"), ""));
+    bool is_sentinel =
+        text_glob("*-sentinel*", either(yaml_find_text(reader.options, "image"), ""));
     for (const char **word = reader.words; *word != NULL; word++) {
         is_sentinel |= text_glob("*-sentinel", *word);
     }

@@ -5,6 +5,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/host_view.h"
 #include "sim/base/outfile.h"
+#include "sim/input/yaml_text.h"
 #include "sim/spec/program.h"
 #include "sim/spec/program_cost.h"
 
@@ -28,12 +29,6 @@ bool cpu_costs_is_calibration(void)
     return is_calibration;
 }
 
-static const char *text_at(const struct yaml_node *mapping, const char *key)
-{
-    const struct yaml_node *node = yaml_find(mapping, key);
-    return node != NULL && node->kind == YAML_SCALAR ? node->text : "";
-}
-
 static const char *join(const char *folder, const char *path, struct arena *arena)
 {
     if (path[0] == '/' || strcmp(folder, ".") == 0) {
@@ -44,7 +39,7 @@ static const char *join(const char *folder, const char *path, struct arena *aren
 
 const char *cpu_costs_path(const struct yaml_node *tree, const char *folder, struct arena *arena)
 {
-    const char *path = text_at(yaml_find(tree, "system"), CPU_COSTS_KEY);
+    const char *path = yaml_text_at(yaml_find(tree, "system"), CPU_COSTS_KEY);
     return *path == '\0' ? NULL : join(folder, path, arena);
 }
 
@@ -102,10 +97,11 @@ const struct cpu_costs_group *cpu_costs_groups(const struct yaml_node *tree, con
     for (uint32_t i = 0; i < total; i++) {
         const struct yaml_node *node = list == NULL ? system : list->items[i];
         const struct yaml_node *options = yaml_find(node, "options");
-        if (spec_is_process_model(text_at(node, "model")) && options != NULL &&
-            options->kind == YAML_MAPPING && strcmp(text_at(options, "protocol"), "client") != 0) {
+        if (spec_is_process_model(yaml_text_at(node, "model")) && options != NULL &&
+            options->kind == YAML_MAPPING &&
+            strcmp(yaml_text_at(options, "protocol"), "client") != 0) {
             groups[(*count)++] =
-                (struct cpu_costs_group){.name = list == NULL ? "main" : text_at(node, "name"),
+                (struct cpu_costs_group){.name = list == NULL ? "main" : yaml_text_at(node, "name"),
                                          .fingerprint = fingerprint(options, folder, arena),
                                          .index = i,
                                          .node = node};
@@ -147,7 +143,7 @@ const struct yaml_node *cpu_costs_load(const char *path, struct arena *arena, st
 static void check_group(const struct cpu_costs_group *group, const struct yaml_node *entry,
                         const struct yaml_node *name, struct arena *arena, struct diag *diag)
 {
-    const char *measured = text_at(entry, CPU_COSTS_PROGRAM);
+    const char *measured = yaml_text_at(entry, CPU_COSTS_PROGRAM);
     const char *problem = NULL;
     bool has_costs = entry != NULL;
     for (int cost = 0; cost < COST_COUNT; cost++) {

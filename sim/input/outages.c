@@ -6,6 +6,7 @@
 #include "sim/base/order.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
+#include "sim/input/yaml_text.h"
 
 #include <string.h>
 
@@ -40,15 +41,9 @@ static const struct kind {
 /* ------------------------------------------------------------------------------ reading the tree
  */
 
-static const char *text_at(const struct yaml_node *mapping, const char *key)
-{
-    const struct yaml_node *node = yaml_find(mapping, key);
-    return node != NULL && node->kind == YAML_SCALAR ? node->text : "";
-}
-
 static const char *option_of(const struct yaml_node *group, const char *key)
 {
-    return text_at(yaml_find(group, "options"), key);
+    return yaml_text_at(yaml_find(group, "options"), key);
 }
 
 /* The value of a key of `mapping`, or the schema's default. */
@@ -57,7 +52,7 @@ static int64_t number_at(const struct schema_object *object, const struct yaml_n
 {
     const struct schema_key *key = schema_key_of(object, name);
     int64_t number = 0;
-    if (!schema_read(key, text_at(mapping, name), &number, NULL) &&
+    if (!schema_read(key, yaml_text_at(mapping, name), &number, NULL) &&
         (key->initial == NULL || !schema_read(key, key->initial, &number, NULL))) {
         return 0;
     }
@@ -93,19 +88,20 @@ static bool is_service(const struct yaml_node *group)
     const char *one_shot = option_of(group, "oneShot");
     return strcasecmp(one_shot, "true") != 0 && strcasecmp(one_shot, "setup") != 0 &&
            strcmp(option_of(group, "protocol"), "client") != 0 &&
-           strcmp(text_at(group, "nodes"), "0") != 0 && *text_at(group, "name") != '\0';
+           strcmp(yaml_text_at(group, "nodes"), "0") != 0 && *yaml_text_at(group, "name") != '\0';
 }
 
 static const char *cluster_or_name(const struct yaml_node *group)
 {
     const struct yaml_node *cluster = yaml_find(group, "cluster");
     const bool has_cluster = cluster != NULL && cluster->kind == YAML_SCALAR;
-    return has_cluster && !yaml_is_null(cluster) ? cluster->text : text_at(group, "name");
+    return has_cluster && !yaml_is_null(cluster) ? cluster->text : yaml_text_at(group, "name");
 }
 
 static bool is_named(const struct yaml_node *group, const char *name)
 {
-    return strcmp(text_at(group, "name"), name) == 0 || strcmp(cluster_or_name(group), name) == 0;
+    return strcmp(yaml_text_at(group, "name"), name) == 0 ||
+           strcmp(cluster_or_name(group), name) == 0;
 }
 
 /* True if the load writes values that may end up on the group's disks. The writes of an HTTP
@@ -113,13 +109,13 @@ static bool is_named(const struct yaml_node *group, const char *name)
 static bool may_write_to(const struct yaml_node *load, const struct yaml_node *groups,
                          const struct yaml_node *group)
 {
-    const char *name = text_at(load, "target");
+    const char *name = yaml_text_at(load, "target");
     const struct yaml_node *target = groups->items[0];
     for (uint32_t i = groups->count; i > 0; i--) {
         target = is_named(groups->items[i - 1], name) ? groups->items[i - 1] : target;
     }
     const char *protocol = option_of(target, "protocol");
-    if (strcmp(text_at(yaml_find(load, "workload"), "readProportion"), "100%") == 0) {
+    if (strcmp(yaml_text_at(yaml_find(load, "workload"), "readProportion"), "100%") == 0) {
         return false;
     }
     if (strcmp(protocol, "http") != 0) {
@@ -128,7 +124,7 @@ static bool may_write_to(const struct yaml_node *load, const struct yaml_node *g
     const struct yaml_node *requests = yaml_find(load, "requests");
     bool writes = false;
     for (uint32_t i = 0; requests != NULL && i < requests->count; i++) {
-        writes |= strcmp(text_at(requests->items[i], "operation"), "write") == 0;
+        writes |= strcmp(yaml_text_at(requests->items[i], "operation"), "write") == 0;
     }
     return writes;
 }
@@ -173,7 +169,7 @@ static void add_word(struct vec *cases, const struct yaml_node *tree, enum spec_
                                             (strcmp(word, "stores") == 0 && is_store(tree, group)));
         const bool can_apply =
             is_name || kind != OUTAGE_RECREATE || *option_of(group, "image") != '\0';
-        const char *service = !kinds[kind].hits_all ? text_at(group, "name")
+        const char *service = !kinds[kind].hits_all ? yaml_text_at(group, "name")
                               : is_name             ? word
                                                     : cluster_or_name(group);
         if (is_meant && can_apply) {
@@ -243,7 +239,7 @@ struct outage_cases outages_cases(const struct yaml_node *tree, struct arena *ar
 const struct spec_outage *outages_case(const struct yaml_node *tree, struct arena *arena)
 {
     const struct outage_cases cases = outages_cases(tree, arena);
-    const char *name = text_at(yaml_find(tree, "outages"), "case");
+    const char *name = yaml_text_at(yaml_find(tree, "outages"), "case");
     for (uint32_t i = 0; i < cases.count; i++) {
         if (*name == '\0' || strcmp(cases.items[i].name, name) == 0) {
             return &cases.items[i];
@@ -315,9 +311,9 @@ static bool is_set_up_job(const struct yaml_node *groups, const struct yaml_node
     bool is_found = strcasecmp(option_of(group, "oneShot"), "setup") == 0;
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct yaml_node *after = yaml_find(yaml_find(groups->items[i], "options"), "after");
-        is_found |= strcasecmp(text_at(after, text_at(group, "name")), "completed") == 0;
+        is_found |= strcasecmp(yaml_text_at(after, yaml_text_at(group, "name")), "completed") == 0;
     }
-    return is_found && strcmp(text_at(group, "nodes"), "0") != 0;
+    return is_found && strcmp(yaml_text_at(group, "nodes"), "0") != 0;
 }
 
 /* The groups that the fault of a case selects. */
@@ -333,7 +329,7 @@ static const struct yaml_node *victims_of(const struct yaml_node *tree,
         const struct yaml_node *group = groups->items[i];
         if (outage->service != NULL ? is_named(group, outage->service)
                                     : is_service(group) || is_set_up_job(groups, group)) {
-            names[count++] = yaml_scalar_new(arena, place, text_at(group, "name"));
+            names[count++] = yaml_scalar_new(arena, place, yaml_text_at(group, "name"));
         }
     }
     return yaml_sequence_new(arena, place, names, count);
@@ -427,7 +423,7 @@ static const struct yaml_node *with_fresh_disks(const struct yaml_node *tree, st
             groups = yaml_with_item(arena, groups, i, with(arena, group, "options", options));
         }
     }
-    if (*text_at(system, "settle") != '\0' &&
+    if (*yaml_text_at(system, "settle") != '\0' &&
         number_at(schema_key_of(schema_root(), "system")->object, system, "settle") >
             FRESH_SETTLE_NS) {
         system = with(arena, system, "settle",

@@ -145,8 +145,7 @@ static struct shm_span find_frames(const struct shm_functions *list)
                               : (struct shm_span){0};
 }
 
-/* Compilers write relative addresses of 32 bits. The caller rejects the results of other formats.
- */
+/* Compilers write relative addresses of 32 bits. The caller rejects what other formats give. */
 static bool next_frame(struct shm_functions *list, struct shm_function *function)
 {
     while (read32(list->frames, 0) != 0) {

@@ -29,7 +29,7 @@ struct reader {
     bool has_symbol_table;
 };
 
-/* Functions with equal keys are one. Returns its index. */
+/* Merges the functions that have the same key, and returns the index in the list. */
 static uint32_t add(struct reader *reader, uint64_t key, struct coverage_function function)
 {
     struct vec *list = &reader->functions->list;
@@ -98,7 +98,8 @@ static uint64_t key_of_name(const char *name)
     return hash_bytes(word, strcspn(word, "[0123456789"));
 }
 
-/* That word and the first own line identify a function, also in the copies of a closure. */
+/* A function is identified by key_of_name and by its first line that is not inlined. The copies of
+ * a closure thus count as one. */
 static void read_go_function(struct reader *reader, const struct go_function *go, bool is_hit)
 {
     struct go_lines lines = go->lines;
@@ -246,15 +247,6 @@ static void read_dwarf(struct reader *reader)
 
 /* -------------------------------------------------------------------------------------- symbols */
 
-/* Bytes outside the file read as 0. */
-static void read_at(const struct coverage_input *input, uint64_t offset, void *out, size_t size)
-{
-    memset(out, 0, size);
-    if (offset <= input->code_size && size <= input->code_size - offset) {
-        memcpy(out, input->code + offset, size);
-    }
-}
-
 /* The compiler links these in for the start, for gcov and for sanitizers. */
 static bool is_runtime_symbol(const char *symbol)
 {
@@ -291,26 +283,26 @@ static void read_symbol(struct reader *reader, const char *symbol, uint64_t addr
 
 static void read_symbols(struct reader *reader)
 {
-    const struct coverage_input *input = reader->input;
+    const struct file_bytes file = {reader->input->code, reader->input->code_size};
     Elf64_Ehdr header;
-    read_at(input, 0, &header, sizeof(header));
+    file_bytes_read(file, 0, &header, sizeof(header));
     for (uint32_t i = 0; i < header.e_shnum; i++) {
         Elf64_Shdr table;
         Elf64_Shdr names;
-        read_at(input, header.e_shoff + i * sizeof(table), &table, sizeof(table));
-        read_at(input, header.e_shoff + table.sh_link * sizeof(names), &names, sizeof(names));
+        file_bytes_read(file, header.e_shoff + i * sizeof(table), &table, sizeof(table));
+        file_bytes_read(file, header.e_shoff + table.sh_link * sizeof(names), &names,
+                        sizeof(names));
         if ((table.sh_type != SHT_SYMTAB && table.sh_type != SHT_DYNSYM) ||
-            table.sh_size > input->code_size) {
+            table.sh_size > file.size) {
             continue;
         }
         reader->has_symbol_table |= table.sh_type == SHT_SYMTAB;
         for (uint64_t at = 0; at < table.sh_size; at += sizeof(Elf64_Sym)) {
             Elf64_Sym symbol;
-            read_at(input, table.sh_offset + at, &symbol, sizeof(symbol));
-            const uint64_t name = names.sh_offset + symbol.st_name;
-            if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && name < input->code_size &&
-                memchr(input->code + name, '\0', input->code_size - name) != NULL) {
-                read_symbol(reader, input->code + name, symbol.st_value);
+            file_bytes_read(file, table.sh_offset + at, &symbol, sizeof(symbol));
+            const char *name = file_bytes_text(file, names.sh_offset + symbol.st_name);
+            if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && name[0] != '\0') {
+                read_symbol(reader, name, symbol.st_value);
             }
         }
     }

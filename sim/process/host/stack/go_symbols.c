@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The structs follow pcHeader, functab and _func in Go's package runtime. */
+ * The structs follow pcHeader, functab and _func in Go's package runtime. shm_functions.c lists the
+ * functions of a loaded image too, which has no sections, but it must search for the table. */
 #include "sim/process/host/stack/go_symbols.h"
 
 #include <elf.h>
@@ -36,41 +37,25 @@ struct function {
     uint32_t unit;
 };
 
-/* Bytes outside the range read as 0. */
-static void read_at(struct go_bytes bytes, uint64_t offset, void *out, size_t size)
-{
-    memset(out, 0, size);
-    if (offset <= bytes.size && size <= bytes.size - offset) {
-        memcpy(out, bytes.data + offset, size);
-    }
-}
-
-static uint32_t word_at(struct go_bytes bytes, uint64_t offset)
+static uint32_t word_at(struct file_bytes bytes, uint64_t offset)
 {
     uint32_t word = 0;
-    read_at(bytes, offset, &word, sizeof(word));
+    file_bytes_read(bytes, offset, &word, sizeof(word));
     return word;
 }
 
-static const char *text_at(struct go_bytes bytes, uint64_t offset)
-{
-    return offset < bytes.size && memchr(bytes.data + offset, '\0', bytes.size - offset) != NULL
-               ? bytes.data + offset
-               : "";
-}
-
-/* A zeroed header if there is none. The name of a section may have a prefix, such as .data.rel.ro.
- */
-static Elf64_Shdr find_section(struct go_bytes file, const char *suffix)
+/* Returns a zeroed header if there is none. A name may have a prefix, such as .data.rel.ro. */
+static Elf64_Shdr find_section(struct file_bytes file, const char *suffix)
 {
     Elf64_Ehdr header;
     Elf64_Shdr names;
     Elf64_Shdr section;
-    read_at(file, 0, &header, sizeof(header));
-    read_at(file, header.e_shoff + header.e_shstrndx * sizeof(names), &names, sizeof(names));
+    file_bytes_read(file, 0, &header, sizeof(header));
+    file_bytes_read(file, header.e_shoff + header.e_shstrndx * sizeof(names), &names,
+                    sizeof(names));
     for (uint32_t i = 0; i < header.e_shnum; i++) {
-        read_at(file, header.e_shoff + i * sizeof(section), &section, sizeof(section));
-        const char *name = text_at(file, names.sh_offset + section.sh_name);
+        file_bytes_read(file, header.e_shoff + i * sizeof(section), &section, sizeof(section));
+        const char *name = file_bytes_text(file, names.sh_offset + section.sh_name);
         if (strlen(name) >= strlen(suffix) &&
             strcmp(name + strlen(name) - strlen(suffix), suffix) == 0 &&
             section.sh_offset <= file.size && section.sh_size <= file.size - section.sh_offset) {
@@ -80,12 +65,12 @@ static Elf64_Shdr find_section(struct go_bytes file, const char *suffix)
     return (Elf64_Shdr){0};
 }
 
-static uint32_t read_varint(struct go_bytes bytes, uint64_t *offset)
+static uint32_t read_varint(struct file_bytes bytes, uint64_t *offset)
 {
     uint32_t value = 0;
     uint8_t byte = 0x80;
     for (uint32_t shift = 0; shift < 32 && (byte & 0x80) != 0; shift += 7) {
-        read_at(bytes, (*offset)++, &byte, 1);
+        file_bytes_read(bytes, (*offset)++, &byte, 1);
         value |= (uint32_t)(byte & 0x7f) << shift;
     }
     return value;
@@ -110,18 +95,18 @@ static uint32_t advance(const struct go_table *table, struct go_values *values, 
     return values->at != 0 ? values->value : UINT32_MAX;
 }
 
-static struct header header_of(struct go_bytes bytes)
+static struct header header_of(struct file_bytes bytes)
 {
     struct header header;
-    read_at(bytes, 0, &header, sizeof(header));
+    file_bytes_read(bytes, 0, &header, sizeof(header));
     return header;
 }
 
 struct go_table go_symbols_table(const char *data, size_t size)
 {
-    const struct go_bytes file = {data, size};
+    const struct file_bytes file = {data, size};
     const Elf64_Shdr section = find_section(file, ".gopclntab");
-    const struct go_bytes bytes = {data + section.sh_offset, section.sh_size};
+    const struct file_bytes bytes = {data + section.sh_offset, section.sh_size};
     const struct header header = header_of(bytes);
     const bool is_valid = (header.magic == MAGIC_1_18 || header.magic == MAGIC_1_20) &&
                           header.function_count <= bytes.size;
@@ -141,9 +126,9 @@ bool go_symbols_function(const struct go_table *table, uint64_t index, struct go
     const uint64_t kind = at + sizeof(struct function) + (header.magic == MAGIC_1_20 ? 4 : 0);
     const uint64_t inlining = kind + sizeof(uint32_t) * (1 + LIST_INLINING);
     struct function own;
-    read_at(table->bytes, at, &own, sizeof(own));
+    file_bytes_read(table->bytes, at, &own, sizeof(own));
     *function = (struct go_function){
-        .name = text_at(table->bytes, header.names + own.name),
+        .name = file_bytes_text(table->bytes, header.names + own.name),
         .address = table->text + own.entry,
         .is_special = (word_at(table->bytes, kind) & 0xff) != 0,
         .lines = {.table = table,
@@ -164,7 +149,7 @@ static bool find_line(struct go_lines *lines, uint64_t offset, struct go_line *l
     const uint32_t number = advance(table, &lines->numbers, offset);
     const uint32_t name = word_at(table->bytes, header.units + 4 * (lines->unit + index));
     const bool has_line = index != UINT32_MAX && number != UINT32_MAX;
-    *line = (struct go_line){has_line ? text_at(table->bytes, header.files + name) : "",
+    *line = (struct go_line){has_line ? file_bytes_text(table->bytes, header.files + name) : "",
                              has_line ? number : 0,
                              advance(table, &lines->inlining, offset) != UINT32_MAX};
     return has_line;

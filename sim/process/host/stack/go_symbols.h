@@ -5,6 +5,8 @@
 #ifndef SQUALL_PROCESS_GO_SYMBOLS_H
 #define SQUALL_PROCESS_GO_SYMBOLS_H
 
+#include "sim/process/host/stack/file_bytes.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -23,13 +25,8 @@ bool go_symbols_find(const char *data, size_t size, uint64_t address, struct go_
 /* ------------------------------------------------------------------------------- the whole table
  */
 
-struct go_bytes {
-    const char *data;
-    uint64_t size;
-};
-
 struct go_table {
-    struct go_bytes bytes;
+    struct file_bytes bytes;
     uint64_t text;  /* the address of the first function */
     uint64_t count; /* of functions; 0: the file has no such table */
     uint8_t quantum;

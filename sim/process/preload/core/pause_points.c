@@ -17,8 +17,8 @@
 #define ANY_SHARED        UINT64_MAX
 
 static uint64_t divisor; /* of the selected bytes */
-static const struct shm_code
-    *bare_program; /* it has few known functions, and is not reported yet */
+/* An executable with few known functions, which is not reported yet. */
+static const struct shm_code *bare_program;
 
 /* A pause in the caller of these libraries does as much, and has fewer places to choose from. Most
  * of them also select their code by the host's CPU. */
