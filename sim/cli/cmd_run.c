@@ -410,7 +410,9 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
     const struct pool_options pool = {.plan = ended->plan,
                                       .sets = shared_options.sets,
                                       .set_count = shared_options.set_count,
-                                      .jobs = shared_options.jobs, .on_idle = show_progress, .context = &progress};
+                                      .jobs = shared_options.jobs,
+                                      .on_idle = show_progress,
+                                      .context = &progress};
     if (ended->campaign->is_interrupted || ended->campaign->is_late ||
         arguments->windows == JUDGE_WINDOWS_NONE) {
         return true;
@@ -418,7 +420,7 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
     progress_init(&progress, 0, arguments->is_quiet);
     progress.activity = "repeating the first failures to explain them";
     const bool is_stored = results_commit(ended->results, err) &&
-           failure_trace_store(ended->results, &pool, outcome, err);
+                           failure_trace_store(ended->results, &pool, outcome, err);
     progress_end(&progress);
     return is_stored && outcome_load_stories(outcome, ended->results, err);
 }

@@ -186,7 +186,8 @@ static void list_errors(void)
     for (uint32_t i = 0; i < SQ_STATUS_COUNT; i++) {
         printf("%s\n", status_failure_name(i));
     }
-    printf("%s\n%s\n", status_failure_name(STATUS_WRONG_CONTENT), status_failure_name(STATUS_CHANGED_CONTENT));
+    printf("%s\n", status_failure_name(STATUS_WRONG_CONTENT));
+    printf("%s\n", status_failure_name(STATUS_CHANGED_CONTENT));
 }
 
 static void list_pages(void)

@@ -12,7 +12,6 @@
 #include "sim/process/protocol/http_content.h"
 #include "sim/process/protocol/http_errors.h"
 #include "sim/spec/http.h"
-#include "sim/spec/status.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -210,11 +209,13 @@ static uint32_t code_of_wrong_content(const struct slot *slot)
 static void note_response(const struct slot *slot, const char *failed, const char *body)
 {
     struct sq_env *env = slot->process->env;
-    const struct sq_operation wrong = {.result = code_of_wrong_content(slot)};
     char number[16];
     char text[HTTP_CONTENT_TEXT_SIZE];
     (void)snprintf(number, sizeof(number), "%" PRIu32, slot->call.status);
-    const char *status = failed != NULL ? status_failure_name(status_failure_of(&wrong)) : number;
+    const char *status = failed == NULL ? number
+                         : code_of_wrong_content(slot) == SPEC_HTTP_WRONG_CONTENT
+                             ? "wrong-content"
+                             : "changed-content";
     if (!program_note_response(env, &slot->wire, status, NULL)) {
         http_content_describe(&slot->content, &slot->call, body, failed, text);
         (void)program_note_response(env, &slot->wire, status, text);
