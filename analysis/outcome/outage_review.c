@@ -324,12 +324,20 @@ enum outage_impact outage_service_impact(const struct outage_service *service, u
     return killed > cut_off ? killed : cut_off;
 }
 
-static enum outage_role role_of(const struct outage_service *service, bool is_called)
+/* A store's client tries the other members. If some of its requests still fail, no replica has the
+ * member's data. */
+static enum outage_role role_of(const struct outage_service *service, const struct spec_parts *at,
+                                bool is_called)
 {
     enum outage_impact worst = IMPACT_NO_REQUEST;
+    bool is_shard = false;
     for (uint32_t i = 0; i < outage_service_loads(service); i++) {
         const enum outage_impact impact = outage_service_impact(service, i);
+        const struct spec_load *load = &at->spec->loads[i];
         worst = impact > worst ? impact : worst;
+        is_shard |= impact == IMPACT_PARTIAL && at->part->count == 1 && load->requests == NULL &&
+                    load->client.target_group == at->group &&
+                    load->client.route == SPEC_ROUTE_LEADER;
     }
     const bool has_replicas = service->replicas > 1;
     switch (worst) {
@@ -341,7 +349,7 @@ static enum outage_role role_of(const struct outage_service *service, bool is_ca
     case IMPACT_FAILOVER:
         return has_replicas ? ROLE_REDUNDANT : ROLE_TOLERATED;
     case IMPACT_PARTIAL:
-        return has_replicas ? ROLE_DEGRADED : ROLE_SINGLE_POINT;
+        return has_replicas && !is_shard ? ROLE_DEGRADED : ROLE_SINGLE_POINT;
     case IMPACT_DOWN:
         return ROLE_SINGLE_POINT;
     }
@@ -360,6 +368,12 @@ static bool has_unhealthy_load(const struct outage_case *outage, uint32_t group)
     return is_found;
 }
 
+static bool calls_others(const struct outage_case *outage, uint32_t group)
+{
+    const size_t count = outage->spec->group_count;
+    return memchr(&outage->calls[group * count], true, count) != NULL;
+}
+
 /* A passing check says something about a service only if the checked writes can reach it. They may
  * pass through other services if the test treats this one as a store. */
 static void conclude_service(struct outage_service *service, const struct spec_parts *at)
@@ -367,12 +381,14 @@ static void conclude_service(struct outage_service *service, const struct spec_p
     bool is_called = false;
     bool is_written = false;
     bool is_store = false;
+    bool is_caller = false;
     bool has_recovered = true;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
         const struct outage_case *outage = service->cases[kind];
         if (outage != NULL) {
             service->was_unhealthy |= has_unhealthy_load(outage, at->group);
             is_called = is_called || outage->is_called[at->group];
+            is_caller = is_caller || calls_others(outage, at->group);
             is_written = is_written || outage->is_written[at->group];
             has_recovered &=
                 outage->slowest == NULL || outage->slowest->worst.recovery < RECOVERY_LATE;
@@ -380,8 +396,8 @@ static void conclude_service(struct outage_service *service, const struct spec_p
             service->data = outage->data > service->data ? outage->data : service->data;
         }
     }
-    service->role = role_of(service, is_called);
-    if (!is_called && !has_recovered && service->role >= ROLE_DEGRADED) {
+    service->role = role_of(service, at, is_called);
+    if (!is_called && !is_caller && !has_recovered && service->role >= ROLE_DEGRADED) {
         service->role = ROLE_UNKNOWN; /* the requests may have begun to fail for another reason */
     }
     if (service->was_unhealthy) {
@@ -409,7 +425,9 @@ static struct outage_service service_of(const struct outage_review *review,
         if (name != NULL && !outage->is_of_job && strcmp(outage->setting, setting) == 0 &&
             (strcmp(name, at->part->name) == 0 || strcmp(name, group->name) == 0)) {
             ASSERT(outage->kind < OUTAGE_FRESH);
-            service.cases[outage->kind] = outage;
+            if (service.cases[outage->kind] == NULL || strcmp(name, at->part->name) == 0) {
+                service.cases[outage->kind] = outage; /* a member's own case says more */
+            }
         }
     }
     return service;

@@ -6,6 +6,7 @@
 #include "sim/base/units.h"
 #include "sim/input/language.h"
 #include "sim/input/outages.h"
+#include "sim/spec/cluster.h"
 
 #include <string.h>
 
@@ -35,7 +36,7 @@ static const struct schema_key outages_keys[] = {
      .type = SCHEMA_TEXT,
      .initial = "stores",
      .description = "Services or clusters whose containers are all replaced, as by 'docker compose "
-                    "up --force-recreate'",
+                    "up --force-recreate --no-deps SERVICE'",
      .example = "[stores, api]"},
     {.name = "freshPowerLoss",
      .type = SCHEMA_BOOLEAN,
@@ -78,7 +79,8 @@ static void check_services(struct build *build, struct view view, const char *ke
     for (uint32_t i = 0; i < view_count(view, key); i++) {
         const char *name = view_item_text(view, key, i);
         if (strcmp(name, "all") != 0 && strcmp(name, "stores") != 0 &&
-            build_named_groups(build, name).count == 0) {
+            build_named_groups(build, name).count == 0 &&
+            spec_find_part(build->spec, name) == NULL) {
             build_complain(build, view, key, build_unknown_group_kind(build, name), "%s",
                            build_unknown_group(build, name));
         }
