@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SENTINEL_PORT      26379
 #define REDIRECTS_MAX      3
 #define HEALTH_INTERVAL_NS (30 * NS_PER_S) /* Docker's default */
 #define HTTP_NOT_FOUND     404
@@ -141,7 +142,8 @@ static const char *why_no_load(const struct deployment *deployment, const struct
     if (store->primary != NULL && (store->kind != STORE_REDIS || !has_sentinel(deployment))) {
         return "it is a replica";
     }
-    if (store->members == NULL && !matches(yaml_find_text(service->group, "nodes"), "1")) {
+    if (store->members == NULL && store->primary == NULL &&
+        !matches(yaml_find_text(service->group, "nodes"), "1")) {
         return "its replicas do not share their data";
     }
     const struct service *primary = service; /* whose load a replica shares */
@@ -450,6 +452,7 @@ void deployment_publish(struct deployment *deployment, const char *name, uint16_
         if (matches(service->name, name)) {
             service->is_public = true;
             service->is_published = true;
+            service->store.is_sentinel |= port == SENTINEL_PORT;
             add_port(service, port);
             (void)find_store(deployment, service, port);
         }

@@ -68,6 +68,19 @@ static void put_protocol(const struct deployment *deployment, const struct servi
     put_text(deployment, outline_at(options, "credentials"), "database", store->database);
 }
 
+/* True if the members of the service's cluster differ in their ports or passwords. */
+static bool has_unequal_members(const struct deployment *deployment, const struct service *service)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < deployment->service_count && service->cluster != NULL; i++) {
+        const struct service *other = &deployment->services[i];
+        is_found |= is_same(other->cluster, service->cluster) &&
+                    (other->store.port != service->store.port ||
+                     !is_same(other->store.password, service->store.password));
+    }
+    return is_found && service->store.protocol != NULL && service->no_load == NULL;
+}
+
 static void put_system(const struct deployment *deployment, struct outline *scenario)
 {
     struct outline *system = outline_at(scenario, "system");
@@ -92,7 +105,13 @@ static void put_system(const struct deployment *deployment, struct outline *scen
             outline_put(outline_at(group_of(deployment, scenario, service->name), "options"),
                         "oneShot", "setup", "it completed in a run without faults");
         }
-        if (deployment_leads_load(deployment, service)) {
+        if (has_unequal_members(deployment, service)) {
+            struct service member = *service; /* a cluster's first member may share its name */
+            member.store.port =
+                member.store.port != 0 ? member.store.port : member.store.default_port;
+            put_protocol(deployment, &member,
+                         outline_at(group_of(deployment, scenario, service->name), "options"));
+        } else if (deployment_leads_load(deployment, service)) {
             put_protocol(deployment, service,
                          outline_at(group_of(deployment, scenario, target_of(service)), "options"));
         }
@@ -347,6 +366,12 @@ static void put_outages(const struct deployment *deployment, struct outline *sce
     for (uint32_t i = 0; i < deployment->service_count; i++) {
         const struct service *service = &deployment->services[i];
         const char *name = quoted(deployment, target_of(service));
+        if (service->has_data_outside_volumes && service->store.members != NULL &&
+            !is_same(target_of(service), service->name)) {
+            /* It may be unable to rejoin peers that remember it. */
+            recreate = arena_printf(deployment->arena, "%s, %s", recreate,
+                                    quoted(deployment, service->name));
+        }
         if (service->is_job || (service->no_load == NULL && is_durable(service))) {
             continue;
         }
@@ -532,6 +557,9 @@ void deployment_write_gaps(const struct deployment *deployment, struct text *out
         for (uint32_t k = 1; has_more_ports && k < service->port_count; k++) {
             text_printf(&line, " No load on port %u.", service->ports[k]);
         }
+        text_add(&line, service->store.is_sentinel
+                            ? " squall's client finds the primary without asking Sentinel."
+                            : "");
         text_add(&line,
                  has_more_ports ? " A copy of this scenario with another 'port' tests it." : "");
         if (unchecked != NULL) {

@@ -377,7 +377,8 @@ const char **store_command(const struct yaml_node *group, struct arena *arena)
 
 static struct store read_store(const struct reader *reader, const struct server *server)
 {
-    struct store store = {.kind = server->kind, .protocol = server->protocol};
+    struct store store = {
+        .kind = server->kind, .protocol = server->protocol, .default_port = server->port};
     switch (server->kind) {
     case STORE_REDIS:
         read_redis(reader, &store);
@@ -499,6 +500,9 @@ struct store store_of(const struct yaml_node *group, struct arena *arena)
         if (runs_server(&reader, &servers[i])) {
             return read_store(&reader, &servers[i]);
         }
+    }
+    if (strstr(either(yaml_find_text(group, "name"), ""), "sentinel") != NULL) {
+        return (struct store){.is_sentinel = true}; /* a script starts it */
     }
     return (struct store){.kind = has_volume(&reader) ? STORE_OTHER : STORE_NONE};
 }

@@ -19,6 +19,7 @@ struct store {
     enum store_kind kind;
     const char *protocol;
     uint16_t port; /* 0: the protocol's default */
+    uint16_t default_port;
     const char *user;
     const char *password;
     const char *database;

@@ -60,6 +60,10 @@ for host in '-h db' -hdb '--host db' --host=db '-d postgres://u@db:5432/x'; do
     guess "{b: {image: postgres, command: backup, healthcheck: {test: 'pg_isready $host'}}}" '.load == null'
 done
 guess '{b: {image: postgres, command: start, healthcheck: {test: pg_isready --host=localhost}}}' "$durable"
+guess '{p: {image: redis, command: --appendonly yes}, r: {image: redis, command: --port 6380 --replicaof p 6379, scale: 2},
+    s: {image: redis, entrypoint: /start.sh, ports: [26379]}}' '.load | map(.target) == ["p-cluster"]' \
+    '.system.groups | map_values([.cluster, .options.port]) == {p: ["p-cluster", 6379], r: ["p-cluster", 6380]}'
+expect 0 -- squall check scenario.yaml --set 'outages.recreate=[r]'
 mkdir state && touch a.conf
 guess '{a: {image: a, volumes: ["./state:/d"]}, b: {image: a, volumes: ["data:/d"]}, c: {image: a, volumes: ["data:/d:ro", "./a.conf:/a"]}}
 volumes: {data: }' '.outages.powerLoss == ["stores", "a", "b"]'
