@@ -6,6 +6,7 @@
 
 #include "sim/base/hash.h"
 #include "sim/host/fs/fs.h"
+#include "sim/host/program/program_load.h"
 #include "sim/host/program/stacks.h"
 #include "sim/process/host/coverage/coverage.h"
 #include "sim/process/host/coverage/gcda.h"
@@ -180,9 +181,13 @@ void counter_files_on_open(struct process *process, const struct fs_call *call, 
 {
     struct sq_env *env = process->env;
     const char *path = call->other_path != NULL ? call->other_path : call->path;
-    if (process->shm->coverage.directory[0] == '\0' || path == NULL ||
-        (call->flags & O_ACCMODE) == O_RDONLY ||
+    if (path == NULL || (call->flags & O_ACCMODE) == O_RDONLY ||
         (!text_glob("*.gcda", path) && !text_glob("tmp.cov*", base_name(path)))) {
+        return;
+    }
+    if (process->shm->coverage.directory[0] == '\0') {
+        program_interfere(env, INTERFERENCE_UNKEPT_COVERAGE,
+                          "squall discarded the coverage files of the group");
         return;
     }
     struct counter_file *own = env->mem->alloc(env, sizeof(*own) + strlen(path) + 1);
