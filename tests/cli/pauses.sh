@@ -61,6 +61,7 @@ expect 3 visible-breakpoints -- squall replay pauses.yaml --allow-processes --se
 expect 0 -- run './victims, spin' "${calm[@]}"
 expect_outcome 0 "$interference == []" -- run './victims, backoff' --seed 1..3 --recheck 100%
 expect_outcome 3 "$interference == [\"fatal-refusal\"]" -- run './victims, watchdog' --seed 1
+expect 1 SIGSEGV -- run './victims, crash' --seed 1
 expect 3 cpu-limit 'victims\+0x' -- run './victims, spin' --seed 1 --set time.cpuLimit=500ms
 
 # ---------------------------------------------------------------------------------------------- the keys

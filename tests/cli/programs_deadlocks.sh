@@ -42,7 +42,7 @@ done
 shows 'thread 1002 in consume'
 expect_replay 3 '.stacks[0].kind == "hang"' -- squall replay waiting.yaml --allow-processes --set 'system.options.command=[./deadlocks, worker]'
 expect_outcome 3 "$doubted" -- with 'upgrade, client'
-for how in held forked 'parked, server' 'upgrade, server'; do
+for how in held forked 'parked, server' 'upgrade, server' 'parked, answers' 'upgrade, answers' 'warming, client'; do
     expect_outcome 0 "$warned" -- with "$how"
 done
 # A mutex that was handed over once is a semaphore, however long the next wait is.

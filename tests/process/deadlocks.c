@@ -2,8 +2,10 @@
  *
  * Threads that wait forever, with and without a deadlock. A third argument adds a thread that keeps
  * running, as in a server. With `client`, a connection also waits to be accepted.
+ * With `answers`, the program also answers on another one.
  *   deadlocks cycle|reversed|again|join|exited|upgrade|condition|timed|held [server|client]
- *   deadlocks worker|semaphore|burst|handoff|forked|parked|leaves|leaves-timed [server|client] */
+ *   deadlocks worker|semaphore|burst|handoff|forked|parked|leaves|leaves-timed|warming
+ * [server|client|answers] */
 #include <netinet/in.h>
 #include <pthread.h>
 #include <stdbool.h>
@@ -45,13 +47,6 @@ static void *backward(void *unused)
 static void *take_first(void *unused)
 {
     pthread_mutex_lock(&first);
-    return unused;
-}
-
-static void *serve(void *unused)
-{
-    while (usleep(100000) == 0) {
-    }
     return unused;
 }
 
@@ -101,7 +96,16 @@ static void release_for_others(void)
     }
 }
 
-static void neglect_connection(void)
+static int answered = -1;
+
+static void *serve(void *unused)
+{
+    while (usleep(100000) == 0 && (answered < 0 || write(answered, ".", 1) == 1)) {
+    }
+    return unused;
+}
+
+static void neglect_connection(bool answers)
 {
     const struct sockaddr_in address = {AF_INET, htons(8080), {htonl(INADDR_LOOPBACK)}, {0}};
     const int listener = socket(AF_INET, SOCK_STREAM, 0);
@@ -111,6 +115,11 @@ static void neglect_connection(void)
                 sizeof(address)) != 0) {
         _exit(2);
     }
+    if (answers) {
+        (void)connect(socket(AF_INET, SOCK_STREAM, 0), (const struct sockaddr *)&address,
+                      sizeof(address));
+        answered = accept(listener, NULL, NULL);
+    }
 }
 
 int main(int argc, char **argv)
@@ -119,14 +128,19 @@ int main(int argc, char **argv)
     if (argc > 2) {
         start(serve);
     }
-    if (argc > 2 && strcmp(argv[2], "client") == 0) {
-        neglect_connection();
+    if (argc > 2 && strcmp(argv[2], "server") != 0) {
+        neglect_connection(strcmp(argv[2], "answers") == 0);
     }
     release_for_others();
     if (is("leaves") || is("leaves-timed")) {
         start(forward);
         start(backward);
         return usleep(100000);
+    }
+    if (is("warming")) {
+        pthread_mutex_lock(&first);
+        start(take_first);
+        return (int)sleep(10);
     }
     if (is("worker")) {
         start(consume);

@@ -2,6 +2,7 @@
  *
  * Programs without a race that breakpoints or pauses can disturb. Usage: pause_victims MODE. */
 #include <pthread.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,7 +56,7 @@ static void take_spin_lock(long tries_max, bool backs_off)
     unsigned draw = 1;
     for (long tries = 0; __atomic_exchange_n(&is_locked, 1, __ATOMIC_SEQ_CST) != 0; tries++) {
         if (tries == tries_max) {
-            abort();
+            (void)raise(is("crash") ? SIGSEGV : SIGABRT);
         }
         draw = (draw * 69069) + 1;
         for (unsigned left = backs_off ? draw >> 24 : 0; left > 0; left--) {
@@ -74,8 +75,9 @@ static void *work(void *unused)
         usleep(1000);
         if (is("tables")) {
             read_tables();
-        } else if (is("spin") || is("backoff") || is("watchdog")) {
-            take_spin_lock(is("watchdog") ? 20000000 : 1000000000000, is("backoff"));
+        } else if (is("spin") || is("backoff") || is("watchdog") || is("crash")) {
+            take_spin_lock(is("watchdog") || is("crash") ? 200000000 : 1000000000000,
+                           is("backoff"));
         }
     }
     return unused;

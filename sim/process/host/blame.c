@@ -24,6 +24,7 @@ struct suspect {
     char path[SHM_NAME];  /* "": none */
     int error;
     bool is_probe;
+    bool is_timeout;
     int32_t pid;
     int32_t group;
     /* The latest refusal, and then the end of the latest process that it has caused. */
@@ -89,6 +90,7 @@ void blame_on_refusal(struct process *process, const struct blame_refusal *refus
     *suspect = (struct suspect){
         .error = refusal->error,
         .is_probe = refusal->is_probe,
+        .is_timeout = refusal->is_timeout,
         .pid = refusal->pid,
         .group = refusal->group,
         .calls = refusal->calls,
@@ -170,6 +172,11 @@ static bool is_outlived(const struct process *process, const struct suspect *sus
     return is_found;
 }
 
+static bool explains_status(const struct suspect *suspect, int status)
+{
+    return !suspect->is_timeout || !WIFSIGNALED(status) || WTERMSIG(status) == SIGABRT;
+}
+
 /* True if a process that ends now, after the node's `calls`, has only cleaned up. */
 static bool explains_end(const struct process *process, const struct suspect *suspect,
                          uint32_t calls)
@@ -190,7 +197,8 @@ void blame_on_end(struct process *process, const struct shm_record_ended *ended)
         if (suspect->pid != ended->pid) {
             continue;
         }
-        suspect->has_killed = ended->status != 0 && explains_end(process, suspect, ended->calls);
+        suspect->has_killed = ended->status != 0 && explains_status(suspect, ended->status) &&
+                              explains_end(process, suspect, ended->calls);
         if (suspect->has_killed) {
             suspect->calls = ended->calls;
             suspect->at = program_now(process->env);
@@ -231,6 +239,7 @@ const char *blame_exit(struct process *process)
     for (uint32_t i = 0; i < count_of(process); i++) {
         struct suspect *suspect = &process->blame->suspects[i];
         if ((suspect->pid == process->shm->main_pid || suspect->has_killed) &&
+            explains_status(suspect, process->end_status) &&
             explains_end(process, suspect, (uint32_t)process->shm->calls)) {
             best = better(best, suspect);
         }

@@ -16,6 +16,7 @@ struct blame_refusal {
     const char *path; /* by which the program's output would refer to it; NULL: by `error` */
     int error;
     bool is_probe; /* programs usually do without it, so it counts only if their output names it */
+    bool is_timeout; /* a program may give up after it, but it causes no fault such as SIGSEGV */
     int32_t pid;
     int32_t group;
     uint32_t calls; /* the low bits of shm.calls */

@@ -13,7 +13,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define OVERDUE_NS (20 * NS_PER_MS) /* Linux also preempts a thread for this long */
+#define OVERDUE_NS (100 * NS_PER_MS) /* a CPU quota can also stop a thread for this long */
 
 _Static_assert(SHM_CODE_NAME == SPEC_CODE_FILE_SIZE, "a place has the same name on both sides");
 _Static_assert(SHM_PAUSE_OTHERS == PAUSES_OTHERS, "the log keeps all threads of a record");
@@ -135,8 +135,8 @@ static bool has_overdue_thread(const struct shm *shm, int64_t cpu_ns)
 
 void stalls_watch(struct process *process, struct stalls_stretch *stretch, int64_t used_ns)
 {
-    static const char what[] = "to end a stall while a thread was spinning (set the stall's "
-                               "'pauses: false' or faultMix's 'skip: [races]')";
+    static const char what[] = "to end a stall during a long computation, which may be a spin lock "
+                               "(try it without stalls)";
     const struct shm *shm = process->shm;
     const uint32_t running = __atomic_load_n(&shm->running, __ATOMIC_SEQ_CST);
     if (shm->stalls.probability == 0 || running == 0) {
@@ -150,6 +150,7 @@ void stalls_watch(struct process *process, struct stalls_stretch *stretch, int64
         const struct shm_process *own = &shm->process[shm->thread[running - 1].process];
         blame_on_refusal(process, &(struct blame_refusal){.what = what,
                                                           .path = "spin",
+                                                          .is_timeout = true,
                                                           .pid = own->pid,
                                                           .group = own->group,
                                                           .calls = (uint32_t)stretch->calls});

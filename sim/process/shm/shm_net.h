@@ -230,7 +230,8 @@ struct shm_net {
     uint32_t ports_chosen; /* selects the next ephemeral port or automatic name */
     uint64_t inodes;
     uint64_t udp_binds;
-    bool serves_udp; /* a UDP socket has been bound to a port below the ephemeral range */
+    int64_t answered_ns; /* the latest write to an accepted TCP connection; 0: none */
+    bool serves_udp;     /* a UDP socket has been bound to a port below the ephemeral range */
     struct shm_fd fd;
     struct shm_socket socket[SHM_SOCKETS];
     struct shm_time_wait time_wait[SHM_PORTS];

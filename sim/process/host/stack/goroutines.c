@@ -9,6 +9,7 @@
 #include "sim/base/order.h"
 #include "sim/process/host/stack/go_symbols.h"
 #include "sim/process/host/stack/modules.h"
+#include "sim/process/host/stack/waits.h"
 #include "sim/process/shm/shm_boot.h"
 #include "sim/process/shm/shm_functions.h"
 
@@ -322,7 +323,8 @@ static void find_in_process(struct goroutines *found, struct process *process, u
         reader.table = go_symbols_table(reader.module->data, reader.module->size);
     }
     if (reader.module != NULL && function_at(&reader, preemption->handler + 1)[0] != '\0') {
-        read_goroutines(found, &reader, timeouts > 1, report->unserved > 0);
+        read_goroutines(found, &reader, timeouts > 1,
+                        waits_is_neglecting(process->shm, report, reader.now_ns));
     }
     modules_release(&modules);
     threads_close(&reader.threads);

@@ -4,6 +4,7 @@
  * glibc stores the owner there. A wrong guess could fail a run, so several fields must agree. */
 #include "sim/process/host/stack/waits.h"
 
+#include "sim/base/text.h"
 #include "sim/process/shm/shm_socket.h"
 
 #include <linux/futex.h>
@@ -274,12 +275,33 @@ static bool is_longest(const struct shm *shm, const struct stack_thread *thread,
            2 * thread->waited_ns > now_ns - shm->process[index].start_ns;
 }
 
+static bool has_answered(const struct shm *shm, int64_t within_ns, int64_t now_ns)
+{
+    return shm->net.answered_ns != 0 && now_ns - shm->net.answered_ns < within_ns;
+}
+
+bool waits_is_neglecting(const struct shm *shm, const struct stack_report *report, int64_t now_ns)
+{
+    return report->unserved > 0 && !has_answered(shm, SHM_STUCK_NS, now_ns);
+}
+
+/* True if the lock's owner has been sleeping or using one file during the whole wait. An owner that
+ * has forgotten to unlock goes on to other calls, or waits for a connection. */
+static bool has_busy_owner(const struct stack_thread *thread, const struct stack_report *report)
+{
+    const struct stack_thread *owner = blocker_of(thread, report->threads, report->thread_count);
+    return owner != NULL && owner->state == STACK_IN_CALL &&
+           owner->waited_ns >= thread->waited_ns &&
+           (owner->has_timeout || (owner->descriptor >= 0 && !text_glob("accept*", owner->call)));
+}
+
 static bool is_abandoned(const struct shm *shm, const struct stack_thread *thread,
                          const struct stack_report *report, int64_t now_ns)
 {
     return (shm->timer_ns == SHM_NEVER &&
             is_process_stuck(thread->pid, report->threads, report->thread_count)) ||
-           (!is_inherited(thread) && is_longest(shm, thread, now_ns) && report->unserved > 0);
+           (!is_inherited(thread) && is_longest(shm, thread, now_ns) &&
+            waits_is_neglecting(shm, report, now_ns));
 }
 
 void waits_find_deadlocks(const struct shm *shm, struct stack_report *report, int64_t now_ns)
@@ -311,7 +333,8 @@ bool waits_seems_abandoned(const struct shm *shm, const struct stack_thread *thr
     const bool is_parked = thread->tid == thread->pid && thread->owner == thread->tid &&
                            !is_awaited(thread, report->threads, report->thread_count);
     return lacks_releaser(thread) && !is_inherited(thread) && waits_is_endless(thread) &&
-           (report->unserved > 0 || (is_longest(shm, thread, now_ns) && !is_parked));
+           (waits_is_neglecting(shm, report, now_ns) ||
+            (is_longest(shm, thread, now_ns) && !is_parked));
 }
 
 bool waits_seems_deadlocked(const struct shm *shm, const struct stack_thread *thread,
@@ -323,7 +346,10 @@ bool waits_seems_deadlocked(const struct shm *shm, const struct stack_thread *th
         has_partner |=
             other->pid == thread->pid && other->lock != thread->lock && waits_is_endless(other);
     }
-    return is_longest(shm, thread, now_ns) && (has_partner || report->unserved > 0);
+    /* The idle workers of two pools also wait for two locks. */
+    has_partner &= !has_answered(shm, thread->waited_ns / 2, now_ns);
+    return is_longest(shm, thread, now_ns) && !has_busy_owner(thread, report) &&
+           (has_partner || waits_is_neglecting(shm, report, now_ns));
 }
 
 void waits_mark_lock_frames(struct stack_thread *thread)

@@ -16,7 +16,8 @@ void waits_describe(const struct threads *threads, uint32_t slot, struct stack_t
 void waits_find_deadlocks(const struct shm *shm, struct stack_report *report, int64_t now_ns);
 /* Signs of a deadlock that prove none. The first is a long wait for the thread's own lock, or for
  * that of an exited thread. The second is a wait for most of the life of the process, while the
- * node neglects connections, or while the owner is unknown and a sibling waits for another lock. */
+ * node neglects connections, or answers none while the owner is unknown and a sibling waits for
+ * another lock. A known owner must not be busy with one long call. */
 bool waits_seems_abandoned(const struct shm *shm, const struct stack_thread *thread,
                            const struct stack_report *report, int64_t now_ns);
 bool waits_seems_deadlocked(const struct shm *shm, const struct stack_thread *thread,
@@ -30,5 +31,7 @@ bool waits_is_endless(const struct stack_thread *thread);
 /* The TCP connections of a node that are not accepted, have unread data, or that only the peer has
  * closed. An idle server has none. */
 uint32_t waits_count_unserved(const struct shm *shm);
+/* True if the node has such connections, and has not answered on any for SHM_STUCK_NS. */
+bool waits_is_neglecting(const struct shm *shm, const struct stack_report *report, int64_t now_ns);
 
 #endif

@@ -276,6 +276,9 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
 
 static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
 {
+    if (socket->tcp.is_accepted) {
+        shm->net.answered_ns = shm->now_ns;
+    }
     size_t done = 0;
     do {
         long error = await_window(socket, call);
