@@ -76,8 +76,7 @@ static void *work(void *unused)
         if (is("tables")) {
             read_tables();
         } else if (is("spin") || is("backoff") || is("watchdog") || is("crash")) {
-            take_spin_lock(is("watchdog") || is("crash") ? 200000000 : 1000000000000,
-                           is("backoff"));
+            take_spin_lock(is("watchdog") || is("crash") ? 50000000 : 1000000000000, is("backoff"));
         }
     }
     return unused;
