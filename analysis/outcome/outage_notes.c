@@ -19,11 +19,24 @@ static void add_note(struct judging *judging, const char *topic, const char *tex
     outcome_table_add(judging->table, arena, OUTCOME_WHOLE, values, ARRAY_COUNT(values));
 }
 
+/* True if the load failed mostly by guessed checks while the service was away. */
+static bool only_changes_page(const struct outage_service *service, uint32_t load)
+{
+    bool is_found = true;
+    for (uint32_t kind = OUTAGE_KILL; kind <= OUTAGE_PARTITION; kind++) {
+        const struct outage_case *outage = service->cases[kind];
+        is_found &= outage_impact_on(outage, load) < IMPACT_PARTIAL ||
+                    outage->loads[load].worst.error == SPEC_HTTP_CHANGED_CONTENT;
+    }
+    return is_found;
+}
+
 /* "db (the loads site and rows)". Users notice only the HTTP loads, if there are any. */
 static const char *with_loads(struct arena *arena, const struct outage_service *service)
 {
     const struct outage_case *outage =
         service->cases[service->cases[OUTAGE_KILL] != NULL ? OUTAGE_KILL : OUTAGE_PARTITION];
+    bool is_guess = true;
     bool has_http = false;
     enum outage_impact on_http = IMPACT_NO_REQUEST;
     struct vec names;
@@ -33,12 +46,15 @@ static const char *with_loads(struct arena *arena, const struct outage_service *
         const enum outage_impact impact = outage_service_impact(service, i);
         if (impact >= IMPACT_PARTIAL) {
             vec_append(&names, (const void *)&load->name);
+            is_guess = is_guess && only_changes_page(service, i);
         }
         has_http = has_http || load->requests != NULL;
         on_http = load->requests != NULL && impact > on_http ? impact : on_http;
     }
     const char *remark = "";
-    if (has_http && on_http != IMPACT_NO_REQUEST && on_http < IMPACT_PARTIAL) {
+    if (is_guess) {
+        remark = "; if the changed page is an error";
+    } else if (has_http && on_http != IMPACT_NO_REQUEST && on_http < IMPACT_PARTIAL) {
         remark = on_http == IMPACT_FAILOVER ? "; HTTP failed only briefly"
                  : on_http == IMPACT_SLOWER ? "; HTTP only slower"
                                             : "; HTTP unaffected";
@@ -198,7 +214,8 @@ static void load(struct judging *judging, uint32_t cell)
         if (slowest != NULL && slowest->worst.recovery == RECOVERY_NEVER) {
             add_server_error(judging, i);
         }
-        if (slowest != NULL && slowest->worst.recovery != RECOVERY_IN_TIME) {
+        if (slowest != NULL &&
+            (slowest->worst.recovery != RECOVERY_IN_TIME || review.cases[i].kind == OUTAGE_KILL)) {
             add_changed_page(judging, i);
         }
     }

@@ -5,7 +5,10 @@
 #include "analysis/check/names.h"
 #include "analysis/measure/goodput_recovery.h"
 #include "analysis/outcome/label.h"
+#include "sim/base/units.h"
 #include "sim/spec/outage_test.h"
+
+#define PROMPT_NS (5 * NS_PER_S) /* failures that begin this soon are due to the fault */
 
 #define LOST_WRITES "no-lost-acked-write"
 
@@ -335,7 +338,7 @@ static enum outage_role role_of(const struct outage_service *service, const stru
         const enum outage_impact impact = outage_service_impact(service, i);
         const struct spec_load *load = &at->spec->loads[i];
         worst = impact > worst ? impact : worst;
-        is_shard |= impact == IMPACT_PARTIAL && at->part->count == 1 && load->requests == NULL &&
+        is_shard |= impact == IMPACT_PARTIAL && load->requests == NULL &&
                     load->client.target_group == at->group &&
                     load->client.route == SPEC_ROUTE_LEADER;
     }
@@ -368,10 +371,13 @@ static bool has_unhealthy_load(const struct outage_case *outage, uint32_t group)
     return is_found;
 }
 
-static bool calls_others(const struct outage_case *outage, uint32_t group)
+/* True if requests began to fail long after the service had gone, and still failed after its
+ * return. They may have another cause. */
+static bool fails_by_itself(const struct outage_case *outage)
 {
-    const size_t count = outage->spec->group_count;
-    return memchr(&outage->calls[group * count], true, count) != NULL;
+    const struct outage_load *load = outage->slowest;
+    return load != NULL && load->worst.recovery >= RECOVERY_LATE &&
+           load->worst.first_failure_ns > PROMPT_NS;
 }
 
 /* A passing check says something about a service only if the checked writes can reach it. They may
@@ -381,24 +387,21 @@ static void conclude_service(struct outage_service *service, const struct spec_p
     bool is_called = false;
     bool is_written = false;
     bool is_store = false;
-    bool is_caller = false;
-    bool has_recovered = true;
+    bool is_doubtful = false;
     for (uint32_t kind = 0; kind < OUTAGE_FRESH; kind++) {
         const struct outage_case *outage = service->cases[kind];
         if (outage != NULL) {
             service->was_unhealthy |= has_unhealthy_load(outage, at->group);
             is_called = is_called || outage->is_called[at->group];
-            is_caller = is_caller || calls_others(outage, at->group);
             is_written = is_written || outage->is_written[at->group];
-            has_recovered &=
-                outage->slowest == NULL || outage->slowest->worst.recovery < RECOVERY_LATE;
+            is_doubtful = is_doubtful || fails_by_itself(outage);
             is_store = is_store || kind == OUTAGE_POWER_LOSS || kind == OUTAGE_RECREATE;
             service->data = outage->data > service->data ? outage->data : service->data;
         }
     }
     service->role = role_of(service, at, is_called);
-    if (!is_called && !is_caller && !has_recovered && service->role >= ROLE_DEGRADED) {
-        service->role = ROLE_UNKNOWN; /* the requests may have begun to fail for another reason */
+    if (!is_called && is_doubtful && service->role >= ROLE_DEGRADED) {
+        service->role = ROLE_UNKNOWN;
     }
     if (service->was_unhealthy) {
         service->role = service->role < ROLE_DEGRADED ? ROLE_UNKNOWN : service->role;
@@ -408,6 +411,22 @@ static void conclude_service(struct outage_service *service, const struct spec_p
         !(is_store && is_written)) {
         service->data = DATA_NOT_TESTED;
     }
+}
+
+/* A member of a cluster may have its own case beside the cluster's. `first` may be NULL. */
+static const struct outage_case *worse_of(const struct outage_case *first,
+                                          const struct outage_case *second)
+{
+    if (first == NULL || first->data != second->data) {
+        return first != NULL && first->data > second->data ? first : second;
+    }
+    if ((first->other_failure != NULL) != (second->other_failure != NULL)) {
+        return first->other_failure != NULL ? first : second;
+    }
+    return first->slowest == NULL ||
+                   (second->slowest != NULL && outage_is_slower(second->slowest, first->slowest))
+               ? second
+               : first;
 }
 
 static struct outage_service service_of(const struct outage_review *review,
@@ -425,9 +444,7 @@ static struct outage_service service_of(const struct outage_review *review,
         if (name != NULL && !outage->is_of_job && strcmp(outage->setting, setting) == 0 &&
             (strcmp(name, at->part->name) == 0 || strcmp(name, group->name) == 0)) {
             ASSERT(outage->kind < OUTAGE_FRESH);
-            if (service.cases[outage->kind] == NULL || strcmp(name, at->part->name) == 0) {
-                service.cases[outage->kind] = outage; /* a member's own case says more */
-            }
+            service.cases[outage->kind] = worse_of(service.cases[outage->kind], outage);
         }
     }
     return service;

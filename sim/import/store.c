@@ -501,10 +501,10 @@ struct store store_of(const struct yaml_node *group, struct arena *arena)
             return read_store(&reader, &servers[i]);
         }
     }
-    if (strstr(either(yaml_find_text(group, "name"), ""), "sentinel") != NULL) {
-        return (struct store){.is_sentinel = true}; /* a script starts it */
-    }
-    return (struct store){.kind = has_volume(&reader) ? STORE_OTHER : STORE_NONE};
+    /* A script may start Sentinel. */
+    const char *name = either(yaml_find_text(group, "name"), "");
+    return (struct store){.kind = has_volume(&reader) ? STORE_OTHER : STORE_NONE,
+                          .is_sentinel = strstr(name, "sentinel") != NULL};
 }
 
 struct store store_on_port(const struct yaml_node *group, uint16_t port, struct arena *arena)

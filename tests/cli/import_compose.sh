@@ -61,8 +61,8 @@ for host in '-h db' -hdb '--host db' --host=db '-d postgres://u@db:5432/x'; do
 done
 guess '{b: {image: postgres, command: start, healthcheck: {test: pg_isready --host=localhost}}}' "$durable"
 guess '{p: {image: redis, command: --appendonly yes}, r: {image: redis, command: --port 6380 --replicaof p 6379, scale: 2},
-    s: {image: redis, entrypoint: /start.sh, ports: [26379]}}' '.load | map(.target) == ["p-cluster"]' \
-    '.system.groups | map_values([.cluster, .options.port]) == {p: ["p-cluster", 6379], r: ["p-cluster", 6380]}'
+    s: {image: redis, entrypoint: /start.sh, ports: [26379]}}' '[.load[].target] == (.system.groups | map(.cluster) | unique)' \
+    '.system.groups | map_values(.options.port) == {p: 6379, r: 6380}'
 expect 0 -- squall check scenario.yaml --set 'outages.recreate=[r]'
 mkdir state && touch a.conf
 guess '{a: {image: a, volumes: ["./state:/d"]}, b: {image: a, volumes: ["data:/d"]}, c: {image: a, volumes: ["data:/d:ro", "./a.conf:/a"]}}
@@ -189,11 +189,14 @@ expect 0 -- one kill-site --set "$later=healthy"
 # `site` breaks by itself while the idle service `tool` is away.
 cat >compose.yaml <<'END'
 services:
-  site: {image: box, ports: [80], command: [sh, -c, 'cd /tmp; echo hello >index.html; httpd; sleep 25; rm index.html; sleep 999']}
+  site: {image: box, ports: [80], environment: [LIFE=35], command: [sh, -c, 'cd /tmp; echo hello >index.html; httpd; sleep $$LIFE; rm index.html; sleep 999']}
   tool: {image: box, command: [sleep, "999"]}
 END
 imported --image-path images >/dev/null
-expect_outcome 1 '.outages[0] | .kill == "down" and .role == "unknown"' -- one kill-tool
+long=(--set outages.minDuration=20s --set outages.maxDuration=20s)
+expect_outcome 1 '.outages[0] | .kill == "partial" and .role == "unknown"' -- one kill-tool "${long[@]}"
+expect_outcome 1 '.outages[0].role == "single-point-of-failure"' -- one kill-tool "${long[@]}" \
+    --set system.groups.site.options.environment.LIFE=26
 
 # A job writes the page without a sync. Only `docker compose up` runs jobs again, and it ignores the status of `once`.
 cat >compose.yaml <<'END'
