@@ -4,41 +4,32 @@
 
     races.py SQUALL [PATTERN...]
 
-Each server gets $TRIALS trials (5) of at most $LIMIT CPU seconds (30). Its repaired version must then pass $SEEDS seeds
-(200). 0 trials or seeds omit that part. A pattern selects servers by file name, such as '*.go'. The template is
-unedited, apart from the server's command. CPU time includes squall and all programs."""
+Each server gets up to $TRIALS trials (5) of at most $LIMIT CPU seconds (30). The template is unedited, apart from the
+server's command. CPU time includes squall and all programs. The repaired version must then pass $SEEDS seeds (200),
+with a faster client in C. 0 trials or seeds omit that part. A pattern selects servers by file name, such as '*.go'."""
 import fnmatch
 import json
-import math
 import os
-import resource
-import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+import trials
+
 ROOT = Path(__file__).resolve().parents[2]
 SOURCES = ROOT / 'tests/bench/races'
-TRIALS = int(os.environ.get('TRIALS', '5'))
-LIMIT_S = float(os.environ.get('LIMIT', '30'))
+CC = os.environ.get('CC', 'cc')
 SEEDS = int(os.environ.get('SEEDS', '200'))
-TRIAL_SEEDS = 1000  # between the first seeds of two trials
-BATCH_SEEDS = 10
 
 # These were written after the fault mix and the template were final.
 HELD_OUT = {'lost_wakeup', 'lock_upgrade', 'pooled_buffer', 'write_under_read_lock', 'moved_key'}
 
 
-def cpu_seconds() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
-
-
 def build(source: Path) -> None:
     shared = source.with_stem('server')
     commands = {
-        '.c': [os.environ.get('CC', 'cc'), '-O2', '-g', '-pthread', '-iquote', ROOT, '-o', source.stem, source, shared],
+        '.c': [CC, '-O2', '-g', '-pthread', '-iquote', ROOT, '-o', source.stem, source, shared],
         '.go': ['env', 'CGO_ENABLED=0', 'go', 'build', '-o', source.stem, source, shared],
         '.rs': ['rustc', '--edition=2021', '-O', '-o', source.stem, source],
     }
@@ -57,38 +48,20 @@ def run(squall: str, command: str, seeds: str, *options: str) -> dict:
     return json.loads(done.stdout)['outcomes'][0]
 
 
-def trial(squall: str, source: Path, first: int) -> tuple[float, str]:
-    """Returns the CPU seconds until the first failure, and its check. A miss takes infinitely long.
-
-    squall's time budget counts real time, so a trial runs its seeds in batches."""
-    start = cpu_seconds()
-    for seed in range(first, first + TRIAL_SEEDS, BATCH_SEEDS):
-        findings = run(squall, source.stem, f'{seed}..{seed + BATCH_SEEDS - 1}', '--fail-fast')['findings']
-        if cpu_seconds() - start > LIMIT_S:
-            break
-        if findings:
-            return cpu_seconds() - start, findings[0]['check']
-    return math.inf, ''
-
-
 def is_found(squall: str, source: Path) -> bool:
-    trials = [trial(squall, source, 1 + number * TRIAL_SEEDS) for number in range(TRIALS)]
-    median = statistics.median(seconds for seconds, _ in trials)
-    checks = [check for _, check in trials if check]
-    print(f'{source.name:28} {median:6.1f} s  {len(checks)} of {TRIALS}  {", ".join(sorted(set(checks)))}', flush=True)
-    return median <= LIMIT_S
+    return trials.is_found(trials.find(source.name, lambda seeds: run(squall, source.stem, seeds, '--fail-fast')))
 
 
 def passes_repaired(squall: str, source: Path) -> bool:
-    outcome = run(squall, f'{source.stem}, repaired', f'1..{SEEDS}')
-    print(f'{source.name:28} repaired: {outcome["result"]}, {outcome["runs"] - outcome["failing"]} of {SEEDS} seeds',
+    outcome = run(squall, f'{source.stem}, repaired', f'1..{SEEDS}', '--set=system.groups.app.options.command=[./client]')
+    print(f'{source.name:46} repaired: {outcome["result"]}, {outcome["runs"] - outcome["failing"]} of {SEEDS} seeds',
           *(failure['seed'] for failure in outcome['failures'][:3]), flush=True)
     return outcome['status'] == 0
 
 
 def main() -> int:
     squall = os.path.abspath(sys.argv[1])
-    sources = [source for source in sorted(SOURCES.iterdir()) if source.stem != 'server' and
+    sources = [source for source in sorted(SOURCES.iterdir()) if source.stem not in ('server', 'client') and
                any(fnmatch.fnmatch(source.name, pattern) for pattern in sys.argv[2:] or ['*'])]
     if not sources:
         sys.exit(f'No file in {SOURCES} matches.')
@@ -97,12 +70,13 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
         subprocess.run([squall, 'new', 'storage-server'], check=True, capture_output=True)
+        subprocess.run([CC, '-O2', '-o', 'client', SOURCES / 'client.c'], check=True)
         for source in sources:
             build(source)
-            if TRIALS > 0:
+            if trials.TRIALS > 0:
                 found[source.stem in HELD_OUT].append(is_found(squall, source))
             are_repaired &= SEEDS == 0 or passes_repaired(squall, source)
-    print(f'Found within {LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} races, '
+    print(f'Found within {trials.LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} races, '
           f'and {sum(found[True])} of {len(found[True])} held-out races')
     return 0 if are_repaired else 1
 

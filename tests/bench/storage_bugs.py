@@ -4,29 +4,27 @@
 
     storage_bugs.py SQUALL [PATTERN...]
 
-Each bug gets $TRIALS trials (5) of at most $LIMIT CPU seconds (30). Each repaired server must then pass $SEEDS seeds
-(200). A pattern selects servers by name, such as 'log/*' or '*/repaired'. The template is unedited, apart from the
-server's command and, for the replicated engine, its number of nodes. CPU time includes squall and all programs.
+Each bug gets up to $TRIALS trials (5) of at most $LIMIT CPU seconds (30). Each repaired server must then pass $SEEDS
+seeds (200). A pattern selects servers by name, such as 'log/*' or '*/repaired'. The template is unedited, apart from
+the server's command and, for the replicated engine, its number of nodes. CPU time includes squall and all programs.
 
-The first failing seed of each bug is then replayed, and storage_causes.py scores the cause on disk in its story."""
+The first failing seed of each bug is then replayed, and storage_causes.py scores the cause on disk in its story.
+STORIES=0 omits that, and SEEDS=0 the repaired servers."""
 import collections
 import fnmatch
 import json
 import os
-import resource
-import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
 import storage_causes
+import trials
 
 ROOT = Path(__file__).resolve().parents[2]
-TRIALS = int(os.environ.get('TRIALS', '5'))
-LIMIT_S = float(os.environ.get('LIMIT', '30'))
 SEEDS = int(os.environ.get('SEEDS', '200'))
-TRIAL_SEEDS = 1000  # between the first seeds of two trials
+HAS_STORIES = os.environ.get('STORIES') != '0'
 
 BUGS = {
     'log': '''no-fsync acknowledges-before-fsync rename-before-fsync no-directory-fsync unlink-before-rename
@@ -40,11 +38,6 @@ BUGS = {
         appends-after-partial-record''',
 }
 HELD_OUT = 'segments'  # its bugs were written after the fault mix and the template were final
-
-
-def cpu_seconds():
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def settings(engine, bug):
@@ -64,39 +57,23 @@ def run(squall, engine, bug, seeds, *options):
     return json.loads(done.stdout)['outcomes'][0]
 
 
-def trial(squall, engine, bug, first):
-    """Returns the CPU seconds until the first failure, its check and its seed. A miss takes infinitely long."""
-    start = cpu_seconds()
-    outcome = run(squall, engine, bug, f'{first}..{first + TRIAL_SEEDS - 1}', '--fail-fast', '--jobs=1',
-                  f'--time-budget={LIMIT_S:g}s')
-    spent = cpu_seconds() - start
-    if not outcome['findings'] or spent > LIMIT_S:
-        return float('inf'), '', None
-    return spent, outcome['findings'][0]['check'], outcome['failures'][0]['seed']
-
-
 def explain(squall, engine, bug, seed):
     """Returns the score of the seed's story."""
-    start = cpu_seconds()
+    start = trials.cpu_seconds()
     done = subprocess.run([squall, 'replay', *settings(engine, bug), f'--seed={seed}'], capture_output=True, text=True)
     if done.returncode != 1:
         sys.exit(done.stderr)
     found = json.loads(done.stdout)['disk_cause'] or {'reruns': 0, 'causes': []}
     score = storage_causes.score(f'{engine}/{bug}', found)
-    print(f'  story: {score:9} {found["reruns"]:2} reruns {cpu_seconds() - start:5.1f} s ',
+    print(f'  story: {score:9} {found["reruns"]:2} reruns {trials.cpu_seconds() - start:5.1f} s ',
           '; '.join(map(storage_causes.describe, found['causes'])), flush=True)
     return score
 
 
 def measure(squall, engine, bug, scores):
-    trials = [trial(squall, engine, bug, 1 + number * TRIAL_SEEDS) for number in range(TRIALS)]
-    median = statistics.median(seconds for seconds, _, _ in trials)
-    checks = [check for _, check, _ in trials if check]
-    print(f'{engine + "/" + bug:46} {median:6.1f} s  {len(checks)} of {TRIALS}  {", ".join(sorted(set(checks)))}',
-          flush=True)
-    seeds = [seed for _, _, seed in trials if seed]
-    scores.update(explain(squall, engine, bug, seed) for seed in seeds[:1])
-    return median <= LIMIT_S
+    hits = trials.find(f'{engine}/{bug}', lambda seeds: run(squall, engine, bug, seeds, '--fail-fast', '--jobs=1'))
+    scores.update(explain(squall, engine, bug, hit.seed) for hit in hits[:1] if HAS_STORIES)
+    return trials.is_found(hits)
 
 
 def passes_repaired(squall, engine):
@@ -123,8 +100,8 @@ def main():
                             *(ROOT / f'tests/bench/storage/{name}.c' for name in ('server', engine))], check=True)
             found[engine == HELD_OUT] += [measure(squall, engine, bug, scores[engine == HELD_OUT])
                                           for bug in bugs.split() if is_selected(engine, bug)]
-            are_repaired &= not is_selected(engine, 'repaired') or passes_repaired(squall, engine)
-    print(f'Found within {LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} bugs, '
+            are_repaired &= SEEDS == 0 or not is_selected(engine, 'repaired') or passes_repaired(squall, engine)
+    print(f'Found within {trials.LIMIT_S:g} CPU seconds: {sum(found[False])} of {len(found[False])} bugs, '
           f'and {sum(found[True])} of {len(found[True])} held-out bugs')
     print(f'Stories: {dict(scores[False])}, and of the held-out bugs {dict(scores[True])}')
     return 0 if are_repaired and not any(count['WRONG'] for count in scores.values()) else 1
