@@ -53,7 +53,8 @@ def is_found(squall: str, source: Path) -> bool:
 
 
 def passes_repaired(squall: str, source: Path) -> bool:
-    outcome = run(squall, f'{source.stem}, repaired', f'1..{SEEDS}', '--set=system.groups.app.options.command=[./client]')
+    client = '--set=system.groups.app.options.command=[./client]'
+    outcome = run(squall, f'{source.stem}, repaired', f'1..{SEEDS}', client)
     print(f'{source.name:46} repaired: {outcome["result"]}, {outcome["runs"] - outcome["failing"]} of {SEEDS} seeds',
           *(failure['seed'] for failure in outcome['failures'][:3]), flush=True)
     return outcome['status'] == 0

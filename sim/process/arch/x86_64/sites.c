@@ -95,7 +95,7 @@ struct arch_flow arch_flow_of(const uint8_t *code)
                              .is_call = opcode == CALL || operation == 2};
     if (opcode == JUMP_SHORT || (opcode & ~0xfU) == 0x70 || (opcode & ~3U) == 0xe0) {
         flow.target = ARCH_TARGET_JUMP;
-        flow.offset = (int8_t)end[-1];
+        flow.offset = end[-1] < 0x80 ? end[-1] : end[-1] - 0x100;
     } else if ((opcode == JUMP || (opcode & ~0xfU) == DECODE_ESCAPED + 0x80) &&
                instruction.size > 4) {
         flow.target = ARCH_TARGET_JUMP;
