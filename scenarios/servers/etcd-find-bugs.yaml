@@ -34,6 +34,9 @@ knownDefects:
   - signature: watch progress-before-start
     library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
     reason: etcd issue 20221, see etcd-20221-future-watch
+  - signature: watch event-before-start
+    library: [etcd 3.4.38..3.4.45, etcd 3.5.22..3.5.33, etcd 3.6.2..3.6.14, etcd 3.7.0..3.7.1]
+    reason: a new watch reports a later revision than its start, see docs/validation.md
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
