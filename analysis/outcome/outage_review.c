@@ -413,7 +413,7 @@ static void conclude_service(struct outage_service *service, const struct spec_p
     }
 }
 
-/* A member of a cluster may have its own case beside the cluster's. `first` may be NULL. */
+/* A member of a cluster may have its own case and the cluster's. `first` may be NULL. */
 static const struct outage_case *worse_of(const struct outage_case *first,
                                           const struct outage_case *second)
 {

@@ -286,7 +286,7 @@ bool waits_is_neglecting(const struct shm *shm, const struct stack_report *repor
 }
 
 /* True if the lock's owner has been sleeping or using one file during the whole wait. An owner that
- * has forgotten to unlock goes on to other calls, or waits for a connection. */
+ * has forgotten to unlock makes further calls, or waits for a connection. */
 static bool has_busy_owner(const struct stack_thread *thread, const struct stack_report *report)
 {
     const struct stack_thread *owner = blocker_of(thread, report->threads, report->thread_count);
