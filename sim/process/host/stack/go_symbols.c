@@ -4,6 +4,8 @@
  * functions of a loaded image too, which has no sections, but it must search for the table. */
 #include "sim/process/host/stack/go_symbols.h"
 
+#include "sim/process/shm/shm_functions.h"
+
 #include <elf.h>
 #include <string.h>
 
@@ -102,6 +104,15 @@ static struct header header_of(struct file_bytes bytes)
     return header;
 }
 
+/* Since Go 1.26 the header lacks this address. With cgo, C code precedes it in .text. */
+static uint64_t find_text(struct file_bytes file)
+{
+    struct shm_functions functions;
+    return shm_functions_of_file(&functions, file.data, file.size) && functions.go_text != 0
+               ? functions.go_text
+               : find_section(file, ".text").sh_addr;
+}
+
 struct go_table go_symbols_table(const char *data, size_t size)
 {
     const struct file_bytes file = {data, size};
@@ -111,8 +122,7 @@ struct go_table go_symbols_table(const char *data, size_t size)
     const bool is_valid = (header.magic == MAGIC_1_18 || header.magic == MAGIC_1_20) &&
                           header.function_count <= bytes.size;
     return (struct go_table){.bytes = bytes,
-                             .text = header.text != 0 ? header.text
-                                                      : find_section(file, ".text").sh_addr,
+                             .text = is_valid && header.text == 0 ? find_text(file) : header.text,
                              .count = is_valid ? header.function_count : 0,
                              .quantum = header.quantum};
 }
