@@ -25,7 +25,7 @@ static bool only_changes_page(const struct outage_service *service, uint32_t loa
     bool is_found = true;
     for (uint32_t kind = OUTAGE_KILL; kind <= OUTAGE_PARTITION; kind++) {
         const struct outage_case *outage = service->cases[kind];
-        is_found &= outage_impact_on(outage, load) < IMPACT_PARTIAL ||
+        is_found &= outage == NULL || outage_impact_on(outage, load) < IMPACT_PARTIAL ||
                     outage->loads[load].worst.error == SPEC_HTTP_CHANGED_CONTENT;
     }
     return is_found;
