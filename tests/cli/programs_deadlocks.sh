@@ -68,7 +68,7 @@ if command -v go >/dev/null; then
     CGO_ENABLED=0 go build -ldflags=-s -o deadlocks "$root/tests/process/deadlocks.go" || exit 2
     expect_outcome 1 "$(signed '')" '[.. | .stack? | strings] | any(contains("main.takeBoth"))' -- with cycle "${job[@]}"
     expect_outcome 1 "$(signed '')" -- with stops
-    for how in timer reloads ticker reads; do
+    for how in queue timer reloads ticker reads; do
         expect_outcome 3 "$doubted" -- with $how
     done
     shows 'main.takeBoth'

@@ -2,11 +2,12 @@
 //
 // A server whose goroutines wait for locks.
 //
-//	deadlocks cycle|idle|timer|gate|reloads|stops|ticker|reads|busy|readers
+//	deadlocks cycle|idle|timer|gate|reloads|stops|ticker|reads|busy|readers|queue
 package main
 
 import (
 	"net"
+	"net/http"
 	"os"
 	"os/signal"
 	"sync"
@@ -56,8 +57,28 @@ func withTicker(how string) {
 	}
 }
 
+// serveQueue has two consumers that take turns, and whose clients have left. A producer may still come.
+func serveQueue() {
+	items := make(chan int)
+	http.HandleFunc("/push", func(http.ResponseWriter, *http.Request) { items <- 1 })
+	http.HandleFunc("/pop", func(http.ResponseWriter, *http.Request) {
+		first.Lock()
+		defer first.Unlock()
+		<-items
+	})
+	listener, _ := net.Listen("tcp", "127.0.0.1:8080")
+	for i := 0; i < 2; i++ {
+		peer, _ := net.Dial("tcp", "127.0.0.1:8080")
+		peer.Write([]byte("GET /pop HTTP/1.0\r\n\r\n"))
+		peer.Close()
+	}
+	http.Serve(listener, nil)
+}
+
 func main() {
 	switch os.Args[1] {
+	case "queue":
+		serveQueue()
 	case "ticker", "reads", "busy", "readers":
 		withTicker(os.Args[1])
 	}

@@ -176,7 +176,11 @@ static enum goroutine_state classify(const struct reader *reader, const struct g
         if (strstr(function, ".(*connReader).backgroundRead") != NULL) {
             return GOROUTINE_PASSIVE; /* it accompanies a handler of Go's web server */
         }
-        state = strcmp(function, "runtime.netpollblock") == 0 ? GOROUTINE_POLLING : state;
+        /* A later request may wake a handler that waits for a channel. */
+        if (strcmp(function, "net/http.(*conn).serve") == 0 ||
+            strcmp(function, "runtime.netpollblock") == 0) {
+            state = GOROUTINE_POLLING;
+        }
     }
     return state;
 }
