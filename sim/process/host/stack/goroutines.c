@@ -177,7 +177,7 @@ static enum goroutine_state classify(const struct reader *reader, const struct g
             return GOROUTINE_PASSIVE; /* it accompanies a handler of Go's web server */
         }
         /* A later request may wake a handler that waits for a channel. */
-        if (strcmp(function, "net/http.(*conn).serve") == 0 ||
+        if (strstr(function, ".(*conn).serve") != NULL ||
             strcmp(function, "runtime.netpollblock") == 0) {
             state = GOROUTINE_POLLING;
         }
